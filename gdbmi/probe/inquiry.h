@@ -19,6 +19,11 @@ struct SearchError : std::runtime_error {
 inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
                                               "use a watchpoint, --serial-threads or one thread";
 
+/// A doubt. The probes of the query then wait for no thread.
+inline constexpr const char* kRestlessThread =
+    "has a thread that works for more than 5 seconds beside the calls of another one, so a place in a thread "
+    "may lie in another iteration; --serial-threads avoids that";
+
 struct Inquiry {
     trace::DataControl& control;
     /// Called often. It reports progress, and throws if the query has been cancelled.

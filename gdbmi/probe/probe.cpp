@@ -48,6 +48,7 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
         m_inquiry.event = event();
         m_inquiry.tick();
     });
+    m_tracee->setRestServer([this](int thread) { return serveRest(thread); });
     m_tracee->adoptThreads();
     agent::storeAndWake(replay().probe.attached, 1);
     if (run({}).kind != Trap::Kind::Library || replay().probe.trap != trace::ProbeTrap::Ready) {
@@ -77,7 +78,77 @@ void Probe::awaitWhile(const std::function<bool()>& condition) const {
 Trap Probe::run(const Resumption& how) {
     Trap trap = m_tracee->run(how);
     m_inquiry.passes += trap.counted + 1;
+    m_beginsSegment = trap.kind == Trap::Kind::Library && replay().probe.trap == trace::ProbeTrap::AfterCall;
     return trap;
+}
+
+RestWatch Probe::watchRest() {
+    return {*m_tracee, RestWatch::openMpWaits(*m_tracee), std::chrono::milliseconds(1)};
+}
+
+bool Probe::hasDueSleeper(std::uint64_t segment) const {
+    return std::ranges::any_of(rest().wakesBefore, [segment](const auto& one) {
+        const std::uint64_t before = one.load();
+        return before != 0 && before <= segment + 1;
+    });
+}
+
+void Probe::holdCallsForThreads(bool holds) {
+    rest().wanted = holds && !m_inquiry.doubts.contains(kRestlessThread) ? 1 : 0;
+}
+
+bool Probe::serveRest(int thread) {
+    if (rest().asker != thread) {
+        return false;
+    }
+    if (!m_restWatch) {
+        m_restWatch.emplace(watchRest());
+    }
+    const bool wasDue = hasDueSleeper(replay().calls);
+    const RestWatch::State state = m_restWatch->look(thread);
+    if (state == RestWatch::State::Restless) {
+        m_inquiry.doubts.insert(kRestlessThread);
+        holdCallsForThreads(false);
+    } else if (state == RestWatch::State::Working || wasDue || hasDueSleeper(replay().calls)) {
+        return false;
+    }
+    m_restWatch.reset();
+    rest().asker = 0;
+    return state == RestWatch::State::Resting;
+}
+
+bool Probe::settleThreads() {
+    if (m_inquiry.doubts.contains(kRestlessThread)) {
+        return false;
+    }
+    if (std::exchange(m_beginsSegment, false) && callsBesideThreads() != 0 &&
+        !watchRest().await(m_inquiry.tick, [this] { return hasDueSleeper(replay().calls - 1); })) {
+        m_inquiry.doubts.insert(kRestlessThread);
+        return false;
+    }
+    return true;
+}
+
+// gdb ends the probe at the last hit, so the time passes only if hits are missing.
+void Probe::endUnderGdb(std::uint64_t call, std::uint64_t hits) {
+    constexpr std::uint64_t kLeastMs = 10'000;
+    constexpr std::uint64_t kMsPerHit = 5;
+    replay().probe.beforeCall = call;
+    if (settleThreads()) {
+        rest().lastCallWaitsMs = std::min<std::uint64_t>(kLeastMs + kMsPerHit * hits, INT32_MAX);
+    }
+}
+
+bool Probe::catchUp(std::uint64_t calls) {
+    holdCallsForThreads(false);
+    if (replay().calls < calls) {
+        replay().probe.afterCalls = UINT64_MAX;
+        replay().probe.beforeCall = calls + 1;
+        // The thread with the next call may be in the pause between two of its questions.
+        watchRest().await(m_inquiry.tick,
+                          [this] { return rest().asker != 0 || hasDueSleeper(replay().calls); });
+    }
+    return replay().calls >= calls;
 }
 
 void Probe::fail() const {

@@ -148,6 +148,43 @@ std::optional<Registers> Tracee::stopOther(int thread) {
     return transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own) ? std::optional(own) : std::nullopt;
 }
 
+std::optional<Registers> Tracee::sample(int thread) {
+    return thread == m_followed || m_threads.contains(thread) ? stopOther(thread) : std::nullopt;
+}
+
+bool Tracee::isStuck(int thread) const {
+    return std::ranges::count(m_ended, thread, &std::pair<int, Trap::Kind>::first) != 0;
+}
+
+bool Tracee::hasThread(Address pointer) {
+    return m_registers.threadPointer() == pointer || std::ranges::any_of(otherThreads(), [&](int thread) {
+               const std::optional<Registers> own = stopOther(thread);
+               return own && own->threadPointer() == pointer;
+           });
+}
+
+bool Tracee::hasCrashed(Address pointer) const {
+    return std::ranges::any_of(m_ended, [pointer](const auto& one) {
+        Registers own{};
+        return one.second == Trap::Kind::Failure &&
+               transfer(ptraceIfAlive, PTRACE_GETREGSET, one.first, own) && own.threadPointer() == pointer;
+    });
+}
+
+bool Tracee::awaitSuccessor() {
+    if (!followsWorker() || !m_exiting || m_registers.systemCall() != SYS_exit) {
+        return false;
+    }
+    restartThread(PTRACE_CONT, std::exchange(m_followed, m_pid));
+    m_hardware = m_threads[m_pid];
+    m_threads.erase(m_pid);
+    m_wanted = m_registers.threadPointer();
+    m_request = PTRACE_CONT;
+    m_exiting = false;
+    m_running = true;
+    return true;
+}
+
 void Tracee::signalAllThreads(int signal) {
     for (const auto& ended : std::exchange(m_ended, {})) {
         m_threads[ended.first];
@@ -305,6 +342,7 @@ void Tracee::resume(const Resumption& how) {
         m_threadWatches.push_back(Trigger::code(how.othersCode));
     }
     m_wanted = how.follow;
+    m_othersRest = false;
     // The instruction that has raised an exception gets one step without traps.
     const bool passesException = m_raising.erase(m_followed) != 0 && how.exceptions != 0;
     m_floatTraps.set(m_followed, passesException ? 0 : how.exceptions);
@@ -365,23 +403,29 @@ bool sleepsInFutex(int thread) {
 
 } // namespace
 
+/// How far the followed thread gets before another one crashes differs between replays, so it may go on until
+/// it has been silent for some ticks.
+bool Tracee::takesOverEnded(const Resumption& how, int silentTicks) const {
+    constexpr int kSilentTicks = 5;
+    constexpr int kSilentTicksOnTheWay = 100;
+    const auto [thread, kind] = m_ended.back();
+    const bool isDue = how.passesCrashes && kind == Trap::Kind::Failure
+                           ? silentTicks >= kSilentTicksOnTheWay
+                           : silentTicks >= kSilentTicks || how.anyThread ||
+                                 (m_othersRest && kind == Trap::Kind::Library) ||
+                                 (how.awaitsEnd && (!followsWorker() || thread == m_pid));
+    return isDue || (sleepsInFutex(m_followed) && std::ranges::all_of(otherThreads(), sleepsInFutex) &&
+                     sleepsInFutex(m_followed));
+}
+
 Trap Tracee::run(const Resumption& how) {
     m_othersExceptions = how.othersExceptions;
     if (!std::exchange(m_running, true)) {
         resume(how);
     }
-    // How far the followed thread gets before another one crashes differs between replays, so it may go on
-    // until it has been silent for some ticks.
-    constexpr int kSilentTicks = 5;
-    const auto allWait = [this] {
-        return sleepsInFutex(m_followed) && std::ranges::all_of(otherThreads(), sleepsInFutex) &&
-               sleepsInFutex(m_followed);
-    };
     for (int silent = 0;;) {
         m_tick();
-        if (!m_ended.empty() &&
-            (silent >= kSilentTicks || how.anyThread ||
-             (how.awaitsEnd && (!followsWorker() || m_ended.back().first == m_pid)) || allWait())) {
+        if (!m_ended.empty() && takesOverEnded(how, silent)) {
             return followEnded();
         }
         int status = 0;
@@ -402,6 +446,9 @@ Trap Tracee::run(const Resumption& how) {
         }
         if (how.anyThread && thread == m_followed && followsWorker() && status >> 16 == PTRACE_EVENT_EXIT) {
             m_threads.erase(m_followed = m_pid);
+        }
+        if (status == W_STOPCODE(SIGSTOP) && m_serveRest) {
+            m_othersRest = m_serveRest(thread);
         }
         if (auto trap = thread == m_followed ? onFollowedStop(status) : onThreadStop(thread, status)) {
             if (thread == m_followed) {

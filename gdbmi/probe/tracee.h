@@ -44,6 +44,7 @@ struct Resumption {
     std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
     /// Is preferred to `counted`, if the followed thread stands at its site.
     std::optional<FilteredHits> filtered = {};
+    bool passesCrashes = false; ///< those of other threads, which may belong to a later segment
 };
 
 /// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
@@ -58,6 +59,10 @@ class Tracee {
     Tracee& operator=(const Tracee&) = delete;
 
     Trap run(const Resumption& how);
+    /// During run(), `serve` gets each thread that stops by SIGSTOP. It returns true if the others rest.
+    void setRestServer(std::function<bool(int thread)> serve) { m_serveRest = std::move(serve); }
+    /// If the followed worker is exiting, this lets it go, and follows the next thread that has its pointer.
+    bool awaitSuccessor();
     /// After Trap::Kind::OtherThread.
     void followOther() { follow(m_threadStops.back().first); }
     void jumpTo(Address pc);
@@ -82,6 +87,11 @@ class Tracee {
     /// Waits until the other threads have taken their registers back from the checkpoint.
     void awaitRestoredThreads() const;
     [[nodiscard]] bool hasThreads() const { return !m_threads.empty() || !m_ended.empty(); }
+    [[nodiscard]] int followed() const { return m_followed; }
+    /// Another thread than the followed one that has crashed or trapped in the library.
+    [[nodiscard]] bool isStuck(int thread) const;
+    /// Interrupts any thread until it is served. Nothing if it has ended, or has not had its first stop.
+    std::optional<Registers> sample(int thread);
     [[nodiscard]] bool followsWorker() const { return m_followed != m_pid; }
     /// Patches that were removed because other threads hit them.
     [[nodiscard]] const std::vector<Address>& sharedCode() const { return m_sharedCode; }
@@ -90,6 +100,9 @@ class Tracee {
 
     // These are for the time in which the followed thread is stopped.
     [[nodiscard]] std::vector<int> otherThreads() const;
+    /// These two take a thread pointer.
+    [[nodiscard]] bool hasThread(Address pointer);
+    [[nodiscard]] bool hasCrashed(Address pointer) const;
     /// Lets the other threads go on from the stops that they have come to.
     void serveOtherThreads();
     /// The thread stays stopped until it is served. Nothing if it has ended.
@@ -104,6 +117,7 @@ class Tracee {
     /// `thread` is stopped.
     void follow(int thread);
     Trap followEnded();
+    [[nodiscard]] bool takesOverEnded(const Resumption& how, int silentTicks) const;
     std::optional<Trap> onThreadStop(int thread, int status);
     void interrupt(int thread);
     [[nodiscard]] Trap classifyTrap();
@@ -118,6 +132,7 @@ class Tracee {
     int m_pid;
     int m_followed = m_pid;
     std::function<void()> m_tick;
+    std::function<bool(int)> m_serveRest;
     ProcessMemory m_memory;
     CodePatches m_patches{m_memory};
     HitFilter m_filter;
@@ -139,8 +154,9 @@ class Tracee {
     // Of the resumption in progress.
     int m_request;
     bool m_handsOver = false; ///< the followed thread stays stopped until the wanted one takes over
-    Address m_wanted = 0;     ///< Resumption::follow
-    Address m_lifted = 0;     ///< a patch that is out of the way
+    bool m_othersRest = false;
+    Address m_wanted = 0; ///< Resumption::follow
+    Address m_lifted = 0; ///< a patch that is out of the way
     Hop m_counted;
     std::optional<KernelCounter> m_counter;
 };

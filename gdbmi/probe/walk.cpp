@@ -19,8 +19,18 @@ Mark Position::onTo(const Mark& destination) const {
     return moment;
 }
 
+Mark inThread(std::uint64_t segment, Address thread) {
+    return Mark{segment}.then({Trigger::Kind::Thread, thread});
+}
+
+bool changesThread(const Mark& moment) {
+    return std::ranges::any_of(moment.hops,
+                               [](const Hop& hop) { return hop.trigger.kind >= Trigger::Kind::Thread; });
+}
+
 Walk::Walk(Probe& probe, Position from, const Mark& to, Observed observed)
-    : m_probe(probe), m_base(std::move(from)), m_segment(to.calls), m_observed(std::move(observed)) {
+    : m_probe(probe), m_base(std::move(from)), m_segment(to.calls), m_changesThread(changesThread(to)),
+      m_observed(std::move(observed)) {
     STOPLINE_ASSERT(m_base.at.calls == m_base.passed.calls, "both moments of a position lie in one segment");
     STOPLINE_ASSERT(std::ranges::count(to.hops, 0U, &Hop::count) == 0, "every hop moves");
     std::ranges::copy(to.after(m_base.passed), std::back_inserter(m_hops));
@@ -29,6 +39,15 @@ Walk::Walk(Probe& probe, Position from, const Mark& to, Observed observed)
         m_observed.code.size() + m_observed.others.size() <= processor::kDebugRegisters - 2) {
         std::ranges::transform(m_observed.code, std::back_inserter(m_observed.others), Trigger::code);
         m_observed.code.clear();
+    }
+    if (const std::vector<Hop>& hops = m_base.at.hops;
+        !hops.empty() && hops.front().trigger.kind == Trigger::Kind::Thread) {
+        m_observed.thread = hops.front().trigger.address;
+    } else if (hops.empty() && !inSegment()) {
+        m_base.at = startOf(m_base.at.calls);
+    }
+    if (concernsOthers()) {
+        probe.settleThreads();
     }
     probe.tracee().patches().insert(m_observed.code);
     if (const Trigger here = Trigger::code(probe.registers().pc()); observes(here) && !arrived()) {
@@ -43,6 +62,22 @@ bool Walk::observes(const Trigger& trigger) const {
             std::ranges::binary_search(m_observed.code, trigger.address) &&
             !m_ignoredCode.contains(trigger.address) &&
             std::ranges::count(m_probe.tracee().sharedCode(), trigger.address) == 0);
+}
+
+bool Walk::concernsOthers() const {
+    const auto isShared = [](const Trigger& one) {
+        return one.kind == Trigger::Kind::Write || one.kind == Trigger::Kind::Exception;
+    };
+    return m_observed.thread != 0 || m_observed.othersCode != 0 || (inSegment() && m_changesThread) ||
+           std::ranges::any_of(m_observed.others, isShared);
+}
+
+bool Walk::lacksThread() const {
+    return !inSegment() && m_observed.thread != 0 && m_observed.thread != m_probe.registers().threadPointer();
+}
+
+Mark Walk::startOf(std::uint64_t segment) const {
+    return m_observed.thread != 0 ? inThread(segment, m_observed.thread) : Mark{segment};
 }
 
 void Walk::ignore(const Trigger& trigger) {
@@ -81,6 +116,11 @@ Resumption Walk::plan() const {
     // On the way to a segment, the calls may pass from thread to thread, and their threads may end.
     how.anyThread = !inSegment() && m_observed.code.empty() && m_observed.others.empty() &&
                     m_observed.othersCode == 0 && !m_observed.everyInstruction;
+    how.passesCrashes = !inSegment();
+    if (lacksThread()) {
+        how.follow = m_observed.thread;
+        return how;
+    }
     if (inSegment()) {
         const Trigger& goal = m_hops.front().trigger;
         how.awaitsEnd = goal.kind == Trigger::Kind::End;
@@ -152,6 +192,7 @@ void Walk::advance() {
     promoteHotCode();
     trace::ReplayControl& replay = m_probe.replay();
     const Resumption how = plan();
+    m_probe.holdCallsForThreads(concernsOthers());
     replay.probe.afterCalls = m_segment;
     replay.probe.beforeCall =
         (how.counted || how.filtered ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
@@ -178,11 +219,8 @@ void Walk::advance() {
         }
     }
     if (const std::uint64_t calls = replay.calls.load(); calls != m_base.passed.calls && calls < m_segment) {
-        const bool keepsThread =
-            !m_base.at.hops.empty() && m_base.at.hops.front().trigger.kind == Trigger::Kind::Thread;
-        const Mark start = keepsThread ? Mark{calls}.then(m_base.at.hops.front().trigger) : Mark{calls};
         rebase({calls});
-        m_base.at = start;
+        m_base.at = startOf(calls);
         m_streak.count = 0;
     }
     if (trap.kind == Trap::Kind::Library) {
@@ -190,9 +228,13 @@ void Walk::advance() {
             onLibraryTrap();
         }
     } else if (trap.kind == Trap::Kind::Failure) {
-        onSegmentEnd();
+        if (inSegment() || m_observed.thread == 0 || !m_probe.tracee().awaitSuccessor()) {
+            onSegmentEnd();
+        }
     } else if (trap.kind == Trap::Kind::Followed) {
-        occurred({m_hops.front().trigger}, 1);
+        if (inSegment()) {
+            occurred({m_hops.front().trigger}, 1);
+        }
     } else if (trap.kind == Trap::Kind::Exception ||
                (trap.kind == Trap::Kind::OtherThread && how.othersExceptions != 0 && trap.written.empty())) {
         onException(trap);
@@ -207,7 +249,7 @@ void Walk::advance() {
                                   !thread, thread ? trap.pc : 0, false, trap.thread});
             }
         }
-    } else if (trap.kind == Trap::Kind::Arrival) {
+    } else if (trap.kind == Trap::Kind::Arrival && !lacksThread()) {
         std::vector<Trigger> triggers = trap.written;
         if (!how.oneInstruction || trap.pc != before) { // a rep prefix repeats within one visit
             triggers.push_back(Trigger::code(trap.pc));
@@ -263,6 +305,9 @@ void Walk::onLibraryTrap() {
         replay.ended.load() == trace::PastEnd::Gap && replay.calls.load() + 1 == m_segment && m_hops.empty();
     if (replay.probe.trap == ProbeTrap::AfterCall || gapEnds) {
         rebase({m_segment});
+        if (concernsOthers()) {
+            m_probe.settleThreads();
+        }
     } else if (replay.ended.load() > trace::PastEnd::Present) {
         m_probe.fail();
     } else if (replay.probe.trap != ProbeTrap::BeforeCall || inSegment()) {

@@ -38,7 +38,13 @@ struct Observed {
     std::function<bool()> servesTrap = {};
     /// By address. Hits at which the term is 0 may be skimmed, in all observed threads.
     std::map<Address, expression::Term> filters = {};
+    /// The pointer of the thread to follow on the way to the destination's segment, whenever it exists.
+    Address thread = 0;
 };
+
+/// The start of a segment, for the thread with this pointer.
+[[nodiscard]] Mark inThread(std::uint64_t segment, Address thread);
+[[nodiscard]] bool changesThread(const Mark& moment);
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not
 /// at the destination, and a write counts the other way round.
@@ -59,6 +65,11 @@ class Walk {
         return inSegment() && !m_hops.empty() && m_hops.front().trigger == trigger;
     }
     [[nodiscard]] bool observes(const Trigger& trigger) const;
+    /// Hits or hops depend on how far other threads get between the calls.
+    [[nodiscard]] bool concernsOthers() const;
+    /// The walk is on the way in Observed::thread, but follows another one for now.
+    [[nodiscard]] bool lacksThread() const;
+    [[nodiscard]] Mark startOf(std::uint64_t segment) const;
     [[nodiscard]] Resumption plan() const;
     /// Lets the kernel or a stub count the trigger that keeps coming.
     void planCounting(Resumption& how) const;
@@ -77,6 +88,7 @@ class Walk {
     Probe& m_probe;
     Position m_base; ///< hits are counted from here
     std::uint64_t m_segment;
+    bool m_changesThread;   ///< in that segment
     std::deque<Hop> m_hops; ///< that remain
     Observed m_observed;
     std::set<Address> m_ignoredCode;

@@ -118,9 +118,10 @@ struct Stop {
     int depth = 0;           ///< of the stack; 0: unknown
     FrameValues values = {}; ///< empty: unknown or not needed
     int line = 0;
-    int assignment = 0;     ///< the number of the last one that re-executions repeat here; 0: none
-    bool anyThread = false; ///< `thread` has not come here in a replay, so another one will do
-    bool inCall = false;    ///< at an event or inside a call, so no breakpoint leads here
+    int assignment = 0;      ///< the number of the last one that re-executions repeat here; 0: none
+    bool anyThread = false;  ///< `thread` has not come here in a replay, so another one will do
+    bool besideCall = false; ///< a worker stands in the program, while another thread is inside a call
+    bool inCall = false;     ///< at an event or inside a call, so no breakpoint leads here
 
     /// Both are counted by the same ordinals.
     [[nodiscard]] bool countsWith(const Stop& other) const {

@@ -16,15 +16,16 @@ constexpr std::uint64_t kSkipsPerStop = 1000;
 
 } // namespace
 
-ClosestVisit::ClosestVisit(const Stop& stop, const ProcessMemory& memory, Address stepCounter)
-    : m_sp(stop.registers.at(processor::kSp)), m_endsWithSteps(stepCounter != 0) {
+ClosestVisit::ClosestVisit(const Stop& stop, const ProcessMemory& memory,
+                           const std::vector<Address>& counters)
+    : m_sp(stop.registers.at(processor::kSp)), m_counters(counters.size()) {
     constexpr std::size_t kFrameWords = 128;
     m_ranges.emplace_back(m_sp - processor::kRedZone, kFrameWords);
     for (const Cell& cell : stop.variables) {
         m_ranges.emplace_back(cell.address, (cell.bytes.size() + kStateWordBytes - 1) / kStateWordBytes);
     }
-    if (m_endsWithSteps) {
-        m_ranges.emplace_back(stepCounter, 1);
+    for (const Address counter : counters) {
+        m_ranges.emplace_back(counter, 1);
     }
     m_wanted = stateOf(stop.registers, memory);
 }
@@ -43,7 +44,7 @@ ClosestVisit::State ClosestVisit::stateOf(const std::vector<std::uint64_t>& regi
 }
 
 std::int64_t ClosestVisit::weightOf(std::size_t word) const {
-    return m_endsWithSteps && word + 1 == m_wanted.size() ? std::ssize(m_wanted) : 1;
+    return word + m_counters >= m_wanted.size() ? std::ssize(m_wanted) : 1;
 }
 
 bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory) {

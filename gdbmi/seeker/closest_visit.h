@@ -12,8 +12,8 @@ namespace stopline::seek {
 /// to visit.
 class ClosestVisit {
   public:
-    /// `memory` is that of the stopped process. The word at `stepCounter`, if any, outweighs all others.
-    ClosestVisit(const Stop& stop, const ProcessMemory& memory, Address stepCounter);
+    /// `memory` is that of the stopped process. Each word at `counters` outweighs all others.
+    ClosestVisit(const Stop& stop, const ProcessMemory& memory, const std::vector<Address>& counters);
 
     /// True if this visit is the closest so far. The registers are in DWARF's order.
     bool add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory);
@@ -22,6 +22,10 @@ class ClosestVisit {
     /// For such visits.
     void skip(std::uint64_t visits);
     [[nodiscard]] bool settled() const;
+    /// Of the closest visit; 0 if its state is that of the stop.
+    [[nodiscard]] std::int64_t distance() const { return m_distance; }
+    /// The closest visit has the stop's counters.
+    [[nodiscard]] bool matchesCounters() const { return m_distance < std::ssize(m_wanted); }
     [[nodiscard]] bool certain() const { return !m_tied && (!settled() || m_differing.empty()); }
 
   private:
@@ -36,7 +40,7 @@ class ClosestVisit {
     std::vector<std::pair<Address, std::size_t>> m_ranges; ///< with their numbers of words
     State m_wanted;
     State m_closest;
-    bool m_endsWithSteps;
+    std::size_t m_counters;                ///< the last words of a state
     std::int64_t m_distance = 0;           ///< the sum of the weights of the next member
     std::vector<std::size_t> m_differing;  ///< words of m_closest
     std::set<std::size_t> m_everDiffering; ///< words of any visit

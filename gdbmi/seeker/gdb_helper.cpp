@@ -81,6 +81,7 @@ std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name
         command += {kDigits[byte / 16], kDigits[byte % 16]};
     }
     probe.replay().probe.afterCalls = UINT64_MAX;
+    probe.holdCallsForThreads(false);
     probe.tracee().release();
     const std::string script =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("stopline_init.py");

@@ -180,7 +180,9 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
     }
     // Code that other threads run too needs a debug register, which only the main thread has.
     for (const Address address : shared) {
-        if (const auto hit = narrow(window, {{{address}, {}, wanted.observed.skims}, wanted.accepts})) {
+        Wanted one{{{address}, {}, wanted.observed.skims}, wanted.accepts};
+        one.observed.thread = wanted.observed.thread;
+        if (const auto hit = narrow(window, one)) {
             best = hit;
             window.from = hit->position;
         }
@@ -213,17 +215,20 @@ std::optional<Found> HistorySearch::last(const Mark& before, const Wanted& wante
         return m_replays.reach(moment)->registers().threadPointer();
     };
     // The lines of a frame belong to one thread, whichever threads have made the calls meanwhile.
-    const bool keepsThread = m_replays.sawThreads() && wanted.accepts && wanted.observed.others.empty();
     const bool isNamed = !before.hops.empty() && before.hops.front().trigger.kind == Trigger::Kind::Thread;
+    const bool keepsThread =
+        (isNamed || (m_replays.sawThreads() && wanted.accepts)) && wanted.observed.others.empty();
     Address thread = isNamed ? before.hops.front().trigger.address : 0;
-    for (Window window : windowsBefore(before)) {
+    Wanted own = wanted;
+    for (const Window& window : windowsBefore(before)) {
+        own.observed.thread = 0;
         if (keepsThread && window.from.at.calls < before.calls && window.from.at.hops.empty()) {
             thread = thread != 0 ? thread : threadAt(before);
             if (isNamed || threadAt(window.from.at) != thread) {
-                window.from.at = window.from.at.then({Trigger::Kind::Thread, thread});
+                own.observed.thread = thread;
             }
         }
-        if (auto found = lastIn(window, wanted)) {
+        if (auto found = lastIn(window, own)) {
             return found;
         }
     }

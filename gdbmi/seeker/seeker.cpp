@@ -149,9 +149,12 @@ void Seeker::perform(const Query& query, Answer& result) {
                           ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
                           : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
         break;
-    case Kind::Checkpoint:
-        m_replays.reach(stop())->publishCheckpoint(query.stop);
+    case Kind::Checkpoint: {
+        const auto probe = m_replays.reach(stop());
+        probe->catchUp(query.mark.calls); // the debugger checks the event
+        probe->publishCheckpoint(query.stop);
         break;
+    }
     case Kind::Visits:
         findVisits(m_inquiry, m_search, query, result);
         break;

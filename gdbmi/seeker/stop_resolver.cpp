@@ -6,6 +6,7 @@
 #include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/step_counter.h"
 #include "gdbmi/seeker/thread_search.h"
+#include "gdbmi/seeker/worker_stop.h"
 
 #include <algorithm>
 #include <bit>
@@ -98,13 +99,42 @@ class StopResolver {
         return moment;
     }
 
-    Mark matchState(const Mark& from, const Stop& stop) {
+    struct Match {
+        Mark moment;
+        std::int64_t distance = 0;
+        bool matchesCounters = false;
+        bool certain = true;
+    };
+
+    Mark matchState(const Mark& from, const Stop& stop) { return accept(closestVisit(from, stop)); }
+
+    Mark matchInWorker(std::uint64_t calls, const Stop& stop) {
+        const WorkerStop worker(m_inquiry, m_search, calls, stop);
+        const Address thread = stop.thread.pointer;
+        const auto segment = systemCallAt(stop, ProcessMemory(m_inquiry.shown())) == 0
+                                 ? worker.earlierSegment()
+                                 : std::nullopt;
+        std::optional<Match> early = segment ? closestVisit(inThread(*segment, thread), stop) : std::nullopt;
+        const bool hasEnded = early && !worker.existsInLastSegment();
+        const auto late = hasEnded ? std::nullopt : closestVisit(inThread(calls, thread), stop);
+        if (!early || !late) {
+            return accept(early ? early : late);
+        }
+        Match closer = early->distance < late->distance ? *early : *late;
+        closer.certain = closer.certain && early->matchesCounters != late->matchesCounters;
+        return accept(closer);
+    }
+
+    std::optional<Match> closestVisit(const Mark& from, const Stop& stop) {
         if (m_python.present() && m_search.image().functionAt(stop.pc) == nullptr) {
             throw SearchError("has stopped in the middle of a Python line; step to the next line first");
         }
         std::optional<Mark> closest;
         const auto probe = m_search.replays().reach(from);
-        ClosestVisit visits(stop, ProcessMemory(m_inquiry.shown()), hasThreads() ? stepCounterOf(*probe) : 0);
+        const ProcessMemory shown(m_inquiry.shown());
+        ClosestVisit visits(stop, shown,
+                            hasThreads() ? stepCountersOf(*probe, shown, probe->registers().threadPointer())
+                                         : std::vector<Address>());
         const Module module = m_search.image().moduleAt(stop.pc);
         // libgomp makes its own system calls.
         const bool mayWait =
@@ -129,15 +159,21 @@ class StopResolver {
             }
             walk.setFilter(pc, visits.filter());
         }
+        return closest ? std::optional(
+                             Match{*closest, visits.distance(), visits.matchesCounters(), visits.certain()})
+                       : std::nullopt;
+    }
+
+    Mark accept(const std::optional<Match>& closest) {
         if (!closest) {
             throw SearchError(
                 "does not pass its present place in a replay; step to a line of the program first");
         }
-        if (!visits.certain()) {
+        if (!closest->certain) {
             m_inquiry.doubts.insert(
                 "stood in a loop whose iterations look alike, so the search may have begun in another one");
         }
-        return *closest;
+        return closest->moment;
     }
 
     /// A segment starts in the thread that has made its call.
@@ -250,8 +286,14 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
     StopResolver resolver(inquiry, search);
     Mark counted{mark.calls, mark.hops};
     if (mark.pending().empty()) {
-        if (mark.stops.size() > 0 && mark.stops.back().faulted) {
-            resolver.checkCrash(counted, mark.stops.back());
+        const Stop last = mark.stops.size() > 0 ? mark.stops.back() : Stop();
+        if (const Address thread = last.thread.pointer;
+            thread != 0 && thread != ThreadId::kUnknown && counted == Mark::endOf(mark.calls)) {
+            counted = inThread(WorkerStop(inquiry, search, mark.calls, last).segmentOfCrash(), thread)
+                          .then({Trigger::Kind::End});
+        }
+        if (last.faulted) {
+            resolver.checkCrash(counted, last);
         }
         return counted;
     }
@@ -259,8 +301,8 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
     const bool hasState = !stop.registers.empty();
     if (const Address thread = stop.thread.pointer;
         hasState && !stop.python.present && (thread != 0 || changesThread(counted))) {
-        return resolver.matchState(
-            thread != 0 ? inThread(mark.calls, thread) : resolver.inMainThread({mark.calls}), stop);
+        return thread != 0 ? resolver.matchInWorker(mark.calls, stop)
+                           : resolver.matchState(resolver.inMainThread({mark.calls}), stop);
     }
     const auto moment = mark.isTraceable() ? resolver.followClues(mark) : std::nullopt;
     if (!moment && !hasState) {

@@ -31,15 +31,6 @@ Wanted codeOfAll(Address address, const expression::Term& filter) {
 
 } // namespace
 
-Mark inThread(std::uint64_t segment, Address thread) {
-    return Mark{segment}.then({Trigger::Kind::Thread, thread});
-}
-
-bool changesThread(const Mark& moment) {
-    return std::ranges::any_of(moment.hops,
-                               [](const Hop& hop) { return hop.trigger.kind >= Trigger::Kind::Thread; });
-}
-
 std::string siteArgument(const Trigger& trigger, const Site& site) {
     return ",[" + std::to_string(trigger.address) + "," + std::to_string(trigger.size) + "," + site.rule +
            "]";
@@ -62,8 +53,9 @@ std::optional<Found> ThreadSearch::lastIn(const Window& window, const Wanted& wa
          std::ranges::none_of(found->stack, isParallelBody))) {
         return found;
     }
+    // A window that starts inside a segment can also show writes of a thread that belong to an earlier one.
     const auto store = lastStore({found->hit.position, window.to}, wanted);
-    return store ? store : found;
+    return store || (found->hit.threadPc != 0 && !window.from.at.hops.empty()) ? store : found;
 }
 
 std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted& wanted) const {
@@ -109,11 +101,13 @@ std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted&
 std::optional<ThreadHit> ThreadSearch::lastThatHolds(const Window& window, const ThreadCounts& counts,
                                                      const std::string& sites) const {
     std::string list;
+    std::uint64_t hits = 0;
     for (const auto& [thread, count] : counts) {
+        hits += count;
         list += (list.empty() ? "[" : ",[") + std::to_string(thread) + "," + std::to_string(count) + "]";
     }
     const auto probe = m_search.replays().reach(window.from.at);
-    probe->replay().probe.beforeCall = window.to.calls + 1;
+    probe->endUnderGdb(window.to.calls + 1, hits);
     std::uint64_t number =
         callGdbHelper(m_inquiry, *probe, "reverse.last_hit", "[[" + list + "]" + sites + "]");
     if (number == 0) {

@@ -7,10 +7,6 @@
 
 namespace stopline::seek {
 
-/// The start of a segment, for the thread with this pointer.
-[[nodiscard]] Mark inThread(std::uint64_t segment, Address thread);
-[[nodiscard]] bool changesThread(const Mark& moment);
-
 /// A number of hits for each thread pointer.
 using ThreadCounts = std::map<Address, std::uint64_t>;
 /// A thread pointer, and the ordinal of one of its hits.

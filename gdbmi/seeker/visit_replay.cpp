@@ -161,7 +161,7 @@ void VisitReplay::findAll(const Window& window, const Visitor& visitor) {
 void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& visits) {
     const auto probe = m_replays.reach(window.from.at);
     const Address mainThread = probe->registers().threadPointer();
-    probe->replay().probe.beforeCall = window.to.calls + 1;
+    probe->endUnderGdb(window.to.calls + 1, visits.size());
     const ExchangeFile file;
     std::ofstream(file.path()) << m_request.expression;
     std::string arguments = "[\"" + file.path() + "\"," + std::to_string(visits.size()) + "," +

@@ -1,6 +1,7 @@
 #include "gdbmi/verify/loaded_files.h"
 
 #include "gdbmi/image/data_layout.h"
+#include "gdbmi/probe/rest_watch.h"
 
 #include <algorithm>
 #include <fnmatch.h>
@@ -16,13 +17,9 @@ bool matchesAny(const std::string& text, std::initializer_list<const char*> patt
         patterns, [&](const char* one) { return ::fnmatch(one, text.c_str(), FNM_EXTMATCH) == 0; });
 }
 
-bool isOpenMpName(const std::string& path) {
-    return matchesAny(fileNameOf(path), {"lib@(gomp|omp|iomp5|nvomp)[.-]*"});
-}
-
 /// Their state differs in a replay, or depends on timing. The same holds for the libraries that they need.
 bool isRuntimeFile(const std::string& path) {
-    return isOpenMpName(path) ||
+    return seek::isOpenMpRuntime(path) ||
            matchesAny(fileNameOf(path),
                       {"libstopline-*", "ld-*", "lib@(c|m|mvec|dl|rt|pthread|util|resolv|nss_*)[.-]*",
                        "lib@(stdc++|c++|c++abi|gcc_s|gfortran|quadmath|atomic|ifcore*|?(a|l|t|ub)san)[.-]*",
@@ -160,7 +157,7 @@ const LoadedFile* LoadedFiles::named(const std::string& path) const {
 }
 
 bool LoadedFiles::isOpenMp(Address address) const {
-    return at(address) != nullptr && isOpenMpName(at(address)->path);
+    return at(address) != nullptr && seek::isOpenMpRuntime(at(address)->path);
 }
 
 bool LoadedFiles::isThreadRuntime(Address address) const {

@@ -246,6 +246,9 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const Fr
             m_pythonModules = PythonComparison::modulesOf(probe->tracee().pid());
         }
         filler.run(*probe, start.firstSegment, end);
+        if (!probe->catchUp(m_presentCalls)) {
+            throw SearchError("stands in a thread beside which a replay does not repeat the latest calls");
+        }
         passEndOfThread(*probe);
         if (control.ended.load() > trace::PastEnd::Present) {
             probe->fail();
@@ -279,6 +282,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
     const Mark end = truth == nullptr ? findPresent() : momentOf(*truth);
+    m_presentCalls = truth == nullptr && changesThread(end) ? m_present.calls : 0;
     RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
     const std::string sign =

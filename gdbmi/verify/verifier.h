@@ -33,6 +33,7 @@ class Verifier {
     const seek::Mark& m_present;
     const std::vector<std::string>& m_libraries;
     Request m_request;
+    std::uint64_t m_presentCalls = 0; ///< of a live rank that stands in a worker, if that ends the interval
     std::vector<seek::Address> m_pythonModules; ///< as at the start of the interval
 };
 

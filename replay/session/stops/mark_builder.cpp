@@ -17,6 +17,15 @@ namespace stopline::replay {
 
 namespace {
 
+/// A breakpoint or a step has stopped a thread in the program's own code.
+bool hasStoppedInProgram(const RankProcess& rank) {
+    const StopWhy why = rank.view().why;
+    const mi::Frame& top = rank.lastStop().frame;
+    return (why == StopWhy::Breakpoint || why == StopWhy::Watchpoint || why == StopWhy::Step ||
+            why == StopWhy::Start) &&
+           (rank.view().userFrame == 0 || (top.line > 0 && !isLibraryFrame(top)));
+}
+
 Mark::Kind markKindOf(const RankProcess& rank) {
     using enum Mark::Kind;
     const StopWhy why = rank.view().why;
@@ -31,9 +40,7 @@ Mark::Kind markKindOf(const RankProcess& rank) {
     // The call in progress may be another thread's. Only the data log tells whether the main thread is in
     // one.
     const agent::ReplayStatus& status = rank.link()->status().replay;
-    const mi::Frame& top = rank.lastStop().frame;
-    const bool inProgram = rank.view().userFrame == 0 || (top.line > 0 && !isLibraryFrame(top));
-    const bool isOthers = why != StopWhy::Paused && inProgram && status.calls != 0 && !status.inCall;
+    const bool isOthers = hasStoppedInProgram(rank) && status.calls != 0 && !status.inCall;
     // Without an address, gdb has just joined it and nothing of the program has run.
     return rank.view().insideMpi && !isOthers ? Inside : rank.stopAddress() != 0 ? Code : Event;
 }
@@ -115,6 +122,7 @@ void MarkBuilder::anchor(const RankProcess& rank, Mark& mark, bool continues) co
     seek::Stop& stop = mark.stops.back();
     if (status.inCall) {
         lead(hopsInCall(rank), 0);
+        stop.besideCall = stop.thread.pointer != 0 && !stop.python.present && hasStoppedInProgram(rank);
     } else if (rank.lastStop().frame.function == u"stopline_python_uncaught") {
         lead(Mark{status.calls}.then(seek::Trigger::code(rank.stopAddress())), 0);
     } else if (signalled ? isOwnFault(signalOfName(signal)) : stoppedByFailure(rank.view()) || logIsOver) {
@@ -199,8 +207,11 @@ void MarkBuilder::addCauseOfStop(RankProcess& rank, const Mark& mark) const {
 }
 
 void markForQuery(RankProcess* rank, const Mark& mark, const mi::GdbSession::Handler<Mark>& handler) {
-    if (mark.pending().empty() && !mark.stops.back().faulted) {
-        handler(Mark{mark.calls, mark.hops});
+    const seek::Stop& last = mark.stops.back();
+    if (mark.pending().empty() && !last.faulted && !last.besideCall) {
+        const bool workerFailed =
+            last.thread.pointer != 0 && (mark.kind == Mark::Kind::Signal || mark.kind == Mark::Kind::Abort);
+        handler(workerFailed ? mark.trimmed() : Mark{mark.calls, mark.hops});
         return;
     }
     // gdb answers in order, so the other facts of the stop are complete by then.
@@ -212,6 +223,10 @@ void markForQuery(RankProcess* rank, const Mark& mark, const mi::GdbSession::Han
                        }
                        Mark full = mark.trimmed();
                        seek::Stop& stop = full.stops.back();
+                       if (stop.besideCall) { // a search begins at the worker, not at the call
+                           full.hops.clear();
+                           full.covered = 0;
+                       }
                        for (const QJsonValue word : state.value()[u"registers"].toArray()) {
                            stop.registers.push_back(word.toString().toULongLong(nullptr, 16));
                        }

@@ -196,6 +196,73 @@ class Tests(Case):
                              *NO_RERUN, *job(PROGRAMS / "schedules"))
         self.assertEqual(values(output, "me + 1"), 2 * values(output, "owner[17]"), output)
 
+    def in_worker(self, script, program, *arguments, options=RARELY, code=0):
+        """Runs the script from the store of item 17 in the fourth step, which worker 1 makes beside MPI calls."""
+        store = line("STORE", "overlap.c")
+        output = self.script(f"break {store} if me == 1 && cell[1][16] == 4; run; wait; focus 0; {script}",
+                             *NO_RERUN, *options, *job(program, *arguments, ranks=1), code=code)
+        self.assertNotRegex(output, "another one|another iteration")
+        return output
+
+    def expect_steps_beside_calls(self, program, *arguments, **settings):
+        here = "expect print me = 1; expect print i = {}; expect print cell[1][{}] = {}; "
+        self.in_worker("reverse-next; " + here.format(17, 17, 3) + "reverse-next; reverse-next; " + here.format(16, 16, 3)
+                       + "delete; next; next; next; " + here.format(17, 16, 4) + "reverse-next; " + here.format(17, 17, 3)
+                       + "origin cell[1][30]; " + here.format(30, 29, 3) + f"present; {FINISH}",
+                       program, *arguments, **settings)
+
+    def test_steps_beside_calls(self):
+        self.expect_steps_beside_calls(self.build("overlap", "-O0"), "regions")
+
+    def test_steps_beside_a_blocked_call(self):
+        self.in_worker("reverse-next; reverse-next; reverse-next; expect print me = 1; expect print i = 16; "
+                       "expect print cell[1][16] = 3; undo; undo; undo; expect print me = 1; expect print i = 17",
+                       self.build("overlap", "-O0"), "regions", "block")
+
+    def test_steps_beside_calls_in_one_region(self):
+        self.expect_steps_beside_calls(self.build("overlap", "-O0"), "one-region", options=OFTEN)
+
+    def test_steps_beside_calls_with_pthreads(self):
+        program = self.build("overlap", "-O0")
+        self.expect_steps_beside_calls(program, "pthreads")
+        self.expect_steps_beside_calls(program, "pthreads", "sleep")
+
+    def test_steps_beside_calls_with_spinning_runtimes(self):
+        self.environment.update(OMP_WAIT_POLICY="active", GOMP_SPINCOUNT="infinite")
+        self.expect_steps_beside_calls(self.build("overlap", "-O0"), "regions")
+
+    def test_libomp_steps_beside_calls(self):
+        self.expect_steps_beside_calls(self.build("overlap", "-O0", compiler="clang"), "regions")
+
+    def test_searches_beside_calls_optimised(self):
+        self.in_worker("origin cell[1][16]; expect print cell[1][15] = 4; expect print cell[1][17] = 3; "
+                       "reverse-next; expect print cell[1][15] = 4; expect print cell[1][16] = 3",
+                       self.build("overlap", "-O3"), "regions")
+
+    def test_earlier_hits_beside_calls(self):
+        store = line("STORE", "overlap.c")
+        self.in_worker(f"delete; break {store} if me == 2 && i == 5 && cell[2][5] == 1; reverse-continue; "
+                       "expect print me = 2; expect print i = 5; expect print cell[2][4] = 2; expect print cell[2][6] = 1",
+                       self.build("overlap", "-O0"), "regions")
+
+    def test_verify_beside_calls(self):
+        """The other worker may still be computing at the stop."""
+        for mode in "regions", "pthreads":
+            output = self.in_worker("verify all 0", self.build("overlap", "-O0"), mode, code=None)
+            self.assertRegex(output, "is verified between events 0 and 4|it has other threads that were still computing")
+
+    def test_crash_beside_calls(self):
+        for options in "crash", "crash,block":
+            self.script(f"run; wait; focus 0; expect print i = 17; {4 * 'reverse-next; '}expect print me = 1; "
+                        "expect print i = 16; expect print cell[1][15] = 4; expect print cell[1][16] = 3",
+                        *NO_RERUN, *RARELY, *job(self.build("overlap", "-O0"), "regions", options, ranks=1))
+
+    def test_restless_thread(self):
+        output = self.script(f"break {line('END', 'overlap.c')}; run; wait; origin total; "
+                             f"expect where 0 {line('TOTAL', 'overlap.c')}",
+                             *NO_RERUN, *RARELY, *job(self.build("overlap", "-O0"), "regions", "restless", ranks=1))
+        self.assertIn("has a thread that works for more than 5 seconds beside the calls of another one", output)
+
     def test_steps_after_callers_have_ended(self):
         """Event 49 begins the third call of step 7."""
         self.script("run; wait exited; point 0 49 before; go alone; focus 0; expect print total = 28; reverse-next; "

@@ -6,6 +6,7 @@
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
+#include "tracelib/format/control/rest_control.h"
 #include "tracelib/format/control/verify_control.h"
 #include "tracelib/format/logs/log_output.h"
 #include "tracelib/format/logs/thread_log.h"
@@ -133,6 +134,7 @@ struct ReplayControl {
 struct PastControl {
     MappingHeader header;
     alignas(kHeaderBytes) ReplayControl replay;
+    RestControl rest;
 };
 
 struct DataControl {

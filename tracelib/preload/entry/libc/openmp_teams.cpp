@@ -4,6 +4,7 @@
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/features/threads/thread_order.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 
 #include <cstdarg>
 #include <utility>
@@ -201,7 +202,13 @@ bool isInTaskTeam() {
 extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word second, const void* caller,
                                                                  unsigned number) {
     constexpr unsigned kFork = 11;
+    constexpr unsigned kLastBarrier = 23;
     constexpr unsigned kFirstOfTasks = 100;
+    if (number <= kFork) {
+        workerRest.noteRegion();
+    } else if (number <= kLastBarrier) {
+        ++threadPhase.barriers;
+    }
     const bool isSerial = SerialTeam::isEnabled();
     const bool hasTaskTeam = !isSerial && (number <= kFork ? needsTaskTeam(caller) : isInTaskTeam());
     if (number >= kFirstOfTasks && !hasTaskTeam && !threadOrder.hasUnorderedTasks() &&

@@ -14,6 +14,7 @@
 #include "tracelib/preload/features/sent/sent.h"
 #include "tracelib/preload/features/threads/local_calls.h"
 #include "tracelib/preload/features/threads/thread_slots.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
@@ -166,8 +167,11 @@ void ReplayLayer::leaveCall() {
         dataLog.replayer.awaitLog();
     }
     setInCall(false);
-    if (isProbe() && m_replay->probe.afterCalls == dataLog.state.position.calls) [[unlikely]] {
-        trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+    if (isProbe()) [[unlikely]] {
+        workerRest.noteCall(dataLog.state.position.calls);
+        if (m_replay->probe.afterCalls == dataLog.state.position.calls) {
+            trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+        }
     }
     if (rank.replays()) {
         checkAssignments(true);

@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/threads/call_turn.h"
 
 #include "tracelib/preload/features/threads/open_call.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
@@ -91,12 +92,16 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
         if (outcome != Outcome::Taken) {
             return outcome;
         }
+        const bool awaitsRest = !threadOrder.isLost() && workerRest.isAwaited();
         if (const std::uint64_t calls = dataLog.replayer.calls();
-            segmentGate.isClosed(calls) || !segmentGate.isSettled()) {
+            awaitsRest || segmentGate.isClosed(calls) || !segmentGate.isSettled()) {
             give();
-            waitOutsideCall([calls] {
+            waitOutsideCall([calls, awaitsRest] {
                 segmentGate.pass(calls);
                 segmentGate.settle();
+                if (awaitsRest) {
+                    workerRest.await();
+                }
             });
             lockCalls();
             hold();

@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/threads/thread_inputs.h"
 
 #include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 namespace stopline::preload {
@@ -61,11 +62,17 @@ bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::by
     return true;
 }
 
-void beginReplayedSleep() {
+void beginReplayedSleep(const void* caller) {
     threadOrder.setWaiting(lastSleepWasExtra);
+    StepCursor cursor = stepCursor;
+    if (const std::optional<ThreadStep> step = threadLog.next(cursor);
+        step && step->kind == ThreadStep::Kind::Slept && step->site == siteOf(caller)) {
+        WorkerRest::beginSleep(cursor.calls);
+    }
 }
 
 void keepPace(const void* caller) {
+    WorkerRest::endSleep();
     if (std::exchange(lastSleepWasExtra, false)) {
         threadOrder.setWaiting(false);
     }

@@ -20,7 +20,7 @@ inline bool exchangeThreadValue(std::uint8_t kind, std::int64_t& value, std::spa
 /// After a sleep. A replay waits until the rank has made the calls that it had made live.
 void keepPace(const void* caller);
 /// A thread that sleeps more often than it did live gives a stalled replay no hope.
-void beginReplayedSleep();
+void beginReplayedSleep(const void* caller);
 
 /// The thread has logged an input at this position of the call stream.
 void logThreadInput(std::uint64_t position);
@@ -31,7 +31,7 @@ const trace::InputRecord* replayThreadInput(std::uint64_t key);
 template <typename Sleep>
 auto pacedSleep(const void* caller, Sleep sleep) {
     if (rank.replays() && threadLog.servesProgram()) {
-        beginReplayedSleep();
+        beginReplayedSleep(caller);
     }
     const auto result = static_cast<decltype(sleep())>(rank.programThreads.repeatableSleep(sleep));
     if (threadLog.servesProgram()) {

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/serial_team.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
@@ -333,7 +334,7 @@ bool ThreadOrder::followCalls(std::uint64_t calls) {
         std::ignore = pause(kCalls, static_cast<std::uint32_t>(seen), kRoundNs);
         const std::uint64_t before = std::exchange(seen, dataLog.replayer.calls());
         polls = seen != before ? m_extraPolls.load() : polls;
-        rounds = seen != before || callLock.isTaken() ? 0 : rounds + 1;
+        rounds = seen != before || callLock.isTaken() || workerRest.holdsCall() ? 0 : rounds + 1;
         runsAhead = rounds == kMostRounds;
     }
     segmentGate.pass(calls);
@@ -362,7 +363,7 @@ bool ThreadOrder::pause(std::uint8_t group, std::uint32_t seen, std::int64_t tim
     if (m_groups[group].turns.load() != seen) {
         return false;
     }
-    if (callLock.isTaken()) {
+    if (callLock.isTaken() || workerRest.holdsCall()) {
         m_stalls.reset();
     }
     return m_stalls.isStalled(turns() + dataLog.replayer.calls(),

@@ -66,6 +66,7 @@ int ThreadSlots::start(const void* caller, Function function, void* argument, Ca
     }
     slot->function = function;
     slot->argument = argument;
+    slot->phase = workerRest.noteThread(caller);
     const auto error = static_cast<int>(create(run, slot));
     if (error != 0) {
         slot->tid = 0;
@@ -76,6 +77,7 @@ int ThreadSlots::start(const void* caller, Function function, void* argument, Ca
 void* ThreadSlots::run(void* slot) {
     auto& own = *static_cast<Slot*>(slot);
     stepCursor = own.cursor;
+    threadPhase = own.phase;
     thread.slot = static_cast<std::uint16_t>(&own - threadSlots.m_slots + 1);
     own.tid = static_cast<int>(kernel(SYS_gettid));
     return own.function(own.argument); // a jump, so the thread's stack has no frame of ours

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/preload/features/threads/thread_log.h"
+#include "tracelib/preload/features/threads/worker_rest.h"
 
 namespace stopline::preload {
 
@@ -21,6 +22,7 @@ class ThreadSlots {
         Function function;
         void* argument;
         StepCursor cursor;
+        trace::ThreadPhase phase;
     };
 
     Slot* claim();
