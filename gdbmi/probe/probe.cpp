@@ -140,8 +140,8 @@ void Probe::endUnderGdb(std::uint64_t call, std::uint64_t hits) {
 }
 
 bool Probe::catchUp(std::uint64_t calls) {
-    holdCallsForThreads(false);
     if (replay().calls < calls) {
+        holdCallsForThreads(false);
         replay().probe.afterCalls = UINT64_MAX;
         replay().probe.beforeCall = calls + 1;
         // The thread with the next call may be in the pause between two of its questions.
@@ -165,10 +165,12 @@ void Probe::fail() const {
 }
 
 void Probe::returnTo(Registers interrupted) {
+    Resumption how{{}, true};
+    how.staysInThread = true;
     do {
-        if (const Trap::Kind kind = run({{}, true}).kind; kind != Trap::Kind::CallEntry &&
-                                                          kind != Trap::Kind::CallExit &&
-                                                          kind != Trap::Kind::OtherThread) {
+        if (const Trap::Kind kind = run(how).kind; kind != Trap::Kind::CallEntry &&
+                                                   kind != Trap::Kind::CallExit &&
+                                                   kind != Trap::Kind::OtherThread) {
             fail();
         }
     } while (registers().pc() != interrupted.pc() || registers().sp() != interrupted.sp());

@@ -409,6 +409,9 @@ bool Tracee::takesOverEnded(const Resumption& how, int silentTicks) const {
     constexpr int kSilentTicks = 5;
     constexpr int kSilentTicksOnTheWay = 100;
     const auto [thread, kind] = m_ended.back();
+    if (how.staysInThread) {
+        return silentTicks >= kSilentTicksOnTheWay;
+    }
     const bool isDue = how.passesCrashes && kind == Trap::Kind::Failure
                            ? silentTicks >= kSilentTicksOnTheWay
                            : silentTicks >= kSilentTicks || how.anyThread ||

@@ -44,6 +44,7 @@ struct Resumption {
     std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
     /// Is preferred to `counted`, if the followed thread stands at its site.
     std::optional<FilteredHits> filtered = {};
+    bool staysInThread = false; ///< it needs no other thread that has crashed or trapped
     bool passesCrashes = false; ///< those of other threads, which may belong to a later segment
 };
 

@@ -246,6 +246,7 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const Fr
             m_pythonModules = PythonComparison::modulesOf(probe->tracee().pid());
         }
         filler.run(*probe, start.firstSegment, end);
+        probe->holdCallsForThreads(false);
         if (!probe->catchUp(m_presentCalls)) {
             throw SearchError("stands in a thread beside which a replay does not repeat the latest calls");
         }

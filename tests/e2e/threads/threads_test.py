@@ -235,9 +235,9 @@ class Tests(Case):
         self.expect_steps_beside_calls(self.build("overlap", "-O0", compiler="clang"), "regions")
 
     def test_searches_beside_calls_optimised(self):
-        self.in_worker("origin cell[1][16]; expect print cell[1][15] = 4; expect print cell[1][17] = 3; "
-                       "reverse-next; expect print cell[1][15] = 4; expect print cell[1][16] = 3",
-                       self.build("overlap", "-O3"), "regions")
+        self.script("run; wait; focus 0; origin cell[1][16]; expect print cell[1][15] = 4; expect print cell[1][16] = 3; "
+                    "origin cell[1][30]; expect print cell[1][29] = 3; expect print cell[1][30] = 2",
+                    *NO_RERUN, *RARELY, *job(self.build("overlap", "-O3"), "regions", "crash", ranks=1))
 
     def test_earlier_hits_beside_calls(self):
         store = line("STORE", "overlap.c")
