@@ -139,6 +139,9 @@ bool Replays::canAfford(Probe& probe) const {
 }
 
 bool Replays::keep(Probe& probe, const Mark& moment) {
+    if (!probe.tracee().hasThreads()) {
+        probe.tracee().adoptThreads(); // a new one may not have had its first stop
+    }
     if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
         moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
         return false;

@@ -108,16 +108,7 @@ RestWatch::State RestWatch::look(int except) {
     constexpr std::int64_t kMostWorkNs = 5'000'000'000;
     std::map<int, std::string> waits;
     bool works = false;
-    // The kernel's list has new threads, but can lack others while one exits.
-    const std::vector<int> traced = m_tracee.otherThreads();
-    std::set<int> ids(traced.begin(), traced.end());
-    ids.insert(m_tracee.followed());
-    std::error_code error;
-    for (const auto& entry :
-         std::filesystem::directory_iterator("/proc/" + std::to_string(m_tracee.pid()) + "/task", error)) {
-        ids.insert(std::stoi(entry.path().filename()));
-    }
-    for (const int id : ids) {
+    for (const int id : m_tracee.allThreads()) {
         if (id == except || m_tracee.isStuck(id)) {
             continue;
         }

@@ -110,11 +110,22 @@ Tracee::~Tracee() {
     }
 }
 
-void Tracee::adoptThreads() {
+// The kernel's list has new threads, but can lack others while one exits.
+std::set<int> Tracee::allThreads() const {
+    const std::vector<int> others = otherThreads();
+    std::set<int> threads(others.begin(), others.end());
+    threads.insert(m_followed);
     std::error_code error;
     for (const auto& entry :
          std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
-        if (const int thread = std::stoi(entry.path().filename()); thread != m_pid) {
+        threads.insert(std::stoi(entry.path().filename()));
+    }
+    return threads;
+}
+
+void Tracee::adoptThreads() {
+    for (const int thread : allThreads()) {
+        if (thread != m_followed) {
             const PtraceCall seize{PTRACE_SEIZE, thread, kTraceOptions};
             if (const int failure = ptraceError(seize); failure != 0 && !isOursOrDead(thread)) {
                 throwPtraceError(seize, failure);
@@ -190,23 +201,29 @@ void Tracee::signalAllThreads(int signal) {
         m_threads[ended.first];
         m_threadStops.emplace_back(ended.first, kInterrupted);
     }
-    // A new thread is not among ours before its first stop.
-    std::error_code error;
-    for (const auto& entry :
-         std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
-        ::syscall(SYS_tgkill, m_pid, std::stoi(entry.path().filename()), signal);
+    for (const int thread : allThreads()) {
+        ::syscall(SYS_tgkill, m_pid, thread, signal);
     }
 }
 
 void Tracee::release() {
     setHardware({});
     m_floatTraps.set(m_followed, 0);
-    for (const auto& thread : m_threads) {
-        interrupt(thread.first);
-        m_floatTraps.set(thread.first, 0);
-        std::ignore = setDebugRegisters(thread.first, {});
-        ::syscall(SYS_tgkill, m_pid, thread.first, SIGSTOP);
-        restartThread(PTRACE_DETACH, thread.first);
+    // gdb cannot attach while any thread is ours, and a thread can start another until it is stopped.
+    std::set<int> released{m_followed};
+    for (std::size_t known = 0; std::exchange(known, released.size()) != released.size();) {
+        for (const int thread : allThreads()) {
+            if (!released.insert(thread).second) {
+                continue;
+            }
+            if (!isStuck(thread)) {
+                interrupt(thread);
+            }
+            m_floatTraps.set(thread, 0);
+            std::ignore = setDebugRegisters(thread, {});
+            ::syscall(SYS_tgkill, m_pid, thread, SIGSTOP);
+            restartThread(PTRACE_DETACH, thread);
+        }
     }
     ::syscall(SYS_tgkill, m_pid, m_followed, SIGSTOP);
     checkedPtrace({PTRACE_DETACH, m_followed});

@@ -96,6 +96,8 @@ class Tracee {
     [[nodiscard]] bool followsWorker() const { return m_followed != m_pid; }
     /// Patches that were removed because other threads hit them.
     [[nodiscard]] const std::vector<Address>& sharedCode() const { return m_sharedCode; }
+    /// With new ones that have not had their first stop.
+    [[nodiscard]] std::set<int> allThreads() const;
     /// Traces the threads that exist by now. Later ones are traced automatically.
     void adoptThreads();
 

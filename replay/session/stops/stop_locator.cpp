@@ -141,8 +141,11 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     // An error may come from a call that is not recorded, and the last event may be another thread's.
     const DeferredGdb* waiting = DeferredGdb::of(*rank->gdb());
     const bool atPythonLine = python && waiting != nullptr && waiting->stopAddress() != 0;
-    if (!atPythonLine && known && inLibrary && (rank->insideCall() || (view.past && rank->gdbDeferred())) &&
-        !timeline.hasThreads(rank->rank())) {
+    const bool stoppedByWorker = rank->lastStop().threadId > 1 &&
+                                 (view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ||
+                                  view.why == StopWhy::Step || view.why == StopWhy::Signal);
+    if (!atPythonLine && !stoppedByWorker && known && inLibrary &&
+        (rank->insideCall() || (view.past && rank->gdbDeferred())) && !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
         const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);

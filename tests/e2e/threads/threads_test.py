@@ -216,7 +216,9 @@ class Tests(Case):
 
     def test_steps_beside_a_blocked_call(self):
         self.in_worker("reverse-next; reverse-next; reverse-next; expect print me = 1; expect print i = 16; "
-                       "expect print cell[1][16] = 3; undo; undo; undo; expect print me = 1; expect print i = 17",
+                       "expect print cell[1][16] = 3; delete; next; expect print cell[1][16] = 4; next; "
+                       f"expect where 0 {line('DAWDLE', 'overlap.c')}; expect print i = 17; {5 * 'undo; '}"
+                       f"expect where 0 {line('STORE', 'overlap.c')}; expect print me = 1; expect print i = 17",
                        self.build("overlap", "-O0"), "regions", "block")
 
     def test_steps_beside_calls_in_one_region(self):

@@ -605,6 +605,7 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
     checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
         replay.probe.memoryCheck = memoryCheck.controlAddress();
+        workerRest.noteCall(dataLog.state.position.calls);
         startProbe(replay);
         memoryCheck.startIfWanted(replay.probe);
     }
@@ -646,6 +647,8 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
         rank.programThreads.yieldTo(atCrash ? crashCheckpoint.finish() : fromWord<void*>(toWord(shown)));
     } else if (crashCheckpoint.accept()) {
         crashCheckpoint.finish(); // there is no checkpoint inside a call, and the crash need not wait
+    } else if (self.isProbe()) {
+        thread.signalPending = true; // it is about to wait for the thread that the seeker has stopped
     }
     rank.signals.unblockReserved(maskAfterHandler(context));
     errno = savedErrno;

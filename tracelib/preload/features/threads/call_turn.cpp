@@ -40,12 +40,13 @@ void logCaller(unsigned slot) {
     dataLog.logger.threadInput(trace::kCallerKey, slot);
 }
 
-/// For a wait without the turn. The seeker may need a checkpoint of another thread's place meanwhile, which
-/// the main thread takes only outside its calls.
+/// For a replay's wait without the turn. Another thread may stop meanwhile, and the main thread takes the
+/// checkpoint of that stop only outside its calls.
 template <typename Wait>
 void waitOutsideCall(Wait wait) {
-    const bool inCall = std::exchange(thread.inCall, thread.inCall && !segmentGate.isInProbe());
+    const bool inCall = std::exchange(thread.inCall, false);
     std::atomic_signal_fence(std::memory_order_seq_cst);
+    takePendingSignal();
     wait();
     std::atomic_signal_fence(std::memory_order_seq_cst);
     thread.inCall = inCall;
@@ -206,7 +207,8 @@ std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool s
         const bool isOwn = replayer.nextCaller() == thread.slot - 1U;
         if (replayer
                 .atEndOfLog()) { // the call ends the replay, so other threads may finish their steps first
-            const bool now = isOwn && !call.begun && !(dataLog.state.isShared() && replayer.isInteractive());
+            const bool hasCompany = dataLog.state.isShared() || workerRest.othersMayWork();
+            const bool now = isOwn && !call.begun && !(hasCompany && replayer.isInteractive());
             return now || stalled ? std::optional(Outcome::Taken) : std::nullopt;
         }
         if ((isOwn || byKey) && replayer.isNext(call, isOwn)) {

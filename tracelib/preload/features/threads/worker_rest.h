@@ -19,6 +19,8 @@ class WorkerRest {
     static void beginSleep(std::uint64_t calls);
     static void endSleep();
 
+    /// The calling thread is in a parallel region, or the program has started threads of its own.
+    [[nodiscard]] bool othersMayWork() const;
     /// True if the calling thread's next call must await().
     [[nodiscard]] bool isAwaited() const;
     void await();
@@ -26,8 +28,6 @@ class WorkerRest {
 
   private:
     using InParallel = int (*)();
-
-    [[nodiscard]] bool othersMayWork() const;
 
     std::atomic<InParallel> m_inParallel{nullptr}; ///< of the OpenMP runtime that has started threads
     std::atomic<bool> m_hasOtherThreads{false};    ///< which are not that runtime's
