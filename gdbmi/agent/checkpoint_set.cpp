@@ -102,7 +102,7 @@ void CheckpointSet::clear() {
     }
 }
 
-void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t call) {
+void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t call, bool inWorker) {
     if (stop == 0 || m_control.interval == 0 || m_control.limit.load() != trace::DataLimit::None ||
         std::ranges::count(m_infos, stop, &CheckpointInfo::stop) != 0) {
         return;
@@ -118,7 +118,9 @@ void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t ca
         }
         // A signal would make a blocking system call fail with EINTR. Idle workers just wait again.
         const long blocked = blockingCall(thread);
-        const bool idles = thread != process && (blocked == SYS_futex || blocked == SYS_sched_yield);
+        const bool waits = blocked == SYS_futex || blocked == SYS_sched_yield;
+        // A replay waits for its log with a timeout, and the kernel restarts that wait after each stop.
+        const bool idles = thread != process ? waits : inWorker && (waits || blocked == SYS_restart_syscall);
         if (thread != process && blocked != -1 && !idles) {
             continue; // the library can copy a sleeping thread without waking it
         }

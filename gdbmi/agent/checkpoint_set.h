@@ -25,7 +25,7 @@ class CheckpointSet {
 
     /// A process that gdb has stopped is about to go on. Has it take a checkpoint first, where that is safe.
     /// `call` is the serial number of the call that it is in, or 0.
-    void markStop(std::uint64_t stop, pid_t process, std::uint64_t call);
+    void markStop(std::uint64_t stop, pid_t process, std::uint64_t call, bool inWorker = false);
 
     /// Starts a process that holds at a marked stop or, if that is unknown, at the event before it.
     PastWay restore(ReplayProcess& process, std::uint64_t event, std::uint64_t stop);

@@ -578,8 +578,10 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
     } else if (frame.channel() == Channel::Rewind) {
         m_shadow.stop();
         trace::ReplayControl& replay = m_past->process().replay();
+        replay.shownThread = unsignedField(fields, "worker", 0);
         m_checkpoints.markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
-                               replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0);
+                               replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
+                               replay.shownThread != 0);
         storeAndWake(replay.interactive, 1);
     } else {
         m_past->handle(frame);

@@ -103,8 +103,8 @@ AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb) {
     return link;
 }
 
-void AgentLink::markStop(quint64 stop) {
-    requestRewind({{"do", "stop"}, {"number", std::to_string(stop)}});
+void AgentLink::markStop(quint64 stop, quint64 worker) {
+    requestRewind({{"do", "stop"}, {"number", std::to_string(stop)}, {"worker", std::to_string(worker)}});
 }
 
 void AgentLink::requestRewind(const Fields& command) {

@@ -143,7 +143,8 @@ class AgentLink : public QObject {
     /// no gdb for it until the request "gdb".
     [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop, bool deferGdb = false);
     /// Call it before the user's command resumes the process, so that it can be restored at this stop.
-    void markStop(quint64 stop);
+    /// `worker` is the pointer of the stopped thread of a past process, unless that is the main one.
+    void markStop(quint64 stop, quint64 worker = 0);
     void requestRewind(const Fields& command); ///< see rewind_protocol.h
     void sendData(DataHeader header, std::string_view bytes);
 

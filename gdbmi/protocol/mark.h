@@ -108,6 +108,7 @@ struct Stop {
     bool watched = false;           ///< the instruction before has changed the first cell
     bool faulted = false;           ///< the instruction at `pc` crashes
     std::uint64_t assignedStop = 0; ///< the number of the checkpoint that has the user's assignment here
+    std::uint64_t number = 0;       ///< tells it from all other stops; 0: it has none
     std::vector<std::uint64_t> registers = {}; ///< in DWARF's order; only in a query, as the next one
     std::vector<Cell> variables = {};
 
@@ -134,7 +135,7 @@ struct Stop {
     }
     auto fields() {
         return std::tie(pc, thread.pointer, python, first, sp, cells, unanswered, watched, faulted,
-                        assignedStop, registers, variables);
+                        assignedStop, number, registers, variables);
     }
 };
 

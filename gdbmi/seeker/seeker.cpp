@@ -72,6 +72,25 @@ Address Seeker::translate(Address address, int from, int to) {
                : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
 }
 
+Mark Seeker::resolve(const Mark& mark) {
+    constexpr std::size_t kMostKept = 4096;
+    if (mark.pending().empty() || mark.stops.back().thread.pointer == 0 || mark.stops.back().number == 0) {
+        return resolveStop(m_inquiry, m_search, mark);
+    }
+    const std::uint64_t number = mark.stops.back().number;
+    if (const auto known = m_workerStops.find(number); known != m_workerStops.end()) {
+        return known->second;
+    }
+    Mark moment = resolveStop(m_inquiry, m_search, mark);
+    if (m_inquiry.doubts.size() == m_inquiry.doubts.count(kSeveralThreads)) {
+        m_workerStops[number] = moment;
+        if (m_workerStops.size() > kMostKept) {
+            m_workerStops.erase(m_workerStops.begin());
+        }
+    }
+    return moment;
+}
+
 void Seeker::perform(const Query& query, Answer& result) {
     using Kind = Query::Kind;
     const QueryContext& context = m_inquiry.context;
@@ -83,7 +102,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         query.kind == Kind::Block) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
-    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
+    const auto stop = [&] { return resolve(query.mark); };
     switch (query.kind) {
     case Kind::Step:
     case Kind::Next:

@@ -316,11 +316,14 @@ void RankProcess::markStop(const Target& stop) {
         m_deferred->await([this, stop] { markStop(stop); });
         return;
     }
-    // A pending signal comes first, and only the main thread can return to its stop.
-    const bool restorable = !stoppedByFailure(m_view) && m_thread == 1 && stop.place == m_view.place &&
+    // A pending signal comes first. The live process is not disturbed for the stop of a worker.
+    const bool inPastWorker = m_view.past && m_thread != 1 && m_thread == m_lastStop.threadId &&
+                              stop.mark.kind == Mark::Kind::Code && !m_link->status().replay.inCall;
+    const quint64 worker = inPastWorker ? stop.mark.stops.back().thread.pointer : 0;
+    const bool restorable = !stoppedByFailure(m_view) && (m_thread == 1 || worker != 0) && stop.place == m_view.place &&
                             !m_lastStop.afterConditionCall &&
                             (stop.mark.kind == Mark::Kind::Code || m_link->status().replay.inCall);
-    m_link->markStop(restorable ? stop.stop : 0);
+    m_link->markStop(restorable ? stop.stop : 0, worker);
 }
 
 void RankProcess::becomePast(const Place& place) {

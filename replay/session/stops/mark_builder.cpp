@@ -66,6 +66,7 @@ Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
         mark.stops.detachBack().line = stop.line;
         return mark;
     }
+    stop.number = newStopNumber();
     const mi::StopCause cause = rank.lastStop().cause;
     stop.first =
         !strayed && cause != mi::StopCause::SignalReceived && cause != mi::StopCause::WatchpointScope;

@@ -208,7 +208,7 @@ class Tests(Case):
         here = "expect print me = 1; expect print i = {}; expect print cell[1][{}] = {}; "
         self.in_worker("reverse-next; " + here.format(17, 17, 3) + "reverse-next; reverse-next; " + here.format(16, 16, 3)
                        + "delete; next; next; next; " + here.format(17, 16, 4) + "reverse-next; " + here.format(17, 17, 3)
-                       + "origin cell[1][30]; " + here.format(30, 29, 3) + f"present; {FINISH}",
+                       + "undo; undo; " + here.format(17, 16, 4) + "origin cell[1][30]; " + here.format(30, 29, 3) + f"present; {FINISH}",
                        program, *arguments, **settings)
 
     def test_steps_beside_calls(self):
@@ -217,7 +217,8 @@ class Tests(Case):
     def test_steps_beside_a_blocked_call(self):
         self.in_worker("reverse-next; reverse-next; reverse-next; expect print me = 1; expect print i = 16; "
                        "expect print cell[1][16] = 3; delete; next; expect print cell[1][16] = 4; next; "
-                       f"expect where 0 {line('DAWDLE', 'overlap.c')}; expect print i = 17; {5 * 'undo; '}"
+                       f"expect where 0 {line('DAWDLE', 'overlap.c')}; expect print i = 17; undo; "
+                       f"expect print i = 16; expect print cell[1][16] = 4; {4 * 'undo; '}"
                        f"expect where 0 {line('STORE', 'overlap.c')}; expect print me = 1; expect print i = 17",
                        self.build("overlap", "-O0"), "regions", "block")
 

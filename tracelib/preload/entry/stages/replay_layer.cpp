@@ -635,7 +635,7 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
             callTurn.leaveMpi();
         }
     } else if (self.concerns(Events::None) && (!thread.inInput || rank.replays())) {
-        const std::uint64_t shown = self.isProbe() ? self.m_replay->shownThread : 0;
+        const std::uint64_t shown = self.isLive() ? 0 : self.m_replay->shownThread;
         const bool atCrash = crashCheckpoint.accept();
         thread.inCall = true;
         if (thread.hasTurn || callTurn.takeBetweenCalls()) {

@@ -94,7 +94,8 @@ void WorkerRest::await() {
          pause.tv_nsec = std::min(pause.tv_nsec + pause.tv_nsec / 16, kLongestPauseNs)) {
         trace::RestControl* control = restControl();
         if (control != nullptr && control->wanted == 0) {
-            kernel(SYS_poll, 0, 0, control->lastCallWaitsMs.load());
+            const timespec wait{static_cast<time_t>(control->lastCallWaitsMs / 1000), 0};
+            kernel(SYS_nanosleep, &wait, 0);
             break;
         }
         if (control != nullptr) {
