@@ -295,12 +295,13 @@ void CheckpointRewinder::restore() {
     }
 }
 
-/// Reverse steps push the checkpoints of earlier stops out, so the seeker restores those too.
+/// Reverse steps push the checkpoints of earlier stops out, so the seeker restores those too. It knows
+/// the stop of a worker if a search has begun there.
 bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& target) const {
     const Mark& mark = target.mark;
     return mark.kind == Mark::Kind::Code && mark.job == m_services.job() && mark.job == m_searchedJob &&
-           mark.isTraceable() && (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End)) &&
-           !hasCheckpoint(live, target);
+           (mark.isTraceable() || mark.stops.back().thread.pointer != 0) &&
+           (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End)) && !hasCheckpoint(live, target);
 }
 
 void CheckpointRewinder::startPast(RankId rank) {
