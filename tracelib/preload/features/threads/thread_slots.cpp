@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/thread_order.h"
+#include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
 
@@ -58,6 +59,9 @@ int ThreadSlots::start(const void* caller, Function function, void* argument, Ca
     Slot* slot = nullptr;
     if (rank.mapPath[0] != '\0' && kindOfCode(caller) != CodeKind::Private) {
         thread.slot = thread.slot == 0 && isMainThread() ? 1 : thread.slot;
+        if (!threadLog.isActive() && rank.replays()) { // the calls so far have had no turns
+            threadOrder.callsHaveReached(dataLog.replayer.calls());
+        }
         threadLog.activate();
         slot = assign(caller);
     }
