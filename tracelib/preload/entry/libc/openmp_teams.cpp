@@ -205,7 +205,7 @@ extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word seco
     constexpr unsigned kLastBarrier = 23;
     constexpr unsigned kFirstOfTasks = 100;
     if (number <= kFork) {
-        workerRest.noteRegion();
+        threadPhase.regions += STOPLINE_NEXT(omp_get_level)() == 0 ? 1 : 0;
     } else if (number <= kLastBarrier) {
         ++threadPhase.barriers;
     }

@@ -48,12 +48,6 @@ trace::ThreadPhase WorkerRest::noteThread(const void* caller) {
             inParallel != nullptr ? &threadPhase.regions : nullptr};
 }
 
-void WorkerRest::noteRegion() const {
-    if (const InParallel inParallel = m_inParallel; inParallel == nullptr || inParallel() == 0) {
-        ++threadPhase.regions;
-    }
-}
-
 bool WorkerRest::othersMayWork() const {
     const InParallel inParallel = m_inParallel;
     return m_hasOtherThreads || (inParallel != nullptr && (thread.slot != 1 || inParallel() != 0));

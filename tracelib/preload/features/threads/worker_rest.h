@@ -11,8 +11,6 @@ class WorkerRest {
   public:
     /// The code at `caller` starts a logged thread. Returns that thread's first phase.
     trace::ThreadPhase noteThread(const void* caller);
-    /// The calling thread starts a parallel region.
-    void noteRegion() const;
     /// In a probe: the rank has completed so many calls.
     void noteCall(std::uint64_t calls);
     /// The calling thread's sleep ends in the segment after so many calls.
