@@ -1,6 +1,10 @@
-"""A vectoriser makes several versions of a loop, and chooses one at run time. gdb breaks only in the first."""
+"""The places of an optimised line that gdb leaves out.
+
+A vectoriser makes several versions of a loop, and gdb breaks only in the first. gdb also loses a statement that begins
+with inlined code of another file, and breaks on a later line instead.
+"""
 import re
-from typing import Any, List
+from typing import Any, Dict, List
 
 import gdb  # type: ignore
 from stopline_processor import target_of_branch
@@ -9,13 +13,24 @@ _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _LONGEST_LOOP = 4096  # bytes
 
 
+def _rows(file: str, line: int) -> Dict[int, bool]:
+    """The addresses of a line in gdb's table, and whether a statement begins there."""
+    table = gdb.execute(f"maintenance info line-table {re.escape(file)}$", to_string=True)
+    rows: Dict[int, bool] = {}
+    for address, mark in re.findall(rf"^\d+ +{line} +(0x\w+)(?: +0x\w+)?( +Y)?", table, re.MULTILINE):
+        rows[int(address, 16)] = rows.get(int(address, 16), False) or bool(mark)
+    return rows
+
+
+def _shows(address: int, file: str, line: int) -> bool:
+    shown = gdb.find_pc_line(address)
+    return bool(shown.line == line and shown.symtab.filename == file)
+
+
 def _statements(place: Any) -> List[int]:
     """The addresses at which the line of a place begins."""
-    table = gdb.execute(f"maintenance info line-table {re.escape(place.symtab.filename)}$", to_string=True)
-    rows = re.findall(rf"^\d+ +{place.line} +(0x\w+)(?: +0x\w+)? +Y", table, re.MULTILINE)
-    found = ((int(row, 16), gdb.find_pc_line(int(row, 16))) for row in rows)
-    return sorted({address for address, shown in found
-                   if shown.line == place.line and shown.symtab.filename == place.symtab.filename})
+    file = place.symtab.filename
+    return sorted(row for row, begins in _rows(file, place.line).items() if begins and _shows(row, file, place.line))
 
 
 def _loop_around(address: int) -> range:
@@ -30,13 +45,40 @@ def _loop_around(address: int) -> range:
     return range(0)
 
 
-def missed(location: str) -> List[int]:
-    """An address in each further loop that executes a line."""
+def _function_at(address: int) -> int:
+    block = gdb.block_for_pc(address)
+    while block.superblock is not None and not block.superblock.is_static:
+        block = block.superblock
+    return int(block.start)
+
+
+def _lost_line(file: str, line: int) -> List[int]:
+    """For a line with code but no statement: its first address in each innermost loop, or else in each function."""
+    rows = _rows(file, line)
+    functions: Dict[int, Dict[range, int]] = {}
+    for row in () if any(rows.values()) else sorted(rows):
+        if _shows(row, file, line):
+            functions.setdefault(_function_at(row), {}).setdefault(_loop_around(row), row)
+    found: List[int] = []
+    for firsts in functions.values():
+        loops = [loop for loop in firsts if loop]
+        innermost = [one for one in loops if not any(other != one and other.stop in one for other in loops)]
+        found += [firsts[loop] for loop in innermost or [range(0)]]
+    return found
+
+
+def missed(location: str) -> Dict[str, Any]:
+    """An address in each further loop that executes a line. `instead`: gdb's own places belong to another line."""
     places = [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
+    line = int(location.rpartition(":")[2])
+    if not any(_shows(place.pc, place.symtab.filename, line) for place in places):
+        lost = [row for file in sorted({place.symtab.filename for place in places}) for row in _lost_line(file, line)]
+        if lost:
+            return {"addresses": lost, "instead": True}
     known = [place.pc for place in places]
     copied = {one.symtab.filename: one for one in places if _COPIES_LOOPS.search(one.symtab.producer or "")}
     for row in sorted(row for place in copied.values() for row in _statements(place)):
         loop = range(0) if row in known else _loop_around(row)
         if loop and not any(address in loop for address in known):
             known.append(row)
-    return known[len(places):]
+    return {"addresses": known[len(places):], "instead": False}

@@ -71,7 +71,8 @@ void insertAtLocation(mi::GdbSession* gdb, const InsertRequest& request, const Q
 
 void insertAtLine(mi::GdbSession* gdb, const InsertRequest& request, const QString& line,
                   const ResultHandler<Insertion>& done) {
-    insertAtLocation(gdb, request, line, [gdb, request, done](const Result<Insertion>& made) {
+    const QString first = request.address != 0 ? u"*0x%1"_s.arg(request.address, 0, 16) : line;
+    insertAtLocation(gdb, request, first, [gdb, request, done](const Result<Insertion>& made) {
         if (!made) {
             done(made);
             return;
@@ -291,9 +292,11 @@ void insertWithCopies(RankProcess* process, const InsertRequest& request,
     mi::callHelper(*process->gdb(), {}, "copies.missed", {request.spec.location},
                    [process, request, done](const Result<QJsonValue>& found) {
                        InsertRequest whole = request;
-                       for (const QJsonValue address : found ? found.value().toArray() : QJsonArray()) {
+                       const QJsonValue places = found ? found.value() : QJsonValue();
+                       for (const QJsonValue address : places[u"addresses"].toArray()) {
                            whole.copies << quint64(address.toInteger());
                        }
+                       whole.address = places[u"instead"].toBool() ? whole.copies.takeFirst() : 0;
                        insertInAnyLanguage(process, whole, done);
                    });
 }

@@ -33,6 +33,7 @@ struct InsertRequest {
     int freeRegisters = int(processor::kDebugRegisters);
     RankProcess* live = nullptr;  ///< of a past process
     QVector<quint64> copies = {}; ///< of the line, in the versions of its loop that gdb leaves out
+    quint64 address = 0;          ///< stands for a line that gdb has lost
 };
 
 struct Insertion {

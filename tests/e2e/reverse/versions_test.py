@@ -15,6 +15,13 @@ class Tests(ReverseCase):
         verbs = f"break {BLEND}; break {BETWEEN}; run; wait; where; " + "continue; wait; where; " * 10
         self.assertEqual(self.places(verbs + "continue; wait exited"), [BLEND] * 8 + [BETWEEN] + [BLEND] * 2)
 
+    def test_line_that_gdb_loses(self) -> None:
+        """The loop has four iterations. gdb 13 alone would break in main."""
+        shift = at("SHIFT", "lost_line.cpp")
+        verbs = f"break {shift}; run; wait; where; " + "continue; wait; where; " * 3 + "reverse-continue; where; "
+        output = self.debug(verbs + "continue; wait; where; continue; wait exited", "lost_line", exact=False)
+        self.assertEqual([answer.split()[1:] for answer in answers(output, "where")], [[shift, "shift"]] * 6)
+
     def test_ignore_count_and_past(self) -> None:
         verbs = (f"break {BLEND}; ignore 1 7; run; wait; where; " + "continue; wait; where; " * 2
                  + f"break {BETWEEN}; " + "reverse-continue; where; " * 3)
