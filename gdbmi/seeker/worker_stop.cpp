@@ -4,6 +4,7 @@
 #include "gdbmi/seeker/step_counter.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 

@@ -205,10 +205,13 @@ class Tests(Case):
         return output
 
     def expect_steps_beside_calls(self, program, *arguments, **settings):
-        here = "expect print me = 1; expect print i = {}; expect print cell[1][{}] = {}; "
-        self.in_worker("reverse-next; " + here.format(17, 17, 3) + "reverse-next; reverse-next; " + here.format(16, 16, 3)
-                       + "delete; next; next; next; " + here.format(17, 16, 4) + "reverse-next; " + here.format(17, 17, 3)
-                       + "undo; undo; " + here.format(17, 16, 4) + "origin cell[1][30]; " + here.format(30, 29, 3) + f"present; {FINISH}",
+        def then(verbs, item, element, value):
+            return (f"{verbs}; expect print me = 1; expect print i = {item}; "
+                    f"expect print cell[1][{element}] = {value}; ")
+
+        self.in_worker(then("reverse-next", 17, 17, 3) + then("reverse-next; reverse-next", 16, 16, 3)
+                       + then("delete; next; next; next", 17, 16, 4) + then("reverse-next", 17, 17, 3)
+                       + then("undo; undo", 17, 16, 4) + then("origin cell[1][30]", 30, 29, 3) + f"present; {FINISH}",
                        program, *arguments, **settings)
 
     def test_steps_beside_calls(self):
@@ -238,21 +241,23 @@ class Tests(Case):
         self.expect_steps_beside_calls(self.build("overlap", "-O0", compiler="clang"), "regions")
 
     def test_searches_beside_calls_optimised(self):
-        self.script("run; wait; focus 0; origin cell[1][16]; expect print cell[1][15] = 4; expect print cell[1][16] = 3; "
+        self.script("run; wait; focus 0; origin cell[1][16]; "
+                    "expect print cell[1][15] = 4; expect print cell[1][16] = 3; "
                     "origin cell[1][30]; expect print cell[1][29] = 3; expect print cell[1][30] = 2",
                     *NO_RERUN, *RARELY, *job(self.build("overlap", "-O3"), "regions", "crash", ranks=1))
 
     def test_earlier_hits_beside_calls(self):
         store = line("STORE", "overlap.c")
         self.in_worker(f"delete; break {store} if me == 2 && i == 5 && cell[2][5] == 1; reverse-continue; "
-                       "expect print me = 2; expect print i = 5; expect print cell[2][4] = 2; expect print cell[2][6] = 1",
+                       "expect print me = 2; expect print i = 5; "
+                       "expect print cell[2][4] = 2; expect print cell[2][6] = 1",
                        self.build("overlap", "-O0"), "regions")
 
     def test_verify_beside_calls(self):
         """The other worker may still be computing at the stop."""
         for mode in "regions", "pthreads":
             output = self.in_worker("verify all 0", self.build("overlap", "-O0"), mode, code=None)
-            self.assertRegex(output, "is verified between events 0 and 4|it has other threads that were still computing")
+            self.assertRegex(output, "is verified between events 0 and 4|has other threads that were still computing")
 
     def test_crash_beside_calls(self):
         for options in "crash", "crash,block":

@@ -647,8 +647,8 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
         rank.programThreads.yieldTo(atCrash ? crashCheckpoint.finish() : fromWord<void*>(toWord(shown)));
     } else if (crashCheckpoint.accept()) {
         crashCheckpoint.finish(); // there is no checkpoint inside a call, and the crash need not wait
-    } else if (self.isProbe()) {
-        thread.signalPending = true; // it is about to wait for the thread that the seeker has stopped
+    } else { // in a probe, it is about to wait for the thread that the seeker has stopped
+        thread.signalPending = thread.signalPending || self.isProbe();
     }
     rank.signals.unblockReserved(maskAfterHandler(context));
     errno = savedErrno;
