@@ -3,6 +3,7 @@
 A vectoriser makes several versions of a loop, and gdb breaks only in the first. gdb also loses a statement that begins
 with inlined code of another file, and breaks on a later line instead.
 """
+import os
 import re
 from typing import Any, Dict, List
 
@@ -15,7 +16,8 @@ _LONGEST_LOOP = 4096  # bytes
 
 def _rows(file: str, line: int) -> Dict[int, bool]:
     """The addresses of a line in gdb's table, and whether a statement begins there."""
-    table = gdb.execute(f"maintenance info line-table {re.escape(file)}$", to_string=True)
+    name = re.sub(r"[.*[\\]", r"\\\g<0>", os.path.basename(file))
+    table = gdb.execute(rf"maintenance info line-table \(^\|/\){name}$", to_string=True)
     rows: Dict[int, bool] = {}
     for address, mark in re.findall(rf"^\d+ +{line} +(0x\w+)(?: +0x\w+)?( +Y)?", table, re.MULTILINE):
         rows[int(address, 16)] = rows.get(int(address, 16), False) or bool(mark)
@@ -24,7 +26,8 @@ def _rows(file: str, line: int) -> Dict[int, bool]:
 
 def _shows(address: int, file: str, line: int) -> bool:
     shown = gdb.find_pc_line(address)
-    return bool(shown.line == line and shown.symtab.filename == file)
+    return bool(shown.line == line and
+                (shown.symtab.filename == file or shown.symtab.fullname().endswith("/" + file.lstrip("/"))))
 
 
 def _statements(place: Any) -> List[int]:
@@ -67,12 +70,21 @@ def _lost_line(file: str, line: int) -> List[int]:
     return found
 
 
+def _places(location: str) -> List[Any]:
+    try:
+        return [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
+    except gdb.error:
+        return []
+
+
 def missed(location: str) -> Dict[str, Any]:
     """An address in each further loop that executes a line. `instead`: gdb's own places belong to another line."""
-    places = [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
-    line = int(location.rpartition(":")[2])
+    name, _, number = location.rpartition(":")
+    line = int(number)
+    places = _places(location)
     if not any(_shows(place.pc, place.symtab.filename, line) for place in places):
-        lost = [row for file in sorted({place.symtab.filename for place in places}) for row in _lost_line(file, line)]
+        files = {place.symtab.filename for place in places} or {name}  # gdb may find no later line either
+        lost = [row for file in sorted(files) for row in _lost_line(file, line)]
         if lost:
             return {"addresses": lost, "instead": True}
     known = [place.pc for place in places]
