@@ -102,7 +102,8 @@ void StatementFrames::adjust(QVector<mi::Frame>& frames) const {
     }
     const quint64 address = first->address;
     const bool isTop = first == frames.begin();
-    image::Statements code = m_lookup(isTop ? address : address - 1);
+    const bool hasCalled = !isTop && std::prev(first)->function != u"<signal handler called>";
+    image::Statements code = m_lookup(hasCalled ? address - 1 : address);
     code.starts.resize(isTop ? code.starts.size() : 0);
     // The frames of one function and those inlined into it. gdb hides calls that have not begun yet.
     const image::CodeLine& line = choose(code, address);

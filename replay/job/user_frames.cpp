@@ -58,7 +58,9 @@ bool LibraryFrames::operator()(const mi::Frame& frame) const {
 }
 
 const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {
-    const auto user = std::ranges::find_if_not(frames, LibraryFrames(frames));
+    const auto user = std::ranges::find_if(frames, [isLibrary = LibraryFrames(frames)](const mi::Frame& one) {
+        return !isLibrary(one) && one.function != u"<signal handler called>";
+    });
     return user == frames.end() ? nullptr : &*user;
 }
 

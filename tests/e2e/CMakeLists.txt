@@ -132,6 +132,7 @@ stopline_script_test(condition condition RANKS 2 PROGRAM ${demo}/rows ERRORS "if
 stopline_script_test(bad_breakpoint bad_breakpoint RANKS 2 PROGRAM ${programs}/trickle 100 100 ERRORS "could not go on: Cannot insert breakpoint .*Cannot access memory at address 0x0")
 stopline_script_test(rounds rounds RANKS 2 PROGRAM ${programs}/rounds)
 stopline_script_test(before_init before_init RANKS 1 PROGRAM ${programs}/neverinit)
+stopline_script_test(interrupted interrupted RANKS 1 PROGRAM ${programs}/interrupted)
 stopline_script_test(inside_call inside_call RANKS 2 PROGRAM ${programs}/reduce)
 stopline_script_test(inside_blocked inside_blocked RANKS 2 PROGRAM ${programs}/barrier)
 stopline_script_test(fortran fortran RANKS 4 PROGRAM ${programs}/ftn)

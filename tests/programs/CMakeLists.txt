@@ -10,7 +10,8 @@ function(stopline_test_programs folder outputs)
     if(arg_CC)
         foreach(name abort barrier blocksigint collectives comms deadlock exitnofinalize leavers freed longrun rounds mpierror neverinit noise
                      nocalls onesided output overwrite p2p persistent probe reduce reexec segv spawn spawns stdin threads trickle unordered
-                     wildcard copies departs rare clocks awaits choices paced payload guarded nobody byaddress pids latethread givesup cut)
+                     wildcard copies departs rare clocks awaits choices paced payload guarded nobody byaddress pids latethread givesup cut
+                     interrupted)
             stopline_mpi_program(${folder}/${name} COMPILER ${arg_CC} SOURCES ${name}.c OPTIONS ${arg_OPTIONS}
                 LIBRARIES -pthread)
             list(APPEND made ${folder}/${name})
