@@ -115,6 +115,10 @@ AddressSpace::AddressSpace(int pid)
     : m_memory(pid),
       m_pagemap(::open(("/proc/" + std::to_string(pid) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)),
       m_mappings(joinHeaps(image::mapsOf(pid))), m_break(startOfBreak(pid)) {
+    // PMIx maps these far from all else, and only in a live rank. Numbers near them are no pointers.
+    std::erase_if(m_mappings, [](const image::Mapping& one) {
+        return one.shared && one.path.find("/pmix-gds-shmem") != std::string::npos;
+    });
     m_cacheKey = findCacheKey();
 }
 
