@@ -21,8 +21,8 @@ inline constexpr const char* kUnevenThreads = "; its threads may share tasks or 
 
 /// A doubt. The probes of the query then wait for no thread.
 inline constexpr const char* kRestlessThread =
-    "has a thread that works for more than 5 seconds beside the calls of another one, so a place in a thread "
-    "may lie in another iteration; --serial-threads avoids that";
+    "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
+    "ended in another iteration; with OpenMP, try --serial-threads";
 
 struct Inquiry {
     trace::DataControl& control;
