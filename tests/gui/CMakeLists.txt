@@ -16,8 +16,8 @@ function(stopline_gui_tests folder)
     list(TRANSFORM suites REPLACE ".*/(.*)_test[.]cpp" "\\1")
     foreach(suite IN LISTS suites)
         add_test(NAME ${folder}.${suite} COMMAND ${target} ${suite})
-        set_tests_properties(${folder}.${suite} PROPERTIES ENVIRONMENT QT_QPA_PLATFORM=offscreen TIMEOUT 300
-            LABELS "gui;${folder}")
+        set_tests_properties(${folder}.${suite} PROPERTIES TIMEOUT 300 LABELS "gui;${folder}"
+            ENVIRONMENT "QT_QPA_PLATFORM=offscreen;FONTCONFIG_FILE=${CMAKE_CURRENT_SOURCE_DIR}/fonts.conf")
     endforeach()
 endfunction()
 
