@@ -442,10 +442,7 @@ void RecordingJob::onLauncherDeadlocked() {
     }
     emit said(QStringLiteral("All ranks have ended, but Open MPI's launcher is deadlocked in its clean-up and is "
                              "killed. The recording is complete."));
-    const int status = m_firstFailed >= 0 ? rankOf(m_firstFailed)->waitStatus : 0;
-    m_ranksExitCode = m_firstFailed < 0 ? 0
-                      : status != -1 && WIFSIGNALED(status) ? 128 + WTERMSIG(status)
-                      : status != -1 && WEXITSTATUS(status) != 0 ? WEXITSTATUS(status) : 1;
+    m_launcherKilled = true;
     signalLauncher(SIGKILL);
 }
 
@@ -456,7 +453,7 @@ void RecordingJob::onLauncherFinished() {
     m_launcherDone = true;
     m_server.close(); // the agents of a dead relay will not return
     m_exitCode = m_startFailed                                     ? 127
-                 : m_ranksExitCode                                 ? *m_ranksExitCode
+                 : m_launcherKilled                                ? m_failureCode
                  : m_launcher.exitStatus() == QProcess::NormalExit ? m_launcher.exitCode()
                                                                    : 128 + m_launcher.exitCode();
     m_patience.start(kPatienceMs);
@@ -476,6 +473,12 @@ void RecordingJob::checkComplete() {
     m_over = true;
     m_fetch.stop();
     m_patience.stop();
+    // Open MPI 4's launcher sometimes crashes when it ends a failed job.
+    if (m_launcher.exitStatus() == QProcess::CrashExit && m_launcher.exitCode() == SIGSEGV && m_failureWeight >= 3 &&
+        m_exitCode != m_failureCode) {
+        m_exitCode = m_failureCode;
+        emit said(QStringLiteral("The launcher has crashed. The exit code is that of the first failure: %1.").arg(failure()));
+    }
     if (m_launcherPid > 0) {
         removeLauncherDirectory(m_launcherPid);
         removeLaunchersParent();

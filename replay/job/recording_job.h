@@ -127,7 +127,8 @@ class RecordingJob : public QObject {
     QElapsedTimer m_clock;
     qint64 m_started = 0; ///< ns since 1970
     int m_exitCode = 0;
-    std::optional<int> m_ranksExitCode; ///< stands for that of a launcher that had to be killed
+    int m_failureCode = 0; ///< of the first failure; stands for that of a launcher that crashes or has to be killed
+    bool m_launcherKilled = false;
     bool m_launcherStopped = false;
     bool m_launcherDone = false;
     bool m_startFailed = false;

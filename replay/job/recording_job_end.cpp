@@ -55,6 +55,11 @@ void RecordingJob::noteFailure(const Rank& rank) {
         ended.waitStatus = rank.waitStatus;
         m_failureWeight = weight;
         m_firstFailed = rank.number;
+        const int status = rank.waitStatus;
+        m_failureCode = own && own->kind == RankEnd::Kind::Abort      ? own->code & 0xff
+                        : status != -1 && WIFSIGNALED(status)         ? 128 + WTERMSIG(status)
+                        : status != -1 && WEXITSTATUS(status) != 0 ? WEXITSTATUS(status)
+                                                                   : 1;
         m_firstFailure = own ? rankEndText(*own) : endText(ended);
     }
 }

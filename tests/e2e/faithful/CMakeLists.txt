@@ -52,7 +52,7 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""
     wildcard:recv inside_failed_call:auto other_exit_code first_failure cancelled thread_polls thread_order
-    launcher_deadlocks)
+    launcher_deadlocks launcher_crashes)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
     wait_for_stopped_ranks)

@@ -52,6 +52,16 @@ def launcher_deadlocks():
     expect(run([STOPLINE, "info", "run.stopline"]), "rank 0 exited with code 3")
 
 
+def launcher_crashes():
+    def crashing(how, code, **environment):
+        return run([STOPLINE, "record", "-o", "run.stopline", f"{PROGRAMS}/orterun", *job(1, "fails", how)[1:]],
+                   code=code, LAUNCHER=LAUNCHER, CRASH="1", **environment)
+
+    expect(crashing("code", 3), "launcher has crashed. .* first failure: rank 0 exited with code 3")
+    expect(crashing("abort", 7), "launcher has crashed. .* first failure: rank 0 called MPI_Abort")
+    crashing("code", 139, OTHER="1")  # no rank has failed, so the crash is the job's failure
+
+
 def crash_while_held():
     record(job(2, "fails", "buffer"))
     out = batch("point 0 5 before; stopline future; go", OPEN, code=1, OTHER="1")

@@ -110,11 +110,8 @@ class Tests(Case):
         self.expect_failure("ERROR")
 
     def test_exit(self) -> None:
-        with self.recording(*job(LATE, STEPS, "exit", ranks=3)) as process:
-            pass
-        self.assertIn("Rank 2 exited with code 5 without MPI_Finalize.", self.printed())
-        # Open MPI 4.1's launcher sometimes crashes when it ends a rank that is in MPI_Finalize.
-        self.assertEqual(process.returncode, 139 if "PMIx_server_finalize" in self.printed() else 5, self.printed())
+        output = self.record(*job(LATE, STEPS, "exit", ranks=3), code=5)
+        self.assertIn("Rank 2 exited with code 5 without MPI_Finalize.", output)
         self.expect_failure("EXIT")
 
     def test_signal_from_outside(self) -> None:

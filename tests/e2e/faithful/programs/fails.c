@@ -47,6 +47,9 @@ int main(int argc, char** argv) {
         MPI_Finalize();
         return other ? 0 : 3;
     }
+    if (strcmp(argv[1], "abort") == 0) {
+        MPI_Abort(MPI_COMM_WORLD, 7);
+    }
     if (strcmp(argv[1], "unprotected") == 0) {
         close(open("/dev/full", O_WRONLY));
         usleep(20000);

@@ -1,6 +1,7 @@
 /* Imitates the deadlock of Open MPI 4's launcher: it runs the launcher that LAUNCHER names, and then waits for
- * a lock for ever. */
+ * a lock for ever. With CRASH in the environment, it crashes instead. */
 #include <semaphore.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,6 +17,9 @@ int main(int argc, char** argv) {
         _exit(127);
     }
     wait(NULL);
+    if (getenv("CRASH") != NULL) {
+        raise(SIGSEGV);
+    }
     sem_t never;
     sem_init(&never, 0, 0);
     return sem_wait(&never);
