@@ -12,6 +12,7 @@
 #include "tracelib/format/control/mpi_family.h"
 #include "tracelib/format/types.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/rank/mpi/predefined.h"
 
 #include <cstdint>
 #include <cstring>
@@ -33,22 +34,6 @@ inline constexpr bool kSpawnsAgents = false;
 
 /// The ABI reserves the numbers below this one for predefined handles.
 inline constexpr std::uintptr_t kFirstUserHandle = 4096;
-
-/// Filled by findPredefined(), because a number is no constant pointer in C++.
-struct Predefined {
-    MPI_Comm world;
-    MPI_Comm self;
-    MPI_Comm commNull;
-    MPI_Request requestNull;
-    MPI_Datatype datatypeNull;
-    MPI_Datatype byte;
-    MPI_Group groupNull;
-    MPI_Message messageNull;
-    MPI_Message messageNoProc;
-    MPI_Info infoNull;
-    MPI_Errhandler errorsReturn;
-    MPI_Op noOperation;
-};
 
 /// The ABI fixes the size of a status, but not where it keeps these.
 struct StatusReaders {

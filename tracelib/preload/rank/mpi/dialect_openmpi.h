@@ -12,6 +12,7 @@
 
 #include "tracelib/format/control/mpi_family.h"
 #include "tracelib/format/types.h"
+#include "tracelib/preload/rank/mpi/predefined.h"
 
 #include <cstdint>
 #include <cstring>
@@ -35,23 +36,7 @@ inline constexpr trace::MpiFamily kMpiFamily = trace::MpiFamily::OpenMpi;
 /// Processes that are spawned have the environment of the launcher, so that agents among them find the window.
 inline constexpr bool kSpawnsAgents = true;
 
-/// Handles of predefined objects. They are addresses in the MPI library: naming them would make every other
-/// program that is started with this library fail to load, so they are looked up.
-struct Predefined {
-    MPI_Comm world;
-    MPI_Comm self;
-    MPI_Comm commNull;
-    MPI_Request requestNull;
-    MPI_Datatype datatypeNull;
-    MPI_Datatype byte;
-    MPI_Group groupNull;
-    MPI_Message messageNull;
-    MPI_Message messageNoProc;
-    MPI_Info infoNull;
-    MPI_Errhandler errorsReturn;
-    MPI_Op noOperation;
-};
-
+/// The handles are addresses in the MPI library. Naming them would keep all other programs from loading this one.
 /// Fills the handles by `lookup(name)`; false when this is not Open MPI.
 template <typename Lookup>
 bool findPredefined(Predefined& p, Lookup lookup) {
