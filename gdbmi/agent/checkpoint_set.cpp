@@ -163,6 +163,20 @@ void CheckpointSet::startAt(ReplayProcess& process, const CheckpointInfo& checkp
 }
 
 PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std::uint64_t stop) {
+    const auto ofStop = [&] {
+        return stop != 0 ? std::ranges::find(m_infos, stop, &CheckpointInfo::stop) : m_infos.end();
+    };
+    // At a worker's stop beside a call, the main thread stands at the call's entry.
+    if (const auto beside = ofStop(); beside != m_infos.end() && beside->event < event) {
+        process.header().threshold = beside->event;
+        process.replay().holdAtCall = beside->position.calls + 1;
+        process.replay().holdEvent = event;
+        if (start(process, static_cast<std::size_t>(beside - m_infos.begin()))) {
+            return PastWay::Stop;
+        }
+        process.header().threshold = kNoThreshold.value();
+        process.replay().holdAtCall = 0;
+    }
     if (const auto inCall = m_stoppedCalls.find(stop); inCall != m_stoppedCalls.end()) {
         process.replay().holdAtCall = inCall->second;
         process.replay().holdEvent = event;
@@ -180,9 +194,8 @@ PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std:
         process.replay().holdAtCall = 0;
     }
     process.header().threshold = event;
-    const auto exact = std::ranges::find(m_infos, stop, &CheckpointInfo::stop);
-    if (stop != 0 && exact != m_infos.end() && exact->event == event &&
-        start(process, static_cast<std::size_t>(exact - m_infos.begin()))) {
+    if (const auto exact = ofStop(); exact != m_infos.end() && exact->event == event &&
+                                     start(process, static_cast<std::size_t>(exact - m_infos.begin()))) {
         return PastWay::Stop;
     }
     startBefore(process, event);

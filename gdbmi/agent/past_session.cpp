@@ -98,6 +98,9 @@ void PastSession::update(const OutputCopy& liveOutput) {
         m_process->fail(kLostGdb);
         ended = trace::PastEnd::Failed;
     }
+    if (ended == trace::PastEnd::Present && m_workers && m_workers->remain(m_process->pid())) {
+        ended = trace::PastEnd::None;
+    }
     const auto text = [](const auto& word) { return std::to_string(word.load()); };
     const bool isUntouched = replay.verify.untouched.load() != 0 && replay.interactive.load() == 0;
     // It counts as alive until the debugger discards it: its end is not the end of the rank.

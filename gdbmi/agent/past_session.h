@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/agent_connection.h"
+#include "gdbmi/agent/busy_workers.h"
 #include "gdbmi/agent/checkpoint_set.h"
 #include "gdbmi/agent/output_copy.h"
 #include "gdbmi/agent/past_gdb.h"
@@ -22,6 +23,8 @@ class PastSession {
     void handle(const Frame& frame);
     /// Reports the state, then relays gdb's output.
     void update(const OutputCopy& liveOutput);
+    /// From now on, the replay does not end at the end of the log until its threads rest.
+    void awaitWorkers() { m_workers.emplace(); }
     /// Keeps the process for a new gdb, or else fails it.
     void onGdbEnded(int status);
 
@@ -34,6 +37,7 @@ class PastSession {
     PastGdb& m_gdb;
     std::unique_ptr<ReplayProcess> m_process;
     PastWay m_way;
+    std::optional<BusyWorkers> m_workers;
     std::string m_lastState;
     std::string m_lastProgress;
     std::int64_t m_lastCheck = 0;

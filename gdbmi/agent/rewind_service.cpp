@@ -575,6 +575,8 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         if (!startGdb(live)) {
             m_past->process().fail("cannot start the gdb of its past process (check ulimit -u)");
         }
+    } else if (textField(fields, "do") == "workers") {
+        m_past->awaitWorkers();
     } else if (frame.channel() == Channel::Rewind) {
         m_shadow.stop();
         trace::ReplayControl& replay = m_past->process().replay();

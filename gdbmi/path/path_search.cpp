@@ -153,11 +153,12 @@ class PathSearch {
     seek::ExecutedPlace placeOfPause() {
         constexpr std::size_t kMostFrames = 256;
         const seek::Stop& stop = m_query.mark.stops.back();
-        if (stop.thread.pointer != 0 || stop.registers.empty()) {
+        if (stop.thread.pointer != 0 || !stop.state.isKnown()) {
             throw SearchError("is not paused in its main thread");
         }
         const seek::ProcessMemory live(m_inquiry.context.live);
-        image::ThreadState thread{stop.registers, [&live](Address address) { return live.word(address); }};
+        image::ThreadState thread{stop.state.registers,
+                                  [&live](Address address) { return live.word(address); }};
         thread.registers.push_back(stop.pc);
         seek::Stack stack;
         for (const image::UnwoundFrame& frame : m_search.image().files().unwind(thread, kMostFrames)) {

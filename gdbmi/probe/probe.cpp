@@ -140,16 +140,25 @@ void Probe::endUnderGdb(std::uint64_t call, std::uint64_t hits) {
     }
 }
 
+void Probe::runOthersToCall(std::uint64_t call) {
+    holdCallsForThreads(false);
+    replay().probe.afterCalls = UINT64_MAX;
+    replay().probe.beforeCall = call;
+    // The thread with the next call may be in the pause between two of its questions.
+    watchRest().await(m_inquiry.tick, [this] { return rest().asker != 0 || hasDueSleeper(replay().calls); });
+}
+
 bool Probe::catchUp(std::uint64_t calls) {
     if (replay().calls < calls) {
-        holdCallsForThreads(false);
-        replay().probe.afterCalls = UINT64_MAX;
-        replay().probe.beforeCall = calls + 1;
-        // The thread with the next call may be in the pause between two of its questions.
-        watchRest().await(m_inquiry.tick,
-                          [this] { return rest().asker != 0 || hasDueSleeper(replay().calls); });
+        runOthersToCall(calls + 1);
     }
     return replay().calls >= calls;
+}
+
+bool Probe::bringMainThreadToCall(std::uint64_t call) {
+    runOthersToCall(call);
+    return replay().calls + 1 == call && m_tracee->isStuck(m_tracee->pid()) &&
+           replay().probe.trap == trace::ProbeTrap::BeforeCall;
 }
 
 void Probe::fail() const {

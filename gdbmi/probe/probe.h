@@ -35,6 +35,8 @@ class Probe {
     [[nodiscard]] std::uint64_t callsBesideThreads() const { return rest().callsBesideThreads.load(); }
     /// Lets the other threads complete so many calls, while the followed one stays. False if they do not.
     bool catchUp(std::uint64_t calls);
+    /// The same, up to the entry of the call with this serial number. False unless the main thread makes it.
+    bool bringMainThreadToCall(std::uint64_t call);
     /// Runs until the handler of the checkpoint signal has returned to the code with these registers.
     void returnTo(Registers interrupted);
     /// Takes a checkpoint for the agent, under a stop number.
@@ -45,6 +47,7 @@ class Probe {
     [[noreturn]] void fail() const;
 
   private:
+    void runOthersToCall(std::uint64_t call);
     [[nodiscard]] trace::RestControl& rest() const { return (*m_block)->rest; }
     [[nodiscard]] RestWatch watchRest();
     /// A thread sleeps, and will go on in this segment or an earlier one.

@@ -21,6 +21,7 @@ struct Features {
 [[nodiscard]] Features features();
 
 extern const std::string_view kSystemCall; ///< the instruction
+extern const unsigned kFlagsOfSystemCall;  ///< DWARF's number of the register in which it leaves the flags
 /// The code of a function that passes its first three arguments to this system call.
 [[nodiscard]] std::string systemCallFunction(long number);
 

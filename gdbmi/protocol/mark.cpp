@@ -35,7 +35,17 @@ bool Mark::isTraceable() const {
     });
 }
 
+bool Mark::endsInKnownWorker() const {
+    return stops.size() > 0 && stops.back().thread.pointer != 0 && stops.back().state.isKnown() &&
+           (stops.back().besideCall || (kind == Kind::Code && !pending().empty()));
+}
+
 Mark Mark::trimmed() const {
+    if (endsBesideCall()) {
+        Mark beside{calls};
+        beside.stops.emplace_back(stops.back());
+        return beside;
+    }
     Mark rest{calls, hops, {}, pending().empty() && stops.size() > 0 ? 1U : 0U};
     for (const Stop& stop : std::span(stops.end() - pending().size() - rest.covered, stops.end())) {
         rest.stops.emplace_back(stop);

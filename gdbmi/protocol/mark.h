@@ -94,6 +94,18 @@ struct PythonLine {
 using FrameVariable = std::pair<int, std::string>;
 using FrameValues = std::map<FrameVariable, std::string>;
 
+/// What tells a visit of an address from the others, if nobody has counted them. Cells have whole words of
+/// four bytes.
+struct StopState {
+    std::vector<std::uint64_t> registers = {}; ///< in DWARF's order
+    Cell frame = {};                           ///< the top of the stack
+    std::vector<Cell> variables = {};
+    std::vector<Cell> counters = {}; ///< of the thread's logged steps, and its trace::ThreadPhase
+
+    [[nodiscard]] bool isKnown() const { return !registers.empty(); }
+    auto fields() { return std::tie(registers, frame, variables, counters); }
+};
+
 /// A stop of gdb, with the facts that tell it from other visits of its address.
 struct Stop {
     Address pc = 0;
@@ -108,9 +120,7 @@ struct Stop {
     bool watched = false;           ///< the instruction before has changed the first cell
     bool faulted = false;           ///< the instruction at `pc` crashes
     std::uint64_t assignedStop = 0; ///< the number of the checkpoint that has the user's assignment here
-    std::uint64_t number = 0;       ///< tells it from all other stops; 0: it has none
-    std::vector<std::uint64_t> registers = {}; ///< in DWARF's order; only in a query, as the next one
-    std::vector<Cell> variables = {};
+    StopState state = {};           ///< of a worker, and of the last stop in a query; otherwise empty
 
     // For gdb. They hold in every job, and are not sent to the seeker.
     std::string condition = {}; ///< of the user's breakpoint
@@ -135,7 +145,7 @@ struct Stop {
     }
     auto fields() {
         return std::tie(pc, thread.pointer, python, first, sp, cells, unanswered, watched, faulted,
-                        assignedStop, number, registers, variables);
+                        assignedStop, state);
     }
 };
 
@@ -185,7 +195,11 @@ struct Mark {
     [[nodiscard]] bool isTraceable() const;
     /// The seeker has found it, and no replay under gdb has counted the visits.
     [[nodiscard]] bool isSought() const { return kind == Kind::Code && stops.back().ordinal == 0; }
-    /// For a query: without the covered stops, except the last one. It shares no stop.
+    [[nodiscard]] bool endsBesideCall() const { return stops.size() > 0 && stops.back().besideCall; }
+    /// It ends at a stop of a worker, which the seeker can find by the worker's state.
+    [[nodiscard]] bool endsInKnownWorker() const;
+    /// For a query: without the covered stops, except the last one. A stop beside a call becomes pending, so
+    /// that the query begins at its worker. It shares no stop.
     [[nodiscard]] Mark trimmed() const;
     /// The thread that is followed at the end of the hops.
     [[nodiscard]] ThreadId threadOfHops() const;

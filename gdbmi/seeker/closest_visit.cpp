@@ -14,31 +14,45 @@ constexpr std::size_t kStateWordBytes = 4;
 constexpr std::uint64_t kStopsOfLookAhead = 20'000;
 constexpr std::uint64_t kSkipsPerStop = 1000;
 
+std::vector<std::uint32_t> wordsOf(const std::vector<std::uint64_t>& registers) {
+    STOPLINE_ASSERT(registers.size() >= processor::kGeneralCount, "a state has all general registers");
+    std::vector<std::uint32_t> words(2UL * processor::kGeneralCount);
+    std::memcpy(words.data(), registers.data(), words.size() * kStateWordBytes);
+    return words;
+}
+
+/// Missing bytes count as 0.
+void append(std::vector<std::uint32_t>& state, const std::string& bytes, std::size_t words) {
+    state.resize(state.size() + words);
+    bytes.copy(reinterpret_cast<char*>(state.data() + state.size() - words), words * kStateWordBytes);
+}
+
 } // namespace
 
-ClosestVisit::ClosestVisit(const Stop& stop, const ProcessMemory& memory,
-                           const std::vector<Address>& counters)
-    : m_sp(stop.registers.at(processor::kSp)), m_counters(counters.size()) {
-    constexpr std::size_t kFrameWords = 128;
-    m_ranges.emplace_back(m_sp - processor::kRedZone, kFrameWords);
-    for (const Cell& cell : stop.variables) {
-        m_ranges.emplace_back(cell.address, (cell.bytes.size() + kStateWordBytes - 1) / kStateWordBytes);
+ClosestVisit::ClosestVisit(const StopState& wanted)
+    : m_sp(wanted.registers.at(processor::kSp)), m_wanted(wordsOf(wanted.registers)),
+      m_counters(wanted.counters.size()) {
+    const auto add = [this](const Cell& cell) {
+        STOPLINE_ASSERT(cell.bytes.size() % kStateWordBytes == 0, "a state has whole words");
+        m_ranges.emplace_back(cell.address, cell.bytes.size() / kStateWordBytes);
+        append(m_wanted, cell.bytes, m_ranges.back().second);
+    };
+    add(wanted.frame);
+    for (const Cell& cell : wanted.variables) {
+        if (cell.bytes.size() == kStateWordBytes &&
+            cell.address - wanted.frame.address < wanted.frame.bytes.size()) {
+            m_smallVariables.insert(m_wanted.size());
+        }
+        add(cell);
     }
-    for (const Address counter : counters) {
-        m_ranges.emplace_back(counter, 1);
-    }
-    m_wanted = stateOf(stop.registers, memory);
+    std::ranges::for_each(wanted.counters, add);
 }
 
 ClosestVisit::State ClosestVisit::stateOf(const std::vector<std::uint64_t>& registers,
                                           const ProcessMemory& memory) const {
-    STOPLINE_ASSERT(registers.size() >= processor::kGeneralCount, "a state has all general registers");
-    State state(2UL * processor::kGeneralCount);
-    std::memcpy(state.data(), registers.data(), state.size() * kStateWordBytes);
+    State state = wordsOf(registers);
     for (const auto& [address, words] : m_ranges) {
-        const std::string bytes = memory.read(address, words * kStateWordBytes);
-        state.resize(state.size() + words);
-        bytes.copy(reinterpret_cast<char*>(state.data() + state.size() - words), bytes.size());
+        append(state, memory.read(address, words * kStateWordBytes), words);
     }
     return state;
 }
@@ -85,6 +99,12 @@ bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const Proces
 /// While words differ, the longer look can reach the next iteration of an outer loop.
 void ClosestVisit::skip(std::uint64_t visits) {
     m_since += m_differing.empty() ? visits * kSkipsPerStop : visits;
+}
+
+bool ClosestVisit::missesVariable() const {
+    return m_unstable && std::ranges::any_of(m_differing, [this](std::size_t word) {
+               return m_smallVariables.contains(word);
+           });
 }
 
 bool ClosestVisit::settled() const {

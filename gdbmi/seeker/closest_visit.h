@@ -12,8 +12,8 @@ namespace stopline::seek {
 /// to visit.
 class ClosestVisit {
   public:
-    /// `memory` is that of the stopped process. Each word at `counters` outweighs all others.
-    ClosestVisit(const Stop& stop, const ProcessMemory& memory, const std::vector<Address>& counters);
+    /// Each counter outweighs all other words.
+    explicit ClosestVisit(const StopState& wanted);
 
     /// True if this visit is the closest so far. The registers are in DWARF's order.
     bool add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory);
@@ -26,6 +26,9 @@ class ClosestVisit {
     [[nodiscard]] std::int64_t distance() const { return m_distance; }
     /// The closest visit has the stop's counters.
     [[nodiscard]] bool matchesCounters() const { return m_distance < std::ssize(m_wanted); }
+    /// At the closest visit, a small variable of the frame is not as at the stop, and later visits differ
+    /// too.
+    [[nodiscard]] bool missesVariable() const;
     [[nodiscard]] bool certain() const { return !m_tied && (!settled() || m_differing.empty()); }
 
   private:
@@ -40,10 +43,11 @@ class ClosestVisit {
     std::vector<std::pair<Address, std::size_t>> m_ranges; ///< with their numbers of words
     State m_wanted;
     State m_closest;
-    std::size_t m_counters;                ///< the last words of a state
-    std::int64_t m_distance = 0;           ///< the sum of the weights of the next member
-    std::vector<std::size_t> m_differing;  ///< words of m_closest
-    std::set<std::size_t> m_everDiffering; ///< words of any visit
+    std::set<std::size_t> m_smallVariables; ///< their words; they cannot be pointers
+    std::size_t m_counters;                 ///< the last words of a state
+    std::int64_t m_distance = 0;            ///< the sum of the weights of the next member
+    std::vector<std::size_t> m_differing;   ///< words of m_closest
+    std::set<std::size_t> m_everDiffering;  ///< words of any visit
     std::optional<expression::Term> m_filter;
     std::uint64_t m_since = 0; ///< visits after the closest, weighted by their cost
     bool m_tied = false;

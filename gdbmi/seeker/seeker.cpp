@@ -72,23 +72,19 @@ Address Seeker::translate(Address address, int from, int to) {
                : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
 }
 
-Mark Seeker::resolve(const Mark& mark) {
-    constexpr std::size_t kMostKept = 4096;
-    if (mark.pending().empty() || mark.stops.back().thread.pointer == 0 || mark.stops.back().number == 0) {
-        return resolveStop(m_inquiry, m_search, mark);
+void Seeker::takeCheckpoint(const Query& query) {
+    const Mark moment = resolveStop(m_inquiry, m_search, query.mark);
+    const bool inWorker = !query.mark.pending().empty() && query.mark.stops.back().thread.pointer != 0;
+    if (inWorker && m_inquiry.doubts.size() != m_inquiry.doubts.count(kSeveralThreads)) {
+        throw SearchError("cannot tell its stop from other visits in a replay");
     }
-    const std::uint64_t number = mark.stops.back().number;
-    if (const auto known = m_workerStops.find(number); known != m_workerStops.end()) {
-        return known->second;
+    const auto probe = m_replays.reach(moment);
+    probe->catchUp(query.mark.calls);
+    // The past process enters the call, and so gets to its event.
+    if (inWorker && probe->event() < query.nearEvent && !probe->bringMainThreadToCall(query.mark.calls + 1)) {
+        throw SearchError("does not come to the call beside its stop in a replay");
     }
-    Mark moment = resolveStop(m_inquiry, m_search, mark);
-    if (m_inquiry.doubts.size() == m_inquiry.doubts.count(kSeveralThreads)) {
-        m_workerStops[number] = moment;
-        if (m_workerStops.size() > kMostKept) {
-            m_workerStops.erase(m_workerStops.begin());
-        }
-    }
-    return moment;
+    probe->publishCheckpoint(query.stop);
 }
 
 void Seeker::perform(const Query& query, Answer& result) {
@@ -102,7 +98,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         query.kind == Kind::Block) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
-    const auto stop = [&] { return resolve(query.mark); };
+    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
     switch (query.kind) {
     case Kind::Step:
     case Kind::Next:
@@ -168,12 +164,9 @@ void Seeker::perform(const Query& query, Answer& result) {
                           ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
                           : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
         break;
-    case Kind::Checkpoint: {
-        const auto probe = m_replays.reach(stop());
-        probe->catchUp(query.mark.calls); // the debugger checks the event
-        probe->publishCheckpoint(query.stop);
+    case Kind::Checkpoint:
+        takeCheckpoint(query);
         break;
-    }
     case Kind::Visits:
         findVisits(m_inquiry, m_search, query, result);
         break;

@@ -19,7 +19,7 @@ class Seeker {
 
   private:
     void perform(const Query& query, Answer& result);
-    [[nodiscard]] Mark resolve(const Mark& mark);
+    void takeCheckpoint(const Query& query);
     [[nodiscard]] Address translate(Address address, int from, int to);
 
     Inquiry& m_inquiry;
@@ -27,8 +27,6 @@ class Seeker {
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};
-    /// By Stop::number. They are found by the state of their process, which is gone when a search is undone.
-    std::map<std::uint64_t, Mark> m_workerStops;
 };
 
 } // namespace stopline::seek

@@ -4,7 +4,6 @@
 #include "gdbmi/processor/restoration.h"
 #include "gdbmi/seeker/closest_visit.h"
 #include "gdbmi/seeker/python_search.h"
-#include "gdbmi/seeker/step_counter.h"
 #include "gdbmi/seeker/thread_search.h"
 #include "gdbmi/seeker/worker_stop.h"
 
@@ -131,10 +130,7 @@ class StopResolver {
         }
         std::optional<Mark> closest;
         const auto probe = m_search.replays().reach(from);
-        const ProcessMemory shown(m_inquiry.shown());
-        ClosestVisit visits(stop, shown,
-                            hasThreads() ? stepCountersOf(*probe, shown, probe->registers().threadPointer())
-                                         : std::vector<Address>());
+        ClosestVisit visits(stop.state);
         const Module module = m_search.image().moduleAt(stop.pc);
         // libgomp makes its own system calls.
         const bool mayWait =
@@ -159,8 +155,9 @@ class StopResolver {
             }
             walk.setFilter(pc, visits.filter());
         }
-        return closest ? std::optional(
-                             Match{*closest, visits.distance(), visits.matchesCounters(), visits.certain()})
+        // Threads that share an atomic counter can divide their work in another way.
+        const bool certain = visits.certain() && !(stop.thread.pointer != 0 && visits.missesVariable());
+        return closest ? std::optional(Match{*closest, visits.distance(), visits.matchesCounters(), certain})
                        : std::nullopt;
     }
 
@@ -197,9 +194,9 @@ class StopResolver {
                               "breakpoint before the crash");
         }
         const auto registers = probe->registers().inDwarfOrder();
-        for (std::size_t i = 0; i < 2 && i < stop.registers.size(); ++i) {
-            if (registers[i] != stop.registers[i] &&
-                std::max(registers[i], stop.registers[i]) <= UINT32_MAX) {
+        for (std::size_t i = 0; i < 2 && i < stop.state.registers.size(); ++i) {
+            if (registers[i] != stop.state.registers[i] &&
+                std::max(registers[i], stop.state.registers[i]) <= UINT32_MAX) {
                 m_inquiry.doubts.insert(
                     "crashes with other registers in the replay, perhaps in another iteration");
             }
@@ -298,7 +295,7 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
         return counted;
     }
     const Stop& stop = mark.stops.back();
-    const bool hasState = !stop.registers.empty();
+    const bool hasState = stop.state.isKnown();
     if (const Address thread = stop.thread.pointer;
         hasState && !stop.python.present && (thread != 0 || changesThread(counted))) {
         return thread != 0 ? resolver.matchInWorker(mark.calls, stop)

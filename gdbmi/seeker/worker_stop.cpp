@@ -1,9 +1,9 @@
 #include "gdbmi/seeker/worker_stop.h"
 
 #include "gdbmi/diagnostics/assertion.h"
-#include "gdbmi/seeker/step_counter.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace stopline::seek {
@@ -14,15 +14,13 @@ std::uint64_t WorkerStop::boundAt(std::uint64_t segment) const {
     if (beside == 0 || !probe->settleThreads()) {
         return segment;
     }
-    const ProcessMemory shown(m_inquiry.shown());
-    const auto isBehind = [&](Address counter) {
-        constexpr std::uint64_t kBytes = 4;
-        return static_cast<std::int32_t>(probe->memory().word(counter, kBytes) -
-                                         shown.word(counter, kBytes)) < 0;
+    const auto isBehind = [&](const Cell& counter) {
+        std::uint32_t atStop = 0;
+        std::memcpy(&atStop, counter.bytes.data(), std::min(sizeof atStop, counter.bytes.size()));
+        return static_cast<std::int32_t>(probe->memory().word(counter.address, sizeof atStop) - atStop) < 0;
     };
-    const bool comesLater =
-        probe->tracee().hasThread(m_stop.thread.pointer) &&
-        std::ranges::any_of(stepCountersOf(*probe, shown, m_stop.thread.pointer), isBehind);
+    const bool comesLater = probe->tracee().hasThread(m_stop.thread.pointer) &&
+                            std::ranges::any_of(m_stop.state.counters, isBehind);
     return comesLater ? segment : segment - beside;
 }
 

@@ -426,6 +426,7 @@ QString Approach::note() const {
         {m_starts, ": at the start; the exact place before MPI_Init cannot be found again"},
         {m_rounds, ": the line is that of the old place, but whether the values are cannot be told: it may be another round of a loop"},
         {m_otherThread, ": another thread has come to the old place"},
+        {m_withoutWorker, kWorkerElsewhere},
         {m_unblocked, ": MPI completed the call without waiting, so the place is after the call"}};
     QStringList notes;
     for (const auto& [ranks, text] : all) {
@@ -439,6 +440,10 @@ QString Approach::note() const {
 void Approach::there(RankProcess* rank) {
     const Target& target = targetOf(rank->rank());
     const ArrivalMismatch mismatch = rank->ended() ? ArrivalMismatch() : checkArrival(target, rank->view(), rank->observedStop());
+    if (target.mark.kind == Mark::Kind::Inside && target.mark.endsBesideCall()) {
+        of(rank).approximate = true;
+        m_withoutWorker << rank->rank();
+    }
     if (mismatch.onlyThread) {
         of(rank).approximate = true;
         m_otherThread << rank->rank();

@@ -15,6 +15,9 @@
 
 namespace stopline::replay {
 
+/// The note for ranks whose stop beside a call was not found again.
+inline constexpr const char* kWorkerElsewhere = ": the place is the call of the old stop, but the thread that had stopped is elsewhere";
+
 /// Thresholds do the work: ranks run at full speed, hold (with MPI progressing) at their event and are let into the stop
 /// function together, when all have arrived or when each that has not is inside a call whose partner stands at its place.
 /// No user breakpoint may be inserted while this lasts.
@@ -127,6 +130,7 @@ class Approach : public QObject {
     QVector<RankId> m_early;  ///< stay at their event, as they did not pass their place again
     QVector<RankId> m_rounds; ///< perhaps in another round of a loop
     QVector<RankId> m_otherThread;
+    QVector<RankId> m_withoutWorker;
     QVector<RankId> m_unsignalled;
     QVector<RankId> m_unblocked; ///< stand after the call in which they were to wait
     QVector<RankId> m_starts; ///< at the start of main, or before it, in place of somewhere before MPI_Init

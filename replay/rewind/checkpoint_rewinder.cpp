@@ -41,7 +41,9 @@ Relation relationOf(const Target& target, const RankProcess& live, const Target&
     const bool logs = live.link()->rewindState().limit == trace::DataLimit::None;
     const bool atEvent = (live.link()->status().replay.inCall || !logs) && !stoppedByFailure(view) &&
                          (view.insideMpi || live.link()->status().inHold);
-    return atEvent && (kind == Kind::Event || kind == Kind::Inside) ? Relation::Present : Relation::Behind;
+    return atEvent && (kind == Kind::Event || kind == Kind::Inside) && !target.mark.endsInKnownWorker()
+               ? Relation::Present
+               : Relation::Behind;
 }
 
 bool isSameStop(Target one, const Target& other) {
@@ -49,6 +51,10 @@ bool isSameStop(Target one, const Target& other) {
     one.alone = other.alone;
     one.stop = one.mark.kind == Mark::Kind::Event && !one.place.inside ? other.stop : one.stop;
     return one == other;
+}
+
+void addNote(QString& notes, const QString& note) {
+    notes += (notes.isEmpty() || note.isEmpty() ? QString() : QStringLiteral("; ")) + note;
 }
 
 bool hasCheckpoint(const RankProcess& live, const Target& target) {
@@ -295,13 +301,18 @@ void CheckpointRewinder::restore() {
     }
 }
 
-/// Reverse steps push the checkpoints of earlier stops out, so the seeker restores those too. It knows
-/// the stop of a worker if a search has begun there.
+/// The stop of a worker in the live rank has no checkpoint. Reverse steps push the checkpoints of earlier
+/// stops out, so the seeker restores those too.
 bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& target) const {
     const Mark& mark = target.mark;
-    return mark.kind == Mark::Kind::Code && mark.job == m_services.job() && mark.job == m_searchedJob &&
-           (mark.isTraceable() || mark.stops.back().thread.pointer != 0) &&
-           (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End)) && !hasCheckpoint(live, target);
+    if (mark.job != m_services.job() || hasCheckpoint(live, target)) {
+        return false;
+    }
+    if (mark.endsInKnownWorker()) {
+        return mark.stops.back().assignment == 0;
+    }
+    return mark.kind == Mark::Kind::Code && mark.job == m_searchedJob && mark.isTraceable() &&
+           (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End));
 }
 
 void CheckpointRewinder::startPast(RankId rank) {
@@ -319,6 +330,7 @@ void CheckpointRewinder::startPast(RankId rank) {
     if (RankProcess& live = *m_ranks.live(rank); asksSeeker(live, targetOf(rank))) {
         seek::Query query{seek::Query::Kind::Checkpoint, {}, targetOf(rank).mark.trimmed()};
         query.stop = targetOf(rank).stop;
+        query.nearEvent = targetOf(rank).place.event.value();
         SeekClient::of(live).ask(query, start);
     } else {
         start({});
@@ -373,14 +385,23 @@ void CheckpointRewinder::ended(RankProcess* rank) {
 void CheckpointRewinder::runOn() {
     enter(Stage::RunningOn);
     std::vector<RankProcess*> running;
+    std::vector<Target> targets = m_request.to;
+    QVector<RankId> withoutWorker;
     for (RankProcess* rank : m_ranks.processes()) {
         if (!stateOf(rank->rank()).restored) {
             continue;
         }
-        const Target& target = targetOf(rank->rank());
+        Target& target = targets[std::size_t(rank->rank().value())];
         const agent::PastWay way = rank->link()->status().replay.way;
+        const bool beside = target.mark.endsBesideCall();
+        if (beside && way == agent::PastWay::Stop) {
+            target.mark.kind = Mark::Kind::Code; // the main thread is in its call, and the worker follows
+        } else if (beside) {
+            withoutWorker << rank->rank();
+            stateOf(rank->rank()).arrival.exact = false;
+        }
         const Mark::Kind kind = target.mark.kind;
-        if (way == agent::PastWay::Call ||
+        if (way == agent::PastWay::Call || (beside && way != agent::PastWay::Stop) ||
             (kind != Mark::Kind::Code && kind != Mark::Kind::Start && kind != Mark::Kind::Signal)) {
             if (target.place.inside) {
                 rank->showInsideCall();
@@ -400,7 +421,10 @@ void CheckpointRewinder::runOn() {
         }
         running.push_back(rank);
     }
-    m_approach = new Approach(m_services.recording(), m_request.to, this);
+    if (!withoutWorker.isEmpty()) {
+        addNote(m_note, rankListText(withoutWorker) + QLatin1String(kWorkerElsewhere));
+    }
+    m_approach = new Approach(m_services.recording(), std::move(targets), this);
     connect(m_approach, &Approach::finished, this, &CheckpointRewinder::onRanOn);
     m_approach->runOnFrom(running);
 }
@@ -412,11 +436,19 @@ void CheckpointRewinder::onRanOn(const RewindOutcome& result) {
     }
     RewindOutcome outcome;
     outcome.ok = result.ok;
-    outcome.text =
-        m_note + (m_note.isEmpty() || result.text.isEmpty() ? QString() : QStringLiteral("; ")) + result.text;
+    outcome.text = m_note;
+    addNote(outcome.text, result.text);
     for (std::size_t i = 0; i < m_states.size(); ++i) {
-        if (m_states[i].restored) {
-            m_states[i].arrival.exact = result.arrivals[i].exact;
+        RankArrival& arrival = m_states[i].arrival;
+        if (!m_states[i].restored) {
+            continue;
+        }
+        arrival.exact = arrival.exact && result.arrivals[i].exact;
+        if (RankProcess* past = m_pasts.process(RankId(std::int32_t(i)));
+            past != nullptr && arrival.exact && arrival.target.place.inside &&
+            arrival.target.mark.endsBesideCall()) {
+            past->showInsideCall();
+            past->setWhy(arrival.target.why);
         }
     }
     if (result.retry) {

@@ -74,7 +74,8 @@ void ReExecution::continueJob(const RewindRequest& request) {
     std::vector<bool> stays;
     for (std::size_t i = 0; i < request.to.size(); ++i) {
         const Target& to = request.to[i];
-        const bool findable = to.mark.kind == Mark::Kind::Code || to.mark.kind == Mark::Kind::Start;
+        const bool findable =
+            to.mark.kind == Mark::Kind::Code || to.mark.kind == Mark::Kind::Start || to.mark.endsBesideCall();
         const RankProcess* rank = m_ranks.live(RankId(std::int32_t(i)));
         stays.push_back(rank != nullptr && findable && request.from[i] == to &&
                         rank->view().place == to.place);

@@ -1,6 +1,7 @@
 """What the seeker needs from gdb: the state at a stop, addresses of breakpoints, and their conditions."""
 import contextlib
 import re
+import sys
 from typing import Any, Dict, Iterator, List
 
 import gdb  # type: ignore
@@ -9,10 +10,12 @@ import stopline_breakpoints
 from stopline_fortran import in_fortran, qualify
 from stopline_names import frame_variables
 from stopline_origin import Cell, cell_of, is_scalar, try_read
-from stopline_processor import DWARF_REGISTERS, is_plain_store, register, thread_pointer
+from stopline_processor import DWARF_REGISTERS, RED_ZONE, is_plain_store, register, thread_pointer
 from stopline_statements import references
 
 _MOST_CELLS = 32
+_WORD = 4
+_FRAME_BYTES = 512
 
 
 def store_before(function: int, after: int) -> int:
@@ -22,15 +25,53 @@ def store_before(function: int, after: int) -> int:
     return int(last["addr"]) if is_plain_store(last["asm"]) and last["addr"] + last["length"] == after else 0
 
 
-def state() -> Dict[str, Any]:
-    """The registers, and the scalars of the innermost frame."""
+def _words(address: int, size: int) -> List[Cell]:
+    """A cell of whole words, or none if the memory cannot be read."""
+    try:
+        data = bytes(gdb.selected_inferior().read_memory(address, -(-size // _WORD) * _WORD))
+    except gdb.error:
+        return []
+    return [{"address": address, "bytes": data.hex()}]
+
+
+def _pointer_at(address: int) -> int:
+    return int.from_bytes(gdb.selected_inferior().read_memory(address, 8), sys.byteorder)
+
+
+def _in_own_storage(offset_name: str) -> int:
+    """0 before the rank's first thread, and with an old preloaded library."""
+    try:
+        address = gdb.execute(f"with language c -- output/x &{offset_name}", to_string=True)
+    except gdb.error:
+        return 0
+    offset = _pointer_at(int(address, 16))
+    return (thread_pointer() + offset) % 2 ** 64 if offset else 0
+
+
+def _counters(birth: int, barriers: int, regions: int, regions_of_team: int) -> Iterator[int]:
+    phase, steps = _in_own_storage("stopline_phase_offset"), _in_own_storage("stopline_step_offset")
+    if phase:
+        yield from (phase + birth, phase + barriers, _pointer_at(phase + regions_of_team) or phase + regions)
+    if steps:
+        yield steps
+
+
+def registers() -> List[str]:
+    return [f"{register(name):x}" for name in DWARF_REGISTERS]
+
+
+def state(phase_offsets: List[int]) -> Dict[str, Any]:
+    """A seek::StopState. The offsets are those of the members of trace::ThreadPhase."""
     frame = gdb.newest_frame()
-    cells = []
+    variables: List[Cell] = []
     for symbol in frame_variables():
         with contextlib.suppress(gdb.error, ValueError):
-            cells.append(cell_of(symbol.name, symbol.value(frame)))
-    return {"registers": [f"{register(name):x}" for name in DWARF_REGISTERS],
-            "cells": cells[:_MOST_CELLS]}
+            cell = cell_of(symbol.name, symbol.value(frame))
+            variables += _words(cell["address"], len(cell["bytes"]) // 2)
+    return {"registers": registers(),
+            "frame": _words(register("sp") - RED_ZONE, _FRAME_BYTES),
+            "variables": variables[:_MOST_CELLS],
+            "counters": [cell for address in _counters(*phase_offsets) for cell in _words(address, _WORD)]}
 
 
 def condition_cells(condition: str) -> List[Cell]:

@@ -55,6 +55,7 @@ constexpr std::pair<const char*, unsigned> kRegisterStates[] = {
 } // namespace
 
 const std::string_view kSystemCall = "\x0f\x05";
+const unsigned kFlagsOfSystemCall = 11;
 
 Features features() {
     Features found{{"x86-64"}, {}};

@@ -2,6 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/rewind/rewind_control.h"
+#include "replay/rewind/same_state.h"
 #include "replay/session/control/restart_guard.h"
 #include "replay/session/control/rewind_operation.h"
 #include "replay/session/core/core.h"
@@ -61,6 +62,11 @@ bool PastRunner::leaveStop(RankProcess* rank, Verb verb, std::function<void()> r
         rank->showRunning(); // the replay is not worth the start of a gdb
         m_pasts.endLater(rank, trace::PastEnd::Present, {});
         return false;
+    }
+    if (const RankArrival* present = m_pasts.present(rank->rank());
+        rank->view().past && present != nullptr && present->target.mark.endsInKnownWorker() &&
+        !passesUnseen(rank->rank())) {
+        rank->link()->requestRewind({{"do", "workers"}});
     }
     const auto index = std::size_t(rank->rank().value());
     rank->markStop(index < m_targets.all().size() ? m_targets.all()[index] : Target());
@@ -209,12 +215,31 @@ bool PastRunner::interceptStop(RankProcess* rank) {
         showPresent(rank->rank());
         return true;
     }
+    if (sameCode && !signalled && present.endsInKnownWorker() && here.stops.size() > 0 &&
+        here.stops.back().pc == present.stops.back().pc) {
+        showUnlessPresent(rank);
+        return true;
+    }
     if (signalled) {
         rank->showRunning();
         m_pasts.endLater(rank, trace::PastEnd::Failed,
                          tr("got %1 in the replay").arg(rank->lastStop().signalName));
     }
     return signalled;
+}
+
+/// Beside the calls of another thread, a worker's visits have other ordinals in each process.
+void PastRunner::showUnlessPresent(RankProcess* past) {
+    const RankId rank = past->rank();
+    const seek::StopList here = m_targets.all()[std::size_t(rank.value())].mark.stops;
+    const seek::StopList present = m_pasts.present(rank)->target.mark.stops;
+    m_stopHandler.showLaterUnless(past, [this, rank, here, present] {
+        const bool isPresent = isSameState(here.back().state, present.back().state);
+        if (isPresent) {
+            showPresent(rank);
+        }
+        return isPresent;
+    });
 }
 
 void PastRunner::fail(RankProcess* past, const QString& why) {

@@ -47,6 +47,7 @@ class PastRunner : public QObject {
     /// `process` goes on with the command that `before` was performing.
     void carryOn(RankProcess* process, const RankProcess& before);
     void catchUp(RankProcess* past);
+    void showUnlessPresent(RankProcess* past);
     void takeOver(RankProcess* past);
     /// Makes the live process current where it has been waiting.
     void showPresent(RankId rank);

@@ -253,15 +253,15 @@ void ReplayVerifier::ask(RankId rank, quint64 segment, bool awaited) {
             without("has a live process that gdb cannot read");
             return;
         }
-        mi::callHelper(
-            *live->gdb(), {std::max(live->lastStop().threadId, 1), 0}, "reverse.state", {},
-            [mark, sendWith](const Result<QJsonValue>& state) {
-                std::vector<std::uint64_t> registers;
-                for (const QJsonValue word : state ? state.value()[u"registers"].toArray() : QJsonArray()) {
-                    registers.push_back(word.toString().toULongLong(nullptr, 16));
-                }
-                sendWith(mark.value(), state ? "" : "has a live process that gdb cannot read", registers);
-            });
+        mi::callHelper(*live->gdb(), {std::max(live->lastStop().threadId, 1), 0}, "reverse.registers", {},
+                       [mark, sendWith](const Result<QJsonValue>& state) {
+                           std::vector<std::uint64_t> registers;
+                           for (const QJsonValue word : state ? state.value().toArray() : QJsonArray()) {
+                               registers.push_back(word.toString().toULongLong(nullptr, 16));
+                           }
+                           sendWith(mark.value(), state ? "" : "has a live process that gdb cannot read",
+                                    registers);
+                       });
     });
 }
 

@@ -12,6 +12,7 @@
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/stops/breakpoint_table.h"
+#include "tracelib/format/control/rest_control.h"
 
 namespace stopline::replay {
 
@@ -52,6 +53,33 @@ bool hasEnteredInlinedCall(RankProcess& rank, const seek::Stop& before, const se
            before.pc == now.pc && before.thread.pointer == now.thread.pointer && before.line != now.line;
 }
 
+/// Of the thread that has stopped the rank.
+void readStopState(RankProcess& rank, const mi::GdbSession::Handler<seek::StopState>& handler) {
+    using trace::ThreadPhase;
+    const QJsonArray offsets{int{offsetof(ThreadPhase, birth)}, int{offsetof(ThreadPhase, barriers)},
+                             int{offsetof(ThreadPhase, regions)}, int{offsetof(ThreadPhase, regionsOfTeam)}};
+    const auto take = [handler](const Result<QJsonValue>& answer) {
+        if (!answer) {
+            handler(answer.error());
+            return;
+        }
+        const QJsonValue& json = answer.value();
+        seek::StopState state{.frame = Scalar::fromJson(json[u"frame"][0]).cell};
+        for (const QJsonValue word : json[u"registers"].toArray()) {
+            state.registers.push_back(word.toString().toULongLong(nullptr, 16));
+        }
+        for (const QJsonValue cell : json[u"variables"].toArray()) {
+            state.variables.push_back(Scalar::fromJson(cell).cell);
+        }
+        for (const QJsonValue cell : json[u"counters"].toArray()) {
+            state.counters.push_back(Scalar::fromJson(cell).cell);
+        }
+        handler(state);
+    };
+    mi::callHelper(*rank.gdb(), {std::max(rank.lastStop().threadId, 1), 0}, "reverse.state",
+                   {QJsonValue(offsets)}, take);
+}
+
 } // namespace
 
 Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
@@ -66,7 +94,6 @@ Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
         mark.stops.detachBack().line = stop.line;
         return mark;
     }
-    stop.number = newStopNumber();
     const mi::StopCause cause = rank.lastStop().cause;
     stop.first =
         !strayed && cause != mi::StopCause::SignalReceived && cause != mi::StopCause::WatchpointScope;
@@ -121,9 +148,10 @@ void MarkBuilder::anchor(const RankProcess& rank, Mark& mark, bool continues) co
     const bool signalled = rank.view().why == StopWhy::Signal;
     const bool logIsOver = rank.link()->rewindState().alone.ended == trace::PastEnd::Present; // at its exit
     seek::Stop& stop = mark.stops.back();
+    stop.besideCall = (status.inCall || mark.kind == Mark::Kind::Inside) && stop.thread.pointer != 0 &&
+                      !stop.python.present && hasStoppedInProgram(rank);
     if (status.inCall) {
         lead(hopsInCall(rank), 0);
-        stop.besideCall = stop.thread.pointer != 0 && !stop.python.present && hasStoppedInProgram(rank);
     } else if (rank.lastStop().frame.function == u"stopline_python_uncaught") {
         lead(Mark{status.calls}.then(seek::Trigger::code(rank.stopAddress())), 0);
     } else if (signalled ? isOwnFault(signalOfName(signal)) : stoppedByFailure(rank.view()) || logIsOver) {
@@ -173,7 +201,15 @@ void MarkBuilder::addCauseOfStop(RankProcess& rank, const Mark& mark) const {
                      (stop.watched ? hit->memory.bytes != 0 : !m_breakpoints.skipsHits(&rank));
     }
     if (m_core.pasts.settings().mode == RewindMode::Rerun || m_core.ranks.isExternal() ||
-        mark.pending().empty() || stop.python.present || !mark.isTraceable()) {
+        stop.python.present) {
+        return;
+    }
+    if (stop.thread.pointer != 0 && (stop.besideCall || !mark.pending().empty()) && !rank.tracedByAgent()) {
+        readStopState(rank, [stops = mark.stops](const Result<seek::StopState>& state) {
+            stops.back().state = state ? state.value() : seek::StopState();
+        });
+    }
+    if (mark.pending().empty() || !mark.isTraceable()) {
         return;
     }
     const auto expect = [&mark](auto take) {
@@ -216,26 +252,15 @@ void markForQuery(RankProcess* rank, const Mark& mark, const mi::GdbSession::Han
         return;
     }
     // gdb answers in order, so the other facts of the stop are complete by then.
-    mi::callHelper(*rank->gdb(), {std::max(rank->lastStop().threadId, 1), 0}, "reverse.state", {},
-                   [mark, handler](const Result<QJsonValue>& state) {
-                       if (!state) {
-                           handler(state.error());
-                           return;
-                       }
-                       Mark full = mark.trimmed();
-                       seek::Stop& stop = full.stops.back();
-                       if (stop.besideCall) { // a search begins at the worker, not at the call
-                           full.hops.clear();
-                           full.covered = 0;
-                       }
-                       for (const QJsonValue word : state.value()[u"registers"].toArray()) {
-                           stop.registers.push_back(word.toString().toULongLong(nullptr, 16));
-                       }
-                       for (const QJsonValue cell : state.value()[u"cells"].toArray()) {
-                           stop.variables.push_back(Scalar::fromJson(cell).cell);
-                       }
-                       handler(full);
-                   });
+    readStopState(*rank, [mark, handler](const Result<seek::StopState>& state) {
+        if (!state) {
+            handler(state.error());
+            return;
+        }
+        Mark full = mark.trimmed();
+        full.stops.back().state = state.value();
+        handler(full);
+    });
 }
 
 } // namespace stopline::replay

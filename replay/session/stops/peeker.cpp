@@ -96,7 +96,7 @@ void Peeker::frames(const std::function<void(const QVector<mi::Frame>&)>& handle
     if (!m_process.lacksGdb()) {
         const auto unwind = [this, handler](const Result<QJsonValue>& state) {
             peek::Request request;
-            for (const QJsonValue word : state ? state.value()[u"registers"].toArray() : QJsonArray()) {
+            for (const QJsonValue word : state ? state.value().toArray() : QJsonArray()) {
                 request.registers.push_back(word.toString().toULongLong(nullptr, 16));
             }
             m_process.gdb()->readNumber(QStringLiteral("$pc"), m_process.thread(), 0,
@@ -106,7 +106,7 @@ void Peeker::frames(const std::function<void(const QVector<mi::Frame>&)>& handle
                                                 [handler](const Reply& reply) { handler(reply.frames); });
                                         });
         };
-        mi::callHelper(*m_process.gdb(), {m_process.thread(), 0}, "reverse.state", {}, unwind);
+        mi::callHelper(*m_process.gdb(), {m_process.thread(), 0}, "reverse.registers", {}, unwind);
     } else if (const auto known = m_frames.find(awaitedAddress()); known != m_frames.end()) {
         QTimer::singleShot(0, this, [handler, found = known->second] { handler(found); });
     } else {

@@ -108,6 +108,14 @@ void StopHandler::showAgain(RankProcess* rank, const RankArrival& stop) {
     });
 }
 
+void StopHandler::showLaterUnless(RankProcess* rank, const std::function<bool()>& hides) {
+    m_locator.awaitGdb(rank, [this, rank, hides] {
+        if (m_rewind.moving() || !hides()) {
+            show(rank);
+        }
+    });
+}
+
 void StopHandler::onLocated(RankProcess* rank) {
     m_targets.remember(rank);
     if (m_rewind.moving() || !m_interceptor || !m_interceptor(rank)) {

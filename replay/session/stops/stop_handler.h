@@ -34,6 +34,8 @@ class StopHandler : public QObject {
     void onEnded(RankProcess* rank);
     /// Ends the command at a stop at which the process has been waiting.
     void showAgain(RankProcess* rank, const RankArrival& stop);
+    /// For the interceptor: `hides` decides once the facts of the stop have come from gdb.
+    void showLaterUnless(RankProcess* rank, const std::function<bool()>& hides);
     /// Asked before a stop ends a command. True hides the stop.
     void setInterceptor(std::function<bool(RankProcess*)> interceptor) {
         m_interceptor = std::move(interceptor);

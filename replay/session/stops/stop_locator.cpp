@@ -77,8 +77,18 @@ StopLocator::StopLocator(Core& core, RecordSystem& record)
       m_job(core.job) {}
 
 void StopLocator::locate(RankProcess* rank, const std::function<void()>& located) {
+    findLine(rank, settling(rank, located));
+}
+
+void StopLocator::awaitGdb(RankProcess* rank, const std::function<void()>& answered) {
+    // gdb answers in order.
+    rank->gdb()->readNumber(QStringLiteral("0"), 1, 0,
+                            [done = settling(rank, answered)](const Result<quint64>&) { done(); });
+}
+
+std::function<void()> StopLocator::settling(RankProcess* rank, const std::function<void()>& located) {
     m_job->locating.insert(rank->rank().value());
-    findLine(rank, [this, located, guarded = QPointer<RankProcess>(rank)] {
+    return [this, located, guarded = QPointer<RankProcess>(rank)] {
         if (!guarded || m_ranks.current(guarded->rank()) != guarded) {
             return;
         }
@@ -89,7 +99,7 @@ void StopLocator::locate(RankProcess* rank, const std::function<void()>& located
             located();
         }
         checkLocated();
-    });
+    };
 }
 
 bool StopLocator::settled(const RankProcess* rank) const {

@@ -23,6 +23,8 @@ class StopLocator {
 
     /// Calls `located` when the line is known, if the process is still stopped and current.
     void locate(RankProcess* rank, const std::function<void()>& located);
+    /// The stop is not settled until gdb has answered all requests so far.
+    void awaitGdb(RankProcess* rank, const std::function<void()>& answered);
     [[nodiscard]] bool pending(RankId rank) const { return m_job->locating.contains(rank.value()); }
     /// The process has stopped at a known line, ended or failed.
     [[nodiscard]] bool settled(const RankProcess* rank) const;
@@ -31,6 +33,8 @@ class StopLocator {
     void forget(RankId rank);
 
   private:
+    /// The stop is pending until the result is called.
+    [[nodiscard]] std::function<void()> settling(RankProcess* rank, const std::function<void()>& located);
     /// Finds the user's line of a stop, then calls `done`: at once, or when the stack has been unwound.
     void findLine(RankProcess* rank, std::function<void()> done);
     void warnOfMissingLines(RankProcess* rank);

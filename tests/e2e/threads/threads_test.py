@@ -225,6 +225,57 @@ class Tests(Case):
                        f"expect where 0 {line('STORE', 'overlap.c')}; expect print me = 1; expect print i = 17",
                        self.build("overlap", "-O0"), "regions", "block")
 
+    def expect_undo_in_live_worker(self, program, *arguments, **settings):
+        def at(marker, item):
+            return (f"expect where 0 {line(marker, 'overlap.c')}; expect print me = 1; expect print i = {item}; "
+                    f"expect print cell[1][{item}] = 3; expect print cell[1][{item - 1}] = 4; ")
+
+        output = self.in_worker(f"delete; next; next; next; {at('STORE', 18)}undo; {at('DAWDLE', 18)}"
+                                f"undo; undo; {at('STORE', 17)}redo; redo; {at('DAWDLE', 18)}"
+                                f"next; {at('STORE', 18)}undo; {at('DAWDLE', 18)}"
+                                f"reverse-next; reverse-next; {at('STORE', 17)}undo; undo; {at('DAWDLE', 18)}"
+                                + ("" if "block" in arguments else f"present; {FINISH}"),
+                                program, *arguments, **settings)
+        self.assertNotIn("elsewhere", output)
+
+    def test_undo_in_a_live_worker(self):
+        program = self.build("overlap", "-O0")
+        self.expect_undo_in_live_worker(program, "regions")
+        self.expect_undo_in_live_worker(program, "one-region", options=OFTEN)
+        self.expect_undo_in_live_worker(program, "pthreads", "sleep")
+
+    def test_undo_in_a_live_worker_beside_a_blocked_call(self):
+        self.expect_undo_in_live_worker(self.build("overlap", "-O0"), "regions", "block")
+
+    def test_libomp_undo_in_a_live_worker(self):
+        program = self.build("overlap", "-O0", compiler="clang")
+        self.expect_undo_in_live_worker(program, "regions")
+        self.expect_undo_in_live_worker(program, "regions", "block")
+
+    def test_undo_in_an_optimised_live_worker(self):
+        program = self.build("overlap", "-O3")
+        for options in "", "block":
+            self.in_worker("continue; wait; expect print cell[1][17] = 4; continue; wait; undo; "
+                           "expect print cell[1][17] = 4; expect print cell[1][18] = 3; undo; "
+                           "expect print cell[1][17] = 3; expect print cell[1][16] = 4", program, "regions", options)
+
+    def test_continue_in_a_worker_leads_back_to_the_present(self):
+        """Each hit comes once, although the main thread is at the end of its log from the start."""
+        def hits(verb, *items):
+            return "".join(f"{verb}; wait; expect print i = {item}; " for item in items)
+
+        output = self.in_worker(hits("continue", 18, 19, 20) + hits("undo", 19, 18, 17) + hits("continue", 18, 19)
+                                + "ranks; " + hits("continue", 20) + "ranks; " + hits("continue", 21),
+                                self.build("overlap", "-O0"), "regions", "block", options=(*RARELY, "--json"))
+        self.assertEqual(re.findall(r'"command":"ranks".*?"past":(\w+)', output), ["true", "false"], output)
+
+    def test_reexecution_tells_of_a_worker_beside_a_call(self):
+        output = self.script(f"break {line('STORE', 'overlap.c')} if me == 1 && cell[1][16] == 4; run; wait; focus 0; "
+                             "next; undo", "--rewind", "rerun",
+                             *job(self.build("overlap", "-O0"), "regions", "block", ranks=1))
+        self.assertIn("rank 0: the place is the call of the old stop, but the thread that had stopped is elsewhere",
+                      output)
+
     def test_steps_beside_calls_in_one_region(self):
         self.expect_steps_beside_calls(self.build("overlap", "-O0"), "one-region", options=OFTEN)
 

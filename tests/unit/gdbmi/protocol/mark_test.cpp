@@ -18,6 +18,9 @@ Mark randomMark(std::minstd_rand& random) {
         Stop& stop = mark.stops.emplace_back({random(), {random() % 2}});
         stop.first = random() % 4 != 0;
         stop.cells = {{random(), std::string(random() % 9, 'x')}};
+        if (stop.thread.pointer != 0) {
+            stop.state = {{random(), random()}, {random(), "top of stack"}, stop.cells, {{random(), "four"}}};
+        }
         if (random() % 3 == 0) {
             stop.python = {true, random(), random(), {{~std::uint64_t{random()}, random(), random()}}};
         }

@@ -597,6 +597,9 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
     // To show a stop exactly, the other threads must stay where they were until the user goes on.
     const bool staysHere = header.threshold.load() <= dataLog.state.event;
     const bool showsStop = (staysHere || isLive()) && info.kind == CheckpointKind::AtStop;
+    if (showsStop && replay.holdAtCall != 0) { // the stop is beside that call, so this thread holds in there
+        header.threshold.store(kNoThreshold.value());
+    }
     m_verification.enterPast(replay.verify, info, info.kind == CheckpointKind::AtStop && !showsStop);
     if (const char* problem = m_checkpointer.resume(showsStop ? &replay.interactive : nullptr)) {
         dataLog.replayer.end(PastEnd::Failed, "%s", problem);
@@ -644,7 +647,12 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
             self.setInCall(false);
         }
         thread.inCall = false;
-        rank.programThreads.yieldTo(atCrash ? crashCheckpoint.finish() : fromWord<void*>(toWord(shown)));
+        void* const worker = atCrash ? crashCheckpoint.finish() : fromWord<void*>(toWord(shown));
+        if (shown != 0 && self.m_replay->holdAtCall != 0) {
+            rank.programThreads.yieldAfterHold(worker);
+        } else {
+            rank.programThreads.yieldTo(worker);
+        }
     } else if (crashCheckpoint.accept()) {
         crashCheckpoint.finish(); // there is no checkpoint inside a call, and the crash need not wait
     } else { // in a probe, it is about to wait for the thread that the seeker has stopped

@@ -130,6 +130,7 @@ void holdAt(std::uint64_t event) {
         if (rank.header->threshold.compare_exchange_weak(threshold, kNoThreshold.value(),
                                                          std::memory_order_acq_rel)) {
             hold();
+            rank.programThreads.endHold();
             // A threshold at or below the event, set while the rank stood here, means: hold again, for the
             // peers' sake.
             threshold = rank.header->threshold.load(std::memory_order_acquire);

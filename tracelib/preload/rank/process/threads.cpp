@@ -133,6 +133,12 @@ void ProgramThreads::yieldTo(void* storage) {
     }
 }
 
+void ProgramThreads::endHold() {
+    const int savedErrno = errno;
+    yieldTo(std::exchange(m_admittedLater, nullptr));
+    errno = savedErrno;
+}
+
 bool ProgramThreads::holdSleeper(int tid) {
     return std::ranges::any_of(m_sleepers, [tid](Sleeper& one) {
         using State = Sleeper::State;
@@ -279,7 +285,7 @@ void ProgramThreads::onRestart() {
 
 bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
     m_gate = gate;
-    m_admitted = nullptr;
+    m_admitted = m_admittedLater = nullptr;
     m_locked = false;
     m_capturing = false;
     for (Sleeper& sleeper : m_sleepers) {

@@ -41,6 +41,9 @@ class ProgramThreads {
     bool recreate(std::atomic<std::uint32_t>* gate);
     /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
     void yieldTo(void* storage);
+    /// The same, but not before endHold().
+    void yieldAfterHold(void* storage) { m_admittedLater = storage; }
+    void endHold();
 
   private:
     struct Parked {
@@ -94,6 +97,7 @@ class ProgramThreads {
     std::size_t m_restarted = 0;
     std::atomic<std::uint32_t>* m_gate = nullptr;
     std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate
+    void* m_admittedLater = nullptr;
 };
 
 } // namespace stopline::preload
