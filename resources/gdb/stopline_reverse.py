@@ -41,10 +41,10 @@ def _pointer_at(address: int) -> int:
 def _in_own_storage(offset_name: str) -> int:
     """0 before the rank's first thread, and with an old preloaded library."""
     try:
-        address = gdb.execute(f"with language c -- output/x &{offset_name}", to_string=True)
+        found = re.search(r"0x[0-9a-f]+", gdb.execute(f"info address {offset_name}", to_string=True))
     except gdb.error:
         return 0
-    offset = _pointer_at(int(address, 16))
+    offset = _pointer_at(int(found[0], 16)) if found else 0
     return (thread_pointer() + offset) % 2 ** 64 if offset else 0
 
 
