@@ -20,6 +20,7 @@ struct StatementRow {
     std::string file;
     int line;
     int column;
+    bool begins; ///< false in the middle of a statement
 };
 
 std::string_view textOf(Dwarf_Die die, unsigned name) {
@@ -28,13 +29,15 @@ std::string_view textOf(Dwarf_Die die, unsigned name) {
     return text != nullptr ? text : "";
 }
 
-/// Keeps in `rows` those of the first line from `line` on.
+/// Keeps in `rows` those of the first line from `line` on. GNU Fortran can begin a statement before its loop,
+/// so its other rows count too.
 void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,
                  int line, std::vector<StatementRow>& rows) {
     Dwarf_Lines* table = nullptr;
     std::size_t count = 0;
     dwarf_getsrclines(&unit, &table, &count);
     std::map<const char*, std::string> paths; // empty for other files
+    const bool isFortran = textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
     std::uint64_t previous = 0;
     for (std::size_t i = 0; i < count; ++i) {
         Dwarf_Line* entry = dwarf_onesrcline(table, i);
@@ -50,7 +53,8 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
         Dwarf_Addr address = 0;
         dwarf_lineaddr(entry, &address);
         point.view = std::exchange(previous, ends ? 0 : address) == address ? point.view + 1 : 0;
-        if (name == nullptr || !statement || ends || number < line ||
+        const bool continues = isFortran && !rows.empty() && number == rows[0].line;
+        if (name == nullptr || !(statement || continues) || ends || number < line ||
             (!rows.empty() && number > rows[0].line)) {
             continue;
         }
@@ -63,7 +67,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
         point.address = path->second.empty() ? 0 : program.skipPrologue(address + point.bias);
         if (point.address != 0) {
             rows.resize(!rows.empty() && number < rows[0].line ? 0 : rows.size());
-            rows.push_back({point, unit, path->second, number, column});
+            rows.push_back({point, unit, path->second, number, column, statement});
         }
     }
 }
@@ -103,10 +107,48 @@ FlowGraph flowGraphOf(const ProgramCode& program, const Scope& scope) {
     return {code, entry};
 }
 
+bool hasRowIn(const std::map<std::uint64_t, Scope>& rows, const FlowGraph::Loop& loop) {
+    return std::ranges::any_of(rows, [&loop](const auto& row) { return loop.body.contains(row.first); });
+}
+
 /// The rows of a line in one copy of its function.
 struct FunctionCopy {
     std::map<std::uint64_t, Scope> scopes;
     std::map<int, std::vector<std::uint64_t>> byColumn;
+    std::map<std::uint64_t, Scope> continuations;
+
+    /// Gives the line an address in each of its DO loops. An array statement's own loops do not count.
+    void addLoopBodies(const FlowGraph& graph, int line) {
+        using Loop = FlowGraph::Loop;
+        const auto isDoLoop = [&](const Loop& loop) {
+            return std::ranges::any_of(loop.exits, [&](std::uint64_t exit) {
+                int number = line;
+                dwfl_lineinfo(dwfl_module_getsrc(scopes.begin()->second.point.module, exit), nullptr, &number,
+                              nullptr, nullptr, nullptr);
+                return number < line;
+            });
+        };
+        const auto isNested = [&graph](std::uint64_t address, const Loop& outer) {
+            return std::ranges::any_of(graph.loops(), [&](const Loop& other) {
+                return other.header != outer.header && outer.body.contains(other.header) &&
+                       other.body.contains(address);
+            });
+        };
+        // A vectorised version of an innermost DO loop has only the line's code.
+        const bool isInnermost = std::ranges::any_of(graph.loops(), [&](const Loop& loop) {
+            return (hasRowIn(scopes, loop) || hasRowIn(continuations, loop)) && isDoLoop(loop) &&
+                   std::ranges::none_of(graph.loops(),
+                                        [&](const Loop& other) { return isNested(other.header, loop); });
+        });
+        for (const Loop& loop : graph.loops()) {
+            const auto first = std::ranges::find_if(continuations, [&](const auto& row) {
+                return loop.body.contains(row.first) && !isNested(row.first, loop);
+            });
+            if (first != continuations.end() && !hasRowIn(scopes, loop) && (isInnermost || isDoLoop(loop))) {
+                scopes.insert(*first);
+            }
+        }
+    }
 
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
@@ -150,18 +192,22 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
         }
         if (const auto scope = Scope::at(row.point, *unit, row.file, row.line)) {
             FunctionCopy& copy = copies[scope->blocks.back().addr];
-            copy.scopes.emplace(row.point.address, *scope);
+            (row.begins ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
             copy.byColumn[row.column].push_back(row.point.address);
         }
     }
+    std::erase_if(copies, [](const auto& one) { return one.second.scopes.empty(); });
     if (copies.empty()) {
         return std::nullopt;
     }
     LineCode result;
     result.file = rows.front().file;
     result.line = rows.front().line;
-    for (const auto& [function, copy] : copies) {
+    for (auto& [function, copy] : copies) {
         const FlowGraph graph = flowGraphOf(program, copy.scopes.begin()->second);
+        if (!copy.continuations.empty()) {
+            copy.addLoopBodies(graph, result.line);
+        }
         for (const std::uint64_t address : copy.entries(graph)) {
             result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);
             const Scope& scope = copy.scopes.at(address);

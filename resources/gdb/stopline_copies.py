@@ -1,16 +1,18 @@
 """The places of an optimised line that gdb leaves out.
 
 A vectoriser makes several versions of a loop, and gdb breaks only in the first. gdb also loses a statement that begins
-with inlined code of another file, and breaks on a later line instead.
+with inlined code of another file, and breaks on a later line instead. In optimised Fortran, a statement begins where its
+addresses are computed, which is often before its loop.
 """
 import os
 import re
-from typing import Any, Dict, List
+from typing import Any, Dict, Iterator, List, Tuple
 
 import gdb  # type: ignore
-from stopline_processor import target_of_branch
+from stopline_processor import may_leave, target_of_branch
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
+_OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
 _LONGEST_LOOP = 4096  # bytes
 
 
@@ -38,14 +40,53 @@ def _statements(place: Any) -> List[int]:
 
 def _loop_around(address: int) -> range:
     """The addresses of the innermost loop. It is empty for code that only prepares a loop."""
-    here = address
-    while here < address + _LONGEST_LOOP and gdb.find_pc_line(here).line:
-        instruction, = gdb.selected_inferior().architecture().disassemble(here)
-        target = target_of_branch(instruction["asm"])
-        if target is not None and target <= here:
-            return range(target, here) if target <= address else range(0)
-        here += instruction["length"]
+    for at, target in _branches(address, address + _LONGEST_LOOP):
+        if target <= at:
+            return range(target, at) if target <= address else range(0)
     return range(0)
+
+
+def _branches(start: int, end: int) -> Iterator[Tuple[int, int]]:
+    """The conditional branches with their targets."""
+    while start < end and gdb.find_pc_line(start).line:
+        instruction, = gdb.selected_inferior().architecture().disassemble(start)
+        target = target_of_branch(instruction["asm"])
+        if target is not None:
+            yield start, target
+        start += instruction["length"]
+
+
+def _loops_near(rows: List[int]) -> List[range]:
+    """Each ends at its branch."""
+    loops: List[range] = []
+    seen = 0
+    for row in rows:
+        if row >= seen:
+            seen = row + _LONGEST_LOOP
+            loops += [range(target, at) for at, target in _branches(row, seen) if target <= at]
+    return loops
+
+
+def _in_do_loops(place: Any) -> Dict[int, range]:
+    """The line's first address in each of its innermost DO loops. An array statement's own loops do not count."""
+    file = place.symtab.filename
+    rows = sorted(row for row in _rows(file, place.line) if _shows(row, file, place.line))
+    loops = [loop for loop in _loops_near(rows) if any(row in loop for row in rows)]
+
+    def innermost(some: List[range]) -> List[range]:
+        return [one for one in some if not any(other != one and other.stop in one for other in some)]
+
+    wanted = innermost([loop for loop in loops if gdb.find_pc_line(loop.stop).line < place.line])
+    if any(loop in wanted for loop in innermost(loops)):  # a vectorised version has only the line's code
+        wanted = innermost(loops)
+    nested = [loop for loop in loops if loop not in wanted and any(loop.stop in one for one in wanted)]
+    own = [row for row in rows if not any(row in loop for loop in nested)]
+    return {row: loop for loop in wanted for row in [row for row in own if row in loop][:1]}
+
+
+def _runs_into(start: int, address: int) -> bool:
+    return 0 < address - start < _LONGEST_LOOP and not any(
+        may_leave(one["asm"]) for one in gdb.selected_inferior().architecture().disassemble(start, address - 1))
 
 
 def _function_at(address: int) -> int:
@@ -78,7 +119,7 @@ def _places(location: str) -> List[Any]:
 
 
 def missed(location: str) -> Dict[str, Any]:
-    """An address in each further loop that executes a line. `instead`: gdb's own places belong to another line."""
+    """An address in each further loop that executes a line. `instead`: they replace gdb's own places."""
     name, _, number = location.rpartition(":")
     line = int(number)
     places = _places(location)
@@ -93,4 +134,10 @@ def missed(location: str) -> Dict[str, Any]:
         loop = range(0) if row in known else _loop_around(row)
         if loop and not any(address in loop for address in known):
             known.append(row)
-    return {"addresses": known[len(places):], "instead": False}
+    fortran = {one.symtab.filename: one for one in places if _OPTIMISED_FORTRAN.match(one.symtab.producer or "")}
+    inside = [row for place in fortran.values() for row, loop in _in_do_loops(place).items()
+              if not any(address in loop for address in known)]
+    kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
+    if kept != known:
+        return {"addresses": kept + inside, "instead": True}
+    return {"addresses": known[len(places):] + inside, "instead": False}

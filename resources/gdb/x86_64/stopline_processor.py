@@ -52,6 +52,11 @@ def target_of_branch(assembly: str) -> Optional[int]:
     return int(branch[1], 16) if branch else None
 
 
+def may_leave(assembly: str) -> bool:
+    """Control need not come to the next instruction."""
+    return bool(re.match(r"(?:\w+ )?(?:j|ret|call|ud2)", assembly))
+
+
 def enter_call(words: Any, function: int, return_address: int) -> None:
     """Changes ptrace's general registers, so that the thread calls a function without arguments."""
     words[_RSP] = (words[_RSP] - RED_ZONE) // 16 * 16 - 8

@@ -22,6 +22,25 @@ class Tests(ReverseCase):
         output = self.debug(verbs + "continue; wait; where; continue; wait exited", "lost_line", exact=False)
         self.assertEqual([answer.split()[1:] for answer in answers(output, "where")], [[shift, "shift"]] * 6)
 
+    def visits(self, program: str, marker: str) -> tuple[int, int]:
+        """The hits of a breakpoint on the line, and its visits for `values`."""
+        line = at(marker, "continued.f90")
+        output = self.debug(f"break {line}; run; wait; " + "where; -continue; wait; " * 12
+                            + f"values new%step at {line}", program, exact=False)
+        hits = sum(line in answer for answer in answers(output, "where"))
+        return hits, output.count("] visit ")
+
+    def test_statement_that_begins_before_its_loop(self) -> None:
+        """The loops have 3 times 2 iterations. A breakpoint can also stop once before them."""
+        found = [self.visits(f"continued_{level}", "RELAX") for level in ("O1", "O2", "O3")]
+        self.assertEqual([visits for _, visits in found], [6, 6, 3])
+        self.assertLessEqual({hits - visits for hits, visits in found}, {0, 1}, found)
+
+    def test_array_statement_in_a_loop(self) -> None:
+        found = [self.visits(f"continued_{level}", "COOL") for level in ("O1", "O2", "O3")]
+        self.assertEqual([visits for _, visits in found], [3, 3, 3])
+        self.assertLessEqual({hits - visits for hits, visits in found}, {0, 1}, found)
+
     def test_ignore_count_and_past(self) -> None:
         verbs = (f"break {BLEND}; ignore 1 7; run; wait; where; " + "continue; wait; where; " * 2
                  + f"break {BETWEEN}; " + "reverse-continue; where; " * 3)
