@@ -1,8 +1,8 @@
 """The places of an optimised line that gdb leaves out.
 
 A vectoriser makes several versions of a loop, and gdb breaks only in the first. gdb also loses a statement that begins
-with inlined code of another file, and breaks on a later line instead. In optimised Fortran, a statement begins where its
-addresses are computed, which is often before its loop.
+with inlined code of another file, and breaks on a later line instead. In optimised Fortran, a statement begins where
+its addresses are computed, which is often before its loop.
 """
 import os
 import re
