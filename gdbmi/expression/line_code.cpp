@@ -5,6 +5,7 @@
 #include "gdbmi/expression/syntax.h"
 
 #include <algorithm>
+#include <climits>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
 #include <filesystem>
@@ -117,17 +118,30 @@ struct FunctionCopy {
     std::map<int, std::vector<std::uint64_t>> byColumn;
     std::map<std::uint64_t, Scope> continuations;
 
+    [[nodiscard]] int lineAt(std::uint64_t address) const {
+        int number = INT_MAX;
+        dwfl_lineinfo(dwfl_module_getsrc(scopes.begin()->second.point.module, address), nullptr, &number,
+                      nullptr, nullptr, nullptr);
+        return number;
+    }
+
     /// Gives the line an address in each of its DO loops. An array statement's own loops do not count.
-    void addLoopBodies(const FlowGraph& graph, int line) {
+    void addLoopBodies(const FlowGraph& graph, const std::string& file, int line) {
         using Loop = FlowGraph::Loop;
         const auto isDoLoop = [&](const Loop& loop) {
-            return std::ranges::any_of(loop.exits, [&](std::uint64_t exit) {
-                int number = line;
-                dwfl_lineinfo(dwfl_module_getsrc(scopes.begin()->second.point.module, exit), nullptr, &number,
-                              nullptr, nullptr, nullptr);
-                return number < line;
-            });
+            return std::ranges::any_of(loop.exits, [&](std::uint64_t exit) { return lineAt(exit) < line; });
         };
+        for (const Loop& loop : graph.loops()) { // a whole loop can lie inside one row
+            CodePoint point = scopes.begin()->second.point;
+            point.address = loop.header;
+            point.view = 0;
+            const auto scope = lineAt(loop.header) == line
+                                   ? Scope::at(point, scopes.begin()->second.unit, file, line)
+                                   : std::nullopt;
+            if (scope && scope->blocks.back().addr == scopes.begin()->second.blocks.back().addr) {
+                continuations.emplace(loop.header, *scope);
+            }
+        }
         const auto isNested = [&graph](std::uint64_t address, const Loop& outer) {
             return std::ranges::any_of(graph.loops(), [&](const Loop& other) {
                 return other.header != outer.header && outer.body.contains(other.header) &&
@@ -206,7 +220,7 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
     for (auto& [function, copy] : copies) {
         const FlowGraph graph = flowGraphOf(program, copy.scopes.begin()->second);
         if (!copy.continuations.empty()) {
-            copy.addLoopBodies(graph, result.line);
+            copy.addLoopBodies(graph, result.file, result.line);
         }
         for (const std::uint64_t address : copy.entries(graph)) {
             result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);

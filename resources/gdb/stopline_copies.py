@@ -71,7 +71,9 @@ def _in_do_loops(place: Any) -> Dict[int, range]:
     """The line's first address in each of its innermost DO loops. An array statement's own loops do not count."""
     file = place.symtab.filename
     rows = sorted(row for row in _rows(file, place.line) if _shows(row, file, place.line))
-    loops = [loop for loop in _loops_near(rows) if any(row in loop for row in rows)]
+    near = _loops_near(rows)
+    rows = sorted({*rows, *(loop.start for loop in near if _shows(loop.start, file, place.line))})  # inside a row
+    loops = [loop for loop in near if any(row in loop for row in rows)]
 
     def innermost(some: List[range]) -> List[range]:
         return [one for one in some if not any(other != one and other.stop in one for other in some)]
