@@ -5,6 +5,7 @@
 #include "gdbmi/expression/argument_filter.h"
 #include "gdbmi/expression/scope.h"
 #include "gdbmi/expression/syntax.h"
+#include "gdbmi/image/code_in_file.h"
 #include "gdbmi/probe/process_memory.h"
 
 #include <elfutils/libdwfl.h>
@@ -26,27 +27,10 @@ std::string hexOf(std::string_view bytes) {
     return text;
 }
 
-/// Empty if no segment has it.
-std::string_view codeInFile(Dwfl_Module* module, Address address, std::uint64_t size) {
-    GElf_Addr bias = 0;
-    Elf* file = dwfl_module_getelf(module, &bias);
-    std::size_t fileBytes = 0;
-    const char* contents = elf_rawfile(file, &fileBytes);
-    GElf_Phdr segment;
-    for (int i = 0; contents != nullptr && gelf_getphdr(file, i, &segment) != nullptr; ++i) {
-        const std::uint64_t offset = address - bias - segment.p_vaddr;
-        if (segment.p_type == PT_LOAD && offset < segment.p_filesz &&
-            segment.p_offset + offset + size <= fileBytes) {
-            return {contents + segment.p_offset + offset, size};
-        }
-    }
-    return {};
-}
-
 void addCode(Site& site, Dwfl_Module* module, Address begin, std::uint64_t size) {
     const std::string& code = site.function[begin] = site.read(begin, size);
     // A detour for the cycle counter, for example, depends on the bytes that follow it.
-    if (code != codeInFile(module, begin, size)) {
+    if (code != image::codeInFile(module, begin, size)) {
         throw Unsupported("the function's code has been changed in memory");
     }
 }

@@ -3,6 +3,8 @@
 #include "gdbmi/expression/flow_graph.h"
 #include "gdbmi/expression/scope.h"
 #include "gdbmi/expression/syntax.h"
+#include "gdbmi/image/code_in_file.h"
+#include "gdbmi/image/process_image.h"
 
 #include <algorithm>
 #include <climits>
@@ -30,6 +32,10 @@ std::string_view textOf(Dwarf_Die die, unsigned name) {
     return text != nullptr ? text : "";
 }
 
+bool isGnuFortran(Dwarf_Die unit) {
+    return textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
+}
+
 /// Keeps in `rows` those of the first line from `line` on. GNU Fortran can begin a statement before its loop,
 /// so its other rows count too.
 void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,
@@ -38,7 +44,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
     std::size_t count = 0;
     dwarf_getsrclines(&unit, &table, &count);
     std::map<const char*, std::string> paths; // empty for other files
-    const bool isFortran = textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
+    const bool isFortran = isGnuFortran(unit);
     std::uint64_t previous = 0;
     for (std::size_t i = 0; i < count; ++i) {
         Dwarf_Line* entry = dwarf_onesrcline(table, i);
@@ -108,10 +114,6 @@ FlowGraph flowGraphOf(const ProgramCode& program, const Scope& scope) {
     return {code, entry};
 }
 
-bool hasRowIn(const std::map<std::uint64_t, Scope>& rows, const FlowGraph::Loop& loop) {
-    return std::ranges::any_of(rows, [&loop](const auto& row) { return loop.body.contains(row.first); });
-}
-
 /// The rows of a line in one copy of its function.
 struct FunctionCopy {
     std::map<std::uint64_t, Scope> scopes;
@@ -125,43 +127,43 @@ struct FunctionCopy {
         return number;
     }
 
-    /// Gives the line an address in each of its DO loops. An array statement's own loops do not count.
-    void addLoopBodies(const FlowGraph& graph, const std::string& file, int line) {
-        using Loop = FlowGraph::Loop;
-        const auto isDoLoop = [&](const Loop& loop) {
-            return std::ranges::any_of(loop.exits, [&](std::uint64_t exit) { return lineAt(exit) < line; });
-        };
-        for (const Loop& loop : graph.loops()) { // a whole loop can lie inside one row
-            CodePoint point = scopes.begin()->second.point;
-            point.address = loop.header;
-            point.view = 0;
-            const auto scope = lineAt(loop.header) == line
-                                   ? Scope::at(point, scopes.begin()->second.unit, file, line)
-                                   : std::nullopt;
-            if (scope && scope->blocks.back().addr == scopes.begin()->second.blocks.back().addr) {
-                continuations.emplace(loop.header, *scope);
+    /// False if the address belongs to another function.
+    bool addContinuation(std::uint64_t address, const std::string& file, int line) {
+        const Scope& first = scopes.begin()->second;
+        CodePoint point = first.point;
+        point.address = address;
+        point.view = 0;
+        const auto scope = Scope::at(point, first.unit, file, line);
+        if (scope && scope->blocks.back().addr == first.blocks.back().addr) {
+            continuations.emplace(address, *scope);
+        }
+        return continuations.contains(address);
+    }
+
+    /// See piecesInDoLoops(). Empty unless the code is optimised GNU Fortran.
+    std::vector<LinePiece> findPieces(const FlowGraph& graph, const std::string& file, int line) {
+        const Scope& first = scopes.begin()->second;
+        if (!isGnuFortran(first.unit) || !isOptimised(first)) {
+            return {};
+        }
+        for (const FlowGraph::Loop& loop : graph.loops()) { // a whole loop can lie inside one row
+            if (lineAt(loop.header) == line) {
+                addContinuation(loop.header, file, line);
             }
         }
-        const auto isNested = [&graph](std::uint64_t address, const Loop& outer) {
-            return std::ranges::any_of(graph.loops(), [&](const Loop& other) {
-                return other.header != outer.header && outer.body.contains(other.header) &&
-                       other.body.contains(address);
-            });
-        };
-        // A vectorised version of an innermost DO loop has only the line's code.
-        const bool isInnermost = std::ranges::any_of(graph.loops(), [&](const Loop& loop) {
-            return (hasRowIn(scopes, loop) || hasRowIn(continuations, loop)) && isDoLoop(loop) &&
-                   std::ranges::none_of(graph.loops(),
-                                        [&](const Loop& other) { return isNested(other.header, loop); });
-        });
-        for (const Loop& loop : graph.loops()) {
-            const auto first = std::ranges::find_if(continuations, [&](const auto& row) {
-                return loop.body.contains(row.first) && !isNested(row.first, loop);
-            });
-            if (first != continuations.end() && !hasRowIn(scopes, loop) && (isInnermost || isDoLoop(loop))) {
-                scopes.insert(*first);
+        const auto source = image::FortranSource::read(file);
+        FortranLine code{source, line, {}, [this](std::uint64_t address) { return lineAt(address); }};
+        for (const auto* rows : {&scopes, &continuations}) {
+            for (const auto& [address, scope] : *rows) {
+                code.rows.emplace(address, rows == &scopes);
             }
         }
+        std::erase_if(code.rows, [&graph](const auto& row) { return !graph.isReachable(row.first); });
+        const std::string_view producer = textOf(first.unit, DW_AT_producer);
+        code.mayBeSplit = std::ranges::any_of(
+            std::array{" -O3", " -Ofast", "-vectorize", " -funroll", " -fopenmp"},
+            [producer](const char* option) { return producer.find(option) != std::string_view::npos; });
+        return piecesInDoLoops(graph, code);
     }
 
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
@@ -181,6 +183,23 @@ struct FunctionCopy {
     }
 };
 
+std::map<const void*, FunctionCopy> copiesOf(const std::vector<StatementRow>& rows) {
+    std::map<const void*, FunctionCopy> copies;
+    for (const StatementRow& row : rows) {
+        const auto unit = image::contentOf(row.unit);
+        if (!unit) {
+            throw missingSplitFile(row.unit);
+        }
+        if (const auto scope = Scope::at(row.point, *unit, row.file, row.line)) {
+            FunctionCopy& copy = copies[scope->blocks.back().addr];
+            (row.begins ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
+            copy.byColumn[row.column].push_back(row.point.address);
+        }
+    }
+    std::erase_if(copies, [](const auto& one) { return one.second.scopes.empty(); });
+    return copies;
+}
+
 } // namespace
 
 std::runtime_error missingSplitFile(Dwarf_Die unit) {
@@ -198,19 +217,7 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
     if (rows.empty() && file.starts_with('/')) { // the sources may have moved
         rows = rowsOf(program, std::filesystem::path(file).filename(), line);
     }
-    std::map<const void*, FunctionCopy> copies;
-    for (const StatementRow& row : rows) {
-        const auto unit = image::contentOf(row.unit);
-        if (!unit) {
-            throw missingSplitFile(row.unit);
-        }
-        if (const auto scope = Scope::at(row.point, *unit, row.file, row.line)) {
-            FunctionCopy& copy = copies[scope->blocks.back().addr];
-            (row.begins ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
-            copy.byColumn[row.column].push_back(row.point.address);
-        }
-    }
-    std::erase_if(copies, [](const auto& one) { return one.second.scopes.empty(); });
+    auto copies = copiesOf(rows);
     if (copies.empty()) {
         return std::nullopt;
     }
@@ -219,12 +226,18 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
     result.line = rows.front().line;
     for (auto& [function, copy] : copies) {
         const FlowGraph graph = flowGraphOf(program, copy.scopes.begin()->second);
-        if (!copy.continuations.empty()) {
-            copy.addLoopBodies(graph, result.file, result.line);
+        std::vector<std::uint64_t> entries;
+        for (const LinePiece& piece : copy.findPieces(graph, result.file, result.line)) {
+            for (const std::uint64_t address : piece.entries) {
+                const bool isKnown =
+                    copy.scopes.contains(address) || copy.addContinuation(address, result.file, result.line);
+                entries.push_back(isKnown ? address : piece.rows.front());
+            }
         }
-        for (const std::uint64_t address : copy.entries(graph)) {
+        for (const std::uint64_t address : entries.empty() ? copy.entries(graph) : entries) {
             result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);
-            const Scope& scope = copy.scopes.at(address);
+            const Scope& scope =
+                (copy.scopes.contains(address) ? copy.scopes : copy.continuations).at(address);
             result.function = nameOf(scope.blocks.back());
             result.optimised = result.optimised || isOptimised(scope);
             result.scopes.insert_or_assign(address, scope);
@@ -240,6 +253,32 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
         evaluator = result.whyGdb.empty() ? evaluator : Evaluator();
     }
     return result;
+}
+
+std::vector<LinePiece> findLinePieces(image::ProcessImage& image, const std::string& file, int line,
+                                      const std::vector<std::uint64_t>& known) {
+    std::set<const void*> units;
+    std::vector<LinePiece> pieces;
+    for (const std::uint64_t address : known) {
+        const CodePoint point = Scope::ofCondition(image, address).point;
+        const ProgramCode program{{},
+                                  [&point](std::uint64_t at, std::uint64_t size) {
+                                      return std::string(image::codeInFile(point.module, at, size));
+                                  },
+                                  std::identity()};
+        Dwarf_Addr bias = 0;
+        std::vector<StatementRow> rows;
+        if (const Dwarf_Die* unit = dwfl_module_addrdie(point.module, address, &bias);
+            unit != nullptr && units.insert(unit->addr).second) {
+            collectRows(program, point, *unit, file, line, rows);
+        }
+        for (auto& [function, copy] : copiesOf(rows)) {
+            const FlowGraph graph = flowGraphOf(program, copy.scopes.begin()->second);
+            std::ranges::move(copy.findPieces(graph, rows.front().file, rows.front().line),
+                              std::back_inserter(pieces));
+        }
+    }
+    return pieces;
 }
 
 } // namespace stopline::expression

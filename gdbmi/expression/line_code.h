@@ -1,6 +1,7 @@
 // From a source line to the addresses at which its executions begin.
 #pragma once
 
+#include "gdbmi/expression/fortran_loops.h"
 #include "gdbmi/expression/scope.h"
 #include "gdbmi/image/dies.h"
 
@@ -40,5 +41,10 @@ struct ProgramCode {
 /// path.
 [[nodiscard]] std::optional<LineCode> findLine(const ProgramCode& program, const std::string& file, int line,
                                                const std::string& expression);
+
+/// Searches the units that have the `known` addresses of the line. Throws std::runtime_error if their debug
+/// information cannot be read.
+[[nodiscard]] std::vector<LinePiece> findLinePieces(image::ProcessImage& image, const std::string& file,
+                                                    int line, const std::vector<std::uint64_t>& known);
 
 } // namespace stopline::expression

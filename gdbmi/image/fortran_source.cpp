@@ -1,6 +1,7 @@
 #include "gdbmi/image/fortran_source.h"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <filesystem>
 #include <fstream>
@@ -55,6 +56,48 @@ bool endsProcedure(const std::string& text) {
     return text == "end" || text == "contains" || text.starts_with("endsubroutine") ||
            text.starts_with("endfunction") || text.starts_with("endprogram") ||
            text.starts_with("endprocedure");
+}
+
+bool isInName(char letter) {
+    return std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_';
+}
+
+/// Whether the name occurs whole, after the position `from`.
+bool hasName(std::string_view text, std::string_view name, std::size_t from = 0) {
+    for (std::size_t at = text.find(name, from); at != std::string_view::npos; at = text.find(name, at + 1)) {
+        const std::size_t end = at + name.size();
+        if ((at == 0 || !isInName(text[at - 1])) && (end == text.size() || !isInName(text[end]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/// The position of the last "=" outside of parentheses, or npos.
+std::size_t assignmentSign(std::string_view text) {
+    std::size_t sign = std::string_view::npos;
+    int depth = 0;
+    for (std::size_t i = 1; i + 1 < text.size(); ++i) {
+        depth += text[i] == '(' ? 1 : text[i] == ')' ? -1 : 0;
+        const bool alone = std::string_view("=<>/").find(text[i - 1]) == std::string_view::npos &&
+                           text[i + 1] != '=' && text[i + 1] != '>';
+        sign = depth == 0 && text[i] == '=' && alone ? i : sign;
+    }
+    return sign;
+}
+
+/// Empty unless it is a DO statement with a counter. It may have a label, and a name.
+std::string_view counterOf(std::string_view text) {
+    const std::size_t sign = text.find('=');
+    if (sign == std::string_view::npos || text.find(',', sign) == std::string_view::npos) {
+        return {};
+    }
+    text = text.substr(0, sign);
+    text.remove_prefix(text.find(':') + 1);
+    text.remove_prefix(std::min(text.size(), text.find_first_not_of("0123456789")));
+    return text.starts_with("do")
+               ? text.substr(std::min(text.size(), text.find_first_not_of("0123456789,", 2)))
+               : std::string_view();
 }
 
 } // namespace
@@ -156,6 +199,31 @@ std::optional<int> FortranSource::argumentCount(int line, std::string_view name)
         }
     }
     return std::nullopt;
+}
+
+bool FortranSource::isScalarAssignment(int line) const {
+    const auto one = statementFrom(line);
+    if (one == m_statements.end() || one->firstLine > line) {
+        return false;
+    }
+    const std::string& text = one->text;
+    const std::size_t sign = assignmentSign(text);
+    const auto isCalled = [&text](const char* name) {
+        return hasName(text, name) && text.find(std::string(name) + '(') != std::string::npos;
+    };
+    if (sign == std::string::npos || text.find(':') != std::string::npos ||
+        std::ranges::any_of(std::array{"sum", "product", "dot_product", "matmul", "norm2", "maxval", "minval",
+                                       "maxloc", "minloc", "count", "any", "all", "where"},
+                            isCalled)) {
+        return false;
+    }
+    bool scalar = text[sign - 1] == ')';
+    for (auto before = std::make_reverse_iterator(one);
+         !scalar && before != m_statements.rend() && !endsProcedure(before->text); ++before) {
+        const std::string_view counter = counterOf(before->text);
+        scalar = !counter.empty() && hasName(text, counter, text.find('('));
+    }
+    return scalar;
 }
 
 } // namespace stopline::image

@@ -7,7 +7,7 @@
 
 namespace stopline::image {
 
-/// The statements of a Fortran source file, as far as they matter for finding calls.
+/// The statements of a Fortran source file, as far as they matter for finding calls and loops.
 class FortranSource {
   public:
     /// Judges by the extension.
@@ -23,6 +23,9 @@ class FortranSource {
     [[nodiscard]] bool mentions(int line, std::string_view name) const;
     /// Of the call at this line. Nothing if there is none, or if the preprocessor has a say in it.
     [[nodiscard]] std::optional<int> argumentCount(int line, std::string_view name) const;
+    /// The line assigns to one element or uses a loop counter as a subscript, and names no array section or
+    /// reduction. So its code has no loop of its own. An operand that is a whole array goes unnoticed.
+    [[nodiscard]] bool isScalarAssignment(int line) const;
 
   private:
     struct Statement {

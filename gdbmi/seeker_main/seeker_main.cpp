@@ -4,11 +4,14 @@
 // stopline-seeker --describe FILE BUILD-ID TEXT ADDRESS [NAME OWNER]: prints debug information for gdb's
 // helpers.
 // stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
+// stopline-seeker --pieces PID FILE LINE ADDRESS...: prints "ENTRY... / ROW..." for each of findLinePieces().
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
 #include "gdbmi/condition/condition_compiler.h"
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/expression/line_code.h"
 #include "gdbmi/image/code_description.h"
+#include "gdbmi/image/process_image.h"
 #include "gdbmi/memory/memory_search.h"
 #include "gdbmi/path/path_search.h"
 #include "gdbmi/peek/peek.h"
@@ -23,6 +26,7 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <iostream>
+#include <iterator>
 #include <mutex>
 #include <poll.h>
 #include <sys/prctl.h>
@@ -170,6 +174,28 @@ int describe(std::span<char*> words) {
     return 0;
 }
 
+int printPieces(std::span<char*> words) {
+    const auto number = [](const char* word) { return std::strtoull(word, nullptr, 10); };
+    image::ProcessImage image;
+    image.map(static_cast<int>(number(words[0])));
+    std::vector<std::uint64_t> known;
+    std::ranges::transform(words.subspan(3), std::back_inserter(known), number);
+    try {
+        const std::ostream_iterator<std::uint64_t> out(std::cout, " ");
+        for (const auto& piece :
+             expression::findLinePieces(image, words[1], static_cast<int>(number(words[2])), known)) {
+            std::ranges::copy(piece.entries, out);
+            std::cout << "/ ";
+            std::ranges::copy(piece.rows, out);
+            std::cout << '\n';
+        }
+    } catch (const std::runtime_error& error) {
+        std::cerr << error.what() << '\n';
+        return 1;
+    }
+    return 0;
+}
+
 int servePeek() {
     prepareProcess();
     const auto request =
@@ -182,6 +208,9 @@ int servePeek() {
 int main(int argc, char** argv) {
     if ((argc == 6 || argc == 8 || argc == 9) && std::string_view(argv[1]) == "--describe") {
         return describe({argv + 2, argv + argc});
+    }
+    if (argc >= 6 && std::string_view(argv[1]) == "--pieces") {
+        return printPieces({argv + 2, argv + argc});
     }
     if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {
         return servePeek();

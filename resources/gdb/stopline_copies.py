@@ -9,6 +9,7 @@ import re
 from typing import Any, Dict, Iterator, List, Tuple
 
 import gdb  # type: ignore
+from stopline_dwarf import pieces_in_do_loops
 from stopline_processor import may_leave, target_of_branch
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
@@ -56,34 +57,14 @@ def _branches(start: int, end: int) -> Iterator[Tuple[int, int]]:
         start += instruction["length"]
 
 
-def _loops_near(rows: List[int]) -> List[range]:
-    """Each ends at its branch."""
-    loops: List[range] = []
-    seen = 0
-    for row in rows:
-        if row >= seen:
-            seen = row + _LONGEST_LOOP
-            loops += [range(target, at) for at, target in _branches(row, seen) if target <= at]
-    return loops
-
-
-def _in_do_loops(place: Any) -> Dict[int, range]:
-    """The line's first address in each of its innermost DO loops. An array statement's own loops do not count."""
-    file = place.symtab.filename
-    rows = sorted(row for row in _rows(file, place.line) if _shows(row, file, place.line))
-    near = _loops_near(rows)
-    rows = sorted({*rows, *(loop.start for loop in near if _shows(loop.start, file, place.line))})  # inside a row
-    loops = [loop for loop in near if any(row in loop for row in rows)]
-
-    def innermost(some: List[range]) -> List[range]:
-        return [one for one in some if not any(other != one and other.stop in one for other in some)]
-
-    wanted = innermost([loop for loop in loops if gdb.find_pc_line(loop.stop).line < place.line])
-    if any(loop in wanted for loop in innermost(loops)):  # a vectorised version has only the line's code
-        wanted = innermost(loops)
-    nested = [loop for loop in loops if loop not in wanted and any(loop.stop in one for one in wanted)]
-    own = [row for row in rows if not any(row in loop for loop in nested)]
-    return {row: loop for loop in wanted for row in [row for row in own if row in loop][:1]}
+def _in_do_loops(places: List[Any]) -> Iterator[Tuple[List[int], List[int]]]:
+    """The addresses to break at, and all rows, of each piece of code that executes a Fortran line in a DO loop."""
+    fortran = [one for one in places if _OPTIMISED_FORTRAN.match(one.symtab.producer or "")]
+    for file, line in sorted({(one.symtab.filename, one.line) for one in fortran}):
+        for entries, rows in pieces_in_do_loops(os.path.basename(file), line, [one.pc for one in fortran]):
+            shown = [row for row in rows if _shows(row, file, line)]
+            hidden = set(entries) & set(rows) - set(shown)  # gdb would name another line there
+            yield shown[:1] if hidden else entries, rows
 
 
 def _runs_into(start: int, address: int) -> bool:
@@ -131,14 +112,14 @@ def missed(location: str) -> Dict[str, Any]:
         if lost:
             return {"addresses": lost, "instead": True}
     known = [place.pc for place in places]
-    copied = {one.symtab.filename: one for one in places if _COPIES_LOOPS.search(one.symtab.producer or "")}
+    pieces = list(_in_do_loops(places))
+    copied = {one.symtab.filename: one for one in places
+              if not pieces and _COPIES_LOOPS.search(one.symtab.producer or "")}
     for row in sorted(row for place in copied.values() for row in _statements(place)):
         loop = range(0) if row in known else _loop_around(row)
         if loop and not any(address in loop for address in known):
             known.append(row)
-    fortran = {one.symtab.filename: one for one in places if _OPTIMISED_FORTRAN.match(one.symtab.producer or "")}
-    inside = [row for place in fortran.values() for row, loop in _in_do_loops(place).items()
-              if not any(address in loop for address in known)]
+    inside = [entry for entries, rows in pieces if not set(known) & set(rows) for entry in entries]
     kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
     if kept != known:
         return {"addresses": kept + inside, "instead": True}

@@ -25,22 +25,27 @@ def _text_of(library: Optional[str]) -> Optional[int]:
     return int(found[1], 16) if found else None
 
 
-@functools.lru_cache(maxsize=256)
-def _ask(address: int, *question: str) -> Any:
+def _run_seeker(*words: Any) -> Optional[str]:
     import subprocess  # only optimised code pays for it
 
+    try:
+        return os.fsdecode(subprocess.run([SEEKER, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                          stderr=subprocess.DEVNULL, timeout=_SECONDS, check=True).stdout)
+    except (OSError, subprocess.SubprocessError):
+        return None
+
+
+@functools.lru_cache(maxsize=256)
+def _ask(address: int, *question: str) -> Any:
     objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
     if objfile is None or text is None:
         return None
     # The second path leads to the running build after a rebuild.
     for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if objfile.build_id else 1]:
-        try:
-            command = [SEEKER, "--describe", path, objfile.build_id or "", str(text), str(address), *question]
-            reply = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                                   timeout=_SECONDS, check=True).stdout
-        except (OSError, subprocess.SubprocessError):
+        reply = _run_seeker("--describe", path, objfile.build_id or "", text, address, *question)
+        if reply is None:
             return None
-        found = json.loads(os.fsdecode(reply))
+        found = json.loads(reply)
         if found is not None:
             return found
     return None
@@ -64,6 +69,12 @@ def functions_named(address: int, name: str, owner: str) -> List[Description]:
 
 def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
     return _ask(address, "steps", str(depth), str(line))  # type: ignore
+
+
+def pieces_in_do_loops(file: str, line: int, known: List[int]) -> List[List[List[int]]]:
+    """The entries and all rows of each piece of code that executes an optimised Fortran line in a DO loop."""
+    reply = _run_seeker("--pieces", gdb.selected_inferior().pid, file, line, *known) or ""
+    return [[list(map(int, half.split())) for half in piece.split("/")] for piece in reply.splitlines()]
 
 
 def code_of(frame: Any) -> int:

@@ -1,5 +1,6 @@
 """Breakpoints in a loop of which the compiler has made several versions."""
 import unittest
+from pathlib import Path
 
 from reverse_case import ReverseCase, answers, at
 
@@ -22,12 +23,15 @@ class Tests(ReverseCase):
         output = self.debug(verbs + "continue; wait; where; continue; wait exited", "lost_line", exact=False)
         self.assertEqual([answer.split()[1:] for answer in answers(output, "where")], [[shift, "shift"]] * 6)
 
-    def visits(self, program: str, marker: str) -> tuple[int, int]:
+    def visits(self, program: str, marker: str, source: str = "continued.f90",
+               value: str = "new%step") -> tuple[int, int]:
         """The hits of a breakpoint on the line, and its visits for `values`."""
-        line = at(marker, "continued.f90")
+        line = at(marker, source)
         output = self.debug(f"break {line}; run; wait; " + "where; -continue; wait; " * 12
-                            + f"values new%step at {line}", program, exact=False)
-        hits = sum(line in answer for answer in answers(output, "where"))
+                            + f"values {value} at {line}", program, exact=False)
+        # The stop before an array statement can have another line.
+        place = source if marker in ("COOL", "DAMP") else line
+        hits = sum(place in answer for answer in answers(output, "where"))
         return hits, output.count("] visit ")
 
     def test_statement_that_begins_before_its_loop(self) -> None:
@@ -40,6 +44,36 @@ class Tests(ReverseCase):
         found = [self.visits(f"continued_{level}", "COOL") for level in ("O1", "O2", "O3")]
         self.assertEqual([visits for _, visits in found], [3, 3, 3])
         self.assertLessEqual({hits - visits for hits, visits in found}, {0, 1}, found)
+
+    def check_visits(self, program: str, expected: dict[str, int]) -> None:
+        """A breakpoint can also stop before the loops, once in each call."""
+        found = {marker: self.visits(program, marker, "vectorised.f90", "1") for marker in expected}
+        self.assertEqual({marker: visits for marker, (_, visits) in found.items()}, expected)
+        self.assertLessEqual({hits - visits for hits, visits in found.values()}, {0, 1, 2}, found)
+
+    def test_only_a_vectorised_version(self) -> None:
+        """Five iterations are two vector steps and a last one. The first call of `mix` has only that last one."""
+        self.check_visits("vectorised", {"SMOOTH": 6, "FIRST": 4, "SECOND": 4, "DAMP": 2})
+
+    def test_unrolled_loop_that_is_too_short_to_run(self) -> None:
+        self.check_visits("unrolled", {"FIRST": 4, "SECOND": 4, "DAMP": 2})
+
+    def test_when_in_a_vectorised_loop(self) -> None:
+        line = at("SECOND", "vectorised.f90")
+        output = self.debug(f"run; wait exited; when step == 4 at {line}; where; print step; "
+                            f"when step == 3 at {line}; where; print step", "vectorised", exact=False)
+        self.assertEqual([answer.split()[1] for answer in answers(output, "where")], [line] * 2)
+        self.assertEqual([answer.split()[-1] for answer in answers(output, "print step")], ["4", "3"])
+
+    def test_avx_comparison(self) -> None:
+        """With its default settings, gdb 15 or later restarts the program when it leaves this breakpoint."""
+        if "avx" not in Path("/proc/cpuinfo").read_text().split():
+            self.skipTest("the processor has no AVX")
+        line = at("COMPARE", "compare_avx.c")
+        output = self.debug(f"break {line}; run; wait; continue; wait; where; reverse-continue; continue; wait; where; "
+                            "continue; wait exited; output", "compare_avx", exact=False)
+        self.assertEqual([answer.split()[1] for answer in answers(output, "where")], [line] * 2)
+        self.assertEqual(answers(output, "output"), ["[0] mask 0\n"])
 
     def test_ignore_count_and_past(self) -> None:
         verbs = (f"break {BLEND}; ignore 1 7; run; wait; where; " + "continue; wait; where; " * 2

@@ -48,6 +48,53 @@ TEST(FortranSource, CountsArguments) {
     EXPECT_EQ(fixed.argumentCount(1, "mpi_wait"), std::nullopt);
 }
 
+constexpr std::string_view kLoops = R"(subroutine loops
+  outer: do j = 1, m
+    do 10, i1 = 1, n
+      a(k) = 0
+      s = s + x(i1)
+      if (x(j) >= 0) t = &
+          x(j)
+      whole = whole * i1
+      a(:, j) = 0
+      r(j) = sum(x)
+      r(j) = checksum(2)
+      if (x(j) == 0) call f(j, k=1)
+      p => x(j)
+      whole = x(i10)
+10  continue
+  end do outer
+end subroutine
+subroutine other
+  whole = x(j)
+)";
+
+TEST(FortranSource, TellsScalarAssignments) {
+    const FortranSource source(kLoops, false);
+    std::vector<int> lines;
+    for (int line = 0; line < 22; ++line) {
+        if (source.isScalarAssignment(line)) {
+            lines.push_back(line);
+        }
+    }
+    EXPECT_EQ(lines, (std::vector{4, 5, 6, 7, 11}));
+}
+
+TEST(FortranSource, MutatedLoopsHaveNoAssignmentWithoutASign) {
+    constexpr std::string_view kLetters = "&!()\n=,:do1\xff";
+    std::mt19937 random(2); // NOLINT(bugprone-random-generator-seed)
+    for (int round = 0; round < 3000; ++round) {
+        std::string text(kLoops);
+        for (int i = 0; i < 12; ++i) {
+            text[random() % text.size()] = kLetters[random() % kLetters.size()];
+        }
+        const FortranSource source(text, false);
+        for (int line = 1; line < 35; ++line) {
+            ASSERT_TRUE(!source.isScalarAssignment(line) || source.mentions(line, "=")) << text;
+        }
+    }
+}
+
 TEST(FortranSource, MutatedTextGivesLinesOfThatText) {
     constexpr std::string_view kLetters = "&!\"'()\n\t #,;c1\xff";
     std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed)
