@@ -23,8 +23,6 @@ struct Setting {
 constexpr std::array kSettings{
     Setting{"mi-async on", true},
     Setting{"auto-solib-add off", true},
-    // gdb takes an AVX comparison for a return, and the program then runs on from its entry point.
-    Setting{"displaced-stepping off", false},
     Setting{"pagination off", false},
     Setting{"confirm off", true},
     Setting{"width 0", false},
