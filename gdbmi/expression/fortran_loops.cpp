@@ -43,8 +43,10 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
     for (const auto& [row, begins] : line.mayBeSplit ? line.rows : decltype(line.rows)()) {
         const FlowGraph::Loop* around = loopAround(graph, row);
         Loops beside = loops;
-        std::erase_if(beside,
-                      [&](const auto* loop) { return loopAround(graph, loop->header, loop) != around; });
+        // They can lie deeper, where the compiler has copied the end of the outer loop and so nested it.
+        std::erase_if(beside, [&](const auto* loop) {
+            return loop == around || (around != nullptr && !around->body.contains(loop->header));
+        });
         const auto anyLoop = [&beside](const auto& holds) {
             return std::ranges::any_of(beside, holds, &FlowGraph::Loop::header);
         };
@@ -59,8 +61,9 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
         for (const auto& branch : graph.branchesDeciding({row})) {
             const std::uint64_t jump = branch.first;
             follows = follows ||
-                      (loopAround(graph, jump) == around &&
-                       (around == nullptr || std::ranges::count(around->exits, jump) == 0) &&
+                      (std::ranges::count(loops, loopAround(graph, jump)) == 0 &&
+                       (around == nullptr ||
+                        (around->body.contains(jump) && std::ranges::count(around->exits, jump) == 0)) &&
                        anyLoop([&](std::uint64_t header) { return leadsTo(graph, header, jump, around); }));
             for (std::size_t way = 0; way < branch.second.size(); ++way) {
                 if (branch.second[way] == 0) {
@@ -70,7 +73,10 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
         }
         if (follows) {
             after[ways].push_back(row);
-        } else if (anyLoop([&](std::uint64_t header) { return leadsTo(graph, address, header, around); })) {
+        } else if (std::ranges::any_of(beside, [&](const auto* loop) {
+                       return loopAround(graph, loop->header, loop) == around &&
+                              leadsTo(graph, address, loop->header, around);
+                   })) {
             before[ways].push_back(row);
         }
     }
@@ -94,13 +100,15 @@ LinePiece pieceOf(const FlowGraph& graph, const FortranLine& line, const Rows& r
 }
 
 /// Enters the piece before all of the statement's `own` loops and their copies, if possible at a row.
-void enterBefore(const FlowGraph& graph, const Loops& own, const FortranLine& line, LinePiece& piece) {
+void enterBefore(const FlowGraph& graph, const FlowGraph::Loop& outer, const Loops& own,
+                 const FortranLine& line, LinePiece& piece) {
     std::uint64_t last = own.front()->header;
     for (const auto* loop : own) {
         last = graph.commonDominator(last, loop->header);
     }
     for (const Rows& copy : peeledFrom(graph, own, line)) {
-        last = graph.commonDominator(last, copy.front());
+        const std::uint64_t common = graph.commonDominator(last, copy.front());
+        last = outer.body.contains(common) ? common : last;
     }
     piece.entries = {std::ranges::count(own, last, &FlowGraph::Loop::header) == 0 ? last
                                                                                   : graph.dominatorOf(last)};
@@ -143,10 +151,10 @@ std::vector<LinePiece> piecesInDoLoops(const FlowGraph& graph, const FortranLine
         Loops own = all;
         std::erase_if(own,
                       [loop](const auto* one) { return one == loop || !loop->body.contains(one->header); });
-        if (!rows.empty()) {
+        if (!rows.empty() || !own.empty()) {
             pieces.push_back(pieceOf(graph, line, rows));
             if (!own.empty()) {
-                enterBefore(graph, own, line, pieces.back());
+                enterBefore(graph, *loop, own, line, pieces.back());
             }
         }
     }

@@ -231,7 +231,9 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
             for (const std::uint64_t address : piece.entries) {
                 const bool isKnown =
                     copy.scopes.contains(address) || copy.addContinuation(address, result.file, result.line);
-                entries.push_back(isKnown ? address : piece.rows.front());
+                if (isKnown || !piece.rows.empty()) {
+                    entries.push_back(isKnown ? address : piece.rows.front());
+                }
             }
         }
         for (const std::uint64_t address : entries.empty() ? copy.entries(graph) : entries) {
