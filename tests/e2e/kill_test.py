@@ -44,7 +44,7 @@ def until(seconds, condition):
 def is_checkpoint(pid):
     """Checkpoints, and shadow replays at low priority, have their rank's command line."""
     try:
-        with open(f"/proc/{pid}/comm") as name:
+        with open(f"/proc/{pid}/comm", errors="surrogateescape") as name:
             return name.read() == "stopline-ckpt\n" or os.sched_getscheduler(pid) != os.sched_getscheduler(0)
     except OSError:
         return True

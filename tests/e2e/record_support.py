@@ -136,7 +136,7 @@ def chunks(path):
 def mapped(pid):
     """True when a process has mapped Open MPI's shared memory."""
     try:
-        with open(f"/proc/{pid}/maps") as f:
+        with open(f"/proc/{pid}/maps", errors="surrogateescape") as f:
             return re.search("(vader|sm)_segment", f.read()) is not None
     except OSError:
         return False

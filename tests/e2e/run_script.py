@@ -63,7 +63,7 @@ def ownerless(files):
         for entry in os.listdir("/proc"):
             if entry.isdigit():
                 try:
-                    with open(f"/proc/{entry}/maps") as f:
+                    with open(f"/proc/{entry}/maps", errors="surrogateescape") as f:
                         used = path in f.read()
                 except OSError:
                     continue
@@ -77,7 +77,7 @@ def ownerless(files):
 def states(pids):
     for pid, command in pids:
         try:
-            with open(f"/proc/{pid}/status") as f:
+            with open(f"/proc/{pid}/status", errors="surrogateescape") as f:
                 state = next((line.strip() for line in f if line.startswith("State")), "?")
         except OSError:
             state = "gone"

@@ -135,7 +135,7 @@ class Client:
         found = [self.process.pid]
         for pid in marked_processes(self.mark):
             try:
-                parent = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
+                parent = int(Path(f"/proc/{pid}/stat").read_text(errors="replace").rpartition(")")[2].split()[1])
                 words = set(Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0"))
             except OSError:
                 continue  # it has ended
