@@ -300,7 +300,6 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
     std::vector<std::string> texts = {path,      "--nx",
                                             "--quiet", "--interpreter=mi3",
                                             "-iex",    "set auto-load no",
-                                            "-iex",    "set displaced-stepping off",
                                             "-iex",    "set debug-file-directory /nonexistent"};
     // gdb starts a thread for each processor, and the host may have two gdbs for each of them.
     const auto processors = static_cast<std::uint64_t>(::sysconf(_SC_NPROCESSORS_ONLN));

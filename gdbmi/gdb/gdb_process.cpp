@@ -56,9 +56,6 @@ QStringList GdbProcess::arguments() {
             QStringLiteral("set debug-file-directory /nonexistent"),
             QStringLiteral("-iex"),
             QStringLiteral("set auto-load no"),
-            // gdb takes a displaced AVX comparison for a return, and the program runs on from its entry point.
-            QStringLiteral("-iex"),
-            QStringLiteral("set displaced-stepping off"),
             QStringLiteral("-iex"),
             QStringLiteral("set auto-solib-add off")};
 }

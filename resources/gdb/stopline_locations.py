@@ -3,6 +3,7 @@ import os
 from typing import Any, Dict
 
 import gdb  # type: ignore
+from stopline_processor import is_misread_when_displaced
 
 _counts: Dict[int, int] = {}
 _checked: Dict[int, Any] = {}
@@ -13,11 +14,24 @@ def _is_internal(address: int) -> bool:
     return library.startswith("libstopline-") and "::" in gdb.format_address(address)
 
 
+def _choose_stepping(locations: Any) -> None:
+    """Stepping in place is right for every instruction, but holds up the other threads."""
+    for location in locations:
+        try:
+            first = bytes(gdb.selected_inferior().read_memory(location.address, 1))[0]
+        except gdb.error:
+            continue  # it is not loaded yet, and will be reported again
+        if is_misread_when_displaced(first):
+            gdb.execute("set displaced-stepping off")
+            return
+
+
 def on_change(point: Any) -> None:
     """Disables those locations, and adapts a new condition. Every hit is a change too."""
     locations = point.locations
     if _checked.get(point.number) != (point.condition, len(locations)):
         _checked[point.number] = point.condition, len(locations)
+        _choose_stepping(locations if point.location else ())
         if point.condition and "$" not in point.condition and point.location:
             __import__("stopline_rewriting").rewrite(point)
     if _counts.get(point.number) == len(locations) or (point.location or "*").startswith(("*", "stopline")):

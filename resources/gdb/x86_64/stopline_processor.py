@@ -52,6 +52,11 @@ def target_of_branch(assembly: str) -> Optional[int]:
     return int(branch[1], 16) if branch else None
 
 
+def is_misread_when_displaced(first_byte: int) -> bool:
+    """gdb can misread AVX instructions. It takes a comparison for a return, and runs on from the entry point."""
+    return first_byte in (0x62, 0xc4, 0xc5)
+
+
 def may_leave(assembly: str) -> bool:
     """Control need not come to the next instruction."""
     return bool(re.match(r"(?:\w+ )?(?:j|ret|call|ud2)", assembly))
