@@ -4,9 +4,11 @@ import itertools
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import unittest
 from collections.abc import Callable
@@ -22,6 +24,7 @@ STOPLINE = BUILD / "bin/stopline"
 RING = BUILD / "tests/e2e/checkpoints" / MPI / "ring"
 PYTHON_RING = SOURCES / "ring.py"
 NO_RERUN = ("--rewind", "checkpoint")
+PATIENCE = 480  # seconds for one command; ctest would end the test without its output after 600
 
 
 def line(marker: str, source: str = "ring.c") -> str:
@@ -105,17 +108,41 @@ class Case(unittest.TestCase):
             self.skipTest("micromamba is needed to install mpi4py for MPICH")
         return toolchain("python_mpich") / "bin/python"
 
+    def end_processes(self) -> str:
+        """Kills what this test has started, and tells where each thread was waiting."""
+        report = []
+        started = self.processes()
+        for pid in started:
+            for task in Path(f"/proc/{pid}/task").glob("*"):
+                with contextlib.suppress(OSError):
+                    status = re.findall(r"^(?:Name|State|PPid|TracerPid):.*", (task / "status").read_text(), re.M)
+                    report.append(" ".join([f"{pid}/{task.name}", *status, (task / "wchan").read_text()]))
+        for pid in started:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        return "\n".join(report).replace("\t", " ")
+
     def stopline(self, *arguments: object, code: int | None = 0, meanwhile: Callable[[], None] | None = None) -> str:
         """Calls `meanwhile` when a script reaches MEANWHILE."""
         output = ""
+        hung: list[str] = []
+        watchdog = threading.Timer(PATIENCE, lambda: hung.append(self.end_processes()))
         gates = (self.gates / f"gate{number}.txt" for number in itertools.count())
         with subprocess.Popen([STOPLINE, *map(str, arguments)], cwd=self.folder, env=self.environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
-            for text in process.stdout or ():
-                output += text
-                if meanwhile and text == "MEANWHILE\n":
-                    meanwhile()
-                    next(gates).write_text("open\n")
+            watchdog.start()
+            try:
+                for text in process.stdout or ():
+                    output += text
+                    if meanwhile and text == "MEANWHILE\n":
+                        meanwhile()
+                        next(gates).write_text("open\n")
+                process.wait()
+            finally:
+                watchdog.cancel()
+                watchdog.join()
+        if hung:
+            self.fail(f"{arguments} did not end within {PATIENCE} s\n{output}\n{hung[0]}")
         if code is not None:
             self.assertEqual(process.returncode, code, f"{arguments}\n{output}")
         return output
