@@ -7,9 +7,9 @@ namespace stopline::replay {
 
 [[nodiscard]] bool isOpenMpi4Launcher(qint64 pid);
 
-/// Open MPI 4's mpirun sometimes deadlocks in PMIx_server_finalize, mostly after a job has aborted. Until
-/// then its main thread waits only for files, also while it writes to a slow reader, so a long wait for a
-/// lock reveals the deadlock.
+/// The mpirun of Open MPI 4 and 5 sometimes deadlocks in PMIx, mostly after a job has aborted. Its main
+/// thread then waits for a lock, and its other threads are idle or wait for one too. A launcher that passes
+/// output to a slow reader differs: one of its threads is in a write.
 class LauncherWatch : public QObject {
     Q_OBJECT
   public:

@@ -52,10 +52,10 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""
     wildcard:recv inside_failed_call:auto other_exit_code first_failure cancelled thread_polls thread_order
-    launcher_deadlocks launcher_crashes)
+    launcher_deadlocks:prte launcher_crashes)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
-    wait_for_stopped_ranks)
+    wait_for_stopped_ranks launcher_deadlocks:orterun launcher_has_slow_reader)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
     permissions stripped question launcher_log:--output-filename other_launcher missing_directory search_paths)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""

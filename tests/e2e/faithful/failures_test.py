@@ -1,5 +1,6 @@
 """Failures are recorded and replay, and threads are recorded separately."""
 import re
+import shutil
 
 from support import LAUNCHER, OPEN, PROGRAMS, STOPLINE, batch, expect, job, line_of, main, record, rewinding, run
 
@@ -45,11 +46,19 @@ def first_failure():
            "first: rank 0 exited with code 0 without MPI_Finalize")
 
 
-def launcher_deadlocks():
-    out = run([STOPLINE, "record", "-o", "run.stopline", f"{PROGRAMS}/orterun", *job(1, "fails", "code")[1:]], code=3,
-              LAUNCHER=LAUNCHER)
-    expect(out, "launcher is deadlocked in its clean-up and is killed")
+def imitated_launcher(name, **options):
+    shutil.copy(f"{PROGRAMS}/orterun", name)
+    return run([STOPLINE, "record", "-o", "run.stopline", f"./{name}", *job(1, "fails", "code")[1:]],
+               LAUNCHER=LAUNCHER, **options)
+
+
+def launcher_deadlocks(name):
+    expect(imitated_launcher(name, code=3), "launcher is deadlocked in its clean-up and is killed")
     expect(run([STOPLINE, "info", "run.stopline"]), "rank 0 exited with code 3")
+
+
+def launcher_has_slow_reader():
+    assert "deadlocked" not in imitated_launcher("prte", code=0, SLOW="1")
 
 
 def launcher_crashes():
