@@ -1,4 +1,5 @@
 """Failures are recorded and replay, and threads are recorded separately."""
+import os
 import re
 import shutil
 
@@ -48,7 +49,8 @@ def first_failure():
 
 def imitated_launcher(name, **options):
     shutil.copy(f"{PROGRAMS}/orterun", name)
-    return run([STOPLINE, "record", "-o", "run.stopline", f"./{name}", *job(1, "fails", "code")[1:]],
+    os.symlink(name, "mpirun")
+    return run([STOPLINE, "record", "-o", "run.stopline", "./mpirun", *job(1, "fails", "code")[1:]],
                LAUNCHER=LAUNCHER, **options)
 
 

@@ -5,6 +5,7 @@
 #include <semaphore.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/select.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -33,7 +34,7 @@ int main(int argc, char** argv) {
     if (argc < 2 || launcher == NULL) {
         return 2;
     }
-    if (fork() == 0) {
+    if (strcmp(argv[1], "--version") == 0 || fork() == 0) {
         argv[0] = launcher;
         execv(launcher, argv);
         _exit(127);
