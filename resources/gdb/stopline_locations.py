@@ -15,13 +15,13 @@ def _is_internal(address: int) -> bool:
 
 
 def _choose_stepping(locations: Any) -> None:
-    """Stepping in place is right for every instruction, but holds up the other threads."""
+    """Stepping in place is right for every instruction, but a call in a condition can then time out beside other threads."""
     for location in locations:
         try:
-            first = bytes(gdb.selected_inferior().read_memory(location.address, 1))[0]
+            code = bytes(gdb.selected_inferior().read_memory(location.address, 5))
         except gdb.error:
             continue  # it is not loaded yet, and will be reported again
-        if is_misread_when_displaced(first):
+        if is_misread_when_displaced(code):
             gdb.execute("set displaced-stepping off")
             return
 

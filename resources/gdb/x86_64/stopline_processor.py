@@ -52,9 +52,17 @@ def target_of_branch(assembly: str) -> Optional[int]:
     return int(branch[1], 16) if branch else None
 
 
-def is_misread_when_displaced(first_byte: int) -> bool:
-    """gdb can misread AVX instructions. It takes a comparison for a return, and runs on from the entry point."""
-    return first_byte in (0x62, 0xc4, 0xc5)
+def is_misread_when_displaced(code: bytes) -> bool:
+    """gdb looks up the opcode of an AVX instruction as if it had no prefix. `code` has at least five bytes.
+
+    It then takes a comparison for a return, and runs on from the entry point. It can also miss an operand that is
+    relative to the instruction pointer. It does not know the prefix of AVX-512.
+    """
+    prefix = {0xc5: 2, 0xc4: 3}.get(code[0])
+    if prefix is None:
+        return code[0] == 0x62
+    opcode, operands = code[prefix:prefix + 2]
+    return opcode in (0x0f, 0xc2, 0xc3, 0xca, 0xcb, 0xcf, 0xe8, 0xff) or operands & 0xc7 == 0x05
 
 
 def may_leave(assembly: str) -> bool:

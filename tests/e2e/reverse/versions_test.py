@@ -65,15 +65,25 @@ class Tests(ReverseCase):
         self.assertEqual([answer.split()[1] for answer in answers(output, "where")], [line] * 2)
         self.assertEqual([answer.split()[-1] for answer in answers(output, "print step")], ["4", "3"])
 
-    def test_avx_comparison(self) -> None:
-        """With its default settings, gdb 15 or later restarts the program when it leaves this breakpoint."""
+    def pass_avx_instruction(self, marker: str, stepping: str) -> None:
         if "avx" not in Path("/proc/cpuinfo").read_text().split():
             self.skipTest("the processor has no AVX")
-        line = at("COMPARE", "compare_avx.c")
+        line = at(marker, "compare_avx.c")
         output = self.debug(f"break {line}; run; wait; continue; wait; where; reverse-continue; continue; wait; where; "
-                            "continue; wait exited; output", "compare_avx", exact=False)
+                            "gdb 0 show displaced-stepping; continue; wait exited; output", "compare_avx", exact=False)
         self.assertEqual([answer.split()[1] for answer in answers(output, "where")], [line] * 2)
-        self.assertEqual(answers(output, "output"), ["[0] mask 0\n"])
+        self.assertEqual(answers(output, "output"), ["[0] mask 0 sum 2.5\n"])
+        self.assertIn(f"breakpoints is {stepping}", output)
+
+    def test_avx_comparison(self) -> None:
+        """With its default settings, gdb 15 or later restarts the program when it leaves this breakpoint."""
+        self.pass_avx_instruction("COMPARE", "off")
+
+    def test_avx_with_static_operand(self) -> None:
+        self.pass_avx_instruction("ADD", "off")
+
+    def test_other_avx_instruction(self) -> None:
+        self.pass_avx_instruction("PLAIN", "auto")
 
     def test_ignore_count_and_past(self) -> None:
         verbs = (f"break {BLEND}; ignore 1 7; run; wait; where; " + "continue; wait; where; " * 2
