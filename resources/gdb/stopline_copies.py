@@ -14,6 +14,7 @@ from stopline_processor import may_leave, target_of_branch
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
+_DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|\s*(!|$))", re.IGNORECASE)
 _LONGEST_LOOP = 4096  # bytes
 
 
@@ -101,6 +102,27 @@ def _places(location: str) -> List[Any]:
         return []
 
 
+def _doubt(places: List[Any], in_loop: bool) -> List[str]:
+    """Why a breakpoint in Fortran can still miss visits of its line, and the remedy. Usually empty."""
+    for place in places:
+        producer = place.symtab.producer or ""
+        unrolled = bool(re.search(r" -funroll(-all)?-loops", producer))
+        if not _OPTIMISED_FORTRAN.match(producer) or not (unrolled or _COPIES_LOOPS.search(producer)):
+            continue
+        path = place.symtab.fullname()
+        try:
+            with open(path, encoding="latin-1") as source:
+                text = "".join(source.readlines()[place.line - 1:place.line])
+        except OSError:
+            return [f"a vectorised loop cannot be recognised without {path}", "Put that file on the rank's host."]
+        if _DO_STATEMENT.match(text):
+            return ["the compiler can drop a DO statement from versions of its loop",
+                    "Set the breakpoint in the loop's body, or compile the file with -O1."]
+        if unrolled and in_loop:
+            return ["a loop of few iterations can skip the unrolled code", "Compile the file without -funroll-loops."]
+    return []
+
+
 def missed(location: str) -> Dict[str, Any]:
     """An address in each further loop that executes a line. `instead`: they replace gdb's own places."""
     name, _, number = location.rpartition(":")
@@ -121,6 +143,6 @@ def missed(location: str) -> Dict[str, Any]:
             known.append(row)
     inside = [entry for entries, rows in pieces if not set(known) & set(rows) for entry in entries]
     kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
-    if kept != known:
-        return {"addresses": kept + inside, "instead": True}
-    return {"addresses": known[len(places):] + inside, "instead": False}
+    instead = kept != known
+    return {"addresses": (kept if instead else known[len(places):]) + inside, "instead": instead,
+            "doubt": _doubt(places, bool(pieces))}

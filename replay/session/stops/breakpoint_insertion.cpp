@@ -297,7 +297,13 @@ void insertWithCopies(RankProcess* process, const InsertRequest& request,
                            whole.copies << quint64(address.toInteger());
                        }
                        whole.address = places[u"instead"].toBool() ? whole.copies.takeFirst() : 0;
-                       insertInAnyLanguage(process, whole, done);
+                       const QStringList doubt = places[u"doubt"].toVariant().toStringList();
+                       insertInAnyLanguage(process, whole, [done, doubt](Result<Insertion> made) {
+                           if (made) {
+                               made.value().doubt = doubt;
+                           }
+                           done(made);
+                       });
                    });
 }
 

@@ -40,6 +40,7 @@ struct Insertion {
     QVector<int> numbers; ///< gdb's
     mi::Breakpoint first;
     WatchedMemory memory;
+    QStringList doubt = {}; ///< why it can miss visits of its line, and the remedy
 };
 
 /// The process must be stopped. A resume that is asked for meanwhile waits for the insertion.

@@ -527,6 +527,12 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
     if (!rank->link()->status().atGate) {
         copy.since = std::max(rank->view().place.event, rank->link()->status().event);
     }
+    if (!made.doubt.isEmpty() && m_notices.firstTime(made.doubt.first())) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("The breakpoint at %1 can miss stops: %2.")
+                          .arg(shown.location, made.doubt.first()),
+                      made.doubt.last());
+    }
     if (made.first.pending) {
         shown.pending = shown.pending || first;
         if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {

@@ -1,4 +1,5 @@
 """Breakpoints in a loop of which the compiler has made several versions."""
+import re
 import unittest
 from pathlib import Path
 
@@ -57,6 +58,19 @@ class Tests(ReverseCase):
 
     def test_unrolled_loop_that_is_too_short_to_run(self) -> None:
         self.check_visits("unrolled", {"FIRST": 4, "SECOND": 4, "DAMP": 2})
+
+    def doubts(self, program: str, *markers: str) -> list[str]:
+        verbs = "".join(f"break {at(marker, 'vectorised.f90')}; " for marker in markers) + "run; wait"
+        return re.findall(r"^warning: The breakpoint at (.*) —", self.debug(verbs, program, exact=False), re.M)
+
+    def test_warnings(self) -> None:
+        inner, first = at("INNER", "vectorised.f90"), at("FIRST", "vectorised.f90")
+        self.assertEqual(self.doubts("vectorised", "SMOOTH", "DAMP", "INNER"), [
+            f"{inner} can miss stops: the compiler can drop a DO statement from versions of its loop."])
+        self.assertEqual(self.doubts("unrolled", "FIRST", "SECOND"), [
+            f"{first} can miss stops: a loop of few iterations can skip the unrolled code."])
+        self.assertEqual(self.doubts("moved", "FIRST"), [
+            f"{first} can miss stops: a vectorised loop cannot be recognised without /moved/vectorised.f90."])
 
     def test_when_in_a_vectorised_loop(self) -> None:
         line = at("SECOND", "vectorised.f90")

@@ -5,7 +5,7 @@ contains
     integer :: n, m, i, j
     real(8) :: new(0:n+1,m), old(0:n+1,m), step
     do j = 1, m
-      do i = 1, n
+      do i = 1, n ! INNER
         new(i,j) = (old(i-1,j) + old(i+1,j)) / step ! SMOOTH
       end do
     end do
