@@ -15,7 +15,7 @@ def _is_internal(address: int) -> bool:
 
 
 def _choose_stepping(locations: Any) -> None:
-    """Stepping in place is right for every instruction, but a call in a condition can then time out beside other threads."""
+    """Stepping in place is always right, but a call in a condition can then time out beside other threads."""
     for location in locations:
         try:
             code = bytes(gdb.selected_inferior().read_memory(location.address, 5))
