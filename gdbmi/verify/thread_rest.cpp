@@ -1,7 +1,9 @@
 #include "gdbmi/verify/thread_rest.h"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <sys/syscall.h>
 #include <thread>
 
 namespace stopline::verify {
@@ -17,6 +19,17 @@ std::map<int, std::vector<std::string>> callsOfThreads(int pid) {
         calls[thread] = seek::systemCallOf(thread);
     }
     return calls;
+}
+
+/// A stopped thread also shows a call that it was only passing, such as the `clone` that has created it.
+bool canWait(const std::string& call) {
+    constexpr std::array kWaits = {
+        SYS_futex,  SYS_nanosleep, SYS_clock_nanosleep, SYS_restart_syscall, SYS_sched_yield,
+        SYS_poll,   SYS_ppoll,     SYS_select,          SYS_pselect6,        SYS_epoll_wait,
+        SYS_read,   SYS_readv,     SYS_recvfrom,        SYS_recvmsg,         SYS_epoll_pwait,
+        SYS_accept, SYS_accept4,   SYS_wait4,           SYS_waitid,          SYS_rt_sigtimedwait,
+        SYS_pause,  SYS_semop,     SYS_semtimedop,      SYS_msgrcv,          SYS_rt_sigsuspend};
+    return std::ranges::any_of(kWaits, [&call](int number) { return call == std::to_string(number); });
 }
 
 bool awaitRest(seek::Tracee& tracee, const seek::Inquiry& inquiry) {
@@ -65,13 +78,13 @@ RegisterSet withProgramCounter(int pid, RegisterSet registers) {
 bool otherThreadsRest(const ProcessView& live, const trace::DataControl& control) {
     for (const auto& [thread, words] : callsOfThreads(live.pid)) {
         const std::vector<std::string>& call = words;
-        if (std::ranges::count(control.mpiThreads, thread) != 0 || (call.size() >= 3 && call[0] != "-1")) {
+        if (std::ranges::count(control.mpiThreads, thread) != 0 || (call.size() >= 3 && canWait(call[0]))) {
             continue;
         }
         const auto isKnown = [&call](const RegisterSet& one) {
-            return one.at(processor::kSp) == std::stoull(call[1], nullptr, 16);
+            return one.at(processor::kSp) == std::stoull(call[call.size() - 2], nullptr, 16);
         };
-        if (call.size() < 3 || (!live.files.isThreadRuntime(std::stoull(call[2], nullptr, 16)) &&
+        if (call.size() < 3 || (!live.files.isThreadRuntime(std::stoull(call.back(), nullptr, 16)) &&
                                 std::ranges::none_of(live.threads, isKnown))) {
             return false;
         }

@@ -306,8 +306,8 @@ class Tests(Case):
 
     def test_verify_beside_calls(self):
         """The other worker may still be computing at the stop."""
-        for mode in "regions", "pthreads":
-            output = self.in_worker("verify all 0", self.build("overlap", "-O0"), mode, code=None)
+        for mode in "regions", "pthreads", "pthreads ask":
+            output = self.in_worker("verify all 0", self.build("overlap", "-O0"), *mode.split(), code=None)
             self.assertRegex(output, "is verified between events 0 and 4|has other threads that were still computing")
 
     def test_crash_beside_calls(self):

@@ -9,21 +9,25 @@
 
 enum { STEPS = 6, THREADS = 3, ITEMS = 40, CALLS = 5 };
 int cell[THREADS][ITEMS], total;
-int sleeps, crashes, blocks;
+int sleeps, crashes, blocks, asks;
 volatile unsigned long turns;
 
 static void dawdle(void) {
     if (sleeps) {
         usleep(300);
     }
-    for (volatile int turn = 0; turn < 100000; turn++) {
+    for (volatile int turn = 0; turn < (asks ? 300 : 100000); turn++) {
+        if (asks) {
+            (void)getuid(); /* a system call that never waits */
+        }
     }
 }
 
 __attribute__((noinline)) static void compute(int me) {
     for (int i = 0; i < ITEMS; i++) {
         dawdle(); /* DAWDLE */
-        cell[me][i] += 1 + (crashes && me == 1 && i == 17 && cell[me][i] == 3 ? *(volatile int*)0 : 0); /* STORE */
+        cell[me][i] +=
+            1 + (crashes && me == 1 && i == 17 && cell[me][i] == 3 ? *(volatile int*)0 : 0); /* STORE */
     }
 }
 
@@ -63,6 +67,7 @@ int main(int argc, char** argv) {
     sleeps = strstr(options, "sleep") != NULL;
     crashes = strstr(options, "crash") != NULL;
     blocks = strstr(options, "block") != NULL;
+    asks = strstr(options, "ask") != NULL;
     if (strstr(options, "restless") != NULL) {
         pthread_create(&threads[0], NULL, never_rest, NULL);
     }
