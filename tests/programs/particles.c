@@ -167,11 +167,11 @@ int main(int argc, char **argv)
         }
     }
     exchange();
-    printf("rank %d: %d came, first from", rank, arrived);
-    for (int i = 0; i < arrived && i < SHOWN; i++) {
-        printf(" %d", arrived_from[i]);
+    char senders[3 * SHOWN + 1] = ""; /* one write, because MPICH does not buffer the ranks' lines */
+    for (int i = 0, used = 0; i < arrived && i < SHOWN; i++) {
+        used += sprintf(senders + used, " %d", arrived_from[i]);
     }
-    printf("\n");
+    printf("rank %d: %d came, first from%s\n", rank, arrived, senders);
     fflush(stdout);
     MPI_Reduce(visits, all, CELLS * MOST_RANKS, MPI_INT, MPI_SUM, 0, MPI_COMM_WORLD);
     if (rank == 0) {

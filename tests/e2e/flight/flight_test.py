@@ -258,7 +258,9 @@ class Tests(Case):
             part = self.folder / "run.stopline.part"
             self.wait_until(lambda: part.exists() and part.stat().st_size > 150 << 20)
             process.kill()
-        self.wait_until(lambda: not self.processes())
+        # Open MPI's launcher can deadlock at its exit, and the recorder is no longer there to end it.
+        self.wait_until(lambda: all(name.startswith(("mpirun", "prterun")) for name in self.processes().values()))
+        self.end_processes()
         self.assertEqual(next(iter(self.saved(part.name))), 2)
         output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name,
                              meanwhile=lambda: self.assertNotIn("stopline-agent", self.processes().values()))
