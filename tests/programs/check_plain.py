@@ -137,6 +137,8 @@ def main():
         done += 1
         code, output = run(launcher, [program, *arguments], HANG_SECONDS if expected == HANGS else GRACE_SECONDS, words)
         ok = (code is None) if expected == HANGS else code in expected if isinstance(expected, tuple) else code == expected
+        if mpich:  # it does not buffer lines, so a part of another rank's line can come first
+            pattern = pattern.removeprefix("^")
         ok = ok and (re.search(pattern, output, re.MULTILINE) is not None or LOST_TEXT.search(output) is not None)
         if name == "random_mpi":
             ok = ok and checksums.setdefault(text, output) == output
