@@ -19,6 +19,12 @@ constexpr std::string_view kDisposable = "disposable";
 /// A symbolic link to the place where the store was created.
 constexpr std::string_view kHome = "home";
 
+constexpr std::string_view kUniquePart = "XXXXXX";
+
+/// A finished store gets this suffix before it is erased. Half erased, it may lack the files by which an
+/// abandoned store is recognised.
+constexpr std::string_view kErasingSuffix = ".erasing";
+
 /// A copied or moved store still names the files of its old place. Up to release 0.2.0 a store did not note
 /// its place; the journal of its own directory then tells.
 bool isAtHome(const Store& store) {
@@ -44,14 +50,13 @@ std::string canonicalDirectory(const std::string& directory) {
 
 } // namespace
 
-StoreLease::StoreLease(const Settings& settings)
-    : m_store(settings), m_lock(leaseFile(m_store).c_str(), O_RDWR) {
-    flock(m_lock.fd(), LOCK_SH);
-}
+StoreLease::StoreLease(const Settings& settings, int lock)
+    : m_store(settings), m_lock(leaseFile(m_store).c_str(), O_RDWR),
+      m_alone(flock(m_lock.fd(), lock) == 0 && lock == LOCK_EX) {}
 
 std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std::uint64_t copyLimit) {
     const std::string canonical = canonicalDirectory(directory);
-    std::string root = (std::filesystem::path(canonical) / kStorePrefix).string() + "XXXXXX";
+    std::string root = (std::filesystem::path(canonical) / kStorePrefix).string().append(kUniquePart);
     errno = canonical.empty() ? errno : ENAMETOOLONG;
     if (canonical.empty() || root.size() > kMaxStoreRoot || mkdtemp(root.data()) == nullptr) {
         return nullptr;
@@ -92,8 +97,14 @@ void StoreLease::recoverAbandoned(const std::string& directory) {
         Settings settings;
         (settings.root << canonical).descend(name);
         sys::Status status;
-        if (sys::status(settings.root.c_str(), status) && S_ISDIR(status.st_mode) &&
-            status.st_uid == geteuid() && Store(settings).flag(kDisposable) && isAtHome(Store(settings))) {
+        if (!sys::status(settings.root.c_str(), status) || !S_ISDIR(status.st_mode) ||
+            status.st_uid != geteuid()) {
+            return;
+        }
+        if (name.size() == kStorePrefix.size() + kUniquePart.size() + kErasingSuffix.size() &&
+            name.ends_with(kErasingSuffix)) {
+            sys::eraseTree(settings.root);
+        } else if (Store(settings).flag(kDisposable) && isAtHome(Store(settings))) {
             const StoreLease last(settings);
         }
     });
@@ -102,8 +113,8 @@ void StoreLease::recoverAbandoned(const std::string& directory) {
 void StoreLease::recoverWhenUnused(const std::string& root) {
     Settings settings;
     settings.root.assign(root);
-    if (const sys::File lease(leaseFile(Store(settings)).c_str(), O_RDWR); lease) {
-        flock(lease.fd(), LOCK_EX);
+    if (isAtHome(Store(settings))) {
+        const StoreLease last(settings, LOCK_EX);
     }
     recoverAbandoned(std::string(parentOf(root)));
 }
@@ -113,10 +124,12 @@ StoreLease::~StoreLease() {
         Publisher::publish(m_store, Publisher::Pass::Final);
         return;
     }
-    flock(m_lock.fd(), LOCK_UN);
-    // Without working locks only the creator knows that the store is no longer needed.
-    if (flock(m_lock.fd(), LOCK_EX | LOCK_NB) != 0 && (errno == EWOULDBLOCK || !m_creator)) {
-        return;
+    if (!m_alone) {
+        flock(m_lock.fd(), LOCK_UN);
+        // Without working locks only the creator knows that the store is no longer needed.
+        if (flock(m_lock.fd(), LOCK_EX | LOCK_NB) != 0 && (errno == EWOULDBLOCK || !m_creator)) {
+            return;
+        }
     }
     sys::forEachName(settings().root.c_str(), [this](std::string_view name) {
         if (takeField(name, '-') == "run") {
@@ -124,8 +137,10 @@ StoreLease::~StoreLease() {
         }
     });
     if (m_store.flag(kDisposable)) {
+        const StorePath finished = StorePath(settings().root) << kErasingSuffix;
+        const bool renamed = sys::move(settings().root.c_str(), finished.c_str());
         m_lock.close(); // NFS keeps a directory that holds an open file
-        sys::eraseTree(settings().root);
+        sys::eraseTree(renamed ? finished : settings().root);
     }
 }
 

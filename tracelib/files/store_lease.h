@@ -17,7 +17,7 @@ class StoreLease {
     /// Returns null if this host cannot see the store.
     static std::unique_ptr<StoreLease> join(const Settings& settings);
     /// Finishes the stores in `directory` whose debugger and agents on this host were all killed. A store
-    /// that has been copied or moved there is left alone.
+    /// that has been copied or moved there is left alone. Also erases what a killed clean-up has left.
     static void recoverAbandoned(const std::string& directory);
     /// Waits until the debugger and the agents on this host have left the store, and then does the same.
     static void recoverWhenUnused(const std::string& root);
@@ -45,10 +45,11 @@ class StoreLease {
     PublishReport endRun(std::uint64_t run) const;
 
   private:
-    explicit StoreLease(const Settings& settings);
+    explicit StoreLease(const Settings& settings, int lock = LOCK_SH);
 
     Store m_store;
     sys::File m_lock;
+    bool m_alone; ///< holds the lock exclusively, so no leaving agent can take over
     bool m_creator = false;
     std::optional<StoreKeeper> m_keeper;
 };

@@ -9,10 +9,13 @@
 #include <QTemporaryDir>
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <future>
 #include <random>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
 
 namespace {
 
@@ -80,6 +83,28 @@ class FileStore : public testing::Test {
         EXPECT_EQ(run(2, whole), output);
         EXPECT_EQ(publish(2).warnings, std::vector<std::string>());
         EXPECT_EQ(tree(), result);
+    }
+
+    /// Hands the store to an agent, which is killed after `calls` system calls as it leaves. Returns false if
+    /// it needed fewer.
+    bool killLastAgentAfter(int calls) {
+        const pid_t agent = fork();
+        if (agent == 0) {
+            auto lease = files::StoreLease::join(m_lease->settings());
+            if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) == 0 && raise(SIGSTOP) == 0) {
+                lease.reset();
+            }
+            _exit(0);
+        }
+        int status = 0;
+        waitpid(agent, &status, 0);
+        EXPECT_TRUE(WIFSTOPPED(status));
+        m_lease.reset();
+        for (int stop = 0; stop < 2 * calls && WIFSTOPPED(status); ++stop) {
+            ptrace(PTRACE_SYSCALL, agent, nullptr, nullptr);
+            waitpid(agent, &status, 0);
+        }
+        return WIFSTOPPED(status) && kill(agent, SIGKILL) == 0 && waitpid(agent, &status, 0) == agent;
     }
 
     std::unique_ptr<QTemporaryDir> m_folder;
@@ -322,6 +347,24 @@ TEST_F(FileStore, TheLastLeasePublishesAndRemovesTheStore) {
     EXPECT_EQ(shell("ls"), "");
     agent.reset();
     EXPECT_EQ(shell("ls -A; cat out"), "out\nnew\n");
+}
+
+/// MPICH's launcher kills the agents while they leave. The keeper or the next job then takes over.
+TEST_F(FileStore, AnAgentCanBeKilledAtAnyCallOfItsCleanUp) {
+    bool killed = true;
+    for (int calls = 0; killed && !HasFailure(); ++calls) {
+        SCOPED_TRACE(calls);
+        reset();
+        std::ofstream(path("kept")) << "old\n";
+        std::ofstream(path("dropped")) << "old\n";
+        run(1, "echo more >>kept; echo new >out; rm dropped");
+        m_lease->markFurthest(1);
+        const std::string root = m_lease->settings().root.c_str();
+        killed = killLastAgentAfter(calls);
+        calls % 2 == 0 ? files::StoreLease::recoverWhenUnused(root)
+                       : files::StoreLease::recoverAbandoned(path(""));
+        EXPECT_EQ(shell("ls -A; cat kept out"), "kept\nout\nold\nmore\nnew\n");
+    }
 }
 
 TEST_F(FileStore, TheLastPassRemovesWhatAKilledOneHasStaged) {
