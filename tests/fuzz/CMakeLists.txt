@@ -24,3 +24,7 @@ fuzz_target(names stopline_image)
 fuzz_target(relay stopline_protocol)
 fuzz_target(step stopline_host)
 fuzz_target(trace stopline_timeline)
+
+# The build with libFuzzer uses another compiler, so it can break on its own.
+add_test(NAME fuzz.with_libfuzzer COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run 2)
+set_tests_properties(fuzz.with_libfuzzer PROPERTIES LABELS "fuzz;long" TIMEOUT 1800 RUN_SERIAL ON)
