@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 project(Stopline VERSION 0.2.0 LANGUAGES C CXX)
 
 set(STOPLINE_PROCESSOR ${CMAKE_SYSTEM_PROCESSOR})
-if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/gdbmi/${STOPLINE_PROCESSOR}/processor)
+if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/gdbmi/base/processor/${STOPLINE_PROCESSOR})
     message(FATAL_ERROR "Stopline runs only on x86_64, not on ${STOPLINE_PROCESSOR}. See resources/docs/internals/languages.md for porting.")
 endif()
 

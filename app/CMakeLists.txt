@@ -1,7 +1,7 @@
 # Everything here uses the interfaces of a session. Only the two main functions construct one.
 stopline_component(stopline_script script QT core USES stopline_inspect)
 stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
-stopline_component(stopline_verbs verbs QT core USES stopline_dispatch)
+stopline_component(stopline_verbs verbs GROUPED QT core USES stopline_dispatch)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
 stopline_component(stopline_app_core cli QT core USES stopline_batch)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)

@@ -18,7 +18,7 @@
 #include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
 #include "app/window/window_script.h"
-#include "gdbmi/host/host_limits.h"
+#include "gdbmi/agent/host/host_limits.h"
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/session/session.h"

@@ -1,6 +1,7 @@
 find_package(PkgConfig REQUIRED)
+add_subdirectory(seeker)
 
-stopline_component(stopline_source_lines symbols QT core USES stopline_image stopline_gdb)
+stopline_component(stopline_source_lines symbols QT core USES stopline_debuginfo stopline_gdb)
 stopline_component(stopline_timeline timeline GROUPED USES stopline_trace_reader ALONE causality/data_order.cpp)
 # With -fPIC alone, GCC inlines none of the small functions that run for every event.
 target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)
@@ -13,11 +14,11 @@ stopline_component(stopline_findings findings GROUPED QT core USES stopline_reco
 stopline_component(stopline_report report QT core USES stopline_findings)
 stopline_component(stopline_export export QT core USES stopline_recordings)
 stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native)
-stopline_component(stopline_job job QT core USES stopline_file_protection stopline_recordings stopline_link stopline_launcher)
+stopline_component(stopline_job job GROUPED QT core USES stopline_file_protection stopline_recordings stopline_link stopline_launcher)
 target_link_libraries(stopline_job PRIVATE ${CMAKE_DL_LIBS})
 stopline_component(stopline_reverse reverse QT core USES stopline_job)
 stopline_component(stopline_rewind rewind QT core USES stopline_reverse)
-stopline_component(stopline_compare compare QT core USES stopline_reverse stopline_image)
+stopline_component(stopline_compare compare GROUPED QT core USES stopline_reverse stopline_debuginfo)
 stopline_component(stopline_parting parting QT core USES stopline_compare)
 stopline_component(stopline_language language QT core USES stopline_job)
 stopline_component(stopline_session_api session/api QT core USES stopline_compare stopline_findings stopline_language stopline_rewind)

@@ -1,6 +1,6 @@
 #include "app/batch/script_files.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 namespace stopline::app {
 

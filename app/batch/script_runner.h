@@ -5,7 +5,7 @@
 #include "app/batch/script.h"
 #include "app/batch/stop_actor.h"
 #include "app/dispatch/invocation.h"
-#include "replay/job/external_ranks.h"
+#include "replay/job/launch/external_ranks.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::app {

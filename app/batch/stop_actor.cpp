@@ -1,6 +1,6 @@
 #include "app/batch/stop_actor.h"
 
-#include "app/verbs/stop_actions.h"
+#include "app/verbs/control/stop_actions.h"
 
 #include <QScopeGuard>
 

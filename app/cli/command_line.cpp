@@ -4,7 +4,7 @@
 #include "app/cli/diff_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
-#include "replay/job/slurm_step.h"
+#include "replay/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
 
 #include <QCommandLineParser>

@@ -6,9 +6,9 @@
 #include "app/cli/check_options.h"
 #include "replay/compare/options.h"
 #include "replay/rewind/rewind_settings.h"
-#include "replay/job/external_ranks.h"
-#include "replay/job/flight_options.h"
-#include "replay/job/replay_launch.h"
+#include "replay/job/launch/external_ranks.h"
+#include "replay/job/recorder/flight_options.h"
+#include "replay/job/launch/replay_launch.h"
 
 #include <QString>
 #include <QStringList>

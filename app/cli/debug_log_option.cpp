@@ -1,6 +1,6 @@
 #include "app/cli/debug_log_option.h"
 
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 
 #include <QFile>
 #include <QLoggingCategory>

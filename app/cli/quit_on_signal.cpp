@@ -1,6 +1,6 @@
 #include "app/cli/quit_on_signal.h"
 
-#include "replay/job/signal_relay.h"
+#include "replay/job/launch/signal_relay.h"
 #include "replay/session/api/uses.h"
 
 #include <QPointer>

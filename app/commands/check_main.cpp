@@ -4,9 +4,9 @@
 #include "app/commands/deep_check.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
-#include "gdbmi/native/native_text.h"
-#include "replay/job/launch_plan.h"
-#include "replay/job/private_contents.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/job/launch/launch_plan.h"
+#include "replay/job/recorder/private_contents.h"
 #include "replay/report/report.h"
 #include "replay/session/api/memory_api.h"
 

@@ -1,10 +1,10 @@
 #include "app/commands/check_run.h"
 
-#include "gdbmi/image/process_image.h"
+#include "gdbmi/debuginfo/process_image.h"
 #include "replay/files/journal_archive.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/hangs/deadlocks.h"
-#include "replay/job/recording_job.h"
+#include "replay/job/recorder/recording_job.h"
 
 #include <QFile>
 
@@ -102,7 +102,7 @@ void CheckRun::endJob(RecordingJob& job, std::string_view why) {
     for (std::int32_t i = 0; i < job.rankCount() && m_outputMode != Output::Direct; ++i) {
         if (const agent::AgentLink* link = job.link(RankId(i));
             link != nullptr && !link->hello().remote && link->status().alive && !link->status().insideCall) {
-            m_stacks[RankId(i)] = image::sampleStack(int(link->status().pid));
+            m_stacks[RankId(i)] = debuginfo::sampleStack(int(link->status().pid));
         }
     }
     job.setEndedBy(QString::fromLatin1(why));

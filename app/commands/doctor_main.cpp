@@ -1,6 +1,6 @@
 #include "app/commands/doctor_main.h"
 
-#include "replay/job/doctor.h"
+#include "replay/job/launch/doctor.h"
 
 #include <QCoreApplication>
 #include <QProcess>

@@ -1,10 +1,10 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/recording_mains.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/export/export_chrome.h"
 #include "replay/export/export_otf2.h"
-#include "replay/job/private_contents.h"
+#include "replay/job/recorder/private_contents.h"
 
 #include <QSaveFile>
 

@@ -2,13 +2,13 @@
 
 #include "app/commands/check_run.h"
 #include "app/commands/record_main.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
-#include "replay/job/private_contents.h"
-#include "replay/job/replay_launch.h"
-#include "replay/job/saved_ranks.h"
+#include "replay/job/launch/replay_launch.h"
+#include "replay/job/recorder/private_contents.h"
+#include "replay/job/stored/saved_ranks.h"
 #include "replay/report/report.h"
 
 #include <QCoreApplication>

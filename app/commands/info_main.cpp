@@ -2,10 +2,10 @@
 #include "app/commands/flight_report.h"
 #include "app/commands/recording_mains.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
-#include "replay/job/private_contents.h"
+#include "replay/job/recorder/private_contents.h"
 #include "replay/recording/recording_summary.h"
 
 #include <cstdio>

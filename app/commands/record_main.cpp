@@ -1,13 +1,13 @@
 #include "app/commands/record_main.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "app/batch/exit_codes.h"
 #include "app/commands/flight_report.h"
 
-#include "replay/job/flight_recorder.h"
-#include "replay/job/recording_job.h"
-#include "replay/job/signal_relay.h"
+#include "replay/job/recorder/flight_recorder.h"
+#include "replay/job/recorder/recording_job.h"
+#include "replay/job/launch/signal_relay.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

@@ -3,9 +3,9 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
 #include "replay/files/store_setup.h"
-#include "replay/job/alone_run.h"
-#include "replay/job/recording_job.h"
-#include "replay/job/recording_seal.h"
+#include "replay/job/recorder/recording_job.h"
+#include "replay/job/recorder/recording_seal.h"
+#include "replay/job/stored/alone_run.h"
 #include "replay/order/order_log.h"
 #include "replay/recording/loaded_recording.h"
 

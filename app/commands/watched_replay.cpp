@@ -3,7 +3,7 @@
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
 #include "replay/files/store_setup.h"
-#include "replay/job/alone_run.h"
+#include "replay/job/stored/alone_run.h"
 
 #include <QDir>
 #include <QElapsedTimer>

@@ -2,7 +2,7 @@
 
 #include "app/dap/rank_threads.h"
 #include "app/script/text.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 
 namespace stopline::app::dap {
 

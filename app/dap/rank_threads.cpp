@@ -1,7 +1,7 @@
 #include "app/dap/rank_threads.h"
 
 #include "app/script/text.h"
-#include "app/verbs/rank_waits.h"
+#include "app/verbs/control/rank_waits.h"
 #include "replay/job/verdicts.h"
 
 namespace stopline::app::dap {

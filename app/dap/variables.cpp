@@ -1,6 +1,6 @@
 #include "app/dap/variables.h"
 
-#include "app/verbs/last_value_report.h"
+#include "app/verbs/state/last_value_report.h"
 #include "replay/job/verdicts.h"
 #include "replay/language/language.h"
 

@@ -1,6 +1,6 @@
 #include "app/dispatch/invocation.h"
 
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 
 #include <QScopedValueRollback>

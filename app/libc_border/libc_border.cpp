@@ -1,6 +1,6 @@
 #include "app/libc_border/libc_border.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <algorithm>
 #include <alloca.h>

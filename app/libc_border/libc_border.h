@@ -1,5 +1,6 @@
 // Qt has no way to name a file whose name is not UTF-8. This program therefore defines the functions of libc
-// that take or return a path. They translate between escaped text (gdbmi/native/native_text.h) and bytes.
+// that take or return a path. They translate between escaped text (gdbmi/base/native/native_text.h) and
+// bytes.
 #pragma once
 
 #include <QStringList>

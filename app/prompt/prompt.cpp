@@ -12,7 +12,7 @@
 #include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
-#include "app/verbs/source_library.h"
+#include "app/verbs/state/source_library.h"
 #include "replay/inspect/source_index.h"
 
 #include <QCoreApplication>

@@ -1,6 +1,6 @@
 #include "app/source/program_source.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <QDir>
 #include <QFileInfo>

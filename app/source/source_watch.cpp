@@ -1,6 +1,6 @@
 #include "app/source/source_watch.h"
 
-#include "gdbmi/image/process_maps.h"
+#include "gdbmi/debuginfo/process_maps.h"
 
 #include <QFile>
 #include <QFileInfo>
@@ -13,8 +13,8 @@ namespace {
 constexpr int kSettleMs = 150;
 
 /// The file that a process of this machine has mapped at an address; its path is empty where that cannot be told.
-image::Mapping fileAt(qint64 pid, quint64 address) {
-    for (const image::Mapping& mapping : image::mapsOf(pid)) {
+debuginfo::Mapping fileAt(qint64 pid, quint64 address) {
+    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(pid)) {
         if (mapping.begin <= address && address < mapping.end && mapping.isFile()) {
             return mapping;
         }
@@ -113,10 +113,10 @@ void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
         process->libraries.contains(file) || !m_session.ranks().rank(rank).host.isEmpty()) {
         return;
     }
-    const image::Mapping mapping = fileAt(process->pid, address);
+    const debuginfo::Mapping mapping = fileAt(process->pid, address);
     const QString module = QString::fromLocal8Bit(mapping.path.c_str());
     const QString executed = QFile::symLinkTarget(QStringLiteral("/proc/%1/exe").arg(process->pid));
-    if (module.isEmpty() || module == executed || !image::pathOfDeleted(process->pid, mapping).empty()) {
+    if (module.isEmpty() || module == executed || !debuginfo::pathOfDeleted(process->pid, mapping).empty()) {
         return;
     }
     // One that has been replaced or written over since is not the one that is loaded, which is older than the

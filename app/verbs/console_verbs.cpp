@@ -1,6 +1,6 @@
 // Text to and from gdb and the program.
 #include "app/verbs/json_values.h"
-#include "app/verbs/rank_questions.h"
+#include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
 

@@ -3,7 +3,7 @@
 #include "app/dispatch/invocation.h"
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
-#include "app/verbs/rank_report.h"
+#include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {

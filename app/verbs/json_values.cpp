@@ -1,7 +1,7 @@
 #include "app/verbs/json_values.h"
 
 #include "app/script/text.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/verdicts.h"
 
 namespace stopline::app {

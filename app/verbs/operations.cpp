@@ -1,6 +1,6 @@
 #include "app/verbs/operations.h"
 
-#include "app/verbs/rank_report.h"
+#include "app/verbs/state/rank_report.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 // Running shell commands and other scripts.
 #include "app/dispatch/invocation.h"
 #include "app/dispatch/script_text.h"
-#include "app/verbs/rank_questions.h"
+#include "app/verbs/state/rank_questions.h"
 #include "app/verbs/verbs.h"
 
 #include <QDir>

@@ -2,7 +2,7 @@
 
 #include "app/batch/script_runner.h"
 #include "app/source/source_view.h"
-#include "app/verbs/analysis_scope.h"
+#include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"

@@ -1,6 +1,6 @@
 #include "gdbmi/gdb/gdb_process.h"
 
-#include "gdbmi/environment/gdb_environment.h"
+#include "gdbmi/gdb/environment/gdb_environment.h"
 
 #include <unistd.h>
 

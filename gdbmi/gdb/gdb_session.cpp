@@ -1,7 +1,7 @@
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <QLoggingCategory>
 

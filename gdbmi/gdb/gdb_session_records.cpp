@@ -1,5 +1,5 @@
 // What gdb says: its records as they come, stops, notices.
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
 #include "gdbmi/gdb/rank_conditions.h"

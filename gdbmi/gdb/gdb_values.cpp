@@ -1,7 +1,7 @@
 #include "gdbmi/gdb/gdb_values.h"
 
 #include "gdbmi/mi/mi_parser.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <array>
 #include <charconv>

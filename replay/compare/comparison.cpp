@@ -3,7 +3,7 @@
 #include "replay/compare/collective_comparer.h"
 #include "replay/compare/message_comparer.h"
 #include "replay/compare/recorded_run.h"
-#include "replay/compare/restart_alignment.h"
+#include "replay/compare/restart/restart_alignment.h"
 #include "replay/compare/site_results.h"
 #include "replay/describe/words.h"
 

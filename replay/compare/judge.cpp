@@ -34,7 +34,7 @@ std::optional<ValueDifferences> Judge::compare(const Contents& goodData, const C
                            fields[1] == replay::ValueField{trace::ValueType::Int32};
     bool noisy = false;
     double largest = -1;
-    const image::StructPadding* layout =
+    const debuginfo::StructPadding* layout =
         m_learns ? nullptr : m_padding.layoutOf(goodData, badData, fields, good, m_tick);
     bool padded = false;
     const auto visit = [&](const ValuePair& value) {

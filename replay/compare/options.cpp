@@ -1,6 +1,6 @@
 #include "replay/compare/options.h"
 
-#include "replay/compare/restart.h"
+#include "replay/compare/restart/restart.h"
 
 #include <cmath>
 

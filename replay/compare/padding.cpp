@@ -2,7 +2,7 @@
 
 namespace stopline::compare {
 
-bool differsOnlyInPadding(const ValuePair& value, const image::StructPadding& layout) {
+bool differsOnlyInPadding(const ValuePair& value, const debuginfo::StructPadding& layout) {
     for (std::size_t i = 0; i < value.good.size(); ++i) {
         if (value.good[i] != value.bad[i] && !layout.unused[(value.offset + i) % layout.unused.size()]) {
             return false;
@@ -11,13 +11,13 @@ bool differsOnlyInPadding(const ValuePair& value, const image::StructPadding& la
     return true;
 }
 
-const image::StructPadding* Padding::layoutOf(const Contents& good, const Contents& bad,
-                                              const std::vector<replay::ValueField>& fields,
-                                              const SiteCall& call, const std::function<void()>& tick) {
+const debuginfo::StructPadding* Padding::layoutOf(const Contents& good, const Contents& bad,
+                                                  const std::vector<replay::ValueField>& fields,
+                                                  const SiteCall& call, const std::function<void()>& tick) {
     if (!isRaw(fields)) {
         return nullptr;
     }
-    const auto fits = [size = totalBytes(bad.blocks)](const image::StructPadding& layout) {
+    const auto fits = [size = totalBytes(bad.blocks)](const debuginfo::StructPadding& layout) {
         return size % layout.unused.size() == 0;
     };
     if (const auto taken = m_taken.find(call.site); taken != m_taken.end() && fits(*taken->second)) {
@@ -25,10 +25,10 @@ const image::StructPadding* Padding::layoutOf(const Contents& good, const Conten
     }
     const std::string& function = call.site->text.function;
     if (!m_candidates.contains(function)) {
-        m_candidates[function] = image::paddedStructsOf(m_program, function);
+        m_candidates[function] = debuginfo::paddedStructsOf(m_program, function);
     }
-    std::vector<const image::StructPadding*> possible;
-    for (const image::StructPadding& layout : m_candidates[function]) {
+    std::vector<const debuginfo::StructPadding*> possible;
+    for (const debuginfo::StructPadding& layout : m_candidates[function]) {
         if (fits(layout)) {
             possible.push_back(&layout);
         }

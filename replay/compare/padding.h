@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/image/struct_padding.h"
+#include "gdbmi/debuginfo/struct_padding.h"
 #include "replay/compare/value_compare.h"
 
 namespace stopline::compare {
@@ -14,17 +14,17 @@ class Padding {
     explicit Padding(std::string program) : m_program(std::move(program)) {}
 
     /// Null if no structure is known for this data.
-    [[nodiscard]] const image::StructPadding* layoutOf(const Contents& good, const Contents& bad,
-                                                       const std::vector<replay::ValueField>& fields,
-                                                       const SiteCall& call,
-                                                       const std::function<void()>& tick);
+    [[nodiscard]] const debuginfo::StructPadding* layoutOf(const Contents& good, const Contents& bad,
+                                                           const std::vector<replay::ValueField>& fields,
+                                                           const SiteCall& call,
+                                                           const std::function<void()>& tick);
 
   private:
     std::string m_program;
-    std::map<std::string, std::vector<image::StructPadding>> m_candidates; ///< by function
-    std::map<const CallSite*, const image::StructPadding*> m_taken;
+    std::map<std::string, std::vector<debuginfo::StructPadding>> m_candidates; ///< by function
+    std::map<const CallSite*, const debuginfo::StructPadding*> m_taken;
 };
 
-[[nodiscard]] bool differsOnlyInPadding(const ValuePair& value, const image::StructPadding& layout);
+[[nodiscard]] bool differsOnlyInPadding(const ValuePair& value, const debuginfo::StructPadding& layout);
 
 } // namespace stopline::compare

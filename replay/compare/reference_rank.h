@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replay/compare/operation_reader.h"
-#include "replay/compare/restart.h"
+#include "replay/compare/restart/restart.h"
 
 #include <set>
 

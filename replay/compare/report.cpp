@@ -1,6 +1,6 @@
 #include "replay/compare/report.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/describe/words.h"
 
 #include <QJsonArray>

@@ -1,7 +1,7 @@
 // The result of a comparison, and its text.
 #pragma once
 
-#include "replay/compare/restart.h"
+#include "replay/compare/restart/restart.h"
 #include "replay/compare/value_compare.h"
 #include "replay/reverse/message_route.h"
 

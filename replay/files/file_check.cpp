@@ -1,6 +1,6 @@
 #include "replay/files/file_check.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/files/own_output.h"
 #include "tracelib/files/journal.h"
 

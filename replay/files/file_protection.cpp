@@ -1,6 +1,6 @@
 #include "replay/files/file_protection.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"

@@ -3,7 +3,7 @@
 // bytes, or the name of a file in the directory of large originals.
 #include "replay/files/journal_archive.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <QCborArray>
 #include <QCborMap>

@@ -1,6 +1,6 @@
 #include "replay/files/store_setup.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
 
 #include <QDateTime>

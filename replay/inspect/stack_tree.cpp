@@ -1,7 +1,7 @@
 #include "replay/inspect/stack_tree.h"
 
 #include "replay/describe/words.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 
 #include <QRegularExpression>
 

@@ -1,9 +1,9 @@
 #include "replay/job/agent_tracer.h"
 
-#include "gdbmi/diagnostics/assertion.h"
-#include "gdbmi/native/native_text.h"
-#include "gdbmi/protocol/tracer_protocol.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/tracer_protocol.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/native/native_text.h"
 
 namespace stopline::replay {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/link/agent_link.h"
+#include "gdbmi/agent/link/agent_link.h"
 
 namespace stopline::replay {
 

@@ -1,10 +1,10 @@
 #include "replay/job/job.h"
 
-#include "gdbmi/launcher/launcher_start.h"
+#include "gdbmi/agent/launcher/launcher_start.h"
 #include "replay/job/agent_tracer.h"
-#include "replay/job/launch_plan.h"
-#include "replay/job/lone_agents.h"
-#include "replay/job/lone_ranks.h"
+#include "replay/job/launch/launch_plan.h"
+#include "replay/job/stored/lone_agents.h"
+#include "replay/job/stored/lone_ranks.h"
 #include "replay/describe/words.h"
 
 #include <QCoreApplication>

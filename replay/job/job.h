@@ -1,7 +1,7 @@
 // One execution of the job: the launcher's process, the agents that connect, one RankProcess a rank.
 #pragma once
 
-#include "gdbmi/link/agent_link.h"
+#include "gdbmi/agent/link/agent_link.h"
 #include "replay/timeline/jobs.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_process.h"

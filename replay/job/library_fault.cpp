@@ -1,7 +1,7 @@
 #include "replay/job/library_fault.h"
 
+#include "gdbmi/base/processor/processor.h"
 #include "gdbmi/gdb/gdb_session.h"
-#include "gdbmi/processor/processor.h"
 #include "replay/describe/signals.h"
 #include "replay/job/rank_process.h"
 

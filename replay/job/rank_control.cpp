@@ -5,12 +5,12 @@
 #include "replay/job/agent_tracer.h"
 #include "replay/job/call_after.h"
 #include "replay/job/deferred_gdb.h"
-#include "replay/job/inlined_step.h"
-#include "replay/job/python_frames.h"
-#include "replay/job/python_lines.h"
+#include "replay/job/frames/inlined_step.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/python_lines.h"
 #include "replay/job/rank_process.h"
-#include "replay/job/statement_frames.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/statement_frames.h"
+#include "replay/job/frames/user_frames.h"
 
 #include <memory>
 #include <utility>

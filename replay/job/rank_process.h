@@ -1,11 +1,11 @@
 // One incarnation of one rank: its agent, its gdb, and the state machine that joins them.
 #pragma once
 
-#include "gdbmi/link/agent_link.h"
-#include "replay/job/frame_id.h"
+#include "gdbmi/agent/link/agent_link.h"
+#include "replay/job/frames/frame_id.h"
 #include "replay/job/rank_view.h"
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
-#include "gdbmi/protocol/mark.h"
+#include "gdbmi/agent/protocol/mark.h"
 #endif
 
 #include <QElapsedTimer>

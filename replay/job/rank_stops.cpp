@@ -1,12 +1,12 @@
 // Stops of a rank: what gdb says of them, and what they mean to the user.
-#include "replay/job/inlined_step.h"
+#include "replay/job/frames/inlined_step.h"
 #include "replay/job/rank_process.h"
 
-#include "gdbmi/host/agent_guard.h"
-#include "gdbmi/processor/processor.h"
+#include "gdbmi/agent/host/agent_guard.h"
+#include "gdbmi/base/processor/processor.h"
 #include "replay/job/agent_tracer.h"
 #include "replay/job/deferred_gdb.h"
-#include "replay/job/statement_frames.h"
+#include "replay/job/frames/statement_frames.h"
 #include "tracelib/format/errors.h"
 
 #include <QPointer>

@@ -5,9 +5,9 @@
 #include <QPointer>
 
 #include "replay/job/job.h"
-#include "replay/job/lone_ranks.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_view.h"
+#include "replay/job/stored/lone_ranks.h"
 
 #include <map>
 #include <vector>

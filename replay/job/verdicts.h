@@ -1,7 +1,7 @@
 // What the comparison of a replay with the live run has found.
 #pragma once
 
-#include "gdbmi/protocol/verify_protocol.h"
+#include "gdbmi/agent/protocol/verify_protocol.h"
 #include "replay/job/rank_view.h"
 
 #include <span>

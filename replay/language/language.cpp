@@ -1,6 +1,6 @@
 #include "replay/language/language.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 
 namespace stopline::replay {
 

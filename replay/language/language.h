@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/job/frame_id.h"
+#include "replay/job/frames/frame_id.h"
 
 #include <QRegularExpression>
 

@@ -1,5 +1,5 @@
 // The values of Python frames, in the shapes that gdb gives those of compiled code.
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/language/language.h"
 
 namespace stopline::replay {

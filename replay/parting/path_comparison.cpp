@@ -1,6 +1,6 @@
 #include "replay/parting/path_comparison.h"
 
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 
 #include <QFileInfo>
 #include <QtEndian>

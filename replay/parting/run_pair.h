@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "replay/compare/run_source.h"
 #include "replay/parting/source_versions.h"
 

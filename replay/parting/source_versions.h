@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/path_protocol.h"
+#include "gdbmi/agent/protocol/path_protocol.h"
 #include "replay/parting/source_text.h"
 
 #include <array>

@@ -1,7 +1,7 @@
 #include "replay/recording/loaded_recording.h"
 
 #include "replay/recording/bookmarks.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/recording/file_decoder.h"
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/reader/history_advance.h"

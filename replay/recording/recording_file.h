@@ -79,9 +79,9 @@ enum class ChunkType : std::uint32_t {
     DataCalls = 17,    ///< the call stream of a rank's data log (tracelib/format/logs/data_log.h), in pieces
     DataContents = 18, ///< its content stream, in pieces
     DataEnd = 19,      ///< fields: version, calls, bytes0, bytes1 (how far the streams are written), limit
-    DataDigest = 20,   ///< hashes of the rank's memory at MPI_Finalize (gdbmi/protocol/digest_protocol.h)
+    DataDigest = 20,   ///< hashes of the rank's memory at MPI_Finalize (gdbmi/agent/protocol/digest_protocol.h)
     Source = 21,       ///< of the job: a path, a zero byte, and the text of that source file
-    ImageData = 22,    ///< a piece of the data of a rank's image (gdbmi/protocol/checkpoint_image.h), as it is
+    ImageData = 22,    ///< a piece of the data of a rank's image (gdbmi/agent/protocol/checkpoint_image.h), as it is
     ImageEnd = 23,     ///< the description of the image whose pieces precede it; its position is the checkpoint's event
     Bookmark = 24,     ///< as Start, but the blocks before it remain; its position is that of the next blocks
 };

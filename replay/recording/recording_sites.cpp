@@ -3,7 +3,7 @@
 #include "replay/recording/python_sites.h"
 #include "tracelib/reader/decode.h"
 #include "tracelib/format/trace/signatures.h"
-#include "gdbmi/image/debug_file.h"
+#include "gdbmi/debuginfo/debug_file.h"
 
 #include <algorithm>
 #include <cstring>
@@ -60,7 +60,7 @@ void takeInlineSites(const trace::RankImage& image, std::set<std::uint64_t>& sit
     takeSites(reader, sites);
 }
 
-SiteText textOf(const image::CodeLine& line) {
+SiteText textOf(const debuginfo::CodeLine& line) {
     SiteText text{line.file, line.line, line.function, line.approximate};
     std::ranges::transform(line.callers, std::back_inserter(text.callers), textOf);
     return text;
@@ -99,7 +99,7 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
     if (::stat(path.c_str(), &info) != 0) {
         return BuildMatch::Missing;
     }
-    const std::string found = image::ElfFile(path).buildId();
+    const std::string found = debuginfo::ElfFile(path).buildId();
     if (now != nullptr) {
         *now = found;
     }
@@ -112,11 +112,11 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
 
 SiteTable resolveSites(const std::set<SiteKey>& sites, std::int64_t notAfter) {
     SiteTable table;
-    std::shared_ptr<image::DebugFile> file;
+    std::shared_ptr<debuginfo::DebugFile> file;
     const SiteKey* last = nullptr;
     for (const SiteKey& key : sites) {
         if (last == nullptr || last->path != key.path || last->build != key.build) {
-            file = matchBuild(key.path, key.build, notAfter) == BuildMatch::Same ? image::DebugFile::atPath(key.path)
+            file = matchBuild(key.path, key.build, notAfter) == BuildMatch::Same ? debuginfo::DebugFile::atPath(key.path)
                                                                                  : nullptr;
             last = &key;
         }

@@ -1,6 +1,6 @@
 #include "replay/recording/stored_sources.h"
 
-#include "gdbmi/image/source_files.h"
+#include "gdbmi/debuginfo/source_files.h"
 
 #include <filesystem>
 #include <fstream>
@@ -14,7 +14,7 @@ bool storeSources(RecordingWriter& writer, const SiteTable& sites) {
     std::set<std::string> sources;
     for (const auto& [key, site] : sites) {
         if (site.line != 0 && modules.insert(key.path).second) {
-            sources.merge(image::unchangedSourcesOf(key.path));
+            sources.merge(debuginfo::unchangedSourcesOf(key.path));
         }
     }
     std::uintmax_t room = kMostBytes;

@@ -1,8 +1,8 @@
 // From an element that a rank has received to the elements that its peers have sent.
 #pragma once
 
+#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "gdbmi/mi/result.h"
-#include "gdbmi/protocol/seek_protocol.h"
 #include "replay/timeline/timeline.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 #include "replay/reverse/payload.h"
 
-#include "gdbmi/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "replay/describe/words.h"
 #include "replay/reverse/pickle_text.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/block_protocol.h"
+#include "gdbmi/agent/protocol/block_protocol.h"
 #include "tracelib/format/types.h"
 
 #include <QStringList>

@@ -1,9 +1,9 @@
 #include "replay/reverse/seek_client.h"
 
+#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_libraries.h"
-#include "gdbmi/protocol/wire.h"
 #include "replay/describe/words.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/symbols/code_owner.h"
 
 #include <QFile>

@@ -1,7 +1,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
-#include "gdbmi/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "replay/job/rank_process.h"
 #endif
 

@@ -1,8 +1,8 @@
 #include "replay/rewind/checkpoint_rewinder.h"
 
-#include "gdbmi/diagnostics/assertion.h"
-#include "gdbmi/diagnostics/debug_log.h"
-#include "gdbmi/host/checkpoint_policy.h"
+#include "gdbmi/agent/host/checkpoint_policy.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
 #include "replay/reverse/seek_client.h"

@@ -1,6 +1,6 @@
 #include "replay/rewind/cuts.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/describe/words.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "replay/rewind/frame_values.h"
 #include "replay/job/countdown.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/rewind/arrival_check.h"
 
 namespace stopline::replay {

@@ -1,8 +1,8 @@
 #include "replay/rewind/mark_follower.h"
 
-#include "gdbmi/diagnostics/assertion.h"
-#include "replay/job/python_lines.h"
-#include "replay/job/statement_frames.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/job/frames/python_lines.h"
+#include "replay/job/frames/statement_frames.h"
 #include "replay/rewind/arrival_check.h"
 
 #include <algorithm>

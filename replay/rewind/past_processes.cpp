@@ -1,11 +1,11 @@
 #include "replay/rewind/past_processes.h"
 
-#include "gdbmi/host/checkpoint_policy.h"
+#include "gdbmi/agent/host/checkpoint_policy.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
-#include "replay/job/python_lines.h"
-#include "replay/job/statement_frames.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/python_lines.h"
+#include "replay/job/frames/statement_frames.h"
+#include "replay/job/frames/user_frames.h"
 
 #include <QTimer>
 

@@ -1,7 +1,7 @@
 #include "replay/rewind/re_execution.h"
 
-#include "gdbmi/diagnostics/assertion.h"
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/rewind/cuts.h"

@@ -1,8 +1,8 @@
 #include "replay/rewind/rewind_control.h"
 
-#include "gdbmi/diagnostics/assertion.h"
-#include "gdbmi/diagnostics/debug_log.h"
-#include "gdbmi/image/function_names.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/debuginfo/function_names.h"
 
 #include <typeinfo>
 #include <utility>
@@ -12,7 +12,7 @@ namespace stopline::replay {
 namespace {
 
 std::string classOfRewinder(const Rewinder& rewinder) {
-    return image::readableFunctionName(std::string("_Z") + typeid(rewinder).name());
+    return debuginfo::readableFunctionName(std::string("_Z") + typeid(rewinder).name());
 }
 
 std::string eventsOfTargets(const std::vector<Target>& targets) {

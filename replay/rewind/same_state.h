@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/mark.h"
+#include "gdbmi/agent/protocol/mark.h"
 
 namespace stopline::replay {
 

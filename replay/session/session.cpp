@@ -1,6 +1,6 @@
 #include "replay/session/session.h"
 
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/session/subsystems.h"
 
 namespace stopline::replay {

@@ -1,8 +1,8 @@
 #include "replay/symbols/source_lines.h"
 
-#include "gdbmi/image/debug_file.h"
-#include "gdbmi/image/process_maps.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/debuginfo/debug_file.h"
+#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -17,7 +17,7 @@
 
 namespace stopline::replay {
 
-using image::DebugFile;
+using debuginfo::DebugFile;
 
 namespace {
 
@@ -41,16 +41,16 @@ QString sharedText(const std::string& text) {
     return entry->second;
 }
 
-SourceLine sourceLineOf(const image::CodeLine& code) {
+SourceLine sourceLineOf(const debuginfo::CodeLine& code) {
     SourceLine line{sharedText(code.file), code.line, sharedText(code.function), {}, code.approximate};
     std::ranges::transform(code.callers, std::back_inserter(line.callers), sourceLineOf);
     return line;
 }
 
-std::shared_ptr<DebugFile> fileOf(const image::Mapping& mapping, qint64 pid) {
+std::shared_ptr<DebugFile> fileOf(const debuginfo::Mapping& mapping, qint64 pid) {
     const std::string& path = mapping.path;
     if (mapping.deleted) {
-        image::FileDescriptor fd(::open(image::pathOfDeleted(pid, mapping).c_str(), O_RDONLY | O_CLOEXEC));
+        debuginfo::FileDescriptor fd(::open(debuginfo::pathOfDeleted(pid, mapping).c_str(), O_RDONLY | O_CLOEXEC));
         return fd.valid() ? DebugFile::ofDescriptor(path, std::move(fd)) : nullptr;
     }
     if (auto file = DebugFile::atPath(path)) {
@@ -87,7 +87,7 @@ QString SourceLines::loadProcess(qint64 pid) {
     std::vector<Module> modules;
     std::string lastPath;
     std::shared_ptr<DebugFile> lastFile;
-    for (const image::Mapping& mapping : image::mapsOf(pid)) {
+    for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(pid)) {
         if (!mapping.isCode()) {
             continue;
         }
@@ -111,7 +111,7 @@ QString SourceLines::loadProcess(qint64 pid) {
 
 void SourceLines::addModule(std::uint64_t begin, std::uint64_t end, std::uint64_t offset, const std::string& path,
                             const std::string& build) {
-    if (auto file = DebugFile::atPath(path); file && image::ElfFile(path).buildId() == build) {
+    if (auto file = DebugFile::atPath(path); file && debuginfo::ElfFile(path).buildId() == build) {
         const std::unique_lock writing(m_impl->lock);
         m_impl->modules.insert(std::ranges::upper_bound(m_impl->modules, begin, {}, &Module::begin), {begin, end, offset, file});
     }
@@ -127,10 +127,10 @@ SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
     return found;
 }
 
-image::Statements SourceLines::statementsAt(std::uint64_t address) const {
+debuginfo::Statements SourceLines::statementsAt(std::uint64_t address) const {
     const Module module = m_impl->moduleOfCall(CodeAddress(address + 1));
     return module.file != nullptr ? module.file->statementsAt(address - module.begin + module.fileOffset)
-                                  : image::Statements();
+                                  : debuginfo::Statements();
 }
 
 QString SourceLines::moduleAt(CodeAddress address) const {

@@ -1,7 +1,7 @@
 // Code addresses to source lines, from the debug information of the program and its libraries (libdw), without gdb.
 #pragma once
 
-#include "gdbmi/image/statements.h"
+#include "gdbmi/debuginfo/statements.h"
 #include "tracelib/format/types.h"
 
 #include <QString>
@@ -34,7 +34,7 @@ class SourceLines {
     /// Line of the call whose return address this is (that is, of the byte before it).
     [[nodiscard]] SourceLine ofReturnAddress(CodeAddress address) const;
     /// At an instruction. The result is not cached.
-    [[nodiscard]] image::Statements statementsAt(std::uint64_t address) const;
+    [[nodiscard]] debuginfo::Statements statementsAt(std::uint64_t address) const;
     /// The path of the program or library that has that call; empty if it is not known.
     [[nodiscard]] QString moduleAt(CodeAddress address) const;
     [[nodiscard]] bool loaded() const;

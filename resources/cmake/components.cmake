@@ -36,7 +36,7 @@ endfunction()
 
 # stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...]
 #                    [GROUPED])
-# Builds every source file of the folder, and with GROUPED those of its subfolders.
+# Builds every source file of the folder and of its subfolder for this processor, or with GROUPED of all its subfolders.
 # USES names the components whose headers the folder may include.
 # ALONE names files that stay out of the unity build, because their file-local names clash with another file's.
 function(stopline_component target folder)
@@ -44,6 +44,8 @@ function(stopline_component target folder)
     set(patterns ${folder}/*.cpp ${folder}/*.h)
     if(arg_GROUPED)
         list(APPEND patterns ${folder}/*/*.cpp ${folder}/*/*.h)
+    else()
+        list(APPEND patterns ${folder}/${STOPLINE_PROCESSOR}/*)
     endif()
     file(GLOB sources CONFIGURE_DEPENDS ${patterns})
     add_library(${target} STATIC ${sources})
@@ -55,9 +57,9 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|launcher)|replay/(files|job|parting|report|reverse|rewind|session))(/|$)")
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(files|job|parting|report|reverse|rewind|session))(/|$)")
         string(APPEND arg_QT _light)
-    elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^gdbmi/(flow|host|image|path|peek|probe|protocol|seeker)")
+    elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^(gdbmi/(agent/(host|protocol)|debuginfo)|replay/seeker/(flow|path|peek|probe|search))")
         target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Capstone
     endif()
     if(arg_QT)

@@ -1,4 +1,4 @@
-"""Debug information that gdb hides from Python. The seeker reads it; see gdbmi/image/code_description.h."""
+"""Debug information that gdb hides from Python. The seeker reads it; see gdbmi/debuginfo/code_description.h."""
 import functools
 import json
 import os

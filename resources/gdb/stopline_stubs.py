@@ -91,7 +91,7 @@ def map_memory(address: int, size: int, protection: int) -> None:
 
 
 class Stage(NamedTuple):
-    """See gdbmi/condition/stub.h."""
+    """See replay/seeker/condition/stub.h."""
 
     begin: int
     pc: int

@@ -1,5 +1,5 @@
-#include "gdbmi/expression/argument_filter.h"
-#include "gdbmi/expression/syntax.h"
+#include "replay/seeker/expression/argument_filter.h"
+#include "replay/seeker/expression/syntax.h"
 
 #include <cstdlib>
 

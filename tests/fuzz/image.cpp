@@ -1,5 +1,5 @@
-#include "gdbmi/protocol/checkpoint_image.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "gdbmi/agent/protocol/wire.h"
 
 #include <algorithm>
 #include <cstdlib>

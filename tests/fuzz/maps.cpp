@@ -1,11 +1,11 @@
-#include "gdbmi/image/process_maps.h"
+#include "gdbmi/debuginfo/process_maps.h"
 
 #include <algorithm>
 #include <cstdlib>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text(reinterpret_cast<const char*>(data), size);
-    const auto mappings = stopline::image::parseMaps(text);
+    const auto mappings = stopline::debuginfo::parseMaps(text);
     if (std::ssize(mappings) > std::ranges::count(text, '\n') + 1) {
         std::abort();
     }

@@ -1,5 +1,5 @@
 // The parsers of names that come from other processes and files: descriptor paths and the symbols of Flang.
-#include "gdbmi/image/function_names.h"
+#include "gdbmi/debuginfo/function_names.h"
 #include "tracelib/format/control/descriptor_service.h"
 
 #include <cstdlib>
@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             std::abort();
         }
     }
-    if (text.starts_with("_Q") && stopline::image::readableFunctionName(text).empty()) {
+    if (text.starts_with("_Q") && stopline::debuginfo::readableFunctionName(text).empty()) {
         std::abort();
     }
     return 0;

@@ -1,4 +1,4 @@
-#include "gdbmi/protocol/relay_protocol.h"
+#include "gdbmi/agent/protocol/relay_protocol.h"
 
 #include <cstdlib>
 

@@ -1,5 +1,5 @@
-#include "gdbmi/host/foreign_ranks.h"
-#include "gdbmi/protocol/launcher_variables.h"
+#include "gdbmi/agent/host/foreign_ranks.h"
+#include "gdbmi/agent/protocol/launcher_variables.h"
 
 #include <cstdint>
 #include <cstdlib>

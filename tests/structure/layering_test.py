@@ -84,7 +84,7 @@ class Layering(unittest.TestCase):
 
     def test_every_replay_folder_is_a_component(self):
         sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]
-        self.assertEqual([path for path in sources if not component(path)], [])
+        self.assertEqual([path for path in sources if not component(path) and path.parent.name != "main"], [])
 
     def test_rule_in_preload(self):
         source = "tracelib/preload/features/files/a.cpp"

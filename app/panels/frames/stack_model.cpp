@@ -1,7 +1,7 @@
 #include "app/panels/frames/stack_model.h"
 
 #include "replay/session/api/uses.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/user_frames.h"
 
 #include <QFileInfo>
 #include <QFont>

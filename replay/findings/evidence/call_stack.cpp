@@ -1,7 +1,7 @@
 #include "replay/findings/evidence/call_stack.h"
 
+#include "gdbmi/debuginfo/fortran_source.h"
 #include "gdbmi/gdb/gdb_libraries.h"
-#include "gdbmi/image/fortran_source.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -32,7 +32,7 @@ bool isGenerated(const FindingSource& frame, const CallStack& inner) {
     named.file = frame.file;
     const bool fortranStart = frame.function == u"main" && !inner.empty() &&
                               inner.back().file == frame.file &&
-                              image::FortranSource::isFortranFile(frame.file.toStdString());
+                              debuginfo::FortranSource::isFortranFile(frame.file.toStdString());
     return frame.function == u"_start" || frame.function.startsWith(u"__libc_start") ||
            frame.function.startsWith(u"<signal") || fortranStart || mi::isSanitizerFrame(named);
 }

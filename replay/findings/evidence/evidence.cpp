@@ -1,6 +1,6 @@
 #include "replay/findings/evidence/evidence.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/findings/ranks/file_findings.h"
 #include "replay/recording/loaded_recording.h"

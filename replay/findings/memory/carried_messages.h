@@ -1,7 +1,7 @@
 // Follows the unset bytes of a message to its receivers.
 #pragma once
 
-#include "gdbmi/protocol/memory_protocol.h"
+#include "gdbmi/agent/protocol/memory_protocol.h"
 #include "replay/timeline/timeline.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 #include "replay/findings/memory/memory_error.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
 
 #include <QRegularExpression>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/memory_protocol.h"
+#include "gdbmi/agent/protocol/memory_protocol.h"
 #include "replay/findings/evidence/evidence.h"
 
 namespace stopline::replay {

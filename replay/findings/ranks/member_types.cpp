@@ -36,19 +36,19 @@ std::vector<TypeBlock> blocksOf(const CheckResults& rank, const trace::CheckReco
 }
 
 /// The member in which a number begins at this offset in the variable.
-const image::ProgramVariable* memberAt(const image::ProgramVariable& variable, std::uint64_t offset) {
+const debuginfo::ProgramVariable* memberAt(const debuginfo::ProgramVariable& variable, std::uint64_t offset) {
     // The target of a pointer has no size, and anything may follow its first element.
     if (variable.elementBytes == 0 || offset >= std::max(variable.bytes, variable.elementBytes)) {
         return nullptr;
     }
-    const auto found = std::ranges::find_if(variable.members, [&](const image::ProgramVariable& one) {
+    const auto found = std::ranges::find_if(variable.members, [&](const debuginfo::ProgramVariable& one) {
         const std::uint64_t inside = offset % variable.elementBytes - one.address;
         return inside < one.bytes && inside % one.elementBytes == 0;
     });
     return found != variable.members.end() ? &*found : nullptr;
 }
 
-std::optional<MemberMismatch> compareBlocks(const image::ProgramVariable& variable, std::uint64_t start,
+std::optional<MemberMismatch> compareBlocks(const debuginfo::ProgramVariable& variable, std::uint64_t start,
                                             const std::vector<TypeBlock>& blocks) {
     for (const auto& [offset, run] : blocks) {
         for (std::uint64_t i = 0; i < run.count; ++i) {
@@ -66,8 +66,8 @@ std::optional<MemberMismatch> compareBlocks(const image::ProgramVariable& variab
 
 /// A plain datatype that spans several members may be meant to copy the bytes of the struct.
 std::vector<TypeBlock> blockInOneMember(const trace::CheckRecord& record,
-                                        const image::ProgramVariable& variable, std::uint64_t start) {
-    const image::ProgramVariable* member = memberAt(variable, start);
+                                        const debuginfo::ProgramVariable& variable, std::uint64_t start) {
+    const debuginfo::ProgramVariable* member = memberAt(variable, start);
     trace::TypeSignature::Run run = record.sent.runs[0];
     run.count = 1;
     return member != nullptr && record.sent.uniform() &&
@@ -80,12 +80,12 @@ std::vector<TypeBlock> blockInOneMember(const trace::CheckRecord& record,
 } // namespace
 
 std::optional<MemberMismatch> findMemberMismatch(const CheckResults& rank, const trace::CheckRecord& record,
-                                                 std::span<const image::ProgramVariable> variables) {
+                                                 std::span<const debuginfo::ProgramVariable> variables) {
     using enum trace::PlaceUse;
     const trace::BufferPlace& place = record.buffer;
     const bool hasBlocks = place.use == Members || (place.use == Pointer && record.sent.length == 0);
     std::optional<MemberMismatch> first;
-    for (const image::ProgramVariable& variable : variables) {
+    for (const debuginfo::ProgramVariable& variable : variables) {
         if (variable.members.empty() || (!hasBlocks && place.use != Data)) {
             continue;
         }

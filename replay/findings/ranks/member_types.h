@@ -1,7 +1,7 @@
 // Compares the blocks of a datatype with the members of a struct.
 #pragma once
 
-#include "gdbmi/image/variables.h"
+#include "gdbmi/debuginfo/variables.h"
 #include "replay/findings/evidence/check_results.h"
 
 namespace stopline::replay {
@@ -9,12 +9,12 @@ namespace stopline::replay {
 /// A member whose type contradicts that of a block.
 struct MemberMismatch {
     trace::TypeSignature::Run run;
-    image::ProgramVariable member; ///< its name begins with that of the variable
+    debuginfo::ProgramVariable member; ///< its name begins with that of the variable
 };
 
 /// For a Buffer or Place record and the variables at its place. Nothing if one of the structs fits.
 [[nodiscard]] std::optional<MemberMismatch>
 findMemberMismatch(const CheckResults& rank, const trace::CheckRecord& record,
-                   std::span<const image::ProgramVariable> variables);
+                   std::span<const debuginfo::ProgramVariable> variables);
 
 } // namespace stopline::replay

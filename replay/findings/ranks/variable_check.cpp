@@ -1,6 +1,6 @@
 #include "replay/findings/ranks/variable_check.h"
 
-#include "gdbmi/image/debug_file.h"
+#include "gdbmi/debuginfo/debug_file.h"
 #include "replay/findings/ranks/member_types.h"
 #include "replay/timeline/background.h"
 
@@ -11,8 +11,8 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using image::DebugFile;
-using image::ProgramVariable;
+using debuginfo::DebugFile;
+using debuginfo::ProgramVariable;
 using trace::PlaceUse;
 
 namespace {
@@ -175,7 +175,7 @@ class ArgumentComparison {
         }
     }
 
-    void compareArgumentList(const trace::CheckRecord& record, const image::WrittenCall& call) {
+    void compareArgumentList(const trace::CheckRecord& record, const debuginfo::WrittenCall& call) {
         constexpr std::uint64_t kMostMissing = 2; // a macro may stand for many arguments
         const std::uint64_t needed = record.buffer.bytes + 1;
         const std::uint64_t missing = needed - std::uint64_t(call.arguments);

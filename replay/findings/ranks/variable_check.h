@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/image/variables.h"
+#include "gdbmi/debuginfo/variables.h"
 #include "replay/findings/evidence/check_results.h"
 
 #include <future>
@@ -16,8 +16,8 @@ class VariableCheck {
 
     /// What the debug information says of one record.
     struct Answer {
-        std::vector<image::ProgramVariable> variables;
-        std::optional<image::WrittenCall> call;
+        std::vector<debuginfo::ProgramVariable> variables;
+        std::optional<debuginfo::WrittenCall> call;
     };
 
   private:

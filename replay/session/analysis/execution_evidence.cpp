@@ -1,10 +1,10 @@
 #include "replay/session/analysis/execution_evidence.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/signals.h"
+#include "replay/job/frames/python_frames.h"
 #include "replay/job/library_fault.h"
-#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"

@@ -1,7 +1,7 @@
 #include "replay/session/analysis/memory_search.h"
 
-#include "gdbmi/host/process_census.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/host/process_census.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
 #include "replay/session/core/core.h"

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "replay/job/external_ranks.h"
+#include "replay/job/launch/external_ranks.h"
+#include "replay/job/launch/replay_launch.h"
 #include "replay/job/launch_spec.h"
-#include "replay/job/replay_launch.h"
 #include "replay/order/replay_by.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/session/api/interface.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/visit_protocol.h"
+#include "gdbmi/agent/protocol/visit_protocol.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,7 +1,7 @@
 // Plain values that the session and its parts exchange with the window and scripts.
 #pragma once
 
-#include "replay/job/frame_id.h"
+#include "replay/job/frames/frame_id.h"
 #include "replay/job/rank_view.h"
 #include "replay/session/api/breakpoint_spec.h"
 #include "replay/timeline/timeline.h"

@@ -2,9 +2,9 @@
 
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/countdown.h"
-#include "replay/job/python_frames.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
-#include "replay/job/user_frames.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/control/past_runner.h"

@@ -1,8 +1,8 @@
 #include "replay/session/jobs/checkpoint_keeper.h"
 
-#include "gdbmi/host/host_limits.h"
+#include "gdbmi/agent/host/host_limits.h"
 #include "replay/describe/words.h"
-#include "replay/job/stored_rank.h"
+#include "replay/job/stored/stored_rank.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"

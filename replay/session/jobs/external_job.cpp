@@ -1,7 +1,7 @@
 #include "replay/session/jobs/external_job.h"
 
-#include "gdbmi/link/direct_link.h"
-#include "gdbmi/link/step_relay.h"
+#include "gdbmi/agent/link/direct_link.h"
+#include "gdbmi/agent/link/step_relay.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/external_ranks.h"
+#include "replay/job/launch/external_ranks.h"
 #include "replay/job/rank_process.h"
 
 namespace stopline::replay {

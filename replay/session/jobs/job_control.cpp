@@ -1,8 +1,8 @@
 #include "replay/session/jobs/job_control.h"
 
-#include "gdbmi/host/background_processes.h"
+#include "gdbmi/agent/host/background_processes.h"
 #include "replay/job/countdown.h"
-#include "replay/job/launch_plan.h"
+#include "replay/job/launch/launch_plan.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/rewind/past_processes.h"

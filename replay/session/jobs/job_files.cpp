@@ -1,11 +1,11 @@
 #include "replay/session/jobs/job_files.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/files/file_check.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/launch/replay_launch.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
-#include "replay/job/replay_launch.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"

@@ -3,8 +3,8 @@
 #include <QObject>
 #include <QString>
 
+#include "replay/job/launch/replay_launch.h"
 #include "replay/job/rank_process.h"
-#include "replay/job/replay_launch.h"
 #include "replay/recording/loaded_recording.h"
 
 #include <memory>

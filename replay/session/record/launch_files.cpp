@@ -1,7 +1,7 @@
 #include "replay/session/record/launch_files.h"
 
-#include "gdbmi/image/elf_file.h"
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/elf_file.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -28,7 +28,7 @@ void LaunchFiles::note(const LaunchSpec& launch) {
         if (!name.isEmpty() && !name.startsWith(u'-') && file.isFile()) {
             m_files[file.absoluteFilePath()] = {file.size(), file.lastModified().toMSecsSinceEpoch()};
             if (const std::string build =
-                    image::ElfFile(QFile::encodeName(file.absoluteFilePath()).toStdString()).buildId();
+                    debuginfo::ElfFile(QFile::encodeName(file.absoluteFilePath()).toStdString()).buildId();
                 !build.empty()) {
                 m_builds[file.absoluteFilePath()] = build;
             }
@@ -76,14 +76,14 @@ void LaunchFiles::warnOfChanges() {
 
 bool LaunchFiles::programChanged() const {
     return std::ranges::any_of(m_builds, [](const auto& build) {
-        const std::string now = image::ElfFile(QFile::encodeName(build.first).toStdString()).buildId();
+        const std::string now = debuginfo::ElfFile(QFile::encodeName(build.first).toStdString()).buildId();
         return now != build.second && !now.empty();
     });
 }
 
 bool LaunchFiles::refusesProgram() {
     for (auto& [name, was] : m_builds) {
-        std::string now = image::ElfFile(QFile::encodeName(name).toStdString()).buildId();
+        std::string now = debuginfo::ElfFile(QFile::encodeName(name).toStdString()).buildId();
         if (now != was && !now.empty()) {
             was = std::move(now);
             m_rebuilt.insert(name);

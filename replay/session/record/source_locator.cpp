@@ -1,6 +1,6 @@
 #include "replay/session/record/source_locator.h"
 
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/recording/python_sites.h"

@@ -1,6 +1,6 @@
 #include "replay/session/record/trace_intake.h"
 
-#include "gdbmi/host/agent_guard.h"
+#include "gdbmi/agent/host/agent_guard.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/words.h"
 #include "replay/session/api/session_types.h"

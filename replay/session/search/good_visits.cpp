@@ -1,6 +1,6 @@
 #include "replay/session/search/good_visits.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 
 #include <QThread>
 

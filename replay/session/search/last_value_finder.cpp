@@ -1,6 +1,6 @@
 #include "replay/session/search/last_value_finder.h"
 
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"

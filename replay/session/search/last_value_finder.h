@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/register_protocol.h"
+#include "gdbmi/agent/protocol/register_protocol.h"
 #include "replay/session/api/last_value_api.h"
 
 namespace stopline::replay {

@@ -1,8 +1,8 @@
 #include "replay/session/search/origin_commands.h"
 
-#include "gdbmi/protocol/path_protocol.h"
+#include "gdbmi/agent/protocol/path_protocol.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
-#include "replay/job/user_frames.h"
 #include "replay/reverse/good_operands.h"
 #include "replay/reverse/operand_choices.h"
 #include "replay/reverse/seek_client.h"

@@ -1,6 +1,6 @@
 #include "replay/session/search/pointer_search.h"
 
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "replay/job/rank_table.h"
 #include "replay/reverse/pointer_target.h"
 #include "replay/session/search/search_operation.h"

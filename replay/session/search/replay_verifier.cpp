@@ -1,7 +1,7 @@
 #include "replay/session/search/replay_verifier.h"
 
+#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_requests.h"
-#include "gdbmi/protocol/wire.h"
 #include "replay/reverse/seek_client.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/search_operation.h"

@@ -1,6 +1,6 @@
 #include "replay/session/search/search_operation.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"

@@ -1,7 +1,7 @@
 #include "replay/session/search/visit_collector.h"
 
-#include "gdbmi/native/native_text.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 

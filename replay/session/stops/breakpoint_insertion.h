@@ -1,7 +1,7 @@
 // Turns one user breakpoint into breakpoints of one gdb.
 #pragma once
 
-#include "gdbmi/processor/processor.h"
+#include "gdbmi/base/processor/processor.h"
 #include "replay/job/rank_process.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,13 +1,13 @@
 #include "replay/session/stops/peeker.h"
 
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/statements.h"
 #include "gdbmi/gdb/gdb_requests.h"
-#include "gdbmi/image/statements.h"
-#include "gdbmi/native/native_text.h"
-#include "gdbmi/protocol/wire.h"
 #include "replay/job/deferred_gdb.h"
-#include "replay/job/python_frames.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
-#include "replay/job/user_frames.h"
 
 #include <QTimer>
 
@@ -21,7 +21,7 @@ QVector<mi::Frame> framesOfPeek(const peek::Answer& answer) {
         const QString file = fromNative(one.file);
         frames.append({-1, one.address,
                        one.function.empty() ? QStringLiteral("??") : fromNative(one.function), file, file,
-                       image::isLibrarySource(one.file) ? file : fromNative(one.library), one.line});
+                       debuginfo::isLibrarySource(one.file) ? file : fromNative(one.library), one.line});
     }
     return frames;
 }

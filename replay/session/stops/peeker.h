@@ -2,7 +2,7 @@
 
 #include "replay/job/rank_process.h"
 #ifndef Q_MOC_RUN
-#include "gdbmi/protocol/peek_protocol.h"
+#include "gdbmi/agent/protocol/peek_protocol.h"
 #endif
 
 #include <QPointer>

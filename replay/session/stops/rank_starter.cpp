@@ -1,6 +1,6 @@
 #include "replay/session/stops/rank_starter.h"
 
-#include "replay/job/python_lines.h"
+#include "replay/job/frames/python_lines.h"
 #include "replay/job/rank_table.h"
 #include "replay/language/language.h"
 #include "replay/rewind/rewind_control.h"

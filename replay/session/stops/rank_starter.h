@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/first_ranks.h"
+#include "replay/job/launch/first_ranks.h"
 #include "replay/job/rank_process.h"
 #include "replay/session/core/job_scope.h"
 

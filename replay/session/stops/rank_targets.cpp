@@ -1,6 +1,6 @@
 #include "replay/session/stops/rank_targets.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"

@@ -1,7 +1,7 @@
 #include "replay/session/stops/run_to_line.h"
 
 #include "gdbmi/gdb/gdb_session.h"
-#include "replay/job/python_lines.h"
+#include "replay/job/frames/python_lines.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 

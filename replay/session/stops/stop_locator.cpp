@@ -1,15 +1,15 @@
 #include "replay/session/stops/stop_locator.h"
 
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/process_maps.h"
 #include "gdbmi/gdb/gdb_session.h"
-#include "gdbmi/image/process_maps.h"
-#include "gdbmi/native/native_text.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
-#include "replay/job/python_frames.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/statement_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
-#include "replay/job/statement_frames.h"
-#include "replay/job/user_frames.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -56,8 +56,8 @@ void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
     if (!view.past || !view.host.isEmpty()) {
         return;
     }
-    for (const image::Mapping& code : image::mapsOf(view.pid)) {
-        if (!code.deleted || !code.isCode() || !image::pathOfDeleted(view.pid, code).empty()) {
+    for (const debuginfo::Mapping& code : debuginfo::mapsOf(view.pid)) {
+        if (!code.deleted || !code.isCode() || !debuginfo::pathOfDeleted(view.pid, code).empty()) {
             continue;
         }
         if (const QString path = fromNative(code.path);
@@ -122,7 +122,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     StatementFrames& statements = StatementFrames::of(*rank);
     statements.setLookup([&sources = m_sources, id = rank->rank()](quint64 address) {
         const SourceLines* lines = sources.linesOf(id);
-        return lines != nullptr ? lines->statementsAt(address) : image::Statements();
+        return lines != nullptr ? lines->statementsAt(address) : debuginfo::Statements();
     });
     // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
     // line.
@@ -136,7 +136,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     }
     if (const DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
         !python && deferred != nullptr && deferred->stopAddress() != 0) {
-        const image::Statements code = statements.awaited(deferred->stopAddress());
+        const debuginfo::Statements code = statements.awaited(deferred->stopAddress());
         if (code.own.line != 0) {
             rank->setLocation({fromNative(code.own.file), code.own.line, fromNative(code.own.function), {}},
                               code.passedFrames == 0 ? FrameId(0, LanguageId::Unknown) : FrameId());

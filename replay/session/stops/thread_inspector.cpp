@@ -2,8 +2,8 @@
 
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
-#include "replay/job/python_frames.h"
-#include "replay/job/user_frames.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/peeker.h"
 #include "replay/session/stops/rank_targets.h"

@@ -1,10 +1,10 @@
 #include "replay/session/stops/variable_inspector.h"
 
-#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_libraries.h"
-#include "replay/job/python_frames.h"
+#include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
-#include "replay/job/user_frames.h"
 #include "replay/language/python_console.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/assignment_log.h"

@@ -1,4 +1,4 @@
-"""The registers of a thread in the stub of a condition. See gdbmi/x86_64/condition."""
+"""The registers of a thread in the stub of a condition. See replay/seeker/condition/x86_64."""
 from typing import Any, Callable
 
 from stopline_processor import RED_ZONE

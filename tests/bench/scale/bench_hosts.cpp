@@ -7,11 +7,11 @@
 //   ring  each rank for a message from the next one
 #include "tests/bench/timeline/halo.h" // before Qt, whose macros clash with it
 
-#include "gdbmi/link/agent_link_impl.h"
-#include "gdbmi/protocol/peek_protocol.h"
-#include "gdbmi/protocol/staging_transfer.h"
-#include "gdbmi/protocol/tracer_protocol.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/link/agent_link_impl.h"
+#include "gdbmi/agent/protocol/peek_protocol.h"
+#include "gdbmi/agent/protocol/staging_transfer.h"
+#include "gdbmi/agent/protocol/tracer_protocol.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/inspect/stack_tree.h"
 #include "replay/session/api/uses.h"

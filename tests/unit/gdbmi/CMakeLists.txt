@@ -28,41 +28,16 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host probe link launcher agent
+stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host link launcher agent
     ALONE agent/kill_test.cpp gdb/session_test.cpp
-    SOURCES gdb/scenes.cpp gdb/transcript_player.cpp agent/window.cpp LIBRARIES stopline_probe stopline_gdbmi stopline_trace_reader)
+    SOURCES gdb/scenes.cpp gdb/transcript_player.cpp agent/window.cpp LIBRARIES stopline_gdbmi stopline_trace_reader)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
-add_executable(fake_rank seeker/fake_rank.cpp seeker/fake_library.cpp)
-set_source_files_properties(seeker/fake_rank.cpp PROPERTIES COMPILE_OPTIONS "-O0;-g")
-set_source_files_properties(seeker/fake_library.cpp PROPERTIES COMPILE_OPTIONS -g0)
-set_target_properties(fake_rank PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/programs)
-target_link_options(fake_rank PRIVATE LINKER:--build-id=0x0123456789abcdef LINKER:-z,now)
-stopline_unit_tests(seeker_tests FOLDERS diagnostics flow image memory seeker LIBRARIES stopline_memory)
-target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
-    FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/seeker/fake_rank.cpp")
-add_dependencies(seeker_tests fake_rank stopline-agent)
-
-set(owners)
-foreach(language cpp f90)
-    if(language STREQUAL f90 AND NOT CMAKE_Fortran_COMPILER)
-        continue()
-    endif()
-    foreach(level O0 O3)
-        set(name owners_${language}_${level})
-        add_executable(${name} verify/programs/owners.${language} verify/programs/ask.c)
-        target_compile_options(${name} PRIVATE -${level} -g $<$<COMPILE_LANGUAGE:C>:-fno-builtin>)
-        set_target_properties(${name} PROPERTIES
-            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/programs
-            Fortran_MODULE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/${level})
-        list(APPEND owners ${name})
-    endforeach()
-endforeach()
-stopline_unit_tests(verify_tests FOLDERS verify LIBRARIES stopline_verify)
-target_compile_definitions(verify_tests PRIVATE PROGRAM_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}/programs"
-    $<$<TARGET_EXISTS:owners_f90_O0>:HAVE_FORTRAN>)
-add_dependencies(verify_tests ${owners})
+stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo LIBRARIES stopline_expression)
+target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
+    FAKE_RANK_SOURCE="${PROJECT_SOURCE_DIR}/tests/unit/replay/seeker/search/fake_rank.cpp")
+add_dependencies(debuginfo_tests fake_rank stopline-agent)
 
 add_executable(record_transcripts EXCLUDE_FROM_ALL gdb/gdb_fixture.h gdb/record_transcripts.cpp gdb/scenes.cpp gdb/scenes.h)
 target_compile_definitions(record_transcripts PRIVATE ${definitions})

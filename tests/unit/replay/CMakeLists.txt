@@ -23,6 +23,7 @@ set_property(SOURCE files/file_store_test.cpp files/publishing_model_test.cpp PR
     STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" FILE_ACTOR="$<TARGET_FILE:file_actor>"
     RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
 
+add_subdirectory(seeker)
 add_subdirectory(symbols)
 set_source_files_properties(races/races_oracle.cpp recording/varying_recording_test.cpp
     PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)

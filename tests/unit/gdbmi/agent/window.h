@@ -1,7 +1,7 @@
 // A window without a window: starts a job under the agent and keeps what it hears.
 #pragma once
 
-#include "gdbmi/link/agent_link.h"
+#include "gdbmi/agent/link/agent_link.h"
 
 #include <QByteArray>
 #include <QElapsedTimer>

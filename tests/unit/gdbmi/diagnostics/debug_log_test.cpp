@@ -1,4 +1,4 @@
-#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/host/background_processes.h"
+#include "gdbmi/agent/host/background_processes.h"
 
 #include "tracelib/format/mapping.h"
 

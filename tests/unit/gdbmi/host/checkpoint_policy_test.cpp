@@ -1,5 +1,5 @@
-#include "gdbmi/host/checkpoint_policy.h"
-#include "gdbmi/host/host_limits.h"
+#include "gdbmi/agent/host/checkpoint_policy.h"
+#include "gdbmi/agent/host/host_limits.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/host/descriptor_service.h"
+#include "gdbmi/agent/host/descriptor_service.h"
 
 #include "tracelib/format/control/descriptor_service.h"
 

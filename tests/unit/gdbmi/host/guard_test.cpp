@@ -1,5 +1,5 @@
 // What the program writes into the mapping is noticed, and changes nothing of what was read before.
-#include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/agent/host/agent_mapping.h"
 
 #include "tracelib/format/trace/recorder.h"
 

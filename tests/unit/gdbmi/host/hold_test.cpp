@@ -1,5 +1,5 @@
 // The time that the debugger holds a rank, and the MI lines it is taken from.
-#include "gdbmi/host/agent_hold.h"
+#include "gdbmi/agent/host/agent_hold.h"
 
 #include <cstring>
 #include <gtest/gtest.h>

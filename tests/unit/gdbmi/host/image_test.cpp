@@ -1,8 +1,8 @@
-#include "gdbmi/host/checkpoint_policy.h"
-#include "gdbmi/host/image_needs.h"
-#include "gdbmi/processor/restoration.h"
-#include "gdbmi/protocol/image_sum.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/host/checkpoint_policy.h"
+#include "gdbmi/agent/host/image_needs.h"
+#include "gdbmi/agent/protocol/image_sum.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/processor/restoration.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/host/mpi_segments.h"
+#include "gdbmi/agent/host/mpi_segments.h"
 
 #include <QTemporaryDir>
 #include <gtest/gtest.h>

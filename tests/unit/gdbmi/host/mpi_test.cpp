@@ -1,7 +1,7 @@
 // Which MPI a program is linked with, and what is said of it.
-#include "gdbmi/host/agent_mpi.h"
-#include "gdbmi/host/agent_program.h"
-#include "gdbmi/host/preload_plan.h"
+#include "gdbmi/agent/host/agent_mpi.h"
+#include "gdbmi/agent/host/agent_program.h"
+#include "gdbmi/agent/host/preload_plan.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/host/preload_plan.h"
+#include "gdbmi/agent/host/preload_plan.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/host/agent_process.h"
+#include "gdbmi/agent/host/agent_process.h"
 
 #include <gtest/gtest.h>
 

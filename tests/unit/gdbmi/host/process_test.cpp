@@ -1,5 +1,5 @@
 // What agents of one job remove at the same moment.
-#include "gdbmi/host/agent_process.h"
+#include "gdbmi/agent/host/agent_process.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #undef slots // Qt's keyword is a member of DataControl
 
-#include "gdbmi/host/checkpoint_policy.h"
-#include "gdbmi/host/shadow_plan.h"
+#include "gdbmi/agent/host/checkpoint_policy.h"
+#include "gdbmi/agent/host/shadow_plan.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/launcher/job_hosts.h"
+#include "gdbmi/agent/launcher/job_hosts.h"
 
 #include <QTemporaryDir>
 #include <gtest/gtest.h>

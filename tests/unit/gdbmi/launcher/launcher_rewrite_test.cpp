@@ -1,4 +1,4 @@
-#include "gdbmi/launcher/launcher_rewrite.h"
+#include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "tests/unit/gdbmi/launcher/split_words.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-#include "gdbmi/launcher/launcher.h"
-#include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/agent/launcher/launcher.h"
+#include "gdbmi/agent/launcher/launcher_check.h"
 #include "tests/unit/gdbmi/launcher/split_words.h"
 
 #include <gtest/gtest.h>

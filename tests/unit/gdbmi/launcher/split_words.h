@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/launcher/launcher.h"
+#include "gdbmi/agent/launcher/launcher.h"
 
 #include <wordexp.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/link/listen_address.h"
+#include "gdbmi/agent/link/listen_address.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Who may connect to the window and who may not.
-#include "gdbmi/protocol/agent_frames.h"
-#include "gdbmi/link/agent_link.h"
+#include "gdbmi/agent/protocol/agent_frames.h"
+#include "gdbmi/agent/link/agent_link.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

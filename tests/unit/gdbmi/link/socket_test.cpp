@@ -1,4 +1,4 @@
-#include "gdbmi/link/agent_socket.h"
+#include "gdbmi/agent/link/agent_socket.h"
 
 #include <QCoreApplication>
 #include <QDeadlineTimer>

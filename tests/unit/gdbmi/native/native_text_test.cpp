@@ -1,4 +1,4 @@
-#include "gdbmi/native/native_text.h"
+#include "gdbmi/base/native/native_text.h"
 
 #include <gtest/gtest.h>
 

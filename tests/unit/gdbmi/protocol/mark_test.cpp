@@ -1,5 +1,5 @@
-#include "gdbmi/protocol/mark.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/mark.h"
+#include "gdbmi/agent/protocol/wire.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/agent/protocol/agent_frames.h"
 
 #include <cstring>
 #include <gtest/gtest.h>

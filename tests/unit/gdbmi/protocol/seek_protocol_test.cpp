@@ -1,5 +1,5 @@
-#include "gdbmi/protocol/seek_protocol.h"
-#include "gdbmi/protocol/wire.h"
+#include "gdbmi/agent/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/wire.h"
 
 #include <gtest/gtest.h>
 

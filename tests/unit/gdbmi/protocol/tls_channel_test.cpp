@@ -1,4 +1,4 @@
-#include "gdbmi/protocol/tls_channel.h"
+#include "gdbmi/agent/protocol/tls_channel.h"
 
 #include <gtest/gtest.h>
 

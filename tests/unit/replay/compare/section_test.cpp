@@ -1,8 +1,8 @@
-#include "gdbmi/expression/section_syntax.h"
-#include "gdbmi/expression/syntax.h"
-#include "gdbmi/protocol/wire.h"
-#include "replay/compare/restart.h"
-#include "replay/compare/section_match.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "replay/compare/restart/restart.h"
+#include "replay/compare/sections/section_match.h"
+#include "replay/seeker/expression/section_syntax.h"
+#include "replay/seeker/expression/syntax.h"
 
 #include <gtest/gtest.h>
 

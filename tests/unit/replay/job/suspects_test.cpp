@@ -1,4 +1,4 @@
-#include "replay/job/suspects.h"
+#include "replay/job/recorder/suspects.h"
 #include "tests/unit/replay/timeline/wait_texts.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "replay/job/time_limit.h"
+#include "replay/job/recorder/time_limit.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #include "replay/rewind/same_state.h"
 
-#include "gdbmi/processor/restoration.h"
+#include "gdbmi/base/processor/restoration.h"
 
 #include <gtest/gtest.h>
 

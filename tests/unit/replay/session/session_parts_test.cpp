@@ -1,6 +1,6 @@
 #include "tests/bench/timeline/halo.h"
 
-#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/agent/protocol/agent_frames.h"
 #include "replay/rewind/cuts.h"
 #include "replay/session/subsystems.h"
 #include "tests/unit/replay/rewind/fake_rewinder.h"

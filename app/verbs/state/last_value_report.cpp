@@ -1,0 +1,115 @@
+#include "app/verbs/state/last_value_report.h"
+
+#include "replay/session/api/past_values_api.h"
+
+#include <QRegularExpression>
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// Without `patience`, the command's limit holds.
+Task<OptimisedByRank> askRanksForLastValues(Context& c, QVector<RankId> ranks, FrameId frame,
+                                            QString expression, Waiter::Limit patience) {
+    LastValueApi& finder = c.session.pastValues().lastValues();
+    std::vector<Pending<OptimisedVariables>> answers;
+    const auto cancel = [&] {
+        for (std::size_t i = 0; i < answers.size(); ++i) {
+            answers[i].ready() ? void() : finder.cancel(ranks[qsizetype(i)]);
+        }
+    };
+    const auto cancelAtEnd = qScopeGuard(cancel);
+    const LastValueApi::Progress progress = [context = QPointer(&c)](const QString& text) {
+        context ? context->progress(u"Last values: "_s + text) : void();
+    };
+    for (const RankId rank : ranks) {
+        finder.find(rank, frame, expression, progress, answers.emplace_back(c.waiter));
+    }
+    const auto answered = [&] { return std::ranges::all_of(answers, &Pending<OptimisedVariables>::ready); };
+    if (patience) {
+        co_await c.untilAtMost(answered, patience);
+    } else {
+        co_await c.until(answered);
+    }
+    c.progress({});
+    OptimisedByRank found;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        if (!answers[i].ready()) {
+            found[ranks[qsizetype(i)]].notes
+                << u"the search for a last value takes long; `locals --last` waits for it"_s;
+        } else if (answers[i].result()) {
+            found[ranks[qsizetype(i)]] = answers[i].result().value();
+        }
+    }
+    co_return found;
+}
+
+QJsonObject lastValueJson(const LastValue& last) {
+    QJsonObject json{{u"name"_s, last.name}};
+    if (!last.value.isEmpty()) {
+        json[u"value"] = last.value;
+        json[u"file"] = last.file;
+        json[u"line"] = last.line;
+        json[u"earlierIteration"] = last.earlierIteration;
+    }
+    if (!last.remark.isEmpty()) {
+        json[last.value.isEmpty() ? u"reason"_s : u"remark"_s] = last.remark;
+    }
+    return json;
+}
+
+} // namespace
+
+Task<OptimisedByRank> askAboutPrinted(Context& c, QVector<RankId> ranks, QString expression) {
+    static const QRegularExpression path(uR"(^[A-Za-z_]\w*(\s*([.%]\s*\w+|\[\d+\]))*$)"_s);
+    if (!expression.contains(path)) {
+        ranks.clear();
+    }
+    return askRanksForLastValues(c, std::move(ranks), {}, std::move(expression), std::chrono::seconds(20));
+}
+
+Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks) {
+    return askRanksForLastValues(c, std::move(ranks), {}, {}, {});
+}
+
+Task<OptimisedVariables> askAboutFrame(Context& c, RankId rank, FrameId frame) {
+    const QVector<RankId> ranks{rank};
+    const OptimisedByRank found = co_await askRanksForLastValues(c, ranks, frame, {}, {});
+    if (found.empty()) {
+        co_return failure(u"Last values can be found only while their rank is stopped."_s);
+    }
+    co_return found.at(rank);
+}
+
+void reportOptimised(Context& c, RankId rank, const OptimisedVariables& found, const QString& name,
+                     int hiddenBy, QJsonObject& object) {
+    QJsonArray list;
+    // Some values that gdb has lost are found in the caller's frame.
+    const bool isLost = object[u"value"].toString().contains(u"<optimized out>");
+    for (const LastValue& last : !isLost          ? QVector<LastValue>()
+                                 : name.isEmpty() ? found.last
+                                                  : found.lastOf(name, hiddenBy)) {
+        const bool isWhole = name.isEmpty()
+                                 ? object[u"value"] == u"<optimized out>"_s && found.last.size() == 1
+                                 : last.name == name;
+        c.print(rank, u"    "_s + (isWhole ? QString() : last.name + u": "_s) + c.tidy(last.text()));
+        list << lastValueJson(last);
+    }
+    if (!list.isEmpty()) {
+        object[u"lastValues"] = list;
+    }
+    if (const MergedVariable* merged =
+            found.mergedOf(name.isEmpty() ? found.merged.value(0).name : name, hiddenBy)) {
+        c.print(rank, u"    "_s + merged->text());
+        object[u"mergedWith"] = QJsonArray::fromStringList(merged->others);
+    }
+    for (const QString& note : name.isEmpty() ? found.notes : QStringList()) {
+        c.print(rank, u"note: "_s + note);
+    }
+}
+
+} // namespace stopline::app

@@ -1,0 +1,321 @@
+// The values and the stack of each rank.
+#include "app/dispatch/context.h"
+#include "app/script/variable_node.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/state/last_value_report.h"
+#include "app/verbs/state/stack_report.h"
+#include "app/verbs/trace/communicators.h"
+#include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
+#include "replay/job/frames/user_frames.h"
+#include "replay/reverse/pointer_target.h"
+
+#include <QJsonDocument>
+#include <QRegularExpression>
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+FrameId frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
+    return currentFrame(session.inspector(), session.ranks().rank(rank));
+}
+
+template <typename T>
+Waiter::Wait answerOfRank(Context& c, RankId rank, const Pending<T>& answer) {
+    return c.until([&answer] { return answer.ready(); },
+                   timeout(u"no answer from the gdb of rank "_s + rankText(rank)));
+}
+
+/// Lists a rank that could not answer, and returns the command's error.
+Error rankFailure(QJsonArray& list, RankId rank, const Error& error) {
+    list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"error"_s, error.text}};
+    return failure(u"rank %1: %2"_s.arg(rankText(rank), error.text));
+}
+
+QJsonObject printBlockCall(Context& c, RankId rank, const QString& heading, quint64 event,
+                           const std::vector<std::uint64_t>& addresses) {
+    const CallStack stack = c.session.findings().stackAt(rank, addresses);
+    c.print(rank, heading);
+    for (const QString& line : stackLines(stack, c.options().verbose)) {
+        c.print(rank, u"  "_s + line);
+    }
+    QJsonArray frames;
+    for (const FindingSource& frame : stack) {
+        frames << toJson(SourceLocation{frame.file, frame.line, frame.function, {}});
+    }
+    return {{u"event"_s, qint64(event)}, {u"frames"_s, frames}};
+}
+
+QJsonObject printPointerTarget(Context& c, const PointerTarget& target) {
+    using Kind = seek::BlockFacts::Kind;
+    const seek::BlockFacts& facts = target.facts;
+    c.print(target.rank, target.summary());
+    QJsonObject json{{u"rank"_s, toJson(target.rank)},
+                     {u"address"_s, u"0x%1"_s.arg(target.address, 0, 16)},
+                     {u"memory"_s, facts.kind == Kind::Frame    ? u"stack"_s
+                                   : facts.kind == Kind::Static ? u"static"_s
+                                                                : u"heap"_s}};
+    if (facts.kind == Kind::Heap || facts.kind == Kind::OldHeap) {
+        json[u"bytes"] = qint64(facts.bytes);
+        json[u"offset"] = qint64(facts.offset);
+    }
+    if (!facts.function.empty()) {
+        json[u"function"] = QString::fromStdString(facts.function);
+    }
+    if (!target.allocation.empty()) {
+        json[u"allocation"] =
+            printBlockCall(c, target.rank, target.allocationText(), target.event, target.allocation);
+    }
+    if (!facts.release.empty()) {
+        json[u"release"] =
+            printBlockCall(c, target.rank, target.releaseText(), facts.releaseEvent, facts.release);
+    }
+    for (const QString& note : target.notes) {
+        c.print(target.rank, u"note: "_s + note);
+    }
+    return json;
+}
+
+Task<> printBlocks(Context& c, QString expression, QVector<RankId> ranks) {
+    c.reply.set(u"expression", expression);
+    QJsonArray& list = c.reply.list(u"blocks");
+    for (const RankId rank : ranks) {
+        const auto target = std::make_shared<PointerTarget>();
+        const OriginApi::TargetHandler keep = [target](const PointerTarget& found) { *target = found; };
+        const Status begun = c.session.origin().findTarget(rank, expression, keep);
+        co_await awaitSearch(c, begun);
+        list << printPointerTarget(c, *target);
+    }
+    co_return Unit{};
+}
+
+/// For `$`. It fails in a gdb without Python, whose history then stays empty.
+Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> printed) {
+    std::vector<Pending<QString>> added;
+    for (const RankAnswer& one : printed) {
+        if (!frameOf(c.session, one.rank).interpreted()) {
+            const QByteArray arguments = QJsonDocument(QJsonArray{expression, one.text}).toJson().toHex();
+            c.session.inspector().console(one.rank,
+                                          u"stopline-call history.add "_s + QString::fromLatin1(arguments),
+                                          added.emplace_back(c.waiter));
+        }
+    }
+    co_await c.until([&] { return std::ranges::all_of(added, &Pending<QString>::ready); }, noAnswerFromGdb());
+    co_return Unit{};
+}
+
+Task<> printVerb(Context& c) {
+    QString expression = c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
+    // "--block" and "--block + 1" still decrement a variable of that name.
+    static const QRegularExpression option(uR"(^--block +(?=[\w&*(:]))"_s);
+    if (expression.contains(option)) {
+        co_await printBlocks(c, expression.remove(option), ranks);
+        co_return Unit{};
+    }
+    std::vector<Pending<QString>> answers;
+    for (const RankId rank : ranks) {
+        const ResultHandler<QString> done = answers.emplace_back(c.waiter);
+        c.session.inspector().evaluate(
+            rank, frameOf(c.session, rank), expression,
+            [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
+                value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);
+            });
+    }
+    co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
+                     noAnswerFromGdb());
+    QVector<RankId> answered;
+    QVector<RankAnswer> printed;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        if (answers[std::size_t(i)].result()) {
+            answered << ranks[i];
+            printed.append({ranks[i], answers[std::size_t(i)].result().value()});
+        }
+    }
+    const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
+    c.reply.set(u"expression", expression);
+    QJsonArray& list = c.reply.list(u"values");
+    Status status = Unit{};
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
+            c.print(ranks[i], expression + u" = "_s + c.tidy(answer.value()));
+            QJsonObject object{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
+            const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, answer.value());
+            if (!comm.text.isEmpty()) {
+                c.print(ranks[i], u"    "_s + comm.text);
+                object.insert(u"communicator", comm.json);
+            }
+            if (const auto found = optimised.find(ranks[i]); found != optimised.end()) {
+                reportOptimised(c, ranks[i], found->second, {}, 0, object);
+            }
+            list << object;
+        } else {
+            list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
+            status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text));
+        }
+    }
+    if (c.options().interactive) {
+        co_await addToValueHistory(c, expression, printed);
+    }
+    co_return status;
+}
+
+Task<> printPartsOf(Context& c, RankId rank, QString expression) {
+    constexpr int kMost = 200;
+    QJsonArray& list = c.reply.list(u"ranks");
+    const Pending<mi::ValueTree> opened(c.waiter);
+    c.session.inspector().openValue(rank, frameOf(c.session, rank), expression, opened);
+    co_await answerOfRank(c, rank, opened);
+    if (!opened.result()) {
+        co_return rankFailure(list, rank, opened.result().error());
+    }
+    const mi::ValueTree& whole = opened.result().value();
+    const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
+    const Pending<QVector<mi::ValueTree>> inside(c.waiter);
+    c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside);
+    co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
+    if (!inside.result()) {
+        co_return failure(inside.result().error().text);
+    }
+    VariableNode node;
+    node.kind = VariableNode::Kind::Variable;
+    node.type = whole.type;
+    QJsonArray parts;
+    for (const mi::ValueTree& part : inside.result().value()) {
+        const QString name = partName(node, part.name);
+        c.print(rank, u"%1 = %2  %3"_s.arg(name, c.tidy(part.value), shortType(part.type)));
+        parts << QJsonObject{{u"name"_s, name}, {u"type"_s, shortType(part.type)}, {u"value"_s, part.value}};
+    }
+    if (parts.isEmpty()) {
+        c.print(rank, expression + u" has no parts"_s);
+    }
+    list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"variables"_s, parts}};
+    co_return Unit{};
+}
+
+Task<> partsVerb(Context& c) {
+    QString expression = c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
+    for (const RankId rank : ranks) {
+        co_await printPartsOf(c, rank, expression);
+    }
+    co_return Unit{};
+}
+
+Task<> localsVerb(Context& c) {
+    const bool last = c.line.words.value(0) == u"--last";
+    const QString named = last ? c.line.rest.section(u' ', 1).trimmed() : c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, named);
+    OptimisedByRank optimised;
+    if (last) {
+        optimised = co_await askAboutLocals(c, ranks);
+    }
+    QJsonArray& list = c.reply.list(u"ranks");
+    Status status = Unit{};
+    for (const RankId rank : ranks) {
+        const Pending<QVector<mi::Variable>> answer(c.waiter);
+        c.session.inspector().variables(rank, frameOf(c.session, rank), answer);
+        co_await answerOfRank(c, rank, answer);
+        if (!answer.result()) {
+            status = rankFailure(list, rank, answer.result().error());
+            continue;
+        }
+        QJsonArray variables;
+        for (const mi::Variable& variable : answer.result().value()) {
+            c.print(rank, u"%1%2 = %3"_s.arg(variable.argument ? u"argument "_s : QString(), variable.name,
+                                             c.tidy(variable.value)));
+            QJsonObject object{{u"name"_s, variable.name},
+                               {u"type"_s, shortType(variable.type)},
+                               {u"value"_s, variable.value},
+                               {u"argument"_s, variable.argument}};
+            reportOptimised(c, rank, optimised[rank], variable.name,
+                            hiddenByOf(answer.result().value(), variables.size()), object);
+            variables << object;
+        }
+        for (const QString& note : std::as_const(optimised[rank].notes)) {
+            c.print(rank, u"note: "_s + note);
+        }
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"variables"_s, variables}};
+    }
+    co_return status;
+}
+
+bool isBacktraceWithCount(const ScriptLine& line) {
+    return line.text.startsWith(u'b', Qt::CaseInsensitive) && !line.words.isEmpty() &&
+           line.words.last().toInt() != 0;
+}
+
+Task<> stackVerb(Context& c) {
+    const QString first = c.line.words.value(0);
+    if (first == u"-full" || (first == u"full" && !c.session.groups().all().contains(first))) {
+        co_await printFullStacks(c, c.line.words.value(1));
+        co_return Unit{};
+    }
+    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
+    QJsonArray& list = c.reply.list(u"ranks");
+    Status status = Unit{};
+    for (const RankId rank : ranks) {
+        const Pending<QVector<mi::Frame>> answer(c.waiter);
+        c.session.inspector().stack(rank, answer);
+        co_await answerOfRank(c, rank, answer);
+        if (!answer.result()) {
+            status = rankFailure(list, rank, answer.result().error());
+            continue;
+        }
+        const QVector<mi::Frame>& frames = answer.result().value();
+        const LibraryFrames isLibrary(frames);
+        // A stripped program has no other frames.
+        const bool verbose = c.options().verbose || std::ranges::all_of(frames, isLibrary);
+        for (const mi::Frame& frame : frames) {
+            if (verbose || !isLibrary(frame)) {
+                c.print(rank, stackFrameText(frame, verbose));
+            }
+        }
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"frames"_s, toJson(frames)}};
+    }
+    co_return status;
+}
+
+} // namespace
+
+void addVariableVerbs(Registry& registry) {
+    registry.add({.usage = u"print [--block] EXPRESSION [rank RANKS]",
+                  .help = u"evaluate an expression in the program's innermost frame; --block: the heap "
+                          u"block of a pointer, with its size and allocation",
+                  .example = u"print u[3] rank 0-1",
+                  .aliases = {{u"p"}},
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = printVerb});
+    registry.add({.usage = u"parts EXPRESSION [rank RANKS]",
+                  .help = u"members of a structure, elements of an array: at most 200",
+                  .example = u"parts grid rank 0",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = partsVerb});
+    registry.add({.usage = u"locals [--last] [RANKS]",
+                  .help = u"arguments and local variables; --last: also the last values of those that are "
+                          u"optimised out",
+                  .example = u"locals 0",
+                  .arguments = {arg::optional(arg::Ranks, u"--last"), arg::optional(arg::Ranks)},
+                  .waits = true,
+                  .handler = localsVerb});
+    registry.add(
+        {.usage = u"stack [full] [RANKS]",
+         .help = u"frames, innermost first; MPI's own only with --verbose; full: with their variables",
+         .example = u"stack full 0",
+         .unlikeGdb = {u"`bt N` prints the stack of rank N. `console bt N` prints N frames.",
+                       isBacktraceWithCount},
+         .aliases = {{u"bt"}, {u"backtrace"}},
+         .arguments = {arg::optional(arg::Ranks, u"full"), arg::optional(arg::Ranks)},
+         .waits = true,
+         .handler = stackVerb});
+}
+
+} // namespace stopline::app

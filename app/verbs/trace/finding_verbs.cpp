@@ -1,0 +1,264 @@
+// The defects that the analyses have found.
+#include "app/dispatch/context.h"
+#include "app/script/finding_stopline.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/state/rank_report.h"
+#include "app/verbs/verbs.h"
+#include "replay/inspect/call_stack_reader.h"
+#include "replay/session/api/memory_api.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QJsonValue frameOfFindingJson(const FindingSource& frame) {
+    return toJson(SourceLocation{frame.file, frame.line, frame.function, {}});
+}
+
+QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std::size_t number) {
+    QJsonArray places;
+    for (const FindingSide& side : finding.sides) {
+        QJsonArray stack;
+        std::ranges::transform(side.stack, std::back_inserter(stack), frameOfFindingJson);
+        places << QJsonObject{{u"ranks"_s, toJson(side.ranks)},
+                              {u"action"_s, side.action},
+                              {u"call"_s, callJson(session, side.call)},
+                              {u"location"_s, frameOfFindingJson(side.source)},
+                              {u"stack"_s, stack}};
+    }
+    return {{u"number"_s, qint64(number)},
+            {u"id"_s, finding.rule().id.toString()},
+            {u"level"_s, levelText(finding.level)},
+            {u"text"_s, finding.text},
+            {u"ranks"_s, toJson(finding.ranks)},
+            {u"count"_s, qint64(finding.count)},
+            {u"places"_s, places}};
+}
+
+/// The job stays like this until the user acts. `failed` asks for a crash or a fatal error as the reason.
+bool standsStill(const Context& c, bool failed) {
+    const QVector<RankId> ranks = allRanks(c.session);
+    const auto resumes = [&c](RankId rank) {
+        return c.tracker().resuming(rank) || c.session.ranks().rank(rank).phase == RankPhase::Starting;
+    };
+    const auto hasFailed = [&c](RankId rank) { return stoppedByFailure(c.session.ranks().rank(rank)); };
+    return c.session.ranks().allStopped() && !c.tracker().launching() &&
+           c.session.control().operation().isEmpty() && std::ranges::none_of(ranks, resumes) &&
+           (!failed || std::ranges::any_of(ranks, hasFailed));
+}
+
+Task<> awaitDeadlockOrEnd(Context& c, FindingApi& monitor) {
+    const auto restore =
+        qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
+    monitor.setWatching(true);
+    co_await c.until(
+        [&] {
+            return monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, true);
+        },
+        failure(u"the job has neither deadlocked nor ended"_s));
+    co_return Unit{};
+}
+
+Task<> updateFindings(Context& c, FindingApi& monitor) {
+    auto stop = qScopeGuard([&monitor] { monitor.cancel(); });
+    const QObject receiver;
+    QObject::connect(c.session.events(), &SessionEvents::findingsProgressed, &receiver, [&] {
+        c.progress(u"Analysing: %1%"_s.arg(monitor.percent()));
+        c.waiter.wake();
+    });
+    monitor.update();
+    co_await c.until([&] { return !monitor.busy(); },
+                     failure(u"the analysis has not finished; give `findings` more time"_s));
+    stop.dismiss();
+    co_return Unit{};
+}
+
+Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, std::size_t number) {
+    if (number < 1 || number > findings.size() || !setStoplineBefore(c.session, findings[number - 1])) {
+        return failure(
+            u"there is no finding %1 with a place in the recording; `findings` lists them"_s.arg(number));
+    }
+    return Unit{};
+}
+
+/// It does not analyse again, so that the number is that of the list which the user has seen.
+Task<> goToFindingVerb(Context& c) {
+    const std::vector<Finding> findings = c.session.findings().findings();
+    const std::size_t number = c.line.words.first().toUInt();
+    if (number >= 1 && number <= findings.size() && !findings[number - 1].sides.empty() &&
+        !findings[number - 1].sides.front().sighting.empty()) {
+        const FindingSide& access = findings[number - 1].sides.front();
+        const Status begun = c.session.memory().goTo(access);
+        co_await awaitSearch(c, begun);
+        c.print(access.ranks.first(),
+                u"is just before the %1 at %2"_s.arg(access.action, access.source.shortText()));
+        listRanks(c, allRanks(c.session));
+        co_return Unit{};
+    }
+    co_await placeStoplineAtFinding(c, findings, number);
+    const ScriptLine go = c.dispatcher.line(u"go"_s);
+    co_await failureIfAny(c.dispatcher.whyNot(go));
+    co_await performMove(c, [&c] { c.session.travel().go(); });
+    co_return Unit{};
+}
+
+void listFindings(Context& c) {
+    const FindingApi& monitor = c.session.findings();
+    const std::vector<Finding>& findings = monitor.findings();
+    QJsonArray& list = c.reply.list(u"findings");
+    for (std::size_t i = 0; i < findings.size(); ++i) {
+        QString prefix = u"%1  "_s.arg(i + 1);
+        for (const QString& line : findingLines({findings[i]}, false)) {
+            c.print(prefix + line);
+            prefix.fill(u' ');
+        }
+        list << findingJson(c.session, findings[i], i + 1);
+    }
+    if (c.session.memory().offer() != nullptr) {
+        c.print(kMemoryOffer.toString());
+    }
+    c.print(findingTotals(findings, monitor.suppressed()));
+    c.reply.set(u"suppressed", qint64(monitor.suppressed()));
+    c.showPanel(u"findings"_s);
+}
+
+Task<> findingsVerb(Context& c) {
+    FindingApi& monitor = c.session.findings();
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
+    const QString word = c.line.words.value(0);
+    if (word == u"wait") {
+        co_await awaitDeadlockOrEnd(c, monitor);
+    } else if (!word.isEmpty() && word.toInt() < 1) {
+        co_return failure(u"expected `wait` or the number of a finding, not `%1`"_s.arg(word));
+    }
+    co_await updateFindings(c, monitor);
+    const std::vector<Finding> findings = monitor.findings();
+    if (const std::size_t number = word.toUInt(); number > 0) {
+        co_await placeStoplineAtFinding(c, findings, number);
+        c.print(u"the stopline is just before finding %1 (%2); `go` takes the ranks there"_s.arg(number).arg(
+            findings[number - 1].rule().id));
+        c.reply.list(u"findings") << findingJson(c.session, findings[number - 1], number);
+        co_return Unit{};
+    }
+    listFindings(c);
+    co_return Unit{};
+}
+
+/// A recording has no checkpoints until it is replayed, and neither has a job that was killed.
+bool needsReplayForSearch(const Context& c) {
+    const RankApi& ranks = c.session.ranks();
+    return !ranks.jobExists() && !ranks.retired() && c.session.control().whyNot(Verb::Replay).isEmpty();
+}
+
+Task<> replayToEnd(Context& c, FindingApi& monitor) {
+    const auto restore =
+        qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
+    monitor.setWatching(true);
+    c.progress(u"Checking memory: replaying the job"_s);
+    c.onCancel([&c] { interruptJob(c.session); });
+    c.session.job().setStopAtStart(false);
+    c.tracker().expectLaunch();
+    c.session.control().replay();
+    co_await c.until([&] {
+        return !c.tracker().launching() &&
+               (monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, false));
+    });
+    c.progress({});
+    co_return Unit{};
+}
+
+QJsonObject searchedRankJson(const RankMemory& rank) {
+    QJsonObject entry{{u"rank"_s, toJson(rank.rank)},
+                      {u"complete"_s, rank.summary && rank.summary->complete}};
+    QJsonArray gaps;
+    if (rank.summary) {
+        entry.insert(u"firstEvent", qint64(rank.summary->firstEvent));
+        entry.insert(u"lastEvent", qint64(rank.summary->lastEvent));
+        std::ranges::transform(rank.summary->gaps, std::back_inserter(gaps), &QString::fromStdString);
+    } else {
+        gaps << rank.error;
+    }
+    entry.insert(u"gaps", gaps);
+    return entry;
+}
+
+Task<> checkMemoryVerb(Context& c) {
+    FindingApi& monitor = c.session.findings();
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
+    if (needsReplayForSearch(c)) {
+        co_await replayToEnd(c, monitor);
+    }
+    const Status begun = c.session.memory().start();
+    co_await awaitSearch(c, begun);
+    co_await updateFindings(c, monitor);
+    const std::vector<RankMemory>& ranks = c.session.memory().ranks();
+    c.print(memoryCoverageText(ranks));
+    std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);
+    listFindings(c);
+    co_return Unit{};
+}
+
+Task<> callStackVerb(Context& c) {
+    const CallRef call = co_await readCall(c.session, c.line.words.at(0), c.line.words.at(1));
+    if (!c.session.ranks().anyoneLives() && !c.session.recording().hasChecks()) {
+        const Status reviving = c.session.searches().revive();
+        co_await awaitSearch(c, reviving);
+    }
+    const auto stack =
+        co_await c.ask<CallStack>([&](const auto& done) { readCallStack(c.session, call, done); });
+    for (const QString& line : stackLines(stack, c.options().verbose)) {
+        c.print(call.rank, line);
+    }
+    std::ranges::transform(stack, std::back_inserter(c.reply.list(u"frames")), frameOfFindingJson);
+    co_return Unit{};
+}
+
+Task<> suppressVerb(Context& c) {
+    co_return failureIfAny(c.session.findings().suppress(c.line.rest, false));
+}
+
+} // namespace
+
+void addFindingVerbs(Registry& registry) {
+    registry.add({.usage = u"findings [wait|NUMBER]",
+                  .help = u"list the defects found, now or once the job deadlocks or ends; or set the "
+                          u"stopline just before one",
+                  .example = u"findings wait",
+                  .arguments = {arg::optional(arg::Word, u"wait")},
+                  .waits = true,
+                  .handler = findingsVerb});
+    registry.add({.usage = u"check-memory",
+                  .help = u"search the history of all ranks for memory errors, and list the findings; waits",
+                  .example = u"check-memory",
+                  .waits = true,
+                  .whyNot =
+                      [](const Context& c) {
+                          return needsReplayForSearch(c) ? QString() : c.session.searches().whyNotSearch();
+                      },
+                  .handler = checkMemoryVerb});
+    registry.add({.usage = u"goto-finding NUMBER",
+                  .help = u"bring the ranks to just before a finding of the last list; waits",
+                  .example = u"goto-finding 1",
+                  .arguments = {arg::required(arg::Integer)},
+                  .waits = true,
+                  .handler = goToFindingVerb});
+    registry.add({.usage = u"call-stack RANK EVENT",
+                  .help = u"show the stack of a recorded call",
+                  .example = u"call-stack 0 7",
+                  .arguments = {arg::required(arg::Ranks), arg::required(arg::Word)},
+                  .waits = true,
+                  .handler = callStackVerb});
+    registry.add({.usage = u"suppress ID [PLACE]",
+                  .help = u"hide a finding, everywhere or in a FILE, FILE:LINE, function or library",
+                  .example = u"suppress request-leak halo.c",
+                  .arguments = {arg::required(arg::Word), arg::anyWords(arg::Location)},
+                  .handler = suppressVerb});
+}
+
+} // namespace stopline::app

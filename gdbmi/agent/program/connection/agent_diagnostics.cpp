@@ -1,0 +1,37 @@
+#include "gdbmi/agent/program/connection/agent_diagnostics.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+
+namespace stopline::agent {
+
+void connectDiagnostics(Connection& window, const Fields& config) {
+    diagnostics::setAssertionHandler([&window](const std::string& text) {
+        window.send(Channel::Fault,
+                    Fields{{"code", "assertion"}, {"text", text}, {"remedy", "Please report this bug."}});
+        window.flushFor(2000);
+    });
+    if (unsignedField(config, "log", 0) != 0) {
+        diagnostics::setLogSink([&window](std::string_view source, std::string_view text) {
+            window.send(Channel::Log, diagnostics::encodeLogLine(source, text));
+        });
+    }
+}
+
+void logFrame(const char* direction, Channel channel, std::string_view body) {
+    const char* name = channel == Channel::Config    ? "config"
+                       : channel == Channel::Command ? "command"
+                       : channel == Channel::Rewind  ? "rewind"
+                       : channel == Channel::State   ? "state"
+                       : channel == Channel::Fault   ? "fault"
+                                                     : nullptr;
+    if (diagnostics::logIsOn && name != nullptr) {
+        std::string text;
+        for (const auto& [field, value] : decodeFields(body)) {
+            text += diagnostics::joinText(" ", field, "=", value);
+        }
+        STOPLINE_LOG(direction, " ", name, text);
+    }
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,54 @@
+// The agent's part of the flight recorder: it sends images of the rank's checkpoints, with their logs.
+#pragma once
+
+#include "gdbmi/agent/host/agent_mapping.h"
+#include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/images/own_libraries.h"
+#include "gdbmi/agent/program/logs/data_log_files.h"
+#include "gdbmi/agent/program/past/checkpoint_set.h"
+#include "gdbmi/agent/protocol/checkpoint_image.h"
+
+namespace stopline::agent {
+
+class FlightService {
+  public:
+    FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control, DataLogFiles& files,
+                  CheckpointSet& checkpoints);
+
+    [[nodiscard]] OwnLibraries& libraries() { return m_libraries; }
+    /// Takes the commands keep, save and resume, and ignores others.
+    void obey(const Fields& command);
+    /// Call it whenever the rank may have advanced.
+    void update();
+    void reaped(pid_t pid, int status);
+    /// The log must not be discarded meanwhile.
+    [[nodiscard]] bool keeps() const { return !m_kept.empty(); }
+
+  private:
+    /// A sleeping fork of a checkpoint, which outlasts the checkpoint if the rank runs on.
+    struct Kept {
+        std::unique_ptr<ReplayProcess> process;
+        trace::CheckpointInfo checkpoint;
+        trace::LogPosition logEnd;
+    };
+
+    void keep();
+    void keepCrash(trace::LogPosition end);
+    [[nodiscard]] std::unique_ptr<ReplayProcess> prepareFork(trace::LogPosition end);
+    void dropSurvivedCrash();
+    [[nodiscard]] std::uint64_t loggedEvent() const;
+    void save(const Kept& kept, CheckpointImage image);
+
+    Connection& m_recorder;
+    Mapping& m_mapping;
+    trace::DataControl& m_control;
+    DataLogFiles& m_files;
+    CheckpointSet& m_checkpoints;
+    OwnLibraries m_libraries;
+    std::optional<debuginfo::FileDescriptor> m_pmixConnection; ///< looked for once, after MPI_Init
+    std::vector<Kept> m_kept;                                  ///< newest first, and last that of a crash
+    std::vector<ImageRing> m_rings;
+    std::uint64_t m_lastEvent = 0;
+};
+
+} // namespace stopline::agent

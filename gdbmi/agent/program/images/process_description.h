@@ -1,0 +1,12 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/checkpoint_image.h"
+
+#include <sys/types.h>
+
+namespace stopline::agent {
+
+/// Reads from /proc what an image needs besides the memory. Throws ImageError.
+[[nodiscard]] ImageProcess describeProcess(pid_t process);
+
+} // namespace stopline::agent

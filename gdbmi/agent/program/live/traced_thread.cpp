@@ -1,0 +1,100 @@
+#include "gdbmi/agent/program/live/traced_thread.h"
+
+#include "gdbmi/agent/host/agent_hold.h"
+
+#include <csignal>
+#include <elf.h>
+#include <filesystem>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace stopline::agent {
+
+std::vector<pid_t> threadsOf(pid_t process) {
+    std::vector<pid_t> threads;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc/" + std::to_string(process) + "/task", error), last;
+         entry != last; entry.increment(error)) {
+        threads.push_back(std::stoi(entry->path().filename()));
+    }
+    return threads;
+}
+
+bool TracedThread::request(__ptrace_request what, long data) const {
+    return ::ptrace(what, m_thread, nullptr, data) == 0;
+}
+
+processor::Registers TracedThread::registers() const {
+    processor::Registers now;
+    iovec buffer{&now, sizeof now};
+    ::ptrace(PTRACE_GETREGSET, m_thread, long{NT_PRSTATUS}, &buffer);
+    return now;
+}
+
+bool TracedThread::setRegisters(processor::Registers registers) const {
+    iovec buffer{&registers, sizeof registers};
+    return ::ptrace(PTRACE_SETREGSET, m_thread, long{NT_PRSTATUS}, &buffer) == 0;
+}
+
+int TracedThread::awaitStop() const {
+    constexpr std::int64_t kPatienceNs = 60'000'000'000;
+    constexpr useconds_t kLongestLookUs = 4000;
+    const std::int64_t end = monotonicNs() + kPatienceNs;
+    for (useconds_t look = 50; monotonicNs() < end; look = std::min(2 * look, kLongestLookUs)) {
+        siginfo_t info{};
+        if (::waitid(P_PID, static_cast<id_t>(m_thread), &info, WSTOPPED | WNOHANG | __WALL) != 0) {
+            break;
+        }
+        if (info.si_pid != 0) {
+            return info.si_status;
+        }
+        ::usleep(look);
+    }
+    return 0;
+}
+
+std::uint64_t TracedThread::setMask(std::uint64_t blocked) const {
+    std::uint64_t before = 0;
+    ::ptrace(PTRACE_GETSIGMASK, m_thread, sizeof before, &before);
+    ::ptrace(PTRACE_SETSIGMASK, m_thread, sizeof blocked, &blocked);
+    return before;
+}
+
+bool TracedThread::runTo(int wanted, __ptrace_request how, int signal) const {
+    while (request(how, std::exchange(signal, 0))) {
+        const int stop = awaitStop();
+        if (stop >> 8 == PTRACE_EVENT_EXIT) {
+            request(PTRACE_CONT);
+        }
+        if (stop == wanted || (stop != SIGSTOP && stop >> 8 != PTRACE_EVENT_STOP)) {
+            return stop == wanted;
+        }
+    }
+    return false;
+}
+
+bool TracedThread::enterGroupStop(pid_t process, int undelivered) const {
+    // The kernel queues a signal again, with its details, if the tracer has blocked it meanwhile.
+    const std::uint64_t mask = setMask(~std::uint64_t{0});
+    ::syscall(SYS_tgkill, process, m_thread, SIGSTOP);
+    const bool stopped =
+        runTo(SIGSTOP, PTRACE_CONT, undelivered) && request(PTRACE_CONT, SIGSTOP) && awaitStop() != 0;
+    std::ignore = setMask(mask);
+    return stopped;
+}
+
+bool TracedThread::stepOut() const {
+    // A trap with SIGTRAP blocked would reset the handler of that signal.
+    const std::uint64_t mask = setMask(~(std::uint64_t{1} << (SIGTRAP - 1)));
+    bool lives = true;
+    for (const processor::Word entry = registers().sp(); lives && registers().sp() <= entry;) {
+        lives = runTo(SIGTRAP, PTRACE_SINGLESTEP, 0);
+    }
+    std::ignore = setMask(mask);
+    return lives;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,49 @@
+// Serves the past process that the user looks at, in the way Session serves the live rank.
+#pragma once
+
+#include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/logs/output_copy.h"
+#include "gdbmi/agent/program/past/busy_workers.h"
+#include "gdbmi/agent/program/past/checkpoint_set.h"
+#include "gdbmi/agent/program/past/past_gdb.h"
+
+#include <memory>
+
+namespace stopline::agent {
+
+class PastSession {
+  public:
+    /// `number` addresses its frames.
+    PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
+                std::unique_ptr<ReplayProcess> process, PastWay way);
+
+    [[nodiscard]] std::uint32_t number() const { return m_number; }
+    [[nodiscard]] ReplayProcess& process() const { return *m_process; }
+
+    void handle(const Frame& frame);
+    /// Reports the state, then relays gdb's output.
+    void update(const OutputCopy& liveOutput);
+    /// From now on, the replay does not end at the end of the log until its threads rest.
+    void awaitWorkers() { m_workers.emplace(); }
+    /// Keeps the process for a new gdb, or else fails it.
+    void onGdbEnded(int status);
+
+  private:
+    void obey(const Fields& command);
+    void send(Channel channel, std::string_view body);
+
+    Connection& m_window;
+    std::uint32_t m_number;
+    PastGdb& m_gdb;
+    std::unique_ptr<ReplayProcess> m_process;
+    PastWay m_way;
+    std::optional<BusyWorkers> m_workers;
+    std::string m_lastState;
+    std::string m_lastProgress;
+    std::int64_t m_lastCheck = 0;
+    bool m_hasArrived = false;
+    bool m_attachAsked = false; ///< of the present gdb
+    std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches
+};
+
+} // namespace stopline::agent

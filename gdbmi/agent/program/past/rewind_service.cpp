@@ -1,0 +1,645 @@
+#include "gdbmi/agent/program/past/rewind_service.h"
+
+#include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/program/images/image_restorer.h"
+#include "gdbmi/agent/protocol/wire.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+namespace stopline::agent {
+
+namespace {
+
+constexpr std::uint64_t kCheckpointsPerHost = 512;
+constexpr std::int64_t kDestinationNs = 5'000'000'000;
+constexpr std::uint64_t kLogPieceBytes = std::uint64_t{1} << 20;
+
+/// The debugger listens at another address for each job. main() removes the variable.
+const std::uint64_t kJobKey = []() noexcept {
+    const char* address = std::getenv(kConnectVariable);
+    return std::hash<std::string_view>()(address != nullptr ? address : "");
+}();
+
+std::string logDirectory(const Fields& config) {
+    const char* temporary = std::getenv("TMPDIR");
+    if (std::string chosen = textField(config, "logdir"); !chosen.empty()) {
+        return chosen;
+    }
+    if (temporary != nullptr && ::access(temporary, W_OK) == 0) {
+        return temporary;
+    }
+    return ::access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp"; // /tmp is often in memory
+}
+
+/// Completes "the rank ...".
+const char* hazardText(trace::ForkHazard hazard) {
+    switch (hazard) {
+    case trace::ForkHazard::PinnedMemory:
+        return "has registered memory for RDMA, and its host lacks copy-on-fork";
+    case trace::ForkHazard::ExcludedMemory:
+        return "has registered memory that a fork would lack (MADV_DONTFORK)";
+    case trace::ForkHazard::Requested:
+        return "has STOPLINE_SHADOW_CHECKPOINTS set";
+    case trace::ForkHazard::None:
+        break;
+    }
+    return "";
+}
+
+} // namespace
+
+std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping& mapping,
+                                                     const Fields& config, const sigset_t& signalMask) {
+    auto control =
+        unsignedField(config, "data", 0) != 0 ? std::make_unique<Control>("stopline-data") : nullptr;
+    if (control && !control->valid() && errno == EFBIG) {
+        window.send(Channel::Fault,
+                    Fields{{"code", "data-log"},
+                           {"text", "There is no data log, because `ulimit -f` forbids its buffer of " +
+                                        std::to_string((sizeof(trace::DataControl) >> 20) + 1) + " MiB."},
+                           {"remedy", "The job goes on. Raise the limit for checkpoints and --data."}});
+    }
+    if (!control || !control->valid()) {
+        return nullptr;
+    }
+    const std::int32_t descriptor = control->descriptor();
+    std::memcpy(reinterpret_cast<std::byte*>(&mapping.header()) + trace::kDataDescriptorOffset, &descriptor,
+                sizeof descriptor);
+    return std::unique_ptr<RewindService>(
+        new RewindService(window, mapping, std::move(control), config, signalMask));
+}
+
+RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
+                             const Fields& config, const sigset_t& signalMask)
+    : m_window(window), m_mapping(mapping), m_block(std::move(control)), m_control(**m_block),
+      m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_files(m_control),
+      m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
+      m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
+      m_verifier(m_control, m_block->descriptor()), m_digest(m_control, m_block->descriptor(), m_use),
+      m_localRanks(replaysStoredLog() ? std::max<std::uint64_t>(unsignedField(config, "neighbours", 1), 1)
+                                      : static_cast<std::uint64_t>(launcherPlace().localSize)),
+      m_budget(unsignedField(config, "memory", 0), m_localRanks),
+      m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
+    m_control.version = trace::kDataLogVersion;
+    m_control.agent = ::getpid();
+    m_control.interval = unsignedField(config, "record", 0) != 0 && m_use != DataUse::Recent
+                             ? 0
+                             : numberField(config, "interval", 0);
+    m_control.jobKey = kJobKey;
+    m_control.everyEvents = unsignedField(config, "every", 0);
+    if (m_use == DataUse::Alone) {
+        m_control.alone = 1;
+        m_control.replay.end.calls = unsignedField(config, "calls", 0);
+        m_control.replay.ignoresSends = unsignedField(config, "ignoresends", 0) != 0 ? 1 : 0;
+        for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+            m_files.openStored(stream, textField(config, "stream" + std::to_string(stream)));
+        }
+    } else {
+        m_files.create(m_space.directory());
+    }
+    if (m_use == DataUse::Restored) {
+        m_control.alone = m_control.fromImages = 1;
+    } else if (m_use == DataUse::Recent) {
+        m_limits.recentNs = numberField(config, "last", 0);
+        m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints);
+    }
+    setBudgets();
+    enforceBudgets();
+}
+
+RewindService::~RewindService() {
+    m_checkpoints.clear();
+    m_checkpoints.awaitEnds();
+}
+
+std::optional<FaultText> RewindService::restore(const Fields& config, pid_t& rank) {
+    return restoreRank(config, m_control, m_block->descriptor(), m_files, m_mapping, rank);
+}
+
+void RewindService::notePreloaded(const std::vector<std::string>& paths) {
+    for (const std::string& path : paths) {
+        if (m_flight) {
+            m_flight->libraries().hold(path);
+        }
+    }
+}
+
+void RewindService::setBudgets() {
+    m_keptLogBytes =
+        replaysStoredLog() || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_space.share());
+    if (m_use == DataUse::Rewind || m_use == DataUse::Recent) { // the others read their logs back at once
+        m_files.offerLargeChunks(std::min(m_budget.backgroundBytes() / 32, m_keptLogBytes / 4));
+    }
+    m_control.logStep = m_keptLogBytes / 4;
+    m_control.logCeiling = UINT64_MAX;
+    m_limits.periodic = std::min<std::size_t>(m_limits.periodic, kCheckpointsPerHost / m_localRanks);
+    m_limits.stops = std::clamp<std::size_t>(kCheckpointsPerHost / m_localRanks, 2, m_limits.stops);
+}
+
+std::uint64_t RewindService::checkpointBytes(bool (*counts)(const trace::CheckpointInfo&)) const {
+    std::uint64_t bytes = 0;
+    for (const trace::CheckpointInfo& one : m_checkpoints.all()) {
+        bytes += counts == nullptr || counts(one) ? one.bytes : 0;
+    }
+    return bytes;
+}
+
+void RewindService::measure(bool routine) {
+    const std::uint64_t calls = m_files.end().calls;
+    const bool advances = std::exchange(m_measuredCalls, calls) != calls;
+    std::vector<pid_t> checkpoints = m_checkpoints.pids();
+    std::ranges::copy(m_verifier.checkpoints(), std::back_inserter(checkpoints));
+    m_budget.measure({m_mapping.guard().header().pid.load(),
+                      checkpoints,
+                      m_checkpoints.all(),
+                      {m_seeker.pid(), m_gdb.pid(), m_verifier.pid()},
+                      routine && advances});
+}
+
+/// The program's own files and memory come before the log.
+void RewindService::shareDisk() {
+    if (replaysStoredLog()) {
+        return;
+    }
+    if (m_space.measurementIsDue()) {
+        m_space.measure(m_files.diskBytes(), m_budget.roomBytes());
+        if (m_space.shortage() != 0 && m_control.limit.load() == trace::DataLimit::None) {
+            m_files.fail(m_space.shortage());
+        }
+    }
+    if (m_use != DataUse::Store && !m_files.wraps()) { // a recorder empties the files as it fetches them
+        m_keptLogBytes = m_space.share();
+        m_control.logStep = m_keptLogBytes / 4;
+    }
+    if ((m_space.shortage() != 0 || m_control.limit.load() == trace::DataLimit::Disk) &&
+        m_files.canDiscardMore()) {
+        measure();
+        endReplays("there is no room for its data log in " + m_space.directory());
+        m_files.discardAll();
+    }
+}
+
+void RewindService::enforceBudgets() {
+    shareDisk();
+    if (m_use == DataUse::Store) {
+        return;
+    }
+    limitLog();
+    shareMemory();
+    if (m_budget.measurementIsDue()) {
+        measure(true);
+        if (m_budget.exhausted()) {
+            endReplays("the job was about to exceed " + m_budget.limitName());
+        }
+        shareMemory();
+    }
+    if (!keepsHistory(m_control.limit.load())) {
+        m_checkpoints.clear();
+        m_verifier.limitCheckpoints(0);
+    }
+    discardLog();
+}
+
+/// The shadow that follows a rank comes first, then the history, then what only makes moves faster.
+void RewindService::shareMemory() {
+    const std::uint64_t rank = m_budget.rankBytes();
+    std::uint64_t left = m_budget.backgroundBytes();
+    if (2 * rank > left) {
+        m_follower.stop();
+    }
+    left -= m_follower.runs() ? rank : 0;
+    if (m_shadow.occupiesMemory() &&
+        checkpointBytes(trace::isHistory) + m_shadow.neededCopies() * rank > left) {
+        m_shadow.stop();
+    }
+    left -= m_shadow.occupiesMemory() ? rank : 0;
+    m_control.memoryBytes = m_limits.memoryBytes = left;
+    m_control.processes = m_limits.processes = m_budget.backgroundProcesses();
+    m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
+    m_limits.currentEvent = m_mapping.guard().header().eventCount.load();
+    m_checkpoints.update(m_limits);
+    left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(trace::isHistory)));
+    m_control.spareBytes =
+        !m_flight && m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
+}
+
+/// The job comes before the view of its past.
+void RewindService::endReplays(const std::string& reason) {
+    if (m_past) {
+        m_past->process().fail("lost its past process, because " + reason);
+    }
+    m_follower.stop();
+    m_shadow.stop();
+    m_verifier.cancel();
+    m_verifier.limitCheckpoints(0);
+    for (const pid_t replay : m_budget.replays()) {
+        ::kill(replay, SIGKILL);
+    }
+}
+
+void RewindService::limitLog() {
+    if (m_flight && !m_checkpoints.all().empty()) {
+        m_limits.firstLogByte =
+            std::max(m_limits.firstLogByte, m_checkpoints.all().front().position.totalBytes());
+    }
+    const std::uint64_t length = m_files.end().totalBytes();
+    if (length <= m_keptLogBytes || (!m_files.wraps() && m_files.diskBytes() <= m_space.share())) {
+        return;
+    }
+    std::uint64_t first = length - m_keptLogBytes;
+    // The last call stays reachable even if it has received a few times the budget.
+    constexpr std::uint64_t kMostExcess = 4;
+    const auto last =
+        nearestCheckpoint(m_checkpoints.all(), m_mapping.guard().header().eventCount.load() - 1);
+    if (last && !m_files.wraps() && m_control.refusal.load() == trace::DataLimit::None) {
+        const std::uint64_t needed = m_checkpoints.all()[*last].position.totalBytes();
+        first = length - needed <= kMostExcess * m_keptLogBytes ? std::min(first, needed) : first;
+    }
+    m_limits.firstLogByte = std::max(m_limits.firstLogByte, first);
+}
+
+void RewindService::discardLog() {
+    const bool ended = !keepsHistory(m_control.limit.load());
+    // Below the budget nothing is discarded: a checkpoint that is being forked may still need it.
+    if (replaysStoredLog() || (!ended && m_limits.firstLogByte == 0) || m_past ||
+        (m_flight && m_flight->keeps())) {
+        return;
+    }
+    trace::LogPosition first = m_files.end();
+    for (const trace::CheckpointSlot& slot : m_control.slots) {
+        const auto state = slot.state.load();
+        const trace::LogPosition& needed = slot.info.position;
+        if (state != trace::CheckpointSlot::State::Free && needed.totalBytes() >= m_limits.firstLogByte) {
+            for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+                first.bytes[stream] = std::min(first.bytes[stream], needed.bytes[stream]);
+            }
+        }
+    }
+    m_files.discardBefore(first);
+}
+
+void RewindService::follow() {
+    if (!m_follower.isWanted()) {
+        m_follower.stop();
+    } else if (!m_follower.runs()) {
+        const bool fits = 2 * m_budget.rankBytes() <= m_budget.backgroundBytes();
+        m_control.refusal = fits ? trace::DataLimit::None : trace::DataLimit::Budget;
+        if (auto process = fits ? prepareReplay() : nullptr) {
+            m_checkpoints.startBefore(m_follower.adopt(std::move(process)),
+                                      m_mapping.guard().header().eventCount.load());
+        }
+    }
+    m_follower.update(m_keptLogBytes / 2);
+}
+
+/// The past process and the shadow that it replaces give their memory back.
+std::string RewindService::shortageForPast(std::uint64_t event) {
+    measure();
+    std::uint64_t bytes =
+        m_budget.bytesAt(event, m_checkpoints.all()) + (m_gdb.pid() > 0 ? 0 : RewindBudget::kGdbBytes);
+    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0,
+                                 m_shadow.process() != nullptr ? m_shadow.process()->pid() : 0}) {
+        bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
+    }
+    return makeRoom(bytes, std::exchange(m_movers, 1));
+}
+
+/// A verification gives way to the user's moves and searches.
+std::string RewindService::makeRoom(std::uint64_t bytes, std::uint64_t ranks) {
+    if (!m_budget.shortage(bytes, ranks).empty() && m_verifier.cancel()) {
+        bytes -= std::min(bytes, m_budget.rankBytes());
+    }
+    return m_budget.shortage(bytes, ranks);
+}
+
+void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
+    using Kind = seek::Query::Kind;
+    const seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
+    const Kind kind = asked.kind;
+    if (kind == Kind::ReadLog) {
+        sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(asked)));
+        return;
+    }
+    if (kind == Kind::Verify) {
+        measure();
+        shareMemory();
+        m_verifier.ask({number, m_files.flush(), live}, asked, m_budget, m_control.spareBytes.load());
+        return;
+    }
+    m_shadow.stop();
+    measure();
+    const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
+                                 : kind <= Kind::Finish || kind == Kind::Checkpoint ? 2
+                                                                                    : 3;
+    const std::uint64_t bytes = probes * m_budget.rankBytes();
+    seek::Answer refusal;
+    refusal.error = makeRoom(bytes, 1);
+    if (!refusal.error.empty()) {
+        sendData({DataHeader::Kind::Answer, number}, wire::encode(refusal));
+        return;
+    }
+    m_control.searchBytes =
+        m_budget.hasAmpleProcesses() ? (m_budget.roomBytes() - bytes) / 2 / m_localRanks : 0;
+    m_seeker.ask({number, m_files.flush(), live, m_past ? m_past->process().pid() : 0}, query);
+}
+
+Fields RewindService::progress() const {
+    const auto& inCall = replaysStoredLog() ? m_control.replay.inCall : m_control.inCall;
+    return {{"calls", std::to_string(m_files.end().calls)}, {"incall", std::to_string(inCall.load())}};
+}
+
+void RewindService::report() {
+    if (const std::string_view checkpoints = entryBytes(m_checkpoints.all());
+        checkpoints != m_lastCheckpoints) {
+        m_lastCheckpoints = checkpoints;
+        sendData({DataHeader::Kind::Checkpoints, 0}, checkpoints);
+    }
+    const auto text = [](const auto& word) { return std::to_string(static_cast<int>(word.load())); };
+    Fields fields{{"limit", text(m_control.limit)},
+                  {"refusal", text(m_control.refusal)},
+                  {"error", text(m_control.diskError)},
+                  {"logdir", m_space.directory()},
+                  {"logbytes", std::to_string(m_files.diskBytes())},
+                  {"memory", std::to_string(m_budget.share())},
+                  {"replays", std::to_string(m_budget.replayBytes())},
+                  {"hazard", hazardText(m_control.forkHazard.load())},
+                  {"shadowfailure", m_follower.failure()},
+                  {"disk", std::to_string(m_space.share())},
+                  {"ended", text(m_control.replay.ended)},
+                  {"why", reasonOf(m_control.replay)}};
+    if (m_control.replay.differs.load() != 0) {
+        const trace::Difference& difference = m_control.replay.difference;
+        fields["since"] = std::to_string(difference.event);
+        fields["differs"].assign(difference.cause, ::strnlen(difference.cause, sizeof difference.cause));
+    }
+    if (fields != m_lastReport) {
+        m_window.send(Channel::Rewind, fields);
+        m_lastReport = std::move(fields);
+    }
+}
+
+void RewindService::update() {
+    if (m_flight) {
+        m_flight->update();
+    }
+    // Read first, so that the debugger hears of a checkpoint before the answer that names it.
+    std::vector<std::string> answers = m_seeker.receive();
+    if (!answers.empty()) {
+        m_destinationUntil = monotonicNs() + kDestinationNs;
+    }
+    m_digest.update(m_window, m_mapping.guard().header().pid.load());
+    m_files.spill();
+    enforceBudgets();
+    std::ranges::move(m_verifier.receive(), std::back_inserter(answers));
+    follow();
+    m_liveProcessorTime = std::max(m_liveProcessorTime, processorTime(m_mapping.guard().header().pid.load()));
+    for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.process()}) {
+        if (replay != nullptr) {
+            replay->checkForEndlessLoop(m_liveProcessorTime);
+        }
+    }
+    advanceShadow();
+    m_regenerators.remove_if([this](Regenerator& one) { return !one.forward(m_window); });
+    report();
+    for (const std::string& answer : answers) {
+        m_window.send(Channel::Data, answer);
+    }
+    if (m_past) {
+        m_past->update(m_output);
+    } else {
+        std::ignore = m_gdb.receive();
+    }
+}
+
+void RewindService::reaped(pid_t pid, int status) {
+    m_checkpoints.reaped(pid);
+    m_seeker.reaped(pid);
+    m_verifier.reaped(pid);
+    m_digest.reaped(pid);
+    m_follower.reaped(pid, status);
+    if (m_flight) {
+        m_flight->reaped(pid, status);
+    }
+    if (m_gdb.reaped(pid) && m_past) {
+        m_past->onGdbEnded(status);
+    }
+    if (m_past) {
+        m_past->process().reaped(pid, status);
+    }
+    if (ReplayProcess* shadow = m_shadow.process()) {
+        shadow->reaped(pid, status);
+    }
+    for (const Regenerator& one : m_regenerators) {
+        one.process().reaped(pid, status);
+    }
+}
+
+void RewindService::handle(const Frame& frame, pid_t live) {
+    if (frame.channel() == Channel::Rewind) {
+        obey(decodeFields(frame.body), live);
+    } else if (frame.channel() == Channel::Past) {
+        handlePast(frame.body, live);
+    } else if (frame.channel() == Channel::Data) {
+        handleData(frame.body, live);
+    } else if (frame.channel() == Channel::Pull) {
+        update();
+        if (m_use == DataUse::Store) {
+            sendLog();
+        }
+    }
+}
+
+void RewindService::obey(const Fields& command, pid_t live) {
+    const std::string what = textField(command, "do");
+    if (what == "stop" && live > 0) {
+        m_verifier.cancel();
+        m_shadow.stop();
+        const bool inCall = unsignedField(progress(), "incall", 0) != 0;
+        m_checkpoints.markStop(unsignedField(command, "number", 0), live,
+                               inCall ? m_files.end().calls + 1 : 0);
+    } else if (what == "warm") {
+        if (m_budget.hasAmpleProcesses() &&
+            m_budget.shortage(2 * RewindBudget::kGdbBytes, m_localRanks).empty()) {
+            startGdb(live);
+        }
+    } else if (what == "movers") {
+        m_movers = unsignedField(command, "count", 1);
+    } else if (what == "shadow" && (command.contains("event") || mayHaveLongGaps())) {
+        m_shadow.plan(unsignedField(command, "event", 0));
+        advanceShadow();
+    } else if (what == "messages") {
+        listMessages();
+    } else if (what == "cancel") {
+        m_regenerators.clear();
+    } else if (what == "hold") {
+        m_control.holdAtCall = unsignedField(command, "call", 0);
+    } else if (what == "regenerate") {
+        if (auto process = prepareReplay()) {
+            process->replay().lastEvent = unsignedField(command, "to", 0);
+            m_checkpoints.startBefore(m_regenerators.emplace_back(std::move(process)).process(),
+                                      unsignedField(command, "from", 0));
+        } else {
+            sendData({DataHeader::Kind::RegenerationEnd, 0}, "has no memory for a replay");
+        }
+    } else if (m_flight) {
+        update(); // adopts the newest checkpoint
+        m_flight->obey(command);
+    }
+}
+
+std::unique_ptr<ReplayProcess> RewindService::prepareReplay() {
+    m_shadow.stop();
+    auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), m_files.flush());
+    if (!process->valid()) {
+        return nullptr;
+    }
+    enforceBudgets();
+    report();
+    process->replay().ignoresSends = m_control.replay.ignoresSends;
+    process->replay().awaitsContents = m_use == DataUse::Domino ? 1 : 0;
+    return process;
+}
+
+/// A replay does not repeat the time that the rank has slept or waited for a core.
+bool RewindService::mayHaveLongGaps() const {
+    return m_control.everyEvents == 0 && m_liveProcessorTime > ShadowPlan::kLongGapNs;
+}
+
+void RewindService::advanceShadow() {
+    if (!m_shadow.awaitsTask()) {
+        return;
+    }
+    measure();
+    enforceBudgets();
+    ShadowPlan::History history{m_checkpoints.all(), m_mapping.guard().header().eventCount.load(),
+                                mayHaveLongGaps() ? m_control.lastCallTime.load() : 0};
+    const std::uint64_t rank = std::max<std::uint64_t>(m_budget.rankBytes(), 1);
+    const std::uint64_t used = checkpointBytes(isLasting) + (m_follower.runs() ? rank : 0);
+    if (m_budget.hasAmpleProcesses() && m_budget.shortage(3 * rank, m_localRanks).empty()) {
+        history.freeCopies = (std::max(m_budget.backgroundBytes(), used) - used) / rank;
+    }
+    history.freeSlots = m_limits.periodic - std::min(m_limits.periodic, m_checkpoints.all().size());
+    m_shadow.startNext(history, m_mapping.guard().header(), m_files.flush());
+}
+
+/// A process that runs the rank's program. Checkpoints outlive the rank.
+pid_t RewindService::sampleOfRank(pid_t live) const {
+    const std::vector<pid_t> checkpoints = m_checkpoints.pids();
+    return checkpoints.empty() ? live : checkpoints.back();
+}
+
+/// A past process that has waited without a gdb then gets its first prompt.
+bool RewindService::startGdb(pid_t live) {
+    if (m_gdb.pid() <= 0 && m_gdb.warmUp(sampleOfRank(live))) {
+        m_gdb.reset();
+    }
+    return m_gdb.pid() > 0;
+}
+
+void RewindService::handlePast(std::string_view bytes, pid_t live) {
+    FrameReader reader;
+    reader.append(bytes);
+    Frame frame;
+    if (!reader.next(frame)) {
+        return;
+    }
+    const std::uint32_t number = frame.header.incarnation;
+    const Fields fields = frame.channel() == Channel::Mi ? Fields() : decodeFields(frame.body);
+    if (frame.channel() == Channel::Config) {
+        const std::string shortage = shortageForPast(unsignedField(fields, "event", 0));
+        auto process = shortage.empty() ? prepareReplay() : nullptr;
+        m_past.reset();
+        m_destinationUntil = 0;
+        m_gdb.stopIfOutdated(sampleOfRank(live));
+        if (!process || (unsignedField(fields, "defer", 0) == 0 && !m_gdb.warmUp(sampleOfRank(live)))) {
+            const Fields failure{{"alive", "1"},
+                                 {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
+                                 {"why", !shortage.empty()
+                                             ? shortage
+                                             : "cannot start a past process and its gdb (check ulimit -u)"}};
+            m_window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, encodeFields(failure)));
+            return;
+        }
+        m_gdb.reset();
+        const PastWay way = m_checkpoints.restore(*process, unsignedField(fields, "event", 0),
+                                                  unsignedField(fields, "stop", 0));
+        m_past = std::make_unique<PastSession>(m_window, number, m_gdb, std::move(process), way);
+    } else if (!m_past || m_past->number() != number) {
+        return;
+    } else if (textField(fields, "do") == "kill") {
+        m_past.reset();
+        m_gdb.reset();
+    } else if (textField(fields, "do") == "gdb") {
+        if (!startGdb(live)) {
+            m_past->process().fail("cannot start the gdb of its past process (check ulimit -u)");
+        }
+    } else if (textField(fields, "do") == "workers") {
+        m_past->awaitWorkers();
+    } else if (frame.channel() == Channel::Rewind) {
+        m_shadow.stop();
+        trace::ReplayControl& replay = m_past->process().replay();
+        replay.shownThread = unsignedField(fields, "worker", 0);
+        m_checkpoints.markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
+                               replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
+                               replay.shownThread != 0);
+        storeAndWake(replay.interactive, 1);
+    } else {
+        m_past->handle(frame);
+    }
+}
+
+void RewindService::handleData(std::string_view body, pid_t live) {
+    DataHeader header{};
+    if (!takeDataHeader(body, header)) {
+        return;
+    }
+    if (header.kind == DataHeader::Kind::Query) {
+        search(header.value, body, live);
+    } else if (header.kind == DataHeader::Kind::CancelQueries) {
+        m_control.cancelledQuery = header.value;
+    }
+    if (m_use != DataUse::Domino) {
+        return;
+    }
+    if (header.kind == DataHeader::Kind::Contents) {
+        m_files.write(trace::kContentStream, header.value, body);
+        storeAndWake(m_control.restored, m_control.restored.load() + 1);
+    } else if (header.kind == DataHeader::Kind::Drop) {
+        for (const ContentRange& range : decodeEntries<ContentRange>(body)) {
+            m_files.discard(trace::kContentStream, range);
+        }
+    }
+}
+
+void RewindService::listMessages() {
+    const std::vector<LoggedMessage> messages = m_files.takeMessages();
+    update();
+    m_limits.pinnedEvent = m_mapping.guard().header().eventCount.load() + 1;
+    std::string_view rest = entryBytes<LoggedMessage>(messages);
+    static_assert(kLogPieceBytes % sizeof(LoggedMessage) == 0);
+    for (; rest.size() > kLogPieceBytes; rest.remove_prefix(kLogPieceBytes)) {
+        sendData({DataHeader::Kind::Messages, 0}, rest.substr(0, kLogPieceBytes));
+    }
+    sendData({DataHeader::Kind::Messages, 1}, rest);
+}
+
+/// The rank does not depend on the agent, so waiting for the recorder here never blocks it.
+void RewindService::sendLog() {
+    constexpr int kPatienceMs = 10'000;
+    const trace::LogPosition end = m_files.flush();
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        for (std::uint64_t& at = m_sent.bytes[stream]; at < end.bytes[stream] && m_window.open();) {
+            const std::uint64_t size = std::min(end.bytes[stream] - at, kLogPieceBytes);
+            sendData({static_cast<DataHeader::Kind>(stream), at}, m_files.read(stream, {at, size}));
+            m_window.flushFor(kPatienceMs);
+            at += size;
+        }
+    }
+    sendData({DataHeader::Kind::End, static_cast<std::uint64_t>(m_control.limit.load())},
+             entryBytes<trace::LogPosition>({&end, 1}));
+    m_files.discardBefore(m_sent);
+}
+
+} // namespace stopline::agent

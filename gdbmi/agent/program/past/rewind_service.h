@@ -1,0 +1,117 @@
+// Keeps a rank's data log and checkpoints within their budgets, and starts replays for the debugger.
+#pragma once
+
+#include "gdbmi/agent/host/agent_mapping.h"
+#include "gdbmi/agent/program/images/flight_service.h"
+#include "gdbmi/agent/program/logs/data_log_files.h"
+#include "gdbmi/agent/program/logs/log_space.h"
+#include "gdbmi/agent/program/logs/regenerator.h"
+#include "gdbmi/agent/program/past/idle_shadow.h"
+#include "gdbmi/agent/program/past/past_session.h"
+#include "gdbmi/agent/program/past/rewind_budget.h"
+#include "gdbmi/agent/program/past/shadow_follower.h"
+#include "gdbmi/agent/program/seekers/digest_taker.h"
+#include "gdbmi/agent/program/seekers/seeker_process.h"
+#include "gdbmi/agent/program/seekers/verify_service.h"
+
+#include <list>
+
+namespace stopline::agent {
+
+class RewindService {
+  public:
+    /// Null if the configuration asks for no data log, or memory is short. Call it before the rank starts.
+    static std::unique_ptr<RewindService> create(Connection& window, Mapping& mapping, const Fields& config,
+                                                 const sigset_t& signalMask);
+    /// Ends all checkpoints and replays.
+    ~RewindService();
+    RewindService(const RewindService&) = delete;
+    RewindService& operator=(const RewindService&) = delete;
+
+    /// Starts the rank of DataUse::Restored.
+    [[nodiscard]] std::optional<FaultText> restore(const Fields& config, pid_t& rank);
+    /// Names the libraries that the rank may get from Stopline, before it starts.
+    void notePreloaded(const std::vector<std::string>& paths);
+    /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
+    void handle(const Frame& frame, pid_t live);
+    void update();
+    void reaped(pid_t pid, int status);
+    [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
+    [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
+    [[nodiscard]] pollfd waitForVerifier() const {
+        return m_digest.busy() ? m_digest.wait() : m_verifier.wait();
+    }
+    [[nodiscard]] OutputCopy& output() { return m_output; }
+    /// State fields of the live rank.
+    [[nodiscard]] Fields progress() const;
+
+  private:
+    using Control = SharedBlock<trace::DataControl>;
+    RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
+                  const Fields& config, const sigset_t& signalMask);
+
+    [[nodiscard]] bool replaysStoredLog() const {
+        return m_use == DataUse::Alone || m_use == DataUse::Restored;
+    }
+    void setBudgets();
+    void shareDisk();
+    void enforceBudgets();
+    void measure(bool routine = false);
+    void shareMemory();
+    void endReplays(const std::string& reason);
+    void limitLog();
+    void discardLog();
+    void follow();
+    [[nodiscard]] std::uint64_t checkpointBytes(bool (*counts)(const trace::CheckpointInfo&) = nullptr) const;
+    [[nodiscard]] std::string shortageForPast(std::uint64_t event);
+    [[nodiscard]] std::string makeRoom(std::uint64_t bytes, std::uint64_t ranks);
+    void search(std::uint64_t number, std::string_view query, pid_t live);
+    void report();
+    void obey(const Fields& command, pid_t live);
+    [[nodiscard]] pid_t sampleOfRank(pid_t live) const;
+    bool startGdb(pid_t live);
+    void handlePast(std::string_view bytes, pid_t live);
+    void handleData(std::string_view body, pid_t live);
+    std::unique_ptr<ReplayProcess> prepareReplay();
+    [[nodiscard]] bool mayHaveLongGaps() const;
+    void advanceShadow();
+    void listMessages();
+    void sendLog();
+    void sendData(DataHeader header, std::string_view bytes) {
+        m_window.send(Channel::Data, encodeData(header, bytes));
+    }
+
+    Connection& m_window;
+    Mapping& m_mapping;
+    std::unique_ptr<Control> m_block;
+    trace::DataControl& m_control;
+    DataUse m_use;
+    DataLogFiles m_files;
+    CheckpointSet m_checkpoints;
+    PastGdb m_gdb;
+    SeekerProcess m_seeker;
+    VerifyService m_verifier;
+    DigestTaker m_digest;
+    OutputCopy m_output{m_control};
+    std::unique_ptr<PastSession> m_past;
+    IdleShadow m_shadow{m_control, m_checkpoints};
+    std::list<Regenerator> m_regenerators;
+    ShadowFollower m_follower{m_control, m_files};
+    std::optional<FlightService> m_flight; ///< of DataUse::Recent
+
+    std::uint64_t m_localRanks;
+    RewindBudget m_budget;
+    LogSpace m_space;
+    std::uint64_t m_keptLogBytes = 0;
+    std::uint64_t m_measuredCalls = 0;
+    std::uint64_t m_movers = 1; ///< ranks of this host in the move under way
+    std::int64_t m_destinationUntil =
+        0; ///< a search has left a checkpoint that a past process is to start from
+    std::int64_t m_liveProcessorTime = 0;
+    RetentionLimits m_limits;
+    trace::LogPosition m_sent;
+    Fields m_lastReport;
+    std::string m_lastCheckpoints;
+};
+
+} // namespace stopline::agent

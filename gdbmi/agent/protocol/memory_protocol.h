@@ -1,0 +1,99 @@
+// The search for memory errors in one rank. A query of the kind Memory carries a Request. Each partial answer
+// carries one Problem, and the answer a Summary. A query of the kind MemoryPlace carries a problem's
+// `sighting`, and its answer has the spot just before the access. See resources/docs/internals/memory.md.
+#pragma once
+
+#include "gdbmi/agent/protocol/mark.h"
+
+namespace stopline::memory {
+
+using seek::Address;
+
+/// Return addresses, innermost first. The first one of an access is its instruction's address plus 1.
+using Stack = std::vector<Address>;
+
+/// Unset bytes that a rank has only copied into a message. They matter if its receiver uses them.
+struct Carried {
+    std::uint64_t event = 0; ///< the end of the sending call; in a request, that of the receiving one
+    std::uint64_t hash = 0;  ///< of the message in the live run; 0: any data of that call
+    std::uint64_t bytes = 0;
+    std::vector<std::uint64_t> bounds = {}; ///< the begin and the end of each run of them
+    auto fields() { return std::tie(event, hash, bytes, bounds); }
+};
+
+struct Request {
+    /// The rank has exited or crashed, or waits in a call. Otherwise it may be in an endless loop.
+    bool endsByItself = true;
+    /// Ascending by event. If there are any, only their uses are searched.
+    std::vector<Carried> received = {};
+    auto fields() { return std::tie(endsByItself, received); }
+};
+
+struct Block {
+    std::uint64_t bytes = 0;
+    std::string variable = {}; ///< an expression that points to it; empty: none was found
+    Stack allocation = {};     ///< empty: it is older than the searched history, and `bytes` is rounded up
+    Stack release = {};
+    auto fields() { return std::tie(bytes, variable, allocation, release); }
+};
+
+/// Where an unset value has had its first visible effect.
+struct Effect {
+    enum class Kind : std::uint8_t { Message, Output, File, Calls, Crash, Hang };
+    Kind kind = Kind::Message;
+    std::uint64_t event = 0; ///< the rank's last one before it
+    Stack stack = {};
+    auto fields() { return std::tie(kind, event, stack); }
+};
+
+/// The blocks of one allocation stack that are in use at one time.
+struct Sample {
+    std::uint64_t event = 0;
+    std::uint64_t bytes = 0;
+    std::uint64_t blocks = 0;
+    auto fields() { return std::tie(event, bytes, blocks); }
+};
+
+struct Problem {
+    enum class Kind : std::uint8_t {
+        Overrun, ///< before or after `block`
+        UseAfterFree,
+        DoubleFree,
+        InvalidFree, ///< of an address inside `block`, or outside the heap if that has no bytes
+        UnsetHeap,
+        UnsetStack,
+        UnsetMessage, ///< `offset` lies in the message
+        Growth,       ///< of the blocks of `block.allocation`
+    };
+    Kind kind = Kind::Overrun;
+    Stack access = {};       ///< or the call of free, or the first read of an unset value; empty: not found
+    std::uint64_t event = 0; ///< the rank's last one before the access
+    bool inWorker = false;   ///< another thread than the main one has made it
+    bool writes = false;
+    std::uint64_t bytes = 0; ///< of the access
+    std::int64_t offset = 0; ///< of the first wrong or unset byte, from the start of the block
+    Block block = {};
+    std::string element = {}; ///< the unset variable, member or element; empty: it has no known name
+    std::string file = {};    ///< of a stack variable's declaration, as the next one
+    int line = 0;
+    std::string function = {}; ///< whose frame has that variable
+    Effect effect = {};
+    std::vector<Sample> samples = {}; ///< of growth, evenly spread over the searched calls
+    std::string sighting = {};        ///< empty: there is no place to go to
+    std::uint64_t received = 0;       ///< the index of that message in the request
+    auto fields() {
+        return std::tie(kind, access, event, inWorker, writes, bytes, offset, block, element, file, line,
+                        function, effect, samples, sighting, received);
+    }
+};
+
+struct Summary {
+    std::uint64_t firstEvent = 0; ///< 0: the search has started with the program
+    std::uint64_t lastEvent = 0;
+    bool complete = false;         ///< it has reached the end of the rank's history
+    std::vector<std::string> gaps; ///< what it has not covered, and why; they complete "rank N ..."
+    std::vector<Carried> sent = {};
+    auto fields() { return std::tie(firstEvent, lastEvent, complete, gaps, sent); }
+};
+
+} // namespace stopline::memory

@@ -1,0 +1,260 @@
+// Questions about one rank's past. The debugger sends them on Channel::Data, encoded by wire.h, and the agent
+// relays them to its seeker. The seeker answers them in order.
+#pragma once
+
+#include "gdbmi/agent/protocol/mark.h"
+#include "tracelib/format/control/probe_control.h"
+
+#include <string>
+
+namespace stopline::seek {
+
+inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
+
+/// The doubt about a rank with threads. It explains values that differ in a replay.
+inline constexpr const char* kSeveralThreads = "has several threads, whose races a replay does not repeat";
+
+/// The agent puts this before each query.
+struct QueryContext {
+    std::uint64_t number = 0;
+    trace::LogPosition end;
+    std::int32_t live = 0; ///< pid; 0: none, as the next one
+    std::int32_t past = 0;
+};
+
+/// A breakpoint or a watchpoint of the user.
+struct Site {
+    int id = 0;
+    Address address = 0;
+    std::uint64_t size = 0;     ///< 0: code
+    std::string rule;           ///< JSON for stopline_reverse.last_hit; empty: unconditional
+    std::string condition = {}; ///< if the rule is no more than that, and the seeker may evaluate it
+    auto fields() { return std::tie(id, address, size, rule, condition); }
+};
+
+/// An element in the data that a call sends. A block is the data for one peer.
+struct SentElement {
+    std::uint64_t event = 0;      ///< the call's begin
+    std::uint64_t offset = 0;     ///< in the packed block
+    std::uint64_t blockBytes = 0; ///< of a collective
+    int sender = 0;               ///< rank in the communicator, as the next one
+    int receiver = 0;
+    int edge = 0; ///< which message of an MPI_Startall, or which edge between two neighbours
+    auto fields() { return std::tie(event, offset, blockBytes, sender, receiver, edge); }
+};
+
+/// An element in the data that a call has delivered.
+struct ReceivedElement {
+    trace::Movement movement = trace::Movement::None;
+    std::uint64_t postEvent = 0; ///< the end of the call that named the buffer
+    int peer = -1;               ///< -1: `bytes` has equal blocks of all peers, or there is one peer
+    int edge = 0;
+    std::uint64_t offset = 0;
+    std::uint64_t bytes = 0;
+    auto fields() { return std::tie(movement, postEvent, peer, edge, offset, bytes); }
+};
+
+/// An element of a one-sided window whose value a rank has got from another.
+struct WindowElement {
+    enum class Way : std::uint8_t {
+        Fetched,
+        Written, ///< by a one-sided call
+        Shared,  ///< by that, or by a store
+    };
+    std::uint64_t window = 0; ///< as in trace::WindowRegion, as the next one; 0: none
+    std::uint64_t createdAt = 0;
+    int member = 0;                 ///< whose memory it is
+    std::uint64_t displacement = 0; ///< in that member's units
+    std::uint64_t offset = 0;       ///< in bytes from there
+    std::uint64_t unit = 0;         ///< unknown if it was fetched
+    Way way = Way::Fetched;
+    int writer = -1; ///< the member whose call is `sent`; -1: unknown
+    SentElement sent = {};
+    std::uint64_t event = 0; ///< in a query: the searched rank's event at the time when the value was seen
+    auto fields() {
+        return std::tie(window, createdAt, member, displacement, offset, unit, way, writer, sent, event);
+    }
+};
+
+/// True for the MPI functions that can leave another value in a window than they send.
+[[nodiscard]] inline bool combinesWithWindow(const std::string& function) {
+    return function.find("ccumulate") != std::string::npos || function == "MPI_Fetch_and_op";
+}
+
+struct LogRange {
+    std::uint64_t position = 0;
+    std::uint64_t bytes = 0;
+    auto fields() { return std::tie(position, bytes); }
+};
+
+/// The part of a rank's history in which to look for operations that make a NaN or an infinity.
+struct NanRange {
+    std::uint64_t firstSegment = 0;
+    bool trustsFlags = true;                  ///< skips the checkpoints before the first exception flag
+    bool toTheEnd = false;                    ///< goes on after the first checkpoint interval with a new line
+    std::vector<std::string> knownLines = {}; ///< as by Spot::place()
+    auto fields() { return std::tie(firstSegment, trustsFlags, toTheEnd, knownLines); }
+};
+
+struct Query {
+    enum class Kind : std::uint8_t {
+        Step, ///< from `mark`, as the next four
+        Next,
+        Finish,
+        Continue,     ///< to one of the `sites`
+        Origin,       ///< of `cell`
+        Operand,      ///< the same for an address in the replays of `mark`
+        SentOrigin,   ///< of the `sent` element, which has the size of `cell`
+        SentValue,    ///< only the first link of that
+        Nans,         ///< links for the operations in `nans`, up to `mark` if that is a known stop
+        Operation,    ///< the link and the operands of the one at `mark`
+        Evaluate,     ///< at `mark`; `text` has the JSON arguments of stopline_calls.evaluate
+        WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
+        Payload,      ///< of the call of `sent`
+        Stack,        ///< of that call too
+        Output,       ///< the line `text` of `stream`
+        LastLine,     ///< of a rank that has exited
+        Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
+        LastValues,   ///< of variables that are optimised out at `mark`
+        /// A link with the inputs of the instruction at `mark`: the condition of a branch, the arguments of a
+        /// call, or the address of an access. With an event in `sent`, those of that call.
+        Instruction,
+        Path,       ///< see path_protocol.h
+        Checkpoint, ///< takes one at `mark`, for the stop number `stop`, whose event is `nearEvent`
+        ToLive,     ///< translates the address of `cell` from the past process to the live one
+        ToPast,
+        ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
+        Verify,  ///< a second seeker answers; see verify_protocol.h
+        Digest,  ///< of the agent; `text` and the answer's data are as in digest_protocol.h
+        Memory,  ///< see memory_protocol.h, as for the next one
+        MemoryPlace,
+        Block, ///< the heap block that holds the address of `cell` at `mark`
+    };
+    Kind kind = Kind::Step;
+    std::vector<std::string> libraries = {}; ///< the program's own
+    Mark mark = {};
+    std::vector<Site> sites = {};
+    Cell cell = {};
+    SentElement sent = {};
+    std::uint64_t stop = 0;
+    std::string text = {};
+    int stream = 1;
+    std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
+    std::uint64_t nearEvent = 0;  ///< where to look first
+    WindowElement window = {};
+    NanRange nans = {};
+    std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
+    LogRange range = {};
+    /// The operands are for a comparison with another run, so they must not depend on the values.
+    bool compares = false;
+    auto fields() {
+        return std::tie(kind, libraries, mark, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
+                        window, range, nans, term, compares);
+    }
+};
+
+/// A moment with its description.
+struct Spot {
+    Mark moment;
+    std::uint64_t event = 0;
+    Address pc = 0; ///< 0: only the event is known
+    std::string file = {};
+    int line = 0;
+    std::string function = {};
+    /// FILE:LINE, or else the function.
+    [[nodiscard]] std::string place() const {
+        return line != 0 ? file + ":" + std::to_string(line) : function;
+    }
+    auto fields() { return std::tie(moment, event, pc, file, line, function); }
+};
+
+/// One station in the history of a value.
+struct Link {
+    enum class Kind : std::uint8_t {
+        // The value was moved by the function `by`.
+        Received,
+        Sent,
+        Copied,
+        // These end a search.
+        Assigned,
+        Passed,    ///< as an argument of `by`
+        Produced,  ///< by the library or MPI function `by`
+        Decided,   ///< a branch; the value is the text of its outcome
+        Accessed,  ///< the operands have chosen the memory that the statement reads or writes
+        Called,    ///< the operands are the arguments of `by`
+        Computed,  ///< in a register; `by` is the operation, if it has made a NaN or an infinity
+        Unset,     ///< since its function was entered
+        Allocated, ///< by the function `by`, and never set since
+        Initial,   ///< never written
+        Thread,    ///< another thread wrote it
+        Unknown,   ///< `by` says why
+    };
+    Kind kind = Kind::Unknown;
+    Spot spot = {};
+    std::string value = {};
+    std::string by = {};
+    auto fields() { return std::tie(kind, spot, value, by); }
+};
+
+/// A value that has flowed into that of the last link.
+struct Operand {
+    enum class Role : std::uint8_t {
+        Value,
+        Constant, ///< read-only data, which is of interest only if it has a name
+        Index,    ///< it has only flowed into an address
+        Result,   ///< of a call that is not replayed, so it cannot be followed
+    };
+    Role role = Role::Value;
+    Cell cell = {};        ///< in the replays of `moment`; the address can be a flow::Location in a register
+    Mark moment = {};      ///< when it was read
+    bool real = false;     ///< it was used as a floating-point number
+    bool copied = false;   ///< nothing but copies lie between it and the link's value
+    bool atLink = true;    ///< the address means the same at the link, so gdb can name it there
+    std::string name = {}; ///< as far as the seeker knows it
+    std::string remark = {}; ///< "in term 17"
+    auto fields() { return std::tie(role, cell, moment, real, copied, atLink, name, remark); }
+};
+
+/// How the value of the last link was computed.
+struct Computation {
+    std::vector<Operand> operands = {};
+    std::string summary = {};     ///< "a sum of 1000 terms; the largest are listed"
+    std::string gap = {};         ///< why operands may be missing
+    std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles
+    /// With Query::compares: the last instruction of each source line that has taken part, the latest first.
+    std::vector<Spot> statements = {};
+    auto fields() { return std::tie(operands, summary, gap, partialSums, statements); }
+};
+
+/// Packed data of a call.
+struct PayloadPart {
+    bool sent = false;
+    trace::TypeSignature signature = {};
+    std::uint64_t size = 0; ///< `bytes` can be shorter
+    std::string bytes = {};
+    bool differs = false; ///< from the data that the live rank sent
+    auto fields() { return std::tie(sent, signature, size, bytes, differs); }
+};
+
+struct Answer {
+    std::string error;               ///< completes "rank N ...", as the next ones
+    std::vector<std::string> doubts; ///< why the result may not be exact
+    Spot spot;
+    int site = 0;        ///< the id of the one that was hit
+    Address address = 0; ///< as translated, or of the value at the last link
+    std::vector<Link> links;
+    ReceivedElement received; ///< if the last link is Received
+    WindowElement window;     ///< in its place, for one-sided communication
+    std::vector<PayloadPart> parts;
+    std::vector<Address> stack; ///< return addresses, innermost first
+    Computation computation;
+    std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
+    std::string data;              ///< of ReadLog, Visits, Evaluate and Verify
+    bool partial = false;          ///< further answers to this query follow
+    auto fields() {
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
+                        partial, computation, nextSegment);
+    }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,45 @@
+#pragma once
+
+#include "gdbmi/base/processor/processor.h"
+
+#include <optional>
+#include <sys/procfs.h>
+#include <vector>
+
+namespace stopline::processor {
+
+/// The general registers of a stopped thread, as ptrace transfers them in the set NT_PRSTATUS.
+struct Registers {
+    elf_gregset_t words{};
+
+    [[nodiscard]] Word pc() const;
+    [[nodiscard]] Word sp() const { return inDwarfOrder()[kSp]; }
+    [[nodiscard]] Word threadPointer() const;
+    /// The general registers, and then the pc.
+    [[nodiscard]] std::vector<Word> inDwarfOrder() const;
+    /// One of the first three, at the entry of a function or of a system call.
+    [[nodiscard]] Word argument(unsigned index) const;
+    /// Its number; negative outside a system call.
+    [[nodiscard]] long systemCall() const;
+    [[nodiscard]] bool entersSystemCall() const;
+    /// The next instruction ignores hardware breakpoints, as it does after a hit.
+    [[nodiscard]] bool passesHardwareBreakpoint() const;
+    void passHardwareBreakpoint();
+    void setPc(Word pc);
+    /// A register that programs do not use, by which generated code finds memory of its thread.
+    void setSparePointer(Word address);
+};
+
+/// Decrypts a register that setjmp has saved.
+[[nodiscard]] Word unguardedPointer(Word saved, Word guard);
+
+// For a thread that a dead gdb has left. The caller traces it, and writes its registers back.
+
+/// Ends its single step, and switches its debug registers off.
+void endDebugging(int thread, Registers& registers);
+/// Returns from a SIGTRAP handler that has not begun, and tells whether kBreakpoint has raised the signal.
+[[nodiscard]] std::optional<bool> returnFromTrapHandler(int thread, Registers& registers);
+/// An instruction that starts with this byte can end within kTrapDistance.
+[[nodiscard]] bool isShortInstruction(std::uint8_t byte);
+
+} // namespace stopline::processor

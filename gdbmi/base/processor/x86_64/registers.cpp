@@ -1,0 +1,88 @@
+#include "gdbmi/base/processor/registers.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+
+#include <bit>
+#include <cerrno>
+#include <csignal>
+#include <sys/ptrace.h>
+#include <sys/reg.h>
+
+namespace stopline::processor {
+
+constexpr Word kTrapFlag = 1 << 8;
+constexpr Word kResumeFlag = 1 << 16;
+
+Word Registers::pc() const {
+    return words[RIP];
+}
+
+Word Registers::threadPointer() const {
+    return words[FS_BASE];
+}
+
+std::vector<Word> Registers::inDwarfOrder() const {
+    const auto& r = words;
+    return {r[RAX], r[RDX], r[RCX], r[RBX], r[RSI], r[RDI], r[RBP], r[RSP], r[R8],
+            r[R9],  r[R10], r[R11], r[R12], r[R13], r[R14], r[R15], r[RIP]};
+}
+
+Word Registers::argument(unsigned index) const {
+    STOPLINE_ASSERT(index < 3, "functions and system calls share only three registers of arguments");
+    return words[index == 0 ? RDI : index == 1 ? RSI : RDX];
+}
+
+long Registers::systemCall() const {
+    return long(words[ORIG_RAX]);
+}
+
+bool Registers::entersSystemCall() const {
+    return long(words[RAX]) == -ENOSYS;
+}
+
+bool Registers::passesHardwareBreakpoint() const {
+    return (words[EFLAGS] & kResumeFlag) != 0;
+}
+
+void Registers::passHardwareBreakpoint() {
+    words[EFLAGS] |= kResumeFlag;
+}
+
+void Registers::setPc(Word pc) {
+    words[RIP] = pc;
+}
+
+void Registers::setSparePointer(Word address) {
+    words[GS_BASE] = address;
+}
+
+Word unguardedPointer(Word saved, Word guard) {
+    constexpr int kRotation = 17;
+    return std::rotr(saved, kRotation) ^ guard;
+}
+
+void endDebugging(int thread, Registers& registers) {
+    ::ptrace(PTRACE_POKEUSER, thread, offsetof(user, u_debugreg) + 7 * sizeof(long), nullptr);
+    registers.words[EFLAGS] &= ~kTrapFlag;
+}
+
+std::optional<bool> returnFromTrapHandler(int thread, Registers& registers) {
+    constexpr Word kKernelContextBytes = offsetof(ucontext_t, uc_sigmask) + sizeof(Word);
+    constexpr long kInt3Trap = 3;
+    auto& r = registers.words;
+    const Word context = r[RSP] + sizeof(Word);
+    if (r[RDI] != SIGTRAP || r[RAX] != 0 || r[RDX] != context || r[RSI] != context + kKernelContextBytes) {
+        return std::nullopt;
+    }
+    r[RIP] = Word(::ptrace(PTRACE_PEEKDATA, thread, r[RSP], nullptr));
+    r[RSP] = context;
+    const Word trap = context + offsetof(ucontext_t, uc_mcontext.gregs) + REG_TRAPNO * sizeof(greg_t);
+    return ::ptrace(PTRACE_PEEKDATA, thread, trap, nullptr) == kInt3Trap;
+}
+
+/// push, pop, nop, xchg, the sign extensions, ret and leave.
+bool isShortInstruction(std::uint8_t byte) {
+    return (byte >= 0x50 && byte <= 0x5f) || (byte >= 0x90 && byte <= 0x99) || byte == 0xc3 || byte == 0xc9;
+}
+
+} // namespace stopline::processor

@@ -1,0 +1,316 @@
+#include "gdbmi/debuginfo/dwarf_variables.h"
+
+#include "gdbmi/base/processor/processor.h"
+#include "gdbmi/debuginfo/dies.h"
+#include "gdbmi/debuginfo/dwarf_lines.h"
+#include "gdbmi/debuginfo/struct_members.h"
+
+#include <dwarf.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+
+namespace stopline::debuginfo {
+
+namespace {
+
+constexpr int kDeepestScope = 64;
+
+template <typename Visit>
+void forEachChild(Dwarf_Die parent, Visit visit) {
+    Dwarf_Die child;
+    for (int end = dwarf_child(&parent, &child); end == 0; end = dwarf_siblingof(&child, &child)) {
+        visit(child);
+    }
+}
+
+std::string dieName(Dwarf_Die die) {
+    const char* name = dwarf_diename(&die);
+    return name != nullptr ? name : "";
+}
+
+/// Replaces a DIE by its type, without typedefs and qualifiers.
+bool moveToType(Dwarf_Die& die) {
+    Dwarf_Attribute attribute;
+    return dwarf_formref_die(dwarf_attr_integrate(&die, DW_AT_type, &attribute), &die) != nullptr &&
+           dwarf_peel_type(&die, &die) == 0;
+}
+
+/// A Fortran allocatable or array pointer. Its first word is the address of the data.
+bool isDescriptor(Dwarf_Die type) {
+    return dwarf_hasattr(&type, DW_AT_data_location) != 0;
+}
+
+/// 0 if it is not fixed.
+std::uint64_t storedBytes(Dwarf_Die type) {
+    Dwarf_Word bytes = 0;
+    return isDescriptor(type) ? sizeof(std::uint64_t) : dwarf_aggregate_size(&type, &bytes) == 0 ? bytes : 0;
+}
+
+std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t address) {
+    ProgramVariable variable;
+    variable.name = dieName(die);
+    variable.address = address;
+    variable.parameter = dwarf_tag(&die) == DW_TAG_formal_parameter;
+    Dwarf_Die unit;
+    variable.fortran = dwarf_diecu(&die, &unit, nullptr, nullptr) != nullptr && isFortranUnit(&unit);
+    if (variable.name.empty() || !moveToType(die) || isDescriptor(die)) {
+        return std::nullopt;
+    }
+    variable.bytes = storedBytes(die);
+    describeElements(die, variable);
+    return variable;
+}
+
+/// The type to which the word at `offset` in an object points; nothing for `void*`. `name` gets the members
+/// on the way, except those of the standard library.
+std::optional<Dwarf_Die> pointeeAt(Dwarf_Die type, std::uint64_t offset, std::string& name, int depth = 0) {
+    const int tag = dwarf_tag(&type);
+    if (depth == kDeepestScope || offset >= storedBytes(type)) {
+        return std::nullopt;
+    }
+    if (tag == DW_TAG_pointer_type || tag == DW_TAG_reference_type || isDescriptor(type)) {
+        return offset == 0 && moveToType(type) ? std::optional(type) : std::nullopt;
+    }
+    if (tag == DW_TAG_array_type) {
+        return moveToType(type) && storedBytes(type) > 0
+                   ? pointeeAt(type, offset % storedBytes(type), name, depth + 1)
+                   : std::nullopt;
+    }
+    std::optional<Dwarf_Die> found;
+    forEachChild(type, [&](Dwarf_Die member) {
+        Dwarf_Attribute attribute;
+        Dwarf_Word start = 0;
+        const std::string own = dieName(member);
+        std::string longer = own.empty() || own[0] == '_' ? name : name + '.' + own;
+        if (!found &&
+            dwarf_formudata(dwarf_attr(&member, DW_AT_data_member_location, &attribute), &start) == 0 &&
+            start <= offset && moveToType(member)) {
+            found = pointeeAt(member, offset - start, longer, depth + 1);
+            name = found ? longer : name;
+        }
+    });
+    return found;
+}
+
+/// What the pointer at `offset` in a variable points to. Without an offset, the variable is what it points
+/// to.
+std::optional<ProgramVariable> describeTarget(Dwarf_Die die, std::optional<std::uint64_t> offset,
+                                              const trace::BufferPlace& place) {
+    ProgramVariable variable;
+    variable.name = dieName(die);
+    std::optional<Dwarf_Die> target;
+    if (!variable.name.empty() && moveToType(die)) {
+        target = offset ? pointeeAt(die, *offset, variable.name) : isDescriptor(die) ? target : die;
+    }
+    if (target && place.inTarget != 0) {
+        // The pointer may lead to an array of pointers.
+        const bool list = dwarf_tag(&*target) == DW_TAG_pointer_type;
+        target = pointeeAt(*target, list ? 0 : place.inTarget - 1, variable.name);
+    }
+    if (!target) {
+        return std::nullopt;
+    }
+    describeElements(*target, variable);
+    return variable;
+}
+
+bool isPointerPlace(const trace::BufferPlace& place) {
+    return place.use == trace::PlaceUse::Pointer;
+}
+
+std::span<const Dwarf_Op> locationOf(Dwarf_Die die, unsigned name, std::uint64_t code) {
+    Dwarf_Attribute attribute;
+    Dwarf_Op* operations = nullptr;
+    std::size_t count = 0;
+    const int found =
+        dwarf_getlocation_addr(dwarf_attr(&die, name, &attribute), code, &operations, &count, 1);
+    return {operations, found == 1 ? count : 0};
+}
+
+/// A variable's location if it is a single operation at this code address, otherwise null.
+const Dwarf_Op* simpleLocation(Dwarf_Die variable, std::uint64_t code) {
+    const auto operations = locationOf(variable, DW_AT_location, code);
+    return operations.size() == 1 ? operations.data() : nullptr;
+}
+
+/// Returns 0 unless it follows from the frame address, the frame pointer or the stack pointer.
+std::uint64_t frameBaseOf(Dwarf_Die function, const trace::BufferPlace& place) {
+    const auto base = locationOf(function, DW_AT_frame_base, place.code);
+    if (std::ranges::equal(base, std::array{DW_OP_call_frame_cfa, DW_OP_consts, DW_OP_plus}, {},
+                           &Dwarf_Op::atom)) {
+        return place.frameAddress + base[1].number; // Clang without a frame pointer
+    }
+    const unsigned atom = base.size() == 1 ? base.front().atom : 0;
+    return atom == DW_OP_call_frame_cfa                    ? place.frameAddress
+           : atom == DW_OP_reg0 + processor::kFramePointer ? place.framePointer
+           : atom == DW_OP_reg0 + processor::kSp           ? place.stackPointer
+                                                           : 0;
+}
+
+/// 0 if the operation gives no address in the frame.
+std::uint64_t addressInFrame(const Dwarf_Op& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
+    const std::uint64_t base = at.atom == DW_OP_fbreg                              ? frameBase
+                               : at.atom == DW_OP_breg0 + processor::kFramePointer ? place.framePointer
+                               : at.atom == DW_OP_breg0 + processor::kSp           ? place.stackPointer
+                                                                                   : 0;
+    return base != 0 ? base + at.number : 0;
+}
+
+std::optional<ProgramVariable> localPointer(Dwarf_Die die, const trace::BufferPlace& place,
+                                            std::uint64_t frameBase) {
+    const auto location = locationOf(die, DW_AT_location, place.code);
+    if (location.empty()) {
+        return std::nullopt;
+    }
+    const Dwarf_Op& at = location.front();
+    if (place.inRegister != 0) {
+        const bool holds =
+            at.atom == DW_OP_reg0 + place.inRegister - 1; // also as the first piece of a struct
+        const bool refers =
+            at.atom == DW_OP_breg0 + place.inRegister - 1 && at.number == 0 && location.size() == 1;
+        return holds    ? describeTarget(die, 0, place)
+               : refers ? describeTarget(die, std::nullopt, place)
+                        : std::nullopt;
+    }
+    const std::uint64_t address = addressInFrame(at, place, frameBase);
+    if (address != 0 && location.size() == 1) {
+        return describeTarget(die, place.address - address, place);
+    }
+    const bool dummyArgument =
+        address == place.address && location.size() == 2 && location[1].atom == DW_OP_deref;
+    return dummyArgument ? describeTarget(die, std::nullopt, place) : std::nullopt;
+}
+
+void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64_t frameBase, int depth,
+                   std::vector<ProgramVariable>& found) {
+    forEachChild(scope, [&](Dwarf_Die child) {
+        const int tag = dwarf_tag(&child);
+        if (tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) {
+            if (depth < kDeepestScope && dwarf_haspc(&child, place.code) > 0) {
+                collectLocals(child, place, frameBase, depth + 1, found);
+            }
+        } else if (isPointerPlace(place)) {
+            if (const auto target = localPointer(child, place, frameBase)) {
+                found.push_back(*target);
+            }
+        } else if (const Dwarf_Op* at = simpleLocation(child, place.code)) {
+            const std::uint64_t address = addressInFrame(*at, place, frameBase);
+            // A Fortran dummy argument may be declared smaller than the array that it stands for.
+            const bool byReference = tag == DW_TAG_formal_parameter && (depth > 0 || at->atom != DW_OP_fbreg);
+            const auto variable =
+                address != 0 && !byReference ? describeVariable(child, address) : std::nullopt;
+            if (variable && place.address - variable->address < variable->bytes) {
+                found.push_back(*variable);
+            }
+        }
+    });
+}
+
+/// Adds the variables of one function. Those of an inlined call count only if its caller has none there.
+void collectInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int depth,
+                       std::vector<std::string>& names) {
+    std::vector<Dwarf_Die> inner;
+    forEachChild(scope, [&](Dwarf_Die child) {
+        const int tag = dwarf_tag(&child);
+        if (tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) {
+            inner.resize(inner.size() + (depth < kDeepestScope && dwarf_haspc(&child, code) > 0 ? 1 : 0),
+                         child);
+        } else if (const Dwarf_Op* at = simpleLocation(child, code);
+                   at != nullptr &&
+                   (at->atom == DW_OP_regx ? at->number == number
+                                           : number < 32 && at->atom == DW_OP_reg0 + number)) {
+            names.push_back(dieName(child));
+        }
+    });
+    for (const Dwarf_Die child : inner) {
+        if (names.empty() || tagOf(child) == DW_TAG_lexical_block) {
+            collectInRegister(child, code, number, depth + 1, names);
+        }
+    }
+}
+
+std::uint64_t staticAddressOf(Dwarf_Die variable) {
+    const Dwarf_Op* at = simpleLocation(variable, 0);
+    Dwarf_Attribute location;
+    Dwarf_Attribute indexed;
+    Dwarf_Addr address = at != nullptr && at->atom == DW_OP_addr ? at->number : 0;
+    if (at != nullptr && (at->atom == DW_OP_addrx || at->atom == DW_OP_GNU_addr_index) &&
+        dwarf_getlocation_attr(dwarf_attr(&variable, DW_AT_location, &location), at, &indexed) == 0) {
+        dwarf_formaddr(&indexed, &address);
+    }
+    return address;
+}
+
+} // namespace
+
+void DwarfVariables::indexStatics(Dwarf_Die parent, int depth) {
+    forEachChild(parent, [&](Dwarf_Die child) {
+        const int tag = dwarf_tag(&child);
+        if (tag == DW_TAG_variable) {
+            const std::uint64_t address = staticAddressOf(child);
+            if (Dwarf_Die type = child; address != 0 && moveToType(type)) {
+                m_statics.push_back(
+                    {child, address, storedBytes(type), dwarf_tag(&parent) == DW_TAG_common_block});
+            }
+        } else if (depth < kDeepestScope &&
+                   (tag == DW_TAG_namespace || tag == DW_TAG_module || tag == DW_TAG_common_block ||
+                    tag == DW_TAG_subprogram || tag == DW_TAG_lexical_block)) {
+            indexStatics(child, depth + 1);
+        }
+    });
+}
+
+void DwarfVariables::index() {
+    for (const Dwarf_Die root : unitsOf(m_indexed ? nullptr : m_dwarf)) {
+        indexStatics(root, 0);
+    }
+    m_indexed = true;
+}
+
+std::optional<std::pair<Dwarf_Die, std::uint64_t>> DwarfVariables::staticAt(std::uint64_t address) {
+    index();
+    const auto found = std::ranges::find_if(
+        m_statics, [address](const Static& one) { return address - one.address < one.bytes; });
+    return found != m_statics.end() ? std::optional(std::pair(found->die, found->address)) : std::nullopt;
+}
+
+std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace& place) {
+    index();
+    std::vector<ProgramVariable> found;
+    for (const Static& one : m_statics) {
+        const std::uint64_t offset = place.address - one.address;
+        if (auto variable = offset >= one.bytes     ? std::nullopt
+                            : isPointerPlace(place) ? describeTarget(one.die, offset, place)
+                                                    : describeVariable(one.die, one.address)) {
+            variable->inCommonBlock = one.inCommonBlock;
+            found.push_back(*variable);
+        }
+    }
+    return found;
+}
+
+std::vector<ProgramVariable> DwarfVariables::localsAt(Dwarf_Die function, const trace::BufferPlace& place) {
+    std::vector<ProgramVariable> found;
+    collectLocals(function, place, frameBaseOf(function, place), 0, found);
+    return found;
+}
+
+std::string DwarfVariables::inRegister(Dwarf_Die function, std::uint64_t code, unsigned number) {
+    std::vector<std::string> names;
+    collectInRegister(function, code, number, 0, names);
+    return mergedName(names);
+}
+
+std::string DwarfVariables::mergedName(const std::vector<std::string>& names) {
+    std::string others;
+    for (const std::string& name : names) {
+        if (name != names.front() && !name.empty() && !name.starts_with("__")) {
+            others += (others.empty() ? " (merged with " : ", ") + name;
+        }
+    }
+    return names.empty() ? "" : others.empty() ? names.front() : names.front() + others + ")";
+}
+
+} // namespace stopline::debuginfo

@@ -1,0 +1,88 @@
+// The headers and symbols of an ELF file, by libelf. It needs no libdw, so the agent starts quickly.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+struct Elf;
+
+namespace stopline::debuginfo {
+
+/// Closed on destruction.
+class FileDescriptor {
+  public:
+    FileDescriptor() = default;
+    explicit FileDescriptor(int fd) : m_fd(fd) {}
+    FileDescriptor(FileDescriptor&& other) noexcept : m_fd(std::exchange(other.m_fd, -1)) {}
+    FileDescriptor& operator=(FileDescriptor&& other) noexcept {
+        std::swap(m_fd, other.m_fd);
+        return *this;
+    }
+    ~FileDescriptor();
+    [[nodiscard]] int get() const { return m_fd; }
+    [[nodiscard]] bool valid() const { return m_fd >= 0; }
+
+  private:
+    int m_fd = -1;
+};
+
+struct FunctionSymbol {
+    std::uint64_t begin = 0;
+    std::uint64_t size = 0;
+    std::string name;
+};
+
+/// The file is read on demand and never mapped, so overwriting it cannot cause a bus error. A file that is
+/// missing, damaged or of another format gives empty answers.
+class ElfFile {
+  public:
+    enum class Kind : std::uint8_t { None, Program, Core, Other }; ///< libraries count as programs
+    struct Architecture {
+        unsigned machine = 0;
+        unsigned wordClass = 0;
+        unsigned byteOrder = 0;
+
+        [[nodiscard]] std::string name() const;
+        friend bool operator==(const Architecture&, const Architecture&) = default;
+    };
+
+    explicit ElfFile(const std::string& path);
+    explicit ElfFile(FileDescriptor descriptor);
+    ~ElfFile();
+    ElfFile(const ElfFile&) = delete;
+    ElfFile& operator=(const ElfFile&) = delete;
+
+    [[nodiscard]] bool valid() const { return m_elf != nullptr; }
+    /// For libdw.
+    [[nodiscard]] Elf* handle() const { return m_elf; }
+    [[nodiscard]] Kind kind() const;
+    [[nodiscard]] Architecture architecture() const;
+    /// In hexadecimal.
+    [[nodiscard]] std::string buildId() const;
+    /// The path of the dynamic loader.
+    [[nodiscard]] std::string interpreter() const;
+    [[nodiscard]] std::vector<std::string> neededLibraries() const;
+    [[nodiscard]] bool hasSection(std::string_view name) const;
+    /// Those that the file defines, by address. The dynamic symbols serve if there are no others.
+    [[nodiscard]] std::vector<FunctionSymbol> functions() const;
+    [[nodiscard]] bool definesFunction(std::string_view name) const;
+    /// Whether the dynamic symbols define a function or variable of this name.
+    [[nodiscard]] bool exports(std::string_view name) const;
+    /// The names of the imported symbols, by the address of the word that the loader fills in.
+    [[nodiscard]] std::map<std::uint64_t, std::string> imports() const;
+    /// At an address of the linker. Fewer where the segment ends.
+    [[nodiscard]] std::string bytesAt(std::uint64_t address, std::size_t count) const;
+    /// The linker's address of an offset in the file.
+    [[nodiscard]] std::optional<std::uint64_t> addressOf(std::uint64_t offset) const;
+
+  private:
+    FileDescriptor m_file;
+    Elf* m_elf = nullptr;
+};
+
+} // namespace stopline::debuginfo

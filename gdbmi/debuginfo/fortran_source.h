@@ -1,0 +1,42 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stopline::debuginfo {
+
+/// The statements of a Fortran source file, as far as they matter for finding calls and loops.
+class FortranSource {
+  public:
+    /// Judges by the extension.
+    [[nodiscard]] static bool isFortranFile(std::string_view path);
+    /// A file that cannot be read has no statements.
+    [[nodiscard]] static FortranSource read(const std::string& path);
+    FortranSource(std::string_view text, bool fixedForm);
+
+    // Names are in lower case.
+
+    /// The lines that call a subroutine, from the statement at `line` to the end of its procedure.
+    [[nodiscard]] std::vector<int> callsFrom(int line, std::string_view name) const;
+    [[nodiscard]] bool mentions(int line, std::string_view name) const;
+    /// Of the call at this line. Nothing if there is none, or if the preprocessor has a say in it.
+    [[nodiscard]] std::optional<int> argumentCount(int line, std::string_view name) const;
+    /// The line assigns to one element or uses a loop counter as a subscript, and names no array section or
+    /// reduction. So its code has no loop of its own. An operand that is a whole array goes unnoticed.
+    [[nodiscard]] bool isScalarAssignment(int line) const;
+
+  private:
+    struct Statement {
+        int firstLine = 0;
+        int lastLine = 0;
+        std::string text;         ///< in lower case, without blanks, comments and the contents of strings
+        bool conditional = false; ///< it has a preprocessor directive between its lines
+    };
+    [[nodiscard]] std::vector<Statement>::const_iterator statementFrom(int line) const;
+
+    std::vector<Statement> m_statements;
+};
+
+} // namespace stopline::debuginfo

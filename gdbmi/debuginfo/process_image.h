@@ -1,0 +1,93 @@
+// The files that a process has loaded, at their run-time addresses: symbols, line tables and unwinding, by
+// libdwfl.
+#pragma once
+
+#include "gdbmi/debuginfo/code_line.h"
+#include "gdbmi/debuginfo/elf_file.h"
+#include "gdbmi/debuginfo/variables.h"
+#include "tracelib/format/types.h"
+
+#include <elfutils/libdw.h>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+
+struct Dwfl;
+struct Dwfl_Module;
+
+namespace stopline::debuginfo {
+
+class DwarfLines;
+
+/// A stopped thread.
+struct ThreadState {
+    std::vector<std::uint64_t> registers; ///< the general ones in DWARF's order, and the pc
+    std::function<std::uint64_t(std::uint64_t address)> readWord;
+};
+
+struct UnwoundFrame {
+    std::uint64_t pc = 0;           ///< of an outer frame: the return address
+    std::uint64_t code = 0;         ///< inside the current instruction
+    std::uint64_t cfa = UINT64_MAX; ///< the caller's stack pointer
+};
+
+/// An outer frame has only the registers that calls preserve. The others are 0.
+struct FrameState : UnwoundFrame {
+    std::vector<std::uint64_t> registers; ///< as in ThreadState
+};
+
+/// Unlike DebugFile it maps the files, so the many seekers of a host share their memory.
+class ProcessImage {
+  public:
+    /// Gets the directory of a compilation unit and its line table.
+    using UnitVisitor = std::function<void(const char* directory, std::span<const LineRow> rows)>;
+
+    ProcessImage();
+    ~ProcessImage();
+    ProcessImage(const ProcessImage&) = delete;
+    ProcessImage& operator=(const ProcessImage&) = delete;
+
+    /// Notes where the process has mapped its files. Files at unchanged addresses stay loaded.
+    void map(int pid);
+    [[nodiscard]] std::vector<std::string> files() const;
+    /// Only files that these three are asked about get their separate debug information loaded.
+    [[nodiscard]] std::vector<FunctionSymbol> functionsOf(const std::string& file);
+    void forEachUnit(const std::string& file, const UnitVisitor& visit);
+    /// Null if the file is not mapped. Valid until the next map().
+    [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
+
+    /// Empty where there is none, as the next one.
+    [[nodiscard]] std::string fileAt(std::uint64_t address) const;
+    [[nodiscard]] std::string symbolAt(std::uint64_t address) const;
+    /// It lies in a segment of a loaded file, which includes the .bss.
+    [[nodiscard]] bool isInSegment(std::uint64_t address) const;
+    /// These are as in DwarfLines and DwarfVariables, with run-time addresses. They are for the files whose
+    /// units have been read.
+    [[nodiscard]] std::optional<CodeLine> lineAt(std::uint64_t code);
+    [[nodiscard]] std::vector<std::uint64_t> inlinedCalls(std::uint64_t code);
+    [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);
+    [[nodiscard]] std::string variableInRegister(std::uint64_t code, unsigned number);
+    [[nodiscard]] std::optional<Dwarf_Die> functionAt(std::uint64_t code);
+    /// Innermost first. If it is empty, lastError() says why.
+    [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
+    [[nodiscard]] std::vector<FrameState> frameStates(const ThreadState& thread, std::size_t most);
+    [[nodiscard]] static std::string lastError();
+
+  private:
+    [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
+    /// Null if the file has no debug information. It turns `code` into the linker's address.
+    [[nodiscard]] DwarfLines* linesOf(std::uint64_t& code);
+
+    Dwfl* m_dwfl;
+    std::map<Dwfl_Module*, std::unique_ptr<DwarfLines>> m_lines;
+    std::string m_programLink; ///< /proc/PID/exe; the user data of the program's own modules points to it
+    const ThreadState* m_unwound = nullptr;
+};
+
+/// The return addresses of the main thread of a process on this host, innermost first. The thread stops for a
+/// moment. Empty if the system forbids that, or a debugger is attached.
+[[nodiscard]] std::vector<CodeAddress> sampleStack(int pid);
+
+} // namespace stopline::debuginfo

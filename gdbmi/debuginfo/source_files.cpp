@@ -1,0 +1,41 @@
+#include "gdbmi/debuginfo/source_files.h"
+
+#include "gdbmi/debuginfo/elf_file.h"
+
+#include <dwarf.h>
+#include <elfutils/libdw.h>
+#include <filesystem>
+#include <memory>
+
+namespace stopline::debuginfo {
+
+std::set<std::string> unchangedSourcesOf(const std::string& program) {
+    const ElfFile elf(program);
+    const std::unique_ptr<Dwarf, decltype(&dwarf_end)> dwarf(
+        elf.valid() ? dwarf_begin_elf(elf.handle(), DWARF_C_READ, nullptr) : nullptr, dwarf_end);
+    std::set<std::string> sources;
+    Dwarf_Die root;
+    for (Dwarf_CU* unit = nullptr;
+         dwarf && dwarf_get_units(dwarf.get(), unit, &unit, nullptr, nullptr, &root, nullptr) == 0;) {
+        Dwarf_Attribute attribute;
+        const char* directory = dwarf_formstring(dwarf_attr(&root, DW_AT_comp_dir, &attribute));
+        Dwarf_Files* files = nullptr;
+        std::size_t count = 0;
+        for (std::size_t i = 0; dwarf_getsrcfiles(&root, &files, &count) == 0 && i < count; ++i) {
+            if (const char* name = dwarf_filesrc(files, i, nullptr, nullptr)) {
+                sources.insert(
+                    (std::filesystem::path(directory != nullptr ? directory : "") / name).lexically_normal());
+            }
+        }
+    }
+    std::error_code error;
+    const auto builtAt = std::filesystem::last_write_time(program, error);
+    std::erase_if(sources, [&](const std::string& path) {
+        return path.starts_with("/usr/") || path.find("/include/c++/") != std::string::npos ||
+               !std::filesystem::is_regular_file(path, error) ||
+               std::filesystem::last_write_time(path, error) > builtAt;
+    });
+    return sources;
+}
+
+} // namespace stopline::debuginfo

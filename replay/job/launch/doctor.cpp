@@ -1,0 +1,345 @@
+#include "replay/job/launch/doctor.h"
+
+#include "gdbmi/agent/host/agent_mapping.h"
+#include "gdbmi/agent/host/container.h"
+#include "gdbmi/agent/host/preload_plan.h"
+#include "gdbmi/agent/launcher/launcher_check.h"
+#include "gdbmi/agent/launcher/launcher_start.h"
+#include "gdbmi/agent/protocol/launcher_variables.h"
+#include "gdbmi/gdb/gdb_process.h"
+#include "replay/describe/words.h"
+#include "replay/job/launch/launch_plan.h"
+#include "tracelib/format/control/verbs_fork.h"
+
+#include <QDir>
+#include <QProcess>
+#include <QRegularExpression>
+#include <QStorageInfo>
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+namespace stopline::replay {
+namespace {
+
+using namespace Qt::StringLiterals;
+
+class Doctor {
+  public:
+    Doctor(const Installation& installation, const std::function<void(const Diagnosis&)>& report)
+        : m_installation(installation), m_report(report) {}
+
+    void examine(LaunchSpec spec) {
+        const bool hasProgram = !spec.command.isEmpty() || !spec.program.isEmpty();
+        if (!hasProgram) {
+            spec.program = u"true"_s;
+            spec.ranks = 1;
+        }
+        const LaunchCheck launch = checkLaunch(spec, m_installation);
+        for (const agent::Obstacle& obstacle : launch.obstacles) {
+            const QString subject =
+                obstacle.code == u"root" ? u"launcher"_s : obstacle.code.section(u'-', 0, 0);
+            say(Level::Problem, subject, obstacle.text, obstacle.remedy);
+        }
+        if (passed(u"gdb")) {
+            checkGdb();
+        }
+        if (passed(u"gdb") && passed(u"ptrace")) {
+            checkAttach();
+        }
+        if (!launch.command) {
+            say(Level::Problem, u"launcher"_s, launch.command.error().text,
+                u"Correct the job's command line."_s);
+        } else if (passed(u"launcher")) {
+            checkLauncher(launch.command.value());
+        }
+        if (launch.command && hasProgram) {
+            for (const agent::AppContext& context : launch.command.value().contexts) {
+                checkCommand(context.program);
+            }
+        } else {
+            say(Level::Skipped, u"program"_s,
+                u"Add the job's command to check it: stopline doctor -n 4 ./app"_s);
+            checkMpi({});
+        }
+        checkSharedMemory(launch.command ? std::max(launch.command.value().ranks(), 1) : 1);
+        checkForking();
+    }
+
+  private:
+    using Level = Diagnosis::Level;
+    static constexpr int kPatienceSeconds = 30;
+
+    struct Trial {
+        int code = -1;
+        QString output;
+    };
+
+    /// An empty `input` is a pipe that stays open.
+    static Trial attempt(QProcess& process, const QString& program, const QStringList& arguments,
+                         const QString& input = QProcess::nullDevice()) {
+        process.setProcessChannelMode(QProcess::MergedChannels);
+        process.setStandardInputFile(input);
+        agent::startLauncher(process, program, arguments);
+        if (!process.waitForStarted()) {
+            return {-1, process.errorString()};
+        }
+        if (!process.waitForFinished(kPatienceSeconds * 1000)) {
+            process.terminate();
+            process.waitForFinished(3000);
+            return {-1, u"no answer within %1 s"_s.arg(kPatienceSeconds)};
+        }
+        return {process.exitCode(), QString::fromLocal8Bit(process.readAll()).trimmed()};
+    }
+
+    [[nodiscard]] Trial gdb(const QStringList& arguments) const {
+        QProcess process;
+        return attempt(process, m_installation.gdb,
+                       mi::GdbProcess::prepare(process, m_installation.gdb) +
+                           QStringList{u"-nx"_s, u"-batch"_s, u"-iex"_s, u"set auto-solib-add off"_s,
+                                       u"-iex"_s, u"set auto-load no"_s} +
+                           arguments);
+    }
+
+    void say(Level level, const QString& subject, const QString& text, const QString& remedy = {}) {
+        if (level == Level::Problem) {
+            m_failed << subject;
+        }
+        m_report({level, subject, text, remedy});
+    }
+
+    void say(const QString& subject, const agent::FaultText& fault) {
+        say(Level::Problem, subject, QString::fromStdString(fault.text),
+            QString::fromStdString(fault.remedy));
+    }
+
+    [[nodiscard]] bool passed(QStringView subject) const { return !m_failed.contains(subject); }
+
+    void checkGdb() {
+        constexpr int kFirstWithMi3 = 9;
+        const Trial trial = gdb({u"-ex"_s, u"show version"_s, u"-ex"_s, u"python import gdb.printing"_s});
+        const auto version = QRegularExpression(uR"(GNU gdb (?:\(.*\))?\D*(\d+)\..*)"_s).match(trial.output);
+        const QString remedy =
+            u"Install a current gdb (Debian or conda-forge: gdb), or name one in STOPLINE_GDB."_s;
+        if (!version.hasMatch()) {
+            say(Level::Problem, u"gdb"_s,
+                u"\"%1\" does not run as gdb. %2"_s.arg(m_installation.gdb, trial.output), remedy);
+        } else if (version.captured(1).toInt() < kFirstWithMi3) {
+            say(Level::Problem, u"gdb"_s,
+                u"%1 is too old: it lacks GDB/MI version 3."_s.arg(version.captured()), remedy);
+        } else if (trial.code != 0) {
+            say(Level::Warning, u"gdb"_s,
+                u"%1 has no working Python, so C++ containers print raw."_s.arg(version.captured()), remedy);
+        } else {
+            say(Level::Ok, u"gdb"_s, version.captured());
+        }
+    }
+
+    /// The test process is gdb's sibling, as a rank is.
+    void checkAttach() {
+        QProcess target;
+        target.setChildProcessModifier([] { ::prctl(PR_SET_PTRACER, ::getppid(), 0, 0, 0); });
+        target.start(u"/bin/sh"_s, {u"-c"_s, u"read line"_s});
+        target.waitForStarted();
+        const Trial trial = gdb({u"-ex"_s, u"attach %1"_s.arg(target.processId())});
+        target.kill();
+        target.waitForFinished();
+        if (trial.code == 0) {
+            say(Level::Ok, u"ptrace"_s, u"gdb can attach to a process."_s);
+        } else if (const auto obstacle = agent::explainAttachFailure(trial.output, -1)) {
+            say(Level::Problem, u"ptrace"_s, obstacle->text, obstacle->remedy);
+        } else {
+            say(Level::Problem, u"ptrace"_s, u"gdb failed to attach: %1"_s.arg(trial.output),
+                u"Name another gdb in STOPLINE_GDB."_s);
+        }
+    }
+
+    /// Starts `env` in place of each program. That tests the options and slots, and shows a rank's
+    /// environment.
+    void checkLauncher(agent::LauncherCommand command) {
+        say(Level::Ok, u"launcher"_s,
+            QString::fromStdString(agent::findExecutable(command.launcher.toStdString())));
+        if (command.kind == agent::LauncherKind::Srun && !qEnvironmentVariableIsSet("SLURM_JOB_ID")) {
+            say(Level::Skipped, u"slots"_s, u"srun would queue a job. Run the check inside an allocation."_s);
+            return;
+        }
+        if (command.kind == agent::LauncherKind::Flux && !qEnvironmentVariableIsSet("FLUX_URI")) {
+            say(Level::Skipped, u"slots"_s, u"flux would queue a job. Run the check inside an allocation."_s);
+            return;
+        }
+        for (agent::AppContext& context : command.contexts) {
+            context.program = QStringList{u"env"_s};
+        }
+        // Hydra can die of SIGPIPE when it passes the end of its input to processes that have exited.
+        QProcess process;
+        Trial trial = attempt(process, command.launcher, agent::withoutAgent(command).mid(1), QString());
+        if (trial.code != 0) {
+            const auto [text, remedy] = explainLauncherFailure(
+                trial.output.remove(QRegularExpression(uR"((?m)^\w+=.*\n?)"_s)), trial.code);
+            say(Level::Problem, u"slots"_s, text, remedy);
+            return;
+        }
+        say(Level::Ok, u"slots"_s, u"The launcher starts the requested processes."_s);
+        checkPlaces(command, trial.output);
+        // The agent's checks recognise the launcher by these variables.
+        const QRegularExpression marks(
+            uR"(\b(OMPI_COMM_WORLD_RANK|OMPI_VERSION|PMI_RANK|HYDI_CONTROL_FD|PALS_RANKID|LD_LIBRARY_PATH)=(.*))"_s);
+        for (const auto& match : marks.globalMatch(trial.output)) {
+            qputenv(qPrintable(match.captured(1)), match.captured(2).toLocal8Bit());
+        }
+    }
+
+    /// `variables` is the output of `env` in the ranks.
+    void checkPlaces(const agent::LauncherCommand& command, const QString& variables) {
+        const auto isSet = [&variables](const char* name) {
+            return variables.contains(
+                QRegularExpression(uR"((?m)^[^=\n]*\b%1=\d)"_s.arg(QLatin1StringView(name))));
+        };
+        if (std::ranges::none_of(agent::kRankVariables, isSet)) {
+            say(Level::Problem, u"ranks"_s, u"The launcher does not tell its processes their ranks."_s,
+                u"Use the mpirun of Open MPI or MPICH, srun, flux run or the mpiexec of PALS."_s);
+        } else if (command.kind == agent::LauncherKind::Pals && command.ranks() == 0 &&
+                   !isSet("PALS_NRANKS") && std::ranges::none_of(agent::kSizeVariables, isSet)) {
+            say(Level::Problem, u"ranks"_s, u"PALS does not tell the number of ranks."_s,
+                u"Give it to mpiexec with -n."_s);
+        }
+    }
+
+    void checkCommand(const QStringList& words) {
+        std::vector<std::string> command;
+        for (const QString& word : words) {
+            command.push_back(word.toStdString());
+        }
+        const std::vector<std::string> container = agent::containerPrefix(command);
+        agent::ProgramInfo program;
+        if (const auto fault = agent::checkProgram(command.at(container.size()), program)) {
+            say(u"program"_s, *fault);
+            return;
+        }
+        program.arguments.assign(command.begin() + std::ssize(container) + 1, command.end());
+        checkProgram(program);
+        if (!container.empty() && !m_module.empty()) {
+            checkContainer(container);
+        }
+    }
+
+    /// Runs a shell in place of the program.
+    void checkContainer(std::vector<std::string> command) {
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        for (const std::string& entry :
+             agent::containerVariables(command, {m_module.substr(0, m_module.rfind('/'))})) {
+            const QString text = QString::fromStdString(entry);
+            environment.insert(text.section(u'=', 0, 0), text.section(u'=', 1));
+        }
+        environment.insert(u"LD_PRELOAD"_s, QString::fromStdString(agent::preloadName(m_module)));
+        std::ranges::move(agent::containerProbe(), std::back_inserter(command));
+        QStringList words;
+        for (const std::string& word : command) {
+            words << QString::fromStdString(word);
+        }
+        QProcess process;
+        process.setProcessEnvironment(environment);
+        const Trial trial = attempt(process, words.first(), words.mid(1));
+        if (const auto fault = agent::containerFault(trial.output.toStdString(), m_module)) {
+            say(u"container"_s, *fault);
+        } else {
+            say(Level::Ok, u"container"_s, u"It loads the module and shares the host's processes."_s);
+        }
+    }
+
+    void checkProgram(const agent::ProgramInfo& program) {
+        const QString path = QString::fromStdString(program.path);
+        say(Level::Ok, u"program"_s, path);
+        checkMpi(program);
+        if (!program.elf || !passed(u"gdb")) {
+            say(Level::Skipped, u"debug information"_s,
+                program.elf ? u"The check needs gdb."_s : u"%1 is a script."_s.arg(path));
+        } else if (gdb({u"-ex"_s, u"info line main"_s, u"--se=%1"_s.arg(path)})
+                       .output.contains(QRegularExpression(uR"(Line \d+ of)"_s))) {
+            say(Level::Ok, u"debug information"_s, u"%1 has line information."_s.arg(path));
+        } else {
+            say(Level::Warning, u"debug information"_s, u"%1 has no line information."_s.arg(path),
+                u"Compile it with -g to see source lines and variables; messages and stoplines work without."_s);
+        }
+    }
+
+    void checkMpi(const agent::ProgramInfo& program) {
+        agent::PreloadPlan plan;
+        const auto fault = agent::planPreload(program, m_installation.libraryDirectory.toStdString(), plan);
+        m_module = fault ? std::string() : plan.module;
+        if (fault && plan.module.empty()) {
+            say(fault->code == "mpi-choice" ? u"MPI module"_s : u"libraries"_s, *fault);
+            return;
+        }
+        if (const auto notice = agent::mpiNotice(plan.mpi, program.path)) {
+            say(u"MPI library"_s, *notice);
+        } else if (!plan.mpiPath.empty()) {
+            say(Level::Ok, u"MPI library"_s, QString::fromStdString(plan.mpiPath));
+        } else if (program.elf) {
+            say(Level::Warning, u"MPI library"_s, u"The program is not linked with MPI."_s,
+                u"Build it with mpicc, unless it loads MPI later, as Python does."_s);
+        }
+        if (fault) {
+            say(u"MPI module"_s, *fault);
+        } else {
+            say(Level::Ok, u"MPI module"_s, QString::fromStdString(plan.module));
+        }
+    }
+
+    void checkSharedMemory(int ranks) {
+        constexpr qint64 kSegmentBytes = qint64{4} << 20; // Open MPI 4's default per rank
+        const QString subject = u"shared memory"_s;
+        const QString directory = u"/dev/shm"_s;
+        const qint64 available =
+            QFileInfo(directory).isWritable() ? QStorageInfo(directory).bytesAvailable() : 0;
+        const QString text =
+            u"%1 has %2 available."_s.arg(directory, bytesText(std::max<qint64>(available, 0)));
+        if (const auto fault = agent::Mapping().create(m_installation.mapDirectory.toStdString(), 0)) {
+            say(subject, *fault);
+        } else if (available < ranks * kSegmentBytes) {
+            say(Level::Warning, subject,
+                text + u" MPI needs about %1 for this job."_s.arg(bytesText(ranks * kSegmentBytes)),
+                u"Remove the files of old jobs there. In a container, raise --shm-size."_s);
+        } else {
+            say(Level::Ok, subject, text);
+        }
+    }
+
+    void checkForking() {
+        const QString subject = u"checkpoints"_s;
+        // libibverbs finds its devices in the same way.
+        const QDir devices(qEnvironmentVariable("SYSFS_PATH", u"/sys"_s) + u"/class/infiniband_verbs"_s,
+                           u"uverbs*"_s);
+        if (trace::shadowCheckpointsRequested()) {
+            say(Level::Ok, subject, u"A shadow replay takes them, as STOPLINE_SHADOW_CHECKPOINTS asks."_s);
+        } else if (devices.entryList().isEmpty()) {
+            say(Level::Ok, subject, u"The live ranks fork them: this host has no RDMA device."_s);
+        } else if (trace::verbsCopyOnFork(0)) {
+            say(Level::Ok, subject, u"The live ranks fork them: RDMA on this host has copy-on-fork."_s);
+        } else {
+            say(Level::Warning, subject,
+                u"A shadow replay takes them: RDMA on this host lacks copy-on-fork."_s,
+                u"The shadow repeats each rank's computation. Linux 5.13 with rdma-core 35 avoids that, and so does --rewind rerun."_s);
+        }
+    }
+
+    const Installation& m_installation;
+    const std::function<void(const Diagnosis&)>& m_report;
+    QStringList m_failed;
+    std::string m_module; ///< for the program that was checked last; empty: none
+};
+
+} // namespace
+
+void diagnose(const LaunchSpec& spec, const Installation& installation,
+              const std::function<void(const Diagnosis&)>& report) {
+    for (const auto& [name, value] : spec.environment) {
+        qputenv(qPrintable(name), value.toLocal8Bit());
+    }
+    if (!spec.workingDirectory.isEmpty()) {
+        QDir::setCurrent(spec.workingDirectory);
+    }
+    Doctor(installation, report).examine(spec);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,160 @@
+#include "replay/job/recorder/flight_recorder.h"
+
+#include "replay/describe/end_words.h"
+#include "replay/describe/signals.h"
+#include "replay/describe/words.h"
+#include "replay/timeline/waits/rank_end.h"
+
+#include <csignal>
+#include <sys/wait.h>
+
+namespace stopline::replay {
+
+using namespace std::chrono_literals;
+
+FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
+    : m_options(std::move(options)), m_file(std::move(file)) {
+    connect(&m_timeLimit, &TimeLimit::approaches, this,
+            [this](qint64 seconds) { saveNow(tr("The job's time limit is in %1 s").arg(seconds)); });
+}
+
+void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig& config) {
+    constexpr int kTicksPerStretch = 8;
+    config.data.use = agent::DataUse::Recent;
+    config.data.lastNs = std::chrono::nanoseconds(m_options.last).count();
+    config.data.intervalNs =
+        std::clamp<std::chrono::nanoseconds>(m_options.last / kTicksPerStretch, 10ms, 1s).count();
+    config.data.memoryBytes = m_options.memoryBytes;
+    config.data.diskBytes = m_options.logBytes;
+    config.data.directory = m_options.logDirectory;
+    m_links[rank] = link;
+    connect(link, &agent::AgentLink::statusChanged, this,
+            [this, rank](const agent::RankStatus&, const agent::RankStatus& now) { onStatus(rank, now); });
+    connect(link, &agent::AgentLink::rewindStateChanged, this, [this, rank] { warnOfLimits(rank); });
+    connect(link, &agent::AgentLink::closed, this, &FlightRecorder::release);
+}
+
+void FlightRecorder::warnOfLimits(RankId rank) {
+    const agent::RewindState& state = m_links[rank]->rewindState();
+    const trace::DataLimit limit = state.limit != trace::DataLimit::None ? state.limit
+                                   : state.checkpoints.empty()           ? state.refusal
+                                                                         : trace::DataLimit::None;
+    if (limit != trace::DataLimit::None && m_warned.insert(limit).second) {
+        emit said(tr("The job goes on, but rank %1 cannot be saved now: it %2.")
+                      .arg(rankText(rank), state.explain(limit)));
+    }
+}
+
+void FlightRecorder::onStatus(RankId rank, const agent::RankStatus& now) {
+    if (now.state != trace::RankState::Stopping || now.ended) {
+        return;
+    }
+    if (now.reason == trace::StopReason::Abort || now.reason == trace::StopReason::MpiError) {
+        const QString what =
+            now.reason == trace::StopReason::Abort ? tr("called MPI_Abort") : tr("got a fatal MPI error");
+        request({tr("Rank %1 %2").arg(rankText(rank), what), rank, true});
+    }
+}
+
+void FlightRecorder::onEnded(RankId rank) {
+    agent::AgentLink* link = m_links.at(rank);
+    const agent::RankStatus& status = link->status();
+    if (status.event.value() == 0) { // the launcher must see that, or the others would wait in MPI_Init
+        link->finish();
+        return;
+    }
+    m_held.insert(rank);
+    const std::optional<RankEnd> end =
+        rankEndOf(link->values().toStdString(), status.waitStatus, status.event);
+    if (end && end->isFailure()) {
+        const QString pattern = end->kind == RankEnd::Kind::Signal ? tr("Rank %1 was %2") : tr("Rank %1 %2");
+        request({pattern.arg(rankText(rank), rankEndText(*end)), rank, true});
+    } else if (!end && status.waitStatus != -1 && WIFSIGNALED(status.waitStatus)) {
+        const int signal = WTERMSIG(status.waitStatus);
+        // SIGKILL comes from the kernel when memory runs out. Other signals are sent to the whole job.
+        request({tr("Rank %1 was %2").arg(rankText(rank), killedText(signal)),
+                 signal == SIGKILL ? std::optional(rank) : std::nullopt, true});
+    }
+    release();
+}
+
+void FlightRecorder::saveNow(const QString& cause) {
+    request({cause, std::nullopt, false});
+}
+
+void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<void()>& end) {
+    if (std::exchange(m_endRequested, true) && saving()) {
+        m_next.reset();
+        m_save->stop(tr("the job was told to end once more"));
+    }
+    request({cause, std::nullopt, true});
+    if (saving()) {
+        m_endJob = end;
+    } else {
+        end();
+    }
+}
+
+void FlightRecorder::request(const Request& request) {
+    if (m_lastRequested || m_links.empty() || (saving() && !request.last)) {
+        return;
+    }
+    m_lastRequested = request.last;
+    if (saving()) {
+        m_next = request;
+    } else {
+        start(request);
+    }
+}
+
+void FlightRecorder::start(const Request& request) {
+    emit said(tr("%1. Saving the recent past.").arg(request.cause));
+    m_saveIsLast = request.last;
+    m_save = new FlightSave(m_links, m_file, m_options, request.failed, ++m_saves, this);
+    connect(m_save, &FlightSave::said, this, &FlightRecorder::said);
+    connect(m_save, &FlightSave::finished, this, &FlightRecorder::onSaved);
+}
+
+void FlightRecorder::onSaved() {
+    FlightSave* save = std::exchange(m_save, nullptr);
+    save->deleteLater();
+    const QVector<int>& ranks = save->savedRanks();
+    m_hasSaved = m_hasSaved || !ranks.isEmpty();
+    emit said(ranks.isEmpty() ? tr("No rank was saved.")
+                              : tr("Saved %1 %2 (%3 in %4 s).")
+                                    .arg(ranks.size() == 1 ? tr("rank") : tr("ranks"), rankSetText(ranks),
+                                         bytesText(save->bytes()))
+                                    .arg(double(save->elapsedMs()) / 1000, 0, 'f', 1));
+    if (m_next) {
+        start(*std::exchange(m_next, std::nullopt));
+        return;
+    }
+    for (const auto& [rank, link] : m_links) {
+        if (link && link->connected()) {
+            link->requestRewind({{"do", "resume"}, {"last", m_lastRequested ? "1" : "0"}});
+        }
+    }
+    if (m_endJob) {
+        std::exchange(m_endJob, nullptr)();
+    }
+    release();
+    emit idle();
+}
+
+/// A rank that has ended well keeps its checkpoints while another one may still fail.
+void FlightRecorder::release() {
+    const auto isOver = [this](const auto& one) {
+        return !one.second || !one.second->connected() || m_held.contains(one.first);
+    };
+    if (saving() || m_held.empty() || !(m_lastRequested || std::ranges::all_of(m_links, isOver))) {
+        return;
+    }
+    for (const RankId rank : std::exchange(m_held, {})) {
+        if (m_links[rank]) {
+            m_links[rank]->finish();
+        }
+    }
+    emit idle();
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,67 @@
+// Decides when a recorded job is saved, and keeps the launcher from ending the job meanwhile.
+#pragma once
+
+#include "replay/job/recorder/flight_save.h"
+#include "replay/job/recorder/time_limit.h"
+
+#include <set>
+
+namespace stopline::replay {
+
+class FlightRecorder : public QObject {
+    Q_OBJECT
+  public:
+    FlightRecorder(FlightOptions options, FlightFile file);
+
+    /// Call it before the link is configured with `config`.
+    void add(RankId rank, agent::AgentLink* link, agent::RankConfig& config);
+    /// The rank's end is in the file. This takes over AgentLink::finish(), which shows that end to the
+    /// launcher.
+    void onEnded(RankId rank);
+
+    /// Saves a job that goes on. `cause` is a sentence without its full stop, as in the next one.
+    void saveNow(const QString& cause);
+    /// Saves a job that is about to be ended, and then calls `end`. A second call stops the saving.
+    void saveBeforeEnd(const QString& cause, const std::function<void()>& end);
+    [[nodiscard]] bool saving() const { return m_save != nullptr; }
+    /// The job is going on after the present save, and may need the disk.
+    [[nodiscard]] bool jobGoesOn() const { return !m_saveIsLast; }
+    /// Some agent is waiting for finish().
+    [[nodiscard]] bool holdsRanks() const { return !m_held.empty(); }
+    [[nodiscard]] bool hasSaved() const { return m_hasSaved; }
+
+  signals:
+    void said(const QString& text);
+    void idle(); ///< a save is over, or the held ranks have been let go
+
+  private:
+    struct Request {
+        QString cause;
+        std::optional<RankId> failed;
+        bool last = false;
+    };
+
+    void onStatus(RankId rank, const agent::RankStatus& now);
+    void warnOfLimits(RankId rank);
+    void request(const Request& request);
+    void start(const Request& request);
+    void onSaved();
+    void release();
+
+    FlightOptions m_options;
+    FlightFile m_file;
+    TimeLimit m_timeLimit;
+    FlightLinks m_links;
+    std::set<RankId> m_held;
+    FlightSave* m_save = nullptr; ///< a child
+    std::optional<Request> m_next;
+    std::function<void()> m_endJob;
+    std::uint64_t m_saves = 0;
+    bool m_saveIsLast = false;
+    bool m_lastRequested = false;
+    bool m_endRequested = false;
+    bool m_hasSaved = false;
+    std::set<trace::DataLimit> m_warned;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,121 @@
+#include "replay/job/recorder/private_contents.h"
+
+#include "gdbmi/agent/launcher/launcher_rewrite.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/files/journal_archive.h"
+#include "replay/job/launch/replay_launch.h"
+#include "replay/recording/recording_reader.h"
+#include "replay/recording/recording_writer.h"
+
+#include <QFile>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Returns the variables as NAME=VALUE.
+QStringList takeVariablesFrom(QStringList& words) {
+    const agent::LauncherKind kind = agent::kindFromWords(words);
+    const auto parsed = agent::parseCommand(words, kind);
+    // If the program's place is unclear, any word may be an option.
+    agent::LauncherCommand command =
+        parsed ? parsed.value() : agent::LauncherCommand{words.value(0), kind, {{words.mid(1), {}, 0}}};
+    QStringList variables = agent::takeVariables(command);
+    if (!variables.isEmpty()) {
+        words = parsed ? agent::commandWords(command)
+                       : QStringList(command.launcher) + command.contexts.first().options;
+    }
+    return variables;
+}
+
+/// The bytes of a chunk in the stripped copy. Types that this release does not know are left out.
+std::optional<std::string> strippedChunk(ChunkType type, std::string_view bytes, const RecordingFile& file) {
+    const auto with = [bytes](FileFields changed) {
+        changed.merge(decodeFileFields(bytes));
+        return encodeFileFields(changed);
+    };
+    switch (type) {
+    case ChunkType::Job:
+        return with({{"command", toNative(publicCommand(file).join(u'\n'))},
+                     {"stripped", file.stripped || !privateContents(file).isEmpty() ? "1" : "0"}});
+    case ChunkType::Rank:
+        return with({{"command", ""}});
+    case ChunkType::End:
+        return with({{"seal", ""}});
+    case ChunkType::Input:
+        return "e";
+    default:
+        return type <= ChunkType::Start ? std::optional(std::string(bytes)) : std::nullopt;
+    }
+}
+
+} // namespace
+
+QStringList privateContents(const RecordingFile& file) {
+    QStringList lines;
+    if (!file.input.empty()) {
+        lines << u"standard input (%1 bytes)"_s.arg(file.input.size());
+    }
+    QStringList command = recordedCommand(file);
+    for (const QString& variable : takeVariablesFrom(command)) {
+        lines << u"value of "_s + printable(variable.section(u'=', 0, 0));
+    }
+    const JournalFiles journal = listJournal(QByteArray::fromStdString(file.fileJournal));
+    for (const QString& path : journal.saved) {
+        lines << u"original contents of "_s + printable(path);
+    }
+    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) {
+            return rank.data.version != 0 || rank.data.bytes[0] + rank.data.bytes[1] != 0;
+        })) {
+        lines
+            << u"data log: the contents of all messages, and whatever the ranks read from files and pipes"_s;
+        for (const QString& path : journal.read) {
+            lines << u"data log: contents of "_s + printable(path);
+        }
+    }
+    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) {
+            return !rank.images.empty() || !rank.unfinishedImage.empty();
+        })) {
+        lines << u"images: the memory and environment of ranks, and their recent messages and inputs"_s;
+    }
+    if (!file.sources.empty()) {
+        lines << u"source files of the program (%1)"_s.arg(file.sources.size());
+    }
+    lines.removeDuplicates();
+    return lines;
+}
+
+QStringList publicCommand(const RecordingFile& file) {
+    QStringList command = recordedCommand(file);
+    takeVariablesFrom(command);
+    return command;
+}
+
+QString writeStrippedCopy(const QString& from, const QString& to) {
+    const std::string source = QFile::encodeName(from).toStdString();
+    RecordingFile file;
+    RecordingWriter writer;
+    std::string error = readRecordingFile(source, file, BlocksIn::Skipped);
+    error = error.empty() ? writer.open(QFile::encodeName(to).toStdString()) : error;
+    if (!error.empty()) {
+        return QString::fromStdString(error);
+    }
+    bool whole = writer.addInPieces(
+        ChunkType::Files, withoutContents(QByteArray::fromStdString(file.fileJournal)).toStdString());
+    error = forEachChunk(source, [&](const ChunkHeader& header, std::string_view bytes) {
+        const auto type = static_cast<ChunkType>(header.type);
+        if (const std::optional<std::string> kept = strippedChunk(type, bytes, file)) {
+            whole = whole && writer.add(type, header.rank, *kept, header.position);
+        }
+    });
+    if (!error.empty() || !whole) {
+        writer.discard();
+        return whole ? QString::fromStdString(error) : qt_error_string(writer.fault());
+    }
+    writer.share();
+    return QString::fromStdString(writer.finish());
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,178 @@
+// How a recorded job has gone, and the end of its file.
+#include "replay/recording/loaded_recording.h"
+#include "replay/describe/end_words.h"
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
+#include "replay/job/recorder/private_contents.h"
+#include "replay/job/recorder/recording_job_rank.h"
+#include "replay/job/recorder/recording_seal.h"
+#include "replay/job/launch/replay_launch.h"
+#include "replay/recording/check_records.h"
+#include "replay/recording/recording_sites.h"
+#include "replay/recording/stored_sources.h"
+#include "replay/symbols/code_owner.h"
+#include "replay/describe/words.h"
+
+#include <QFile>
+
+#include <csignal>
+#include <cstring>
+#include <set>
+#include <sys/wait.h>
+
+namespace stopline::replay {
+
+quint64 RecordingJob::eventsSeen() const {
+    quint64 sum = 0;
+    for (const auto& rank : m_ranks) {
+        if (rank == nullptr) {
+            continue;
+        }
+        const trace::RankImage& image = rank->link.isNull() ? rank->image : rank->link->image();
+        if (image.header.size() >= sizeof(trace::MappingHeader)) {
+            const auto* header = reinterpret_cast<const trace::MappingHeader*>(image.header.data());
+            sum += header->eventCount.load(std::memory_order_relaxed);
+        }
+    }
+    return sum;
+}
+
+QString RecordingJob::failure() const {
+    return m_firstFailed < 0 ? QString() : QStringLiteral("rank %1 %2").arg(rankText(RankId{m_firstFailed}), m_firstFailure);
+}
+
+/// The launcher ends the other ranks after the first failure. So the first rank that ends badly is the cause, unless
+/// it was killed from outside and another rank has a failure of its own.
+void RecordingJob::noteFailure(const Rank& rank) {
+    const std::optional<RankEnd> own =
+        rank.link.isNull() ? std::nullopt : rankEndOf(rank.link->values().toStdString(), rank.waitStatus, rank.link->status().event);
+    // Ranks also exit with an error code when MPI tells them that the job is ending.
+    const bool ownCause = own && own->kind != RankEnd::Kind::Exit;
+    const int weight = ownCause ? 4 : own ? (own->isFailure() ? 3 : 0) : rank.waitStatus != -1 ? 2 : 1;
+    if (weight > m_failureWeight) {
+        RecordedRank ended;
+        ended.waitStatus = rank.waitStatus;
+        m_failureWeight = weight;
+        m_firstFailed = rank.number;
+        const int status = rank.waitStatus;
+        m_failureCode = own && own->kind == RankEnd::Kind::Abort      ? own->code & 0xff
+                        : status != -1 && WIFSIGNALED(status)         ? 128 + WTERMSIG(status)
+                        : status != -1 && WEXITSTATUS(status) != 0 ? WEXITSTATUS(status)
+                                                                   : 1;
+        m_firstFailure = own ? rankEndText(*own) : endText(ended);
+    }
+}
+
+bool RecordingJob::writeFileJournal() {
+    if (!m_files) {
+        return true;
+    }
+    const files::Store store = m_files->ofRun(0);
+    findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow(), launcherOutputFiles(m_spec));
+    const QByteArray archive = packJournal(store, m_file);
+    m_files.reset();
+    return m_writer.addInPieces(ChunkType::Files, archive.toStdString());
+}
+
+SiteTable RecordingJob::sites() const {
+    std::set<SiteKey> keys;
+    for (const auto& rank : m_ranks) {
+        if (rank == nullptr || rank->link.isNull()) {
+            continue;
+        }
+        const std::vector<CodeModule> modules = parseModules(rank->modules);
+        std::set<std::uint64_t> addresses = callSitesOf(rank->link->image());
+        addresses.insert(rank->sites.begin(), rank->sites.end());
+        // The debug information of MPI and libc is large, and findings leave out their frames.
+        forEachCheckRecord(rank->link->values(), [&](const trace::CheckRecord& record) {
+            const bool isFrame = record.kind == trace::CheckRecord::Kind::Frame;
+            const CodeModule* module = isFrame ? moduleOf(modules, CodeAddress{record.call.site}) : nullptr;
+            if (module != nullptr && ownerOfModule(QString::fromStdString(module->path)) != CodeOwner::Runtime) {
+                addresses.insert(record.call.site);
+            }
+        });
+        for (const std::uint64_t address : addresses) {
+            if (const CodeModule* module = moduleOf(modules, CodeAddress{address}); module != nullptr) {
+                keys.insert(siteKey(*module, CodeAddress{address}));
+            }
+        }
+    }
+    return resolveSites(keys, m_started);
+}
+
+void RecordingJob::writeFile() {
+    const qint64 took = m_clock.nsecsElapsed();
+    if (m_ranks.empty()) {
+        m_writer.discard();
+        if (!m_startFailed) {
+            emit said(
+                QStringLiteral(
+                    "the launcher ended with code %1 before any rank had started: nothing is recorded. The "
+                    "same command without Stopline should show the same.")
+                    .arg(m_exitCode));
+        }
+        emit finished(m_exitCode != 0 ? m_exitCode : 1);
+        return;
+    }
+    if (eventsSeen() == 0 && QFile::exists(m_file)) { // a mistyped program must not cost the recording of the right one
+        m_writer.discard();
+        emit said(QStringLiteral("No rank has called MPI: nothing is recorded, and %1 stays as it was.").arg(m_file));
+        emit finished(m_exitCode);
+        return;
+    }
+    m_writer.releaseReserve();
+    bool whole = true;
+    for (const Chunk& chunk : m_unwritten) { // small ones first
+        whole = m_writer.add(chunk.type, chunk.rank, chunk.bytes) && whole;
+    }
+    for (const auto& rank : m_ranks) {
+        if (rank != nullptr && rank->unwritten) {
+            keep(*rank, true);
+            whole = whole && !rank->unwritten;
+        }
+    }
+    if (m_input != nullptr && (m_input->ended() || !m_input->bytes().isEmpty())) {
+        const bool end = m_input->ended() && !m_input->cutShort();
+        whole = m_writer.add(ChunkType::Input, -1, (end ? "e" : "-") + m_input->bytes().toStdString()) && whole;
+        if (m_input->cutShort()) {
+            emit said(QStringLiteral("The job has read more than %1 MiB of standard input: no more than that is kept, and given "
+                                     "to it again when the recording is executed.")
+                          .arg(InputTee::kMostBytes >> 20));
+        }
+    }
+    if (m_input == nullptr) {
+        QFile file(m_spec.inputFile);
+        if (file.size() <= InputTee::kMostBytes && file.open(QIODevice::ReadOnly)) {
+            whole = m_writer.add(ChunkType::Input, -1, "e" + file.readAll().toStdString()) && whole;
+        }
+    }
+    const int fault = m_writer.fault();
+    const SiteTable calls = sites();
+    whole = m_writer.add(ChunkType::Sites, -1, encodeSites(calls)) && whole;
+    whole = writeFileJournal() && whole;
+    whole = whole && (!m_storeData || storeSources(m_writer, calls));
+    const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
+    RecordingFile written;
+    if (readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty() && !m_storeData &&
+        privateContents(written).isEmpty()) {
+        m_writer.share();
+    }
+    m_writer.add(ChunkType::End, -1,
+                 encodeFileFields(
+                     {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost},
+                      {"seal", sealOf(written)},
+                      {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
+    const std::string wrong = m_writer.finish();
+    if (!wrong.empty()) {
+        emit said(QStringLiteral("%1 cannot be given its name %2: %3.")
+                      .arg(QString::fromLocal8Bit(m_writer.partName().c_str()), m_file,
+                           QString::fromLocal8Bit(wrong.c_str())));
+    } else if (!whole) {
+        emit said(QStringLiteral("%1 is not whole: %2. What is in it can be opened.")
+                      .arg(m_file, QString::fromStdString(lost)));
+    }
+    emit finished(m_exitCode == 0 && !wrong.empty() ? 1 : m_exitCode);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,131 @@
+#include "replay/job/recorder/suspects.h"
+
+#include "replay/timeline/waits/wait_circles.h"
+#include "replay/timeline/waits/wait_finder.h"
+
+#include <algorithm>
+
+namespace stopline::replay {
+
+namespace {
+
+class SuspectList {
+  public:
+    explicit SuspectList(std::size_t most) : m_most(most) {}
+
+    void add(RankId rank) {
+        if (rank.value() >= 0 && !isFull() && std::ranges::count(m_ranks, rank) == 0) {
+            m_ranks.push_back(rank);
+        }
+    }
+    [[nodiscard]] bool isFull() const { return m_ranks.size() >= m_most; }
+    [[nodiscard]] const std::vector<RankId>& ranks() const { return m_ranks; }
+
+  private:
+    std::size_t m_most;
+    std::vector<RankId> m_ranks;
+};
+
+/// First come the ranks that keep others waiting and wait for nobody, then those that wait in a circle.
+void addAwaitedRanks(const Timeline& timeline, SuspectList& suspects) {
+    std::vector<std::size_t> waiters(std::size_t(timeline.rankCount()));
+    std::vector<bool> waits(waiters.size());
+    WaitFinder finder(timeline);
+    std::map<SharedClause::ListId, std::size_t> waitersOfList;
+    for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
+        const std::optional<CallRef> call = timeline.callAt(RankId(i), timeline.lastEvent(RankId(i)));
+        if (!call || timeline.call(*call).end.value() != 0) {
+            continue;
+        }
+        for (const SharedClause& clause : finder.of(*call)) {
+            waits[std::size_t(i)] = true;
+            ++waitersOfList[clause.list()];
+        }
+    }
+    for (const auto& [list, count] : waitersOfList) {
+        for (const std::int32_t awaited : RankList(list.first, list.second)) {
+            waiters.at(std::size_t(awaited)) += count;
+        }
+    }
+    std::vector<std::size_t> awaited;
+    for (std::size_t i = 0; i < waiters.size(); ++i) {
+        if (waiters[i] != 0 && !waits[i]) {
+            awaited.push_back(i);
+        }
+    }
+    std::ranges::stable_sort(awaited, std::greater(), [&](std::size_t i) { return waiters[i]; });
+    for (const std::size_t i : awaited) {
+        suspects.add(RankId(std::int32_t(i)));
+    }
+    for (const WaitCircle& circle : timeline.waitCircles()) {
+        for (const WaitCircle::Wait& wait : circle.waits) {
+            suspects.add(wait.call.rank);
+        }
+    }
+    for (std::size_t i = 0; i < waits.size() && suspects.ranks().empty(); ++i) {
+        if (waits[i]) {
+            suspects.add(RankId(std::int32_t(i)));
+        }
+    }
+}
+
+/// Visits a rank's calls since an event, the latest first.
+void forRecentCalls(const Timeline& timeline, RankId rank, EventIndex from, const auto& visit) {
+    constexpr std::uint32_t kMostCalls = 20'000; // the job is waiting
+    const std::uint32_t count = timeline.callCount(rank);
+    for (std::uint32_t back = 1; back <= std::min(count, kMostCalls); ++back) {
+        const CallRef call{rank, CallIndex(count - back)};
+        if (timeline.call(call).begin < from) {
+            return;
+        }
+        visit(call);
+    }
+}
+
+void addSenders(const Timeline& timeline, CallRef call, SuspectList& suspects) {
+    for (const MessageIndex index : timeline.messagesOf(call)) {
+        if (const Message message = timeline.messages()[index.value()]; message.receiver == call.rank) {
+            suspects.add(message.sender);
+        }
+    }
+    const auto collective = timeline.collectiveOf(call);
+    if (const auto root = collective ? timeline.collectives()[collective->value()].root : std::nullopt) {
+        suspects.add(*root);
+    }
+}
+
+void addContributors(const Timeline& timeline, CallRef call, SuspectList& suspects) {
+    using trace::FunctionId;
+    constexpr FunctionId kWithoutData[] = {FunctionId::Init, FunctionId::Init_thread, FunctionId::Finalize,
+                                           FunctionId::Barrier, FunctionId::Ibarrier};
+    if (const auto index = suspects.isFull() ? std::nullopt : timeline.collectiveOf(call)) {
+        const Collective collective = timeline.collectives()[index->value()];
+        if (std::ranges::count(kWithoutData, collective.function) == 0) {
+            std::ranges::for_each(collective.members, [&](RankId member) { suspects.add(member); });
+        }
+    }
+}
+
+} // namespace
+
+std::vector<RankId> findSuspects(const Timeline& timeline, std::optional<RankId> failed,
+                                 std::span<const EventIndex> keptFrom, std::size_t most) {
+    SuspectList suspects(most);
+    failed ? suspects.add(*failed) : addAwaitedRanks(timeline, suspects);
+    if (suspects.ranks().empty()) {
+        suspects.add(RankId(0));
+    }
+    // A collective names all ranks alike, so the senders of messages come first.
+    for (const auto addOfCall : {addSenders, addContributors}) {
+        for (std::size_t next = 0; next < suspects.ranks().size() && !suspects.isFull(); ++next) {
+            if (const RankId rank = suspects.ranks()[next]; rank.value() < timeline.rankCount()) {
+                const auto index = std::size_t(rank.value());
+                forRecentCalls(timeline, rank, index < keptFrom.size() ? keptFrom[index] : EventIndex(0),
+                               [&](CallRef call) { addOfCall(timeline, call, suspects); });
+            }
+        }
+    }
+    return suspects.ranks();
+}
+
+} // namespace stopline::replay

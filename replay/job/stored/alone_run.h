@@ -1,0 +1,44 @@
+#pragma once
+
+#include "replay/job/job.h"
+#include "replay/job/stored/stored_rank.h"
+
+namespace stopline::replay {
+
+/// Runs one stored rank without gdb. It writes to our standard output and error.
+class AloneRun : public QObject {
+    Q_OBJECT
+  public:
+    /// `files` is the rank's STOPLINE_FILES.
+    AloneRun(std::shared_ptr<const StoredRank> rank, QByteArray files);
+
+    /// For a replay that only Stopline looks at: it adds to the environment, and discards the output.
+    void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
+    /// Ends the rank. finished() follows.
+    void kill();
+    void killAndWait();
+    /// After finished(): the number of logged calls that the rank has completed.
+    [[nodiscard]] quint64 replayedCalls() const { return m_replayedCalls; }
+    /// Returns an error message, or an empty string.
+    [[nodiscard]] QString start(const QByteArray& input);
+
+  signals:
+    void said(const QString& text);
+    /// The rank's exit code, 128 + its signal, or 1 if the replay has failed.
+    void finished(int exitCode);
+
+  private:
+    void onAgent(agent::AgentLink* link);
+    void onEnded(agent::AgentLink* link);
+
+    std::shared_ptr<const StoredRank> m_rank;
+    QByteArray m_files;
+    std::optional<QVector<std::pair<QString, QString>>> m_hidden;
+    Installation m_installation = Installation::find();
+    std::optional<int> m_exitCode;
+    quint64 m_replayedCalls = 0;
+    agent::AgentServer m_server;
+    QProcess m_agent;
+};
+
+} // namespace stopline::replay

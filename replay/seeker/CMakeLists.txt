@@ -1,0 +1,20 @@
+# stopline-seeker searches the past of one rank. It runs on the rank's host, so nothing here uses Qt.
+# The agent starts the seeker at the first reverse command.
+pkg_check_modules(CAPSTONE REQUIRED capstone>=4.0.2)
+# With the static library, the ranks' hosts need no Capstone.
+find_library(STOPLINE_CAPSTONE_LIBRARY NAMES libcapstone.a capstone HINTS ${CAPSTONE_LIBRARY_DIRS} REQUIRED)
+find_path(STOPLINE_CAPSTONE_HEADERS capstone.h PATH_SUFFIXES capstone HINTS ${CAPSTONE_INCLUDE_DIRS} REQUIRED)
+stopline_component(stopline_flow flow USES stopline_processor PRIVATE ${STOPLINE_CAPSTONE_LIBRARY})
+target_include_directories(stopline_flow SYSTEM PRIVATE ${STOPLINE_CAPSTONE_HEADERS})
+stopline_component(stopline_expression expression USES stopline_flow stopline_debuginfo PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_probe probe USES stopline_expression stopline_host)
+stopline_component(stopline_seeker search GROUPED USES stopline_probe)
+stopline_component(stopline_verify verify USES stopline_seeker PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_translation translation USES stopline_probe)
+stopline_component(stopline_path path USES stopline_translation stopline_seeker PRIVATE ZLIB::ZLIB)
+stopline_component(stopline_memory memory USES stopline_translation stopline_verify)
+stopline_component(stopline_condition condition USES stopline_translation stopline_expression PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_peek peek USES stopline_probe stopline_expression PRIVATE PkgConfig::LIBDW)
+add_executable(stopline-seeker main/seeker_main.cpp)
+target_link_libraries(stopline-seeker PRIVATE stopline_condition stopline_memory stopline_path stopline_peek stopline_warnings stopline_sanitizers)
+add_dependencies(stopline-agent stopline-seeker)

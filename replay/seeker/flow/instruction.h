@@ -1,0 +1,60 @@
+// Decoded instructions. The folder of the processor implements this file and flow.h.
+#pragma once
+
+#include "replay/seeker/flow/location.h"
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+namespace stopline::flow {
+
+/// An operand as the instruction names it.
+struct Argument {
+    enum class Kind : std::uint8_t { Register, Memory, Immediate };
+    Kind kind = Kind::Register;
+    Location base = 0; ///< the register itself, or the base of an address; 0: none that is modelled
+    std::uint64_t size = 0;
+    std::uint64_t constant = 0; ///< the immediate, or the displacement, which includes the pc
+    Location index = 0;
+    std::uint64_t scale = 1;
+    bool threadLocal = false;
+    bool broadcast = false; ///< one element of memory serves all lanes
+};
+
+struct Instruction {
+    enum class Branch : std::uint8_t { None, Jump, Call, Return };
+
+    std::uint64_t address = 0;
+    std::uint64_t next = 0;
+    std::string name;                ///< without prefixes
+    std::vector<Argument> arguments; ///< the destination first, without the mask
+    std::vector<Argument> implicitReads;
+    std::vector<Argument> implicitWrites;
+    Branch branch = Branch::None;
+    bool fallsThrough = true; ///< `next` can follow it
+    bool repeated = false;    ///< it is a loop by itself
+    Location mask = 0;        ///< the register that selects lanes
+    bool zeroesMasked = false;
+
+    /// Of a direct jump or call; otherwise 0.
+    [[nodiscard]] std::uint64_t target() const;
+};
+
+class Decoder {
+  public:
+    Decoder();
+    ~Decoder();
+    Decoder(const Decoder&) = delete;
+    Decoder& operator=(const Decoder&) = delete;
+
+    /// The first instruction of `code`. Nothing if it is unknown.
+    [[nodiscard]] std::optional<Instruction> decode(std::string_view code, std::uint64_t address) const;
+    /// `code` ends at address `end`. The address of its last instruction if that is a call, or else 0.
+    [[nodiscard]] std::uint64_t callBefore(std::string_view code, std::uint64_t end) const;
+
+  private:
+    std::size_t m_handle = 0;
+};
+
+} // namespace stopline::flow

@@ -1,0 +1,150 @@
+#include "replay/seeker/flow/x86_64/flow_builder.h"
+
+#include <capstone.h>
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <stdexcept>
+
+namespace stopline::flow {
+
+namespace {
+
+Argument registerArgument(unsigned id) {
+    constexpr std::array<std::uint64_t, 4> kSizes{8, 4, 2, 1};
+    constexpr std::array<std::array<unsigned, 5>, 8> kLegacy{{
+        {X86_REG_RAX, X86_REG_EAX, X86_REG_AX, X86_REG_AL, X86_REG_AH},
+        {X86_REG_RDX, X86_REG_EDX, X86_REG_DX, X86_REG_DL, X86_REG_DH},
+        {X86_REG_RCX, X86_REG_ECX, X86_REG_CX, X86_REG_CL, X86_REG_CH},
+        {X86_REG_RBX, X86_REG_EBX, X86_REG_BX, X86_REG_BL, X86_REG_BH},
+        {X86_REG_RSI, X86_REG_ESI, X86_REG_SI, X86_REG_SIL},
+        {X86_REG_RDI, X86_REG_EDI, X86_REG_DI, X86_REG_DIL},
+        {X86_REG_RBP, X86_REG_EBP, X86_REG_BP, X86_REG_BPL},
+        {X86_REG_RSP, X86_REG_ESP, X86_REG_SP, X86_REG_SPL},
+    }};
+    struct Family {
+        unsigned first;
+        unsigned count;
+        Location at;
+        std::uint64_t size;
+    };
+    constexpr Family kFamilies[] = {{X86_REG_R8, 8, generalRegister(8), 8},
+                                    {X86_REG_R8D, 8, generalRegister(8), 4},
+                                    {X86_REG_R8W, 8, generalRegister(8), 2},
+                                    {X86_REG_R8B, 8, generalRegister(8), 1},
+                                    {X86_REG_XMM0, 32, vectorRegister(0), 16},
+                                    {X86_REG_YMM0, 32, vectorRegister(0), 32},
+                                    {X86_REG_ZMM0, 32, vectorRegister(0), 64},
+                                    {X86_REG_K0, 8, kFirstMask, 8},
+                                    {X86_REG_EFLAGS, 1, kFlags, 8}};
+    for (const Family& family : kFamilies) {
+        if (id - family.first < family.count) {
+            return {Argument::Kind::Register, family.at + (id - family.first) * kRegisterBytes, family.size};
+        }
+    }
+    for (unsigned number = 0; number < kLegacy.size() && id != X86_REG_INVALID; ++number) {
+        const auto form = std::size_t(std::ranges::find(kLegacy[number], id) - kLegacy[number].begin());
+        if (form < kSizes.size()) {
+            return {Argument::Kind::Register, generalRegister(number), kSizes[form]};
+        }
+        if (form == kSizes.size()) {
+            return {Argument::Kind::Register, generalRegister(number) + 1, 1};
+        }
+    }
+    return {};
+}
+
+Argument argumentOf(const cs_x86_op& operand, std::uint64_t next) {
+    if (operand.type == X86_OP_REG) {
+        return registerArgument(operand.reg);
+    }
+    if (operand.type == X86_OP_IMM) {
+        return {Argument::Kind::Immediate, 0, operand.size, std::uint64_t(operand.imm)};
+    }
+    return {Argument::Kind::Memory,
+            registerArgument(operand.mem.base).base,
+            operand.size,
+            std::uint64_t(operand.mem.disp) + (operand.mem.base == X86_REG_RIP ? next : 0),
+            registerArgument(operand.mem.index).base,
+            std::uint64_t(operand.mem.scale),
+            operand.mem.segment == X86_REG_FS};
+}
+
+Instruction::Branch branchOf(const std::string& name) {
+    using enum Instruction::Branch;
+    return name == "call"                                      ? Call
+           : name == "ret"                                     ? Return
+           : name.starts_with('j') || name.starts_with("loop") ? Jump
+                                                               : None;
+}
+
+} // namespace
+
+std::uint64_t Instruction::target() const {
+    const bool direct = (branch == Branch::Jump || branch == Branch::Call) && !arguments.empty() &&
+                        arguments.front().kind == Argument::Kind::Immediate;
+    return direct ? arguments.front().constant : 0;
+}
+
+Decoder::Decoder() {
+    if (cs_open(CS_ARCH_X86, CS_MODE_64, &m_handle) != CS_ERR_OK) {
+        throw std::runtime_error("Capstone was built without x86");
+    }
+    cs_option(m_handle, CS_OPT_DETAIL, CS_OPT_ON);
+}
+
+Decoder::~Decoder() {
+    cs_close(&m_handle);
+}
+
+std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t address) const {
+    cs_insn* decoded = nullptr;
+    if (code.empty() || cs_disasm(m_handle, reinterpret_cast<const std::uint8_t*>(code.data()), code.size(),
+                                  address, 1, &decoded) != 1) {
+        return std::nullopt;
+    }
+    const std::unique_ptr<cs_insn, void (*)(cs_insn*)> owner(decoded, [](cs_insn* one) { cs_free(one, 1); });
+    const std::string_view mnemonic = decoded->mnemonic;
+    const std::string_view operands = decoded->op_str;
+    const cs_detail& detail = *decoded->detail;
+    Instruction result;
+    result.address = address;
+    result.next = address + decoded->size;
+    result.name = mnemonic.substr(mnemonic.rfind(' ') + 1);
+    result.branch = branchOf(result.name);
+    result.fallsThrough = result.name != "jmp" && result.branch != Instruction::Branch::Return;
+    result.repeated = mnemonic.starts_with("rep") && result.branch == Instruction::Branch::None;
+    result.zeroesMasked = operands.find("{z}") != std::string_view::npos;
+    const bool masked = operands.find("{k") != std::string_view::npos;
+    for (std::size_t i = 0; i < detail.x86.op_count; ++i) {
+        Argument argument = argumentOf(detail.x86.operands[i], result.next);
+        argument.broadcast =
+            operands.find("{1to") != std::string_view::npos; // Capstone 5 leaves avx_bcast unset
+        if (masked && i == 1) {
+            result.mask = argument.base;
+        } else {
+            result.arguments.push_back(argument);
+        }
+    }
+    std::transform(detail.regs_read, detail.regs_read + detail.regs_read_count,
+                   std::back_inserter(result.implicitReads), registerArgument);
+    std::transform(detail.regs_write, detail.regs_write + detail.regs_write_count,
+                   std::back_inserter(result.implicitWrites), registerArgument);
+    return result;
+}
+
+std::uint64_t Decoder::callBefore(std::string_view code, std::uint64_t end) const {
+    for (const std::size_t length : {5, 6, 7, 3, 2, 4}) { // the common forms first
+        const auto call =
+            length < code.size() ? decode(code.substr(code.size() - length), end - length) : std::nullopt;
+        if (call && call->branch == Instruction::Branch::Call && call->next == end) {
+            // An indirect call also decodes without the prefix that selects r8 to r15.
+            const std::string_view start = code.substr(code.size() - length - 1, 2);
+            return call->address - (start[0] >= 0x41 && start[0] <= 0x43 && start[1] == '\xff' ? 1 : 0);
+        }
+    }
+    return 0;
+}
+
+} // namespace stopline::flow

@@ -1,0 +1,149 @@
+#include "replay/seeker/flow/x86_64/flow_builder.h"
+
+#include <algorithm>
+
+namespace stopline::flow {
+
+namespace {
+
+/// `condition` is the suffix of a conditional instruction, as Capstone spells it.
+bool holds(std::string_view condition, std::uint64_t flags) {
+    const auto bit = [flags](unsigned number) { return (flags >> number & 1) != 0; };
+    const bool carry = bit(0);
+    const bool zero = bit(6);
+    const bool less = bit(7) != bit(11);
+    const std::tuple<std::string_view, std::string_view, bool> table[] = {
+        {"o", "no", bit(11)}, {"b", "ae", carry},  {"e", "ne", zero}, {"be", "a", carry || zero},
+        {"s", "ns", bit(7)},  {"p", "np", bit(2)}, {"l", "ge", less}, {"le", "g", less || zero}};
+    return std::ranges::any_of(table, [condition](const auto& row) {
+        return condition == (std::get<2>(row) ? std::get<0>(row) : std::get<1>(row));
+    });
+}
+
+bool addStackFlows(FlowBuilder& b) {
+    const Part top{b.machine().number(kRsp), 8, kRsp};
+    const Part below{top.at - 8, 8, kRsp};
+    if (b.is({"push"})) {
+        b.copy(below, b.part(0));
+    } else if (b.is({"call", "pushfq"})) {
+        b.setConstant(below);
+    } else if (b.is({"pop"})) {
+        b.copy(b.part(0), top);
+    } else if (b.is({"leave"})) {
+        b.copy({kRbp, 8}, {b.machine().number(kRbp), 8, kRbp});
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/// A repeated move counts as one flow.
+bool addStringFlows(FlowBuilder& b) {
+    constexpr std::uint64_t kBackwards = 1 << 10;
+    const bool fills = b.startsWith({"stos"});
+    if (!fills && !b.is({"movsb", "movsw", "movsd", "movsq"})) {
+        return false;
+    }
+    Part to = b.part(0);
+    Part from = b.part(1);
+    const std::uint64_t bytes = to.size * (b.instruction().repeated ? b.machine().number(kRcx) : 1);
+    const std::uint64_t back = (b.machine().number(kFlags) & kBackwards) != 0 ? bytes - to.size : 0;
+    to = to.piece(-back, bytes);
+    b.add(fills ? Flow{to, Operation::Other, {from}} : Flow{to, Operation::Copy, {from.piece(-back, bytes)}});
+    return true;
+}
+
+bool addScalarMoves(FlowBuilder& b) {
+    const Part to = b.part(0);
+    const Part from = b.part(1);
+    if (b.is({"mov", "movabs", "movnti"})) {
+        b.copy(to, from);
+    } else if (b.is({"movzx", "movsx", "movsxd", "cdqe"})) { // the sign has the origin of the low bytes
+        const Part wide = b.count() == 0 ? Part{kRax, 8} : to;
+        const Part narrow = b.count() == 0 ? Part{kRax, 4} : from;
+        b.copy(wide.piece(0, narrow.size), narrow);
+        if (narrow.size < std::min<std::uint64_t>(wide.size, 4)) {
+            b.setConstant(wide.piece(narrow.size, (wide.size == 2 ? 2 : 8) - narrow.size));
+        }
+    } else if (b.startsWith({"cmov"})) {
+        b.add({.to = to,
+               .from = {holds(b.name().substr(4), b.machine().number(kFlags)) ? from : to},
+               .condition = conditionRegister()});
+    } else if (b.is({"xchg"})) {
+        b.copy(to, from);
+        b.copy(from, to);
+    } else if (b.is({"xadd"})) {
+        b.add({to, Operation::Add, {to, from}});
+        b.copy(from, to);
+    } else if (b.is({"cmpxchg"})) {
+        const bool equal = b.machine().read(kRax, to.size) == b.machine().read(to.at, to.size);
+        b.copy(to, equal ? from : to);
+        b.copy({kRax, to.size}, equal ? Part{kRax, to.size} : to);
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/// The registers of the x87 unit are not modelled, nor are results that come from outside the program.
+bool addUnknownResults(FlowBuilder& b) {
+    if (b.is({"syscall", "rdtsc", "rdtscp", "cpuid", "xgetbv"})) {
+        b.add({{kRax, 8}, Operation::Unknown});
+    } else if (b.startsWith({"fst", "fist", "fnst", "rdrand", "rdseed", "stmxcsr", "lods", "k"})) {
+        b.add({b.part(0), Operation::Unknown});
+    } else {
+        return b.startsWith({"f"});
+    }
+    return true;
+}
+
+std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
+    const bool overwrites = b.startsWith({"set"}) || b.count() > 2 ||
+                            b.is({"popcnt", "lzcnt", "tzcnt", "bsf", "bsr", "rorx", "movbe"}) ||
+                            (b.is({"imul"}) && b.immediate());
+    if (b.is({"xor", "sub"}) && b.hasEqualInputs()) {
+        return {};
+    }
+    if (b.is({"lea"})) {
+        return {{b.part(1).base, b.part(1).base != 0 ? 8U : 0U},
+                {b.part(1).index, b.part(1).index != 0 ? 8U : 0U}};
+    }
+    std::vector<Part> sources;
+    for (std::size_t i = hasDestination && overwrites ? 1 : 0; i < b.count(); ++i) {
+        sources.push_back(b.is({"sbb"}) && b.hasEqualInputs() ? Part() : b.part(i));
+    }
+    for (const Argument& one : b.instruction().implicitReads) {
+        sources.push_back({one.base, one.size});
+    }
+    return sources;
+}
+
+void addIntegerArithmetic(FlowBuilder& b) {
+    const bool hasDestination = !b.is({"cmp", "test", "bt", "mul", "div", "idiv"}) &&
+                                !b.startsWith({"cmps", "scas"}) && !(b.is({"imul"}) && b.count() == 1);
+    const std::vector<Part> sources = arithmeticSources(b, hasDestination);
+    if (hasDestination) {
+        const Operation operation = b.is({"add"})                       ? Operation::Add
+                                    : b.is({"sub"})                     ? Operation::Subtract
+                                    : b.is({"and", "or", "xor", "not"}) ? Operation::Bitwise
+                                                                        : Operation::Other;
+        b.add({b.part(0), operation, sources});
+    }
+    for (const Argument& one : b.instruction().implicitWrites) {
+        b.add({{one.base, one.size}, Operation::Other, sources});
+    }
+}
+
+} // namespace
+
+void addIntegerFlows(FlowBuilder& builder) {
+    if (addStackFlows(builder) || builder.instruction().branch != Instruction::Branch::None ||
+        builder.startsWith({"nop", "endbr", "prefetch", "zero", "ldmxcsr", "xsave", "xrstor", "clflush"})) {
+        return;
+    }
+    if (!addStringFlows(builder) && !addScalarMoves(builder) && !addUnknownResults(builder)) {
+        addIntegerArithmetic(builder);
+    }
+}
+
+} // namespace stopline::flow

@@ -1,0 +1,235 @@
+// stopline-seeker DESCRIPTOR GDB [log]: searches the past of one rank for its agent, which is its parent.
+// DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
+// process of its own, because the agent would collect the ptrace stops of its children.
+// stopline-seeker --describe FILE BUILD-ID TEXT ADDRESS [NAME OWNER]: prints debug information for gdb's
+// helpers.
+// stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
+// stopline-seeker --pieces PID FILE LINE ADDRESS...: prints "ENTRY... / ROW..." for each of findLinePieces().
+// stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
+#include "gdbmi/agent/protocol/agent_frames.h"
+#include "gdbmi/agent/protocol/rewind_protocol.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/debuginfo/code_description.h"
+#include "gdbmi/debuginfo/process_image.h"
+#include "replay/seeker/condition/condition_compiler.h"
+#include "replay/seeker/expression/line_code.h"
+#include "replay/seeker/memory/memory_search.h"
+#include "replay/seeker/path/path_search.h"
+#include "replay/seeker/peek/peek.h"
+#include "replay/seeker/search/seeker.h"
+#include "replay/seeker/verify/memory_digest.h"
+#include "replay/seeker/verify/verifier.h"
+
+#include <csignal>
+#include <cstdio>
+#include <fcntl.h>
+#include <iostream>
+#include <iterator>
+#include <mutex>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/time.h>
+
+namespace {
+
+using namespace stopline;
+using agent::DataHeader;
+
+volatile std::sig_atomic_t progressIsDue = 0;
+
+void sendFrame(agent::Channel channel, std::string_view body) {
+    static std::mutex sending; // worker threads write to the debug log
+    const std::scoped_lock lock(sending);
+    const std::string frame = agent::encodeFrame(channel, {}, body);
+    for (std::string_view rest = frame; !rest.empty();) {
+        const ssize_t sent = ::write(STDIN_FILENO, rest.data(), rest.size());
+        if (sent < 0 && errno != EINTR) {
+            ::_exit(0);
+        }
+        rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
+    }
+}
+
+void sendToAgent(DataHeader header, std::string_view body) {
+    sendFrame(agent::Channel::Data, agent::encodeData(header, body));
+}
+
+void connectDiagnostics(bool log) {
+    // It becomes the error of the query. It is no SearchError, which some searches catch.
+    diagnostics::setAssertionHandler([](const std::string& text) { throw std::logic_error(text); });
+    if (log) {
+        diagnostics::setLogSink([](std::string_view source, std::string_view text) {
+            sendFrame(agent::Channel::Log, diagnostics::encodeLogLine(source, text));
+        });
+    }
+}
+
+/// The timer interrupts waits for a probe.
+void setProgressTimer(bool on) {
+    const timeval period{0, on ? 200'000 : 0};
+    const itimerval timer{period, period};
+    ::setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
+void prepareProcess() {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    for (const char* name : {"DEBUGINFOD_URLS", "LD_PRELOAD"}) {
+        ::unsetenv(name);
+    }
+    ::setenv("PYTHONDONTWRITEBYTECODE", "1", 1);
+    struct sigaction action {};
+    action.sa_handler = [](int) { progressIsDue = 1; };
+    ::sigaction(SIGALRM, &action, nullptr);
+    sigset_t wanted; // the launcher's signals stay blocked, as they are in the agent
+    ::sigemptyset(&wanted);
+    ::sigaddset(&wanted, SIGALRM);
+    ::sigaddset(&wanted, SIGCHLD);
+    ::sigprocmask(SIG_UNBLOCK, &wanted, nullptr);
+}
+
+void reportProgress(const seek::Inquiry& inquiry) {
+    if (inquiry.order.verifier != 0) {
+        return; // the agent kills it to cancel
+    }
+    if (inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
+        throw std::runtime_error("cancelled");
+    }
+    if (progressIsDue != 0) {
+        progressIsDue = 0;
+        sendToAgent({DataHeader::Kind::QueryProgress, inquiry.context.number},
+                    "at event " + std::to_string(inquiry.event) + ", " +
+                        (inquiry.activity.empty() ? std::to_string(inquiry.passes) + " hits so far"
+                                                  : inquiry.activity));
+    }
+}
+
+/// Snapshots give way to the checkpoints of a job that goes on, and end after a while in any case.
+void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
+    constexpr int kLookMs = 250;
+    constexpr int kIdleMs = 120'000;
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    for (int waited = 0; ::poll(&input, 1, kLookMs) <= 0 &&
+                         seeker.trimSnapshots(waited < kIdleMs ? control.spareBytes.load() : 0);) {
+        waited += kLookMs;
+    }
+}
+
+seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& query) {
+    if (query.kind == seek::Query::Kind::Memory || query.kind == seek::Query::Kind::MemoryPlace) {
+        return memory::answerMemoryQuery(inquiry, seeker.search(), query);
+    }
+    return query.kind == seek::Query::Kind::Verify
+               ? verify::Verifier(inquiry, seeker.search(), query).answer()
+           : query.kind == seek::Query::Kind::Digest ? verify::answerDigest(inquiry, query)
+                                                     : seeker.answer(query);
+}
+
+void serve(trace::DataControl& control, const char* gdb) {
+    seek::Inquiry inquiry{control};
+    inquiry.tick = [&inquiry] { reportProgress(inquiry); };
+    inquiry.gdb = gdb;
+    inquiry.publish = [&inquiry](const seek::Answer& part) {
+        sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
+    };
+    seek::Seeker seeker(inquiry, path::PathQueries());
+    if (const char* mode = std::getenv("STOPLINE_CONDITIONS");
+        mode == nullptr || std::string_view(mode) != "gdb") {
+        inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());
+    }
+    agent::FrameReader reader;
+    while (true) {
+        awaitQuery(seeker, control);
+        char buffer[65536];
+        const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
+        if (got <= 0) {
+            return;
+        }
+        reader.append({buffer, static_cast<std::size_t>(got)});
+        for (agent::Frame frame; reader.next(frame);) {
+            const std::size_t used =
+                frame.body.copy(reinterpret_cast<char*>(&inquiry.context), sizeof inquiry.context);
+            const auto query = wire::decode<seek::Query>(std::string_view(frame.body).substr(used));
+            if (!query) {
+                return;
+            }
+            setProgressTimer(true);
+            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
+                        wire::encode(answerQuery(inquiry, seeker, *query)));
+            setProgressTimer(false);
+        }
+    }
+}
+
+int describe(std::span<char*> words) {
+    const debuginfo::LoadedCode code{words[0], words[1], std::strtoull(words[2], nullptr, 10),
+                                     std::strtoull(words[3], nullptr, 10)};
+    std::puts((words.size() == 4 ? debuginfo::describeFrame(code)
+               : words.size() == 7
+                   ? debuginfo::describeStepTargets(code, std::strtoull(words[5], nullptr, 10),
+                                                    static_cast<int>(std::strtol(words[6], nullptr, 10)))
+                   : debuginfo::describeFunctions(code, words[4], words[5]))
+                  .c_str());
+    return 0;
+}
+
+int printPieces(std::span<char*> words) {
+    const auto number = [](const char* word) { return std::strtoull(word, nullptr, 10); };
+    debuginfo::ProcessImage image;
+    image.map(static_cast<int>(number(words[0])));
+    std::vector<std::uint64_t> known;
+    std::ranges::transform(words.subspan(3), std::back_inserter(known), number);
+    try {
+        const std::ostream_iterator<std::uint64_t> out(std::cout, " ");
+        for (const auto& piece :
+             expression::findLinePieces(image, words[1], static_cast<int>(number(words[2])), known)) {
+            std::ranges::copy(piece.entries, out);
+            std::cout << "/ ";
+            std::ranges::copy(piece.rows, out);
+            std::cout << '\n';
+        }
+    } catch (const std::runtime_error& error) {
+        std::cerr << error.what() << '\n';
+        return 1;
+    }
+    return 0;
+}
+
+int servePeek() {
+    prepareProcess();
+    const auto request =
+        wire::decode<peek::Request>(std::string(std::istreambuf_iterator<char>(std::cin), {}));
+    return request && std::cout << wire::encode(peek::answerPeek(*request)) ? 0 : 2;
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+    if ((argc == 6 || argc == 8 || argc == 9) && std::string_view(argv[1]) == "--describe") {
+        return describe({argv + 2, argv + argc});
+    }
+    if (argc >= 6 && std::string_view(argv[1]) == "--pieces") {
+        return printPieces({argv + 2, argv + argc});
+    }
+    if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {
+        return servePeek();
+    }
+    if (argc >= 8 && std::string_view(argv[1]) == "--condition") {
+        std::fputs(condition::compileCondition({argv + 2, argv + argc}).c_str(), stdout);
+        return 0;
+    }
+    const int file =
+        argc == 3 || argc == 4
+            ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(), O_RDWR | O_CLOEXEC)
+            : -1;
+    void* control = ::mmap(nullptr, sizeof(trace::DataControl), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (control == MAP_FAILED) {
+        std::fputs("stopline-seeker is started by stopline-agent.\n", stderr);
+        return 2;
+    }
+    prepareProcess();
+    connectDiagnostics(argc == 4);
+    serve(*static_cast<trace::DataControl*>(control), argv[2]);
+    return 0;
+}

@@ -1,0 +1,33 @@
+// Describes the pause of a checked replay, and finds it again.
+#pragma once
+
+#include "replay/seeker/memory/checked_replay.h"
+#include "replay/seeker/search/history_search.h"
+
+namespace stopline::memory {
+
+using Publish = std::function<void(Problem)>;
+
+/// The instruction of the program's author that has led to the pause: the access itself, or a call.
+[[nodiscard]] Address authorsInstruction(CheckedReplay& replay, const seek::Stack& stack);
+/// Sets the access, its event and its sighting.
+void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& problem);
+/// Sets the block, the offset and the names. Without a block, `address` lies on the stack.
+void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
+                    Problem& problem);
+
+/// What a replay needs to come to the same pause.
+struct Sighting {
+    std::uint64_t firstSegment = 0;
+    translation::Checks checks = translation::Checks::None;
+    Selection selection;
+    std::vector<Carried> received;
+    std::uint64_t calls = 0;
+    Address pc = 0;
+    Address instruction = 0; ///< as by authorsInstruction()
+    auto fields() { return std::tie(firstSegment, checks, selection, received, calls, pc, instruction); }
+};
+/// Counts the visits of the instruction, which names the moment in ordinary replays too.
+[[nodiscard]] seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays);
+
+} // namespace stopline::memory

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/peek_protocol.h"
+
+namespace stopline::peek {
+
+/// Reads a process of this host.
+[[nodiscard]] Answer answerPeek(const Request& request);
+
+} // namespace stopline::peek

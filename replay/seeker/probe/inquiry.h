@@ -1,0 +1,48 @@
+// What all parts of the seeker share while they answer one query.
+#pragma once
+
+#include "gdbmi/agent/protocol/seek_protocol.h"
+#include "replay/seeker/probe/filter_stub.h"
+#include "tracelib/format/control/checkpoint_control.h"
+
+#include <functional>
+#include <set>
+#include <stdexcept>
+
+namespace stopline::seek {
+
+/// The text completes "rank N ...".
+struct SearchError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
+                                              "use a watchpoint, --serial-threads or one thread";
+
+/// A doubt. The probes of the query then wait for no thread.
+inline constexpr const char* kRestlessThread =
+    "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
+    "ended in another iteration; with OpenMP, try --serial-threads";
+
+struct Inquiry {
+    trace::DataControl& control;
+    /// Called often. It reports progress, and throws if the query has been cancelled.
+    std::function<void()> tick = {};
+    QueryContext context = {};
+    std::set<std::string> doubts = {};
+    std::string gdb = {};                            ///< the program
+    FilterWriter writeFilter = {};                   ///< empty: probes stop at each hit
+    bool sawThreads = false;                         ///< in any probe so far
+    std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
+    trace::VerifyOrder order = {};                   ///< for the next probes
+    std::uint64_t mostVisits = UINT64_MAX; ///< at which a probe stops, in the search for a stop in a loop
+    // For the progress report.
+    std::uint64_t event = 0;
+    std::uint64_t passes = 0;
+    std::string activity = {}; ///< in place of the passes
+
+    /// The process that the user sees.
+    [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }
+};
+
+} // namespace stopline::seek

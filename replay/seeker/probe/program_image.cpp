@@ -1,0 +1,220 @@
+#include "replay/seeker/probe/program_image.h"
+
+#include "gdbmi/debuginfo/function_names.h"
+#include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/debuginfo/statements.h"
+#include "replay/seeker/probe/inquiry.h"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace stopline::seek {
+
+namespace {
+
+/// Fortran procedures are named without their module.
+std::string readableName(const std::string& symbol) {
+    const std::string name = debuginfo::readableFunctionName(symbol.substr(0, symbol.find('@', 1)));
+    const std::size_t module = symbol.starts_with("_Q")                    ? name.rfind("::")
+                               : symbol.find("_MOD_") != std::string::npos ? name.find("::")
+                                                                           : std::string::npos;
+    return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
+}
+
+template <typename Map>
+auto* functionIn(Map& functions, Address address) {
+    const auto later = functions.upper_bound(address);
+    return later != functions.begin() && address < std::prev(later)->second.end ? &std::prev(later)->second
+                                                                                : nullptr;
+}
+
+std::vector<Row> rowsOfUnit(const char* directory, std::span<const debuginfo::LineRow> table,
+                            std::set<std::string>& files) {
+    std::vector<Row> rows;
+    std::map<const char*, const std::string*> paths;
+    Row before;
+    bool discriminated = false;
+    for (const debuginfo::LineRow& entry : table) {
+        if (entry.endsSequence || entry.file == nullptr || entry.line == 0) {
+            before = {};
+            continue;
+        }
+        const std::string*& path = paths[entry.file];
+        if (path == nullptr) {
+            path = &*files.insert((std::filesystem::path(directory) / entry.file).lexically_normal()).first;
+        }
+        Row row{entry.address, path, entry.line, entry.statement};
+        discriminated = entry.discriminator != 0 || (discriminated && row.sameLine(before));
+        row.continues = discriminated && row.sameLine(before);
+        rows.push_back(before = row);
+    }
+    return rows;
+}
+
+/// gdb steps over a prologue only if it sets up a frame pointer.
+Address bodyOf(const Function& function, const ProcessMemory& memory) {
+    const bool framed = processor::setsFramePointer(memory.read(function.begin, 16));
+    const auto second = std::find_if(function.rows.begin() + 1, function.rows.end(),
+                                     [](const Row& row) { return row.statement && !row.continues; });
+    return framed && second != function.rows.end() ? second->address : function.begin;
+}
+
+} // namespace
+
+const Row& Function::rowAt(Address address) const {
+    return *std::prev(std::ranges::upper_bound(rows, std::max(address, begin), {}, &Row::address));
+}
+
+std::string Function::name() const {
+    return readableName(symbol);
+}
+
+bool Function::isAuthors() const {
+    return std::ranges::any_of(rows, [](const Row& row) { return !debuginfo::isLibrarySource(*row.file); });
+}
+
+std::vector<Address> Function::addresses(const std::function<bool(const Row&)>& wanted) const {
+    std::vector<Address> found;
+    for (const Row& row : rows) {
+        if (wanted(row)) {
+            found.push_back(row.address);
+        }
+    }
+    return found;
+}
+
+const StackFrame* programFrame(const Stack& stack, std::size_t level) {
+    while (level < stack.size() && stack[level].function == nullptr) {
+        ++level;
+    }
+    return level < stack.size() ? &stack[level] : nullptr;
+}
+
+void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
+                             const std::function<void()>& tick) {
+    std::error_code error;
+    std::set<std::string> own{debuginfo::withoutDeleted(
+        std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).native())};
+    if (std::filesystem::path(*own.begin()).filename().native().starts_with("python3")) {
+        own.clear(); // the interpreter's lines are not the program's
+    }
+    for (const std::string& path : libraries) {
+        own.insert(std::filesystem::canonical(path, error));
+    }
+    for (const std::string& path : m_process.files()) {
+        if (own.contains(path) && !m_read.contains(path)) {
+            readModule(path, ProcessMemory(pid), tick);
+            m_read.insert(path);
+        }
+    }
+}
+
+void ProgramImage::readModule(const std::string& path, const ProcessMemory& memory,
+                              const std::function<void()>& tick) {
+    std::map<Address, Function> functions;
+    for (const auto& [begin, size, name] : m_process.functionsOf(path)) {
+        functions[begin] = {begin, begin + size, begin, name};
+    }
+    m_process.forEachUnit(path, [&](const char* directory, std::span<const debuginfo::LineRow> table) {
+        tick();
+        // Only the first unit that starts a function describes it. Others have discarded copies.
+        Function* function = nullptr;
+        for (const Row& row : rowsOfUnit(directory, table, m_files)) {
+            if (function == nullptr || row.address >= function->end) {
+                const auto found = functions.find(row.address);
+                function = found != functions.end() && found->second.rows.empty() ? &found->second : nullptr;
+            }
+            if (function == nullptr) {
+                continue;
+            }
+            if (function->rows.empty() || function->rows.back().address != row.address) {
+                function->rows.push_back(row);
+            } else if ((row.statement && !row.continues) || !function->rows.back().statement) {
+                function->rows.back() = row;
+            }
+        }
+    });
+    std::erase_if(functions, [](const auto& entry) { return entry.second.rows.empty(); });
+    for (auto& [begin, function] : functions) {
+        function.rows.front().statement = true;
+        function.body = bodyOf(function, memory);
+        if (function.isAuthors()) {
+            std::ranges::copy(function.addresses(&Row::statement), std::back_inserter(m_statements));
+        }
+    }
+    m_functions.merge(functions);
+    std::ranges::sort(m_statements);
+    m_statements.erase(std::unique(m_statements.begin(), m_statements.end()), m_statements.end());
+}
+
+std::vector<Dwfl_Module*> ProgramImage::ownModules() {
+    std::vector<Dwfl_Module*> modules;
+    for (const std::string& path : m_read) {
+        if (Dwfl_Module* module = m_process.withDebugInformation(path)) {
+            modules.push_back(module);
+        }
+    }
+    return modules;
+}
+
+const Function* ProgramImage::functionAt(Address address) const {
+    return functionIn(m_functions, address);
+}
+
+std::string ProgramImage::nameAt(Address address) const {
+    const std::filesystem::path file = m_process.fileAt(address);
+    const std::string symbol = m_process.symbolAt(address);
+    if (!symbol.empty()) {
+        return readableName(symbol);
+    }
+    // libdw gives an anonymous mapping to the file below it.
+    return !file.empty() && m_process.isInSegment(address) ? file.filename().string() : "unknown code";
+}
+
+bool ProgramImage::isFixed(const ProcessMemory& memory, Address address) const {
+    for (const ProcessMemory::Region& region : memory.regions()) {
+        if (region.begin <= address && address < region.end &&
+            region.kind != ProcessMemory::Region::Kind::Heap) {
+            return true;
+        }
+    }
+    return m_process.isInSegment(address);
+}
+
+Module ProgramImage::moduleAt(Address address) const {
+    constexpr std::pair<std::string_view, Module> kPrefixes[] = {{"libstopline", Module::Stopline},
+                                                                 {"ld-linux", Module::Loader},
+                                                                 {"ld-2.", Module::Loader},
+                                                                 {"libm.so", Module::Math},
+                                                                 {"libm-2.", Module::Math},
+                                                                 {"libimf.", Module::Math},
+                                                                 {"libc.so", Module::C},
+                                                                 {"libc-2.", Module::C}};
+    const std::string path = m_process.fileAt(address);
+    const std::string_view name = std::string_view(path).substr(path.rfind('/') + 1);
+    const auto* known =
+        std::ranges::find_if(kPrefixes, [name](const auto& one) { return name.starts_with(one.first); });
+    return known != std::end(kPrefixes) ? known->second : Module::Other;
+}
+
+Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
+    return unwind(tracee, tracee.registers(), most);
+}
+
+Stack ProgramImage::unwind(const Tracee& tracee, const Registers& registers, std::size_t most) {
+    if (m_process.fileAt(registers.pc()).empty()) { // a library that was loaded after the newest checkpoint
+        m_process.map(tracee.pid());
+    }
+    const debuginfo::ThreadState thread{registers.inDwarfOrder(),
+                                        [&tracee](Address address) { return tracee.memory().word(address); }};
+    Stack stack;
+    for (const debuginfo::UnwoundFrame& frame : m_process.unwind(thread, most)) {
+        stack.push_back({frame.pc, frame.code, frame.cfa, functionAt(frame.code)});
+    }
+    if (stack.empty()) {
+        throw SearchError("has a stack that cannot be read: " + debuginfo::ProcessImage::lastError());
+    }
+    return stack;
+}
+
+} // namespace stopline::seek

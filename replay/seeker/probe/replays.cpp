@@ -1,0 +1,206 @@
+#include "replay/seeker/probe/replays.h"
+
+#include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/agent/host/process_census.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/seeker/probe/history_advice.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace stopline::seek {
+
+namespace {
+
+/// The moments at which a snapshot would serve further steps back, and the destination.
+std::vector<Mark> stagesTo(const Mark& moment) {
+    constexpr std::uint64_t kCallsBefore = 8;
+    constexpr std::uint64_t kPassesBefore = 24;
+    std::vector<Mark> stages{{moment.calls - std::min(moment.calls, kCallsBefore)}, {moment.calls}};
+    Mark passed{moment.calls};
+    for (const Hop& hop : moment.hops) {
+        passed = passed.then(hop.trigger, hop.count);
+        if (hop.count > 4 * kPassesBefore) {
+            stages.push_back(passed.back(kPassesBefore));
+        }
+    }
+    stages.push_back(moment.back(1));
+    stages.push_back(moment);
+    return stages;
+}
+
+bool holdsStop(const trace::CheckpointSlot& slot, std::uint64_t stop) {
+    return slot.state.load() == trace::CheckpointSlot::State::Ready && slot.info.stop == stop &&
+           slot.info.afterAssignment != 0;
+}
+
+} // namespace
+
+void Replays::refresh() {
+    m_roots.clear();
+    const bool alone = !m_inquiry.control.descendsFromLive(); // MPI allocates nothing in any of its processes
+    for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
+        const trace::CheckpointInfo& info = slot.info;
+        if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
+            info.kind != trace::CheckpointKind::AtStop && (alone || trace::isHistory(info))) {
+            const std::uint64_t first =
+                info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+            m_roots.push_back({&slot, info, first, alone ? 1 : first + 1});
+        }
+    }
+    std::ranges::sort(
+        m_roots, {}, [](const Root& root) { return std::pair(root.firstSegment, root.info.position.calls); });
+    if (m_roots.empty()) {
+        throw SearchError("has no checkpoints (raise --log-size or --checkpoint-memory)");
+    }
+    m_snapshots.remove_if([](const Snapshot& one) { return agent::hasEnded(one.slot->pid.load()); });
+    std::erase_if(m_assignments, [](const auto& one) { return !holdsStop(*one.second.slot, one.first); });
+}
+
+bool Replays::addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop) {
+    for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
+        if (holdsStop(slot, stop) && !m_assignments.contains(stop)) {
+            m_assignments[stop] = {
+                moment, rootOf(moment.calls).lineage, probe.registers(), {std::shared_ptr<void>(), &slot}};
+            m_snapshots.remove_if([&](const Snapshot& one) { return moment.leadsTo(one.moment); });
+        }
+    }
+    return m_assignments.contains(stop);
+}
+
+std::vector<Mark> Replays::assignments() const {
+    std::vector<Mark> moments;
+    std::ranges::transform(m_assignments, std::back_inserter(moments),
+                           [](const auto& one) { return one.second.moment; });
+    return moments;
+}
+
+const Root& Replays::rootOf(std::uint64_t segment) const {
+    STOPLINE_ASSERT(!m_roots.empty(), "refresh() precedes each query");
+    const auto later = std::ranges::upper_bound(m_roots, segment, {}, &Root::firstSegment);
+    if (later == m_roots.begin()) {
+        throw SearchError("has no history before event " + std::to_string(later->info.event) +
+                          historyAdvice(m_inquiry.control));
+    }
+    return *std::prev(later);
+}
+
+std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
+    const Root& root = rootOf(moment.calls);
+    start = {root.firstSegment};
+    auto best = m_snapshots.end();
+    for (auto one = m_snapshots.begin(); one != m_snapshots.end(); ++one) {
+        if (one->lineage == root.lineage && one->moment.leadsTo(moment) && start.leadsTo(one->moment)) {
+            start = one->moment;
+            best = one;
+        }
+    }
+    for (const auto& [stop, one] : m_assignments) {
+        if (one.moment.leadsTo(moment) && start.leadsTo(one.moment)) {
+            start = one.moment;
+            auto probe = std::make_unique<Probe>(m_inquiry, *one.slot);
+            probe->returnTo(one.registers);
+            return probe;
+        }
+    }
+    if (best != m_snapshots.end()) {
+        m_snapshots.splice(m_snapshots.begin(), m_snapshots, best);
+        auto probe = std::make_unique<Probe>(m_inquiry, *best->slot);
+        probe->returnTo(best->registers);
+        return probe;
+    }
+    auto probe = std::make_unique<Probe>(m_inquiry, *root.slot);
+    if (probe->replay().calls.load() != root.info.position.calls) {
+        throw SearchError("has replaced a checkpoint during the search; pause the job first");
+    }
+    probe->replay().probe.afterCalls = root.firstSegment;
+    if (probe->run({}).kind != Trap::Kind::Library ||
+        probe->replay().probe.trap != trace::ProbeTrap::AfterCall) {
+        probe->fail();
+    }
+    return probe;
+}
+
+bool Replays::trimSnapshots(std::uint64_t bytes) {
+    constexpr int kMostSnapshots = 8;
+    m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
+        return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
+    });
+    return !m_snapshots.empty();
+}
+
+/// Without any snapshot a search would replay from a checkpoint dozens of times, so one may exceed the
+/// budget. Those of the verifier would outlive it when it is killed.
+bool Replays::canAfford(Probe& probe) const {
+    return m_inquiry.order.verifier == 0 &&
+           agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
+               std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
+}
+
+bool Replays::keep(Probe& probe, const Mark& moment) {
+    if (!probe.tracee().hasThreads()) {
+        probe.tracee().adoptThreads(); // a new one may not have had its first stop
+    }
+    if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
+        moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
+        return false;
+    }
+    const auto slot = probe.snapshot();
+    if (slot) {
+        STOPLINE_LOG("snapshot at ", moment.text());
+        m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
+        trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
+    }
+    return slot != nullptr;
+}
+
+std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
+    for (const Hop& hop : moment.hops) {
+        if (hop.trigger.lineage != 0 && hop.trigger.lineage != rootOf(moment.calls).lineage) {
+            throw SearchError("no longer has the checkpoint from which that place was found");
+        }
+    }
+    auto begin = Clock::now();
+    Mark at;
+    auto probe = startBefore(moment, at);
+    STOPLINE_ASSERT(at.leadsTo(moment), "a probe starts on the way to its destination");
+    STOPLINE_LOG("probe ", probe->tracee().pid(), " goes from ", at.text(), " to ", moment.text());
+    m_forkTime = Clock::now() - begin;
+    const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
+    begin = Clock::now();
+    for (const Mark& stage : stagesTo(moment)) {
+        if (at == stage || !at.leadsTo(stage)) {
+            continue;
+        }
+        Walk(*probe, Position::on(at), stage).next();
+        if (probe->replay().ended.load() == trace::PastEnd::Gap) {
+            probe->fail();
+        }
+        at = stage;
+        if (Clock::now() - begin > worthKeeping && keep(*probe, at)) {
+            probe = startBefore(moment, at);
+            begin = Clock::now();
+        }
+    }
+    STOPLINE_ASSERT(at == moment, "the last stage is the destination");
+    m_reached = Clock::now();
+    return probe;
+}
+
+bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
+    constexpr int kForksApart = 20;
+    if (Clock::now() - m_reached < kForksApart * m_forkTime || hit.skimmed || hit.inCall ||
+        probe.tracee().hasThreads() || m_inquiry.control.interval == 0 ||
+        m_inquiry.control.refusal.load() > trace::DataLimit::Budget || !canAfford(probe)) {
+        return false;
+    }
+    probe.tracee().patches().removeAll();
+    m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
+    if (keep(probe, hit.position.at)) {
+        m_snapshots.front().onTheWay = true;
+    }
+    return true;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,68 @@
+#pragma once
+
+#include "replay/seeker/probe/walk.h"
+
+#include <chrono>
+#include <list>
+
+namespace stopline::seek {
+
+/// A periodic checkpoint of the live rank. All replays of its segments descend from it, so they agree on heap
+/// addresses.
+struct Root {
+    trace::CheckpointSlot* slot = nullptr;
+    trace::CheckpointInfo info;
+    std::uint64_t firstSegment = 0;
+    std::uint64_t lineage = 0;
+};
+
+/// Brings probes to moments. It keeps snapshots at those that took long to reach.
+class Replays {
+  public:
+    explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
+    /// For another thread. It knows the same checkpoints, and has no snapshots.
+    Replays(Inquiry& inquiry, const Replays& other)
+        : m_inquiry(inquiry), m_roots(other.m_roots), m_assignments(other.m_assignments) {}
+
+    [[nodiscard]] const trace::DataControl& control() const { return m_inquiry.control; }
+    [[nodiscard]] bool sawThreads() const { return m_inquiry.sawThreads; }
+    /// Call it before each query.
+    void refresh();
+    /// Ends the least recently used snapshots until the others fit. False if none is left.
+    bool trimSnapshots(std::uint64_t bytes);
+    /// Oldest first; not empty.
+    [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
+    [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
+    std::unique_ptr<Probe> reach(const Mark& moment);
+    /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
+    /// need not be counted again. If it returns true, the walk must go on with a new probe.
+    bool keepOnTheWay(Probe& probe, const Hit& hit);
+    /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
+    /// from the checkpoint of that stop. False if there is none.
+    bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
+    /// Those moments, latest first.
+    [[nodiscard]] std::vector<Mark> assignments() const;
+
+  private:
+    struct Snapshot {
+        Mark moment;
+        std::uint64_t lineage;
+        Registers registers;
+        std::shared_ptr<trace::CheckpointSlot> slot;
+        bool onTheWay = false;
+    };
+    using Clock = std::chrono::steady_clock;
+    /// A probe at the latest moment that is kept and leads to `moment`.
+    std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
+    [[nodiscard]] bool canAfford(Probe& probe) const;
+    bool keep(Probe& probe, const Mark& moment);
+
+    Inquiry& m_inquiry;
+    Clock::duration m_forkTime{};
+    Clock::time_point m_reached; ///< the end of the last reach()
+    std::vector<Root> m_roots;
+    std::list<Snapshot> m_snapshots;                                 ///< most recently used first
+    std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,75 @@
+#include "replay/seeker/search/code_map.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
+    auto known = m_instructions.find(address);
+    if (known == m_instructions.end()) {
+        known = m_instructions
+                    .emplace(address,
+                             m_decoder.decode(memory.read(address, processor::kLongestInstruction), address))
+                    .first;
+    }
+    return known->second ? &*known->second : nullptr;
+}
+
+std::vector<const flow::Instruction*> CodeMap::instructionsOf(const ProcessMemory& memory,
+                                                              const Function& function) {
+    std::vector<const flow::Instruction*> all;
+    for (Address address = function.begin; address < function.end;) {
+        if (const flow::Instruction* instruction = at(memory, address)) {
+            address = all.emplace_back(instruction)->next;
+        } else { // a row starts at an instruction
+            const auto row = std::ranges::upper_bound(function.rows, address, {}, &Row::address);
+            address = row != function.rows.end() ? row->address : function.end;
+        }
+    }
+    return all;
+}
+
+std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Function& function) {
+    std::set<Address> starts{function.begin};
+    for (const flow::Instruction* one : instructionsOf(memory, function)) {
+        // An unconditional jump mostly returns from a rare case that the compiler has moved out of the way.
+        if (one->branch == flow::Instruction::Branch::Jump && one->fallsThrough &&
+            one->target() >= function.begin && one->target() <= one->address) {
+            starts.insert({one->target(), one->next});
+        }
+    }
+    starts.erase(function.end);
+    return {starts.begin(), starts.end()};
+}
+
+std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Function& function,
+                                        const std::vector<flow::Part>& registers) {
+    const auto isWanted = [&registers](const flow::Part& written) {
+        return std::ranges::any_of(registers,
+                                   [&written](const flow::Part& one) { return one.overlaps(written); });
+    };
+    std::vector<Address> writers;
+    for (const flow::Instruction* one : instructionsOf(memory, function)) {
+        if (std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)) {
+            writers.push_back(one->address);
+        }
+    }
+    return writers;
+}
+
+Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {
+    const Address size = processor::kLongestInstruction;
+    return m_decoder.callBefore(memory.read(returnAddress - size, size), returnAddress);
+}
+
+Address statementStart(const Function& function, Address code) {
+    const Row& own = function.rowAt(code);
+    const Row* first = &own;
+    while (first != function.rows.data() && first->address > function.body &&
+           std::prev(first)->file == own.file && std::prev(first)->line >= own.line) {
+        --first;
+    }
+    return first->address;
+}
+
+} // namespace stopline::seek

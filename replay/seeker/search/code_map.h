@@ -1,0 +1,32 @@
+#pragma once
+
+#include "replay/seeker/flow/flow.h"
+#include "replay/seeker/probe/program_image.h"
+
+namespace stopline::seek {
+
+/// What the machine code tells without running it. The memory must have no patches.
+class CodeMap {
+  public:
+    /// Null if it cannot be decoded.
+    [[nodiscard]] const flow::Instruction* at(const ProcessMemory& memory, Address address);
+    /// The entry, and the heads and exits of loops. Between two of them its instructions seldom repeat.
+    [[nodiscard]] std::vector<Address> regionStarts(const ProcessMemory& memory, const Function& function);
+    /// The instructions that write to one of these registers.
+    [[nodiscard]] std::vector<Address> writersOf(const ProcessMemory& memory, const Function& function,
+                                                 const std::vector<flow::Part>& registers);
+    /// The call that returns to this address; 0 if there is none.
+    [[nodiscard]] Address callBefore(const ProcessMemory& memory, Address returnAddress);
+    [[nodiscard]] std::vector<const flow::Instruction*> instructionsOf(const ProcessMemory& memory,
+                                                                       const Function& function);
+
+  private:
+    flow::Decoder m_decoder;
+    std::map<Address, std::optional<flow::Instruction>> m_instructions;
+};
+
+/// Where the statement of an instruction starts in code that is not optimised. A statement's later lines
+/// count as part of it.
+[[nodiscard]] Address statementStart(const Function& function, Address code);
+
+} // namespace stopline::seek

@@ -1,0 +1,350 @@
+#include "replay/seeker/search/history_search.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/seeker/probe/history_advice.h"
+#include "replay/seeker/probe/relocation.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::seek {
+
+namespace {
+
+/// A walk that reports only the hits that count.
+class FilteredWalk {
+  public:
+    FilteredWalk(Probe& probe, const Window& window, const Wanted& wanted)
+        : walk(probe, window.from, window.to, wanted.observed), m_probe(probe), m_wanted(wanted) {
+        for (const Trigger& trigger : wanted.observed.others) {
+            changed(trigger);
+        }
+    }
+
+    std::optional<Hit> next() {
+        while (auto hit = walk.next()) {
+            if (changed(hit->trigger) &&
+                (!m_wanted.accepts || hit->threadPc != 0 || m_wanted.accepts(*hit, m_probe))) {
+                return hit;
+            }
+        }
+        return std::nullopt;
+    }
+
+    Walk walk;
+
+  private:
+    bool changed(const Trigger& trigger) {
+        if (!m_wanted.onlyChanges || trigger.kind != Trigger::Kind::Write) {
+            return true;
+        }
+        const std::uint64_t value = m_probe.memory().word(trigger.address, trigger.size);
+        return std::exchange(m_values[trigger.address], value) != value;
+    }
+
+    Probe& m_probe;
+    const Wanted& m_wanted;
+    std::map<Address, std::uint64_t> m_values;
+};
+
+} // namespace
+
+std::vector<Window> HistorySearch::windowsBefore(const Mark& moment) const {
+    std::vector<Window> windows;
+    Mark to = moment;
+    const auto add = [&](const Mark& from) {
+        if (from != to && from.leadsTo(to)) {
+            windows.push_back({Position::on(from), to});
+            to = from;
+        }
+    };
+    const auto extend = [&](const Mark& from) {
+        for (const Mark& assignment : m_replays.assignments()) {
+            if (from.leadsTo(assignment)) {
+                add(assignment);
+            }
+        }
+        add(from);
+    };
+    for (const std::uint64_t occurrences : {1UL, 16UL, 4096UL, UINT64_MAX}) {
+        extend(moment.back(occurrences));
+    }
+    const std::vector<Root>& roots = m_replays.roots();
+    for (auto root = roots.rbegin(); root != roots.rend(); ++root) {
+        for (const std::uint64_t calls : {1, 8, 128}) {
+            if (root->firstSegment + calls < moment.calls) {
+                extend({moment.calls - calls});
+            }
+        }
+        extend({root->firstSegment});
+    }
+    STOPLINE_ASSERT(m_replays.roots().front().firstSegment > moment.calls || to.hops.empty(),
+                    "the windows reach back to the start of a segment");
+    return windows;
+}
+
+bool HistorySearch::carryInto(const Window& window, std::vector<Trigger>& triggers) const {
+    const std::uint64_t lineage = m_replays.rootOf(window.from.at.calls).lineage;
+    std::unique_ptr<Probe> later;
+    std::unique_ptr<Probe> earlier;
+    for (Trigger& trigger : triggers) {
+        if (trigger.lineage == 0 || trigger.lineage == lineage) {
+            continue;
+        }
+        if (!later) {
+            const Mark lastSegment{window.to.calls - 1};
+            later = m_replays.reach(window.to);
+            earlier = m_replays.reach(lastSegment);
+            Walk(*earlier, Position::on(lastSegment), window.to).next();
+        }
+        const auto moved = relocate(later->memory(), earlier->memory(), trigger.address, trigger.size,
+                                    later->registers().sp());
+        if (!moved) {
+            return false;
+        }
+        trigger.address = *moved;
+        trigger.lineage = lineage;
+    }
+    return true;
+}
+
+void HistorySearch::forEach(const Window& window, const Wanted& wanted,
+                            const std::function<bool(const Hit&, Probe&)>& visit) const {
+    const auto probe = m_replays.reach(window.from.at);
+    FilteredWalk walk(*probe, window, wanted);
+    for (auto hit = walk.next(); hit && visit(*hit, *probe);) {
+        hit = walk.next();
+    }
+}
+
+std::optional<Found> HistorySearch::firstIn(Window window, const Wanted& wanted) const {
+    std::optional<Found> first;
+    std::set<Address> shared;
+    {
+        const auto probe = m_replays.reach(window.from.at);
+        FilteredWalk hits(*probe, window, wanted);
+        if (const auto hit = hits.next()) {
+            first = describe(*hit, *probe);
+        }
+        shared.insert(probe->tracee().sharedCode().begin(), probe->tracee().sharedCode().end());
+    }
+    // The walk has stopped observing the code that other threads ran, so an earlier hit may be there.
+    for (const Address address : wanted.observed.code.size() > 1 ? shared : std::set<Address>()) {
+        if (first && !window.from.at.leadsTo(first->moment())) {
+            break;
+        }
+        if (first) {
+            window = {Position::on(window.from.at), first->moment()};
+        }
+        if (auto earlier = firstIn(window, {{{address}}, wanted.accepts})) {
+            first = std::move(earlier);
+        }
+    }
+    return first;
+}
+
+/// Stopping at every line of a loop would be slow. So an address is ignored after a few hits, and the search
+/// starts again from the last hit that was seen. Its address is the rarest, as that of an outer loop, and is
+/// then counted to the end. A loop nest costs the sum of its lengths, not their product.
+std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) const {
+    constexpr int kHitsPerAddress = 4;
+    std::optional<Hit> best;
+    std::set<Address, std::greater<>> shared; // after the exit of a loop, its head need not be counted
+    for (bool complete = false; !complete;) {
+        const Mark start = window.from.at;
+        const auto probe = m_replays.reach(start);
+        FilteredWalk hits(*probe, window, wanted);
+        const Trigger counted =
+            best ? best->trigger
+                 : Trigger::code(wanted.observed.code.size() == 1 ? wanted.observed.code[0] : 0);
+        std::map<Address, int> seen;
+        complete = true;
+        while (auto hit = hits.next()) {
+            if (hit->trigger.kind == Trigger::Kind::Code && hit->trigger != counted &&
+                ++seen[hit->trigger.address] == kHitsPerAddress) {
+                hits.walk.ignore(hit->trigger);
+                complete = false;
+            }
+            if (hit->threadPc == 0) {
+                window.from = hit->position;
+            }
+            best = std::move(hit);
+            if (best->trigger == counted && best->position.at != start &&
+                m_replays.keepOnTheWay(*probe, *best)) {
+                complete = false;
+                break;
+            }
+        }
+        shared.insert(probe->tracee().sharedCode().begin(), probe->tracee().sharedCode().end());
+    }
+    // Code that other threads run too needs a debug register, which only the main thread has.
+    for (const Address address : shared) {
+        Wanted one{{{address}, {}, wanted.observed.skims}, wanted.accepts};
+        one.observed.thread = wanted.observed.thread;
+        if (const auto hit = narrow(window, one)) {
+            best = hit;
+            window.from = hit->position;
+        }
+    }
+    return best;
+}
+
+std::optional<Found> HistorySearch::lastIn(const Window& window, const Wanted& wanted) const {
+    // The last hit is mostly acceptable, and without looking at each the kernel can count them.
+    Wanted any{wanted.observed, {}, wanted.onlyChanges};
+    any.observed.skims = !wanted.onlyChanges;
+    auto hit = narrow(window, any);
+    STOPLINE_LOG("window from ", window.from.at.text(), " to ", window.to.text(), ": ",
+                 hit ? hit->position.at.text() : "no hit");
+    STOPLINE_ASSERT(
+        !hit || (window.from.at.calls <= hit->position.at.calls && hit->position.at.calls <= window.to.calls),
+        "a hit lies in its window");
+    if (hit) {
+        const auto probe = m_replays.reach(hit->position.at);
+        if (!wanted.accepts || hit->threadPc != 0 || wanted.accepts(*hit, *probe)) {
+            return describe(*hit, *probe);
+        }
+        hit = narrow(window, wanted);
+    }
+    return hit ? std::optional(describe(*hit, *m_replays.reach(hit->position.at))) : std::nullopt;
+}
+
+std::optional<Found> HistorySearch::last(const Mark& before, const Wanted& wanted) const {
+    const auto threadAt = [this](const Mark& moment) {
+        return m_replays.reach(moment)->registers().threadPointer();
+    };
+    // The lines of a frame belong to one thread, whichever threads have made the calls meanwhile.
+    const bool isNamed = !before.hops.empty() && before.hops.front().trigger.kind == Trigger::Kind::Thread;
+    const bool keepsThread =
+        (isNamed || (m_replays.sawThreads() && wanted.accepts)) && wanted.observed.others.empty();
+    Address thread = isNamed ? before.hops.front().trigger.address : 0;
+    Wanted own = wanted;
+    for (const Window& window : windowsBefore(before)) {
+        own.observed.thread = 0;
+        if (keepsThread && window.from.at.calls < before.calls && window.from.at.hops.empty()) {
+            thread = thread != 0 ? thread : threadAt(before);
+            if (isNamed || threadAt(window.from.at) != thread) {
+                own.observed.thread = thread;
+            }
+        }
+        if (auto found = lastIn(window, own)) {
+            return found;
+        }
+    }
+    return std::nullopt;
+}
+
+Wanted HistorySearch::inFrame(const StackFrame& frame, std::vector<Address> code) const {
+    return {{std::move(code)}, [this, cfa = frame.cfa](const Hit& hit, Probe& probe) {
+                return hit.trigger.kind != Trigger::Kind::Code ||
+                       m_image.unwind(probe.tracee(), 1).front().cfa >= cfa;
+            }};
+}
+
+Found HistorySearch::lastRow(const Mark& before, const StackFrame& frame) const {
+    if (auto found =
+            last(before, inFrame(frame, frame.function->addresses([](const Row&) { return true; })))) {
+        return *std::move(found);
+    }
+    throw nothingFound("earlier line");
+}
+
+/// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
+/// counting the iterations up to it.
+Mark HistorySearch::throughNeighbour(const Found& write) const {
+    constexpr Address kDistance = 192; // a multiple of common element sizes, and wider than a vector store
+    constexpr int kMostHits = 200;
+    Mark moment = write.moment();
+    if (moment.endsWith(Trigger::Kind::Write)) {
+        std::vector<Trigger> neighbours(2, write.hit.trigger);
+        neighbours[0].address -= kDistance;
+        neighbours[1].address += kDistance;
+        int hits = 0;
+        forEach({Position::on(moment.back(1)), write.moment()}, {{{}, neighbours}},
+                [&](const Hit& hit, Probe& probe) {
+                    // Libraries use the stack differently from replay to replay, which would spoil the count.
+                    if (hit.threadPc != 0 || m_image.functionAt(probe.registers().pc()) == nullptr) {
+                        return false;
+                    }
+                    moment = hit.position.onTo(write.moment());
+                    return ++hits < kMostHits;
+                });
+    }
+    return moment;
+}
+
+Found HistorySearch::rowOfWrite(const Found& write, const StackFrame& frame) const {
+    return lastRow(throughNeighbour(write), frame);
+}
+
+std::vector<Trigger> HistorySearch::watch(const Probe& probe, Address address, std::uint64_t size) const {
+    std::vector<Trigger> triggers = writeTriggers(address, size);
+    for (Trigger& trigger : triggers) {
+        trigger.lineage = m_image.isFixed(probe.memory(), address)
+                              ? 0
+                              : m_replays.rootOf(probe.replay().calls.load()).lineage;
+    }
+    return triggers;
+}
+
+Found HistorySearch::describe(const Hit& hit, Probe& probe) const {
+    return {hit, m_image.unwind(probe.tracee()), probe.event()};
+}
+
+Found HistorySearch::at(const Mark& moment) const {
+    return describe({{}, Position::on(moment)}, *m_replays.reach(moment));
+}
+
+SearchError HistorySearch::nothingFound(const std::string& what) const {
+    const Root& oldest = m_replays.roots().front();
+    return SearchError("has no " + what +
+                       (oldest.firstSegment == 0
+                            ? ""
+                            : " in its history, which starts at event " + std::to_string(oldest.info.event) +
+                                  historyAdvice(m_replays.control())));
+}
+
+Spot spotOf(const Found& found) {
+    Spot spot{found.moment(), found.event, found.stack.front().pc};
+    if (const StackFrame* frame = programFrame(found.stack)) {
+        const Row& row = frame->function->rowAt(frame->code);
+        spot.file = *row.file;
+        spot.line = row.line;
+        spot.function = frame->function->name();
+    }
+    return spot;
+}
+
+Spot authorsSpot(ProgramImage& image, const Found& found) {
+    Spot spot{found.moment(), found.event, found.stack.front().pc};
+    const StackFrame* frame = authorFrame(found.stack);
+    if (frame == nullptr) {
+        spot.function = image.nameAt(spot.pc);
+        return spot;
+    }
+    const Row& row = frame->function->rowAt(frame->code);
+    const auto line = image.files().lineAt(frame->code);
+    const bool known = line && line->line != 0;
+    spot.file = known ? line->file : *row.file;
+    spot.line = known ? line->line : row.line;
+    spot.function = known && !line->callers.empty() ? line->function : frame->function->name();
+    return spot;
+}
+
+const StackFrame* authorFrame(const Stack& stack) {
+    const auto own = std::ranges::find_if(stack, [](const StackFrame& frame) {
+        return frame.function != nullptr && frame.function->isAuthors();
+    });
+    return own != stack.end() ? &*own : programFrame(stack);
+}
+
+const StackFrame* frameHolding(const Stack& stack, Address sp, Address address) {
+    const auto frame =
+        std::ranges::find_if(stack, [address](const StackFrame& one) { return address < one.cfa; });
+    return address >= sp - processor::kRedZone && frame != stack.end() && frame->function != nullptr
+               ? &*frame
+               : nullptr;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,368 @@
+#include "replay/seeker/search/origins/slice.h"
+
+#include "replay/seeker/flow/arithmetic.h"
+
+#include <algorithm>
+#include <sstream>
+
+namespace stopline::seek {
+
+namespace {
+
+using flow::Operation;
+using flow::Part;
+
+bool isIndex(const Slice::Want& want) {
+    return want.leaf.operand.role == Operand::Role::Index;
+}
+
+Slice::Want withPart(Slice::Want want, flow::Location from, flow::Location to) {
+    want.part = want.part.piece(from - want.part.at, to - from);
+    return want;
+}
+
+/// Takes the bytes of `written` out of the wants, and returns them.
+std::vector<Slice::Want> takeOverlaps(std::vector<Slice::Want>& wants, const Part& written) {
+    std::vector<Slice::Want> taken;
+    if (std::ranges::none_of(wants,
+                             [&written](const Slice::Want& one) { return one.part.overlaps(written); })) {
+        return taken;
+    }
+    for (Slice::Want& want : std::exchange(wants, {})) {
+        const flow::Location begin = std::max(want.part.at, written.at);
+        const flow::Location end = std::min(want.part.end(), written.end());
+        if (begin >= end) {
+            wants.push_back(std::move(want));
+            continue;
+        }
+        if (want.part.at < begin) {
+            wants.push_back(withPart(want, want.part.at, begin));
+        }
+        if (end < want.part.end()) {
+            wants.push_back(withPart(want, end, want.part.end()));
+        }
+        taken.push_back(withPart(std::move(want), begin, end));
+    }
+    return taken;
+}
+
+std::string hexText(Address address) {
+    std::ostringstream text;
+    text << std::showbase << std::hex << address;
+    return text.str();
+}
+
+} // namespace
+
+Slice::Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends,
+             bool compares)
+    : m_image(image), m_writable(memory.regions()), m_frames(std::move(frames)), m_ends(std::move(ends)),
+      m_compares(compares) {}
+
+std::vector<Slice::Open> Slice::follow(const InstructionTrace& trace, std::vector<Want> wants) {
+    m_wants = std::move(wants);
+    std::vector<Open> open;
+    for (auto step = trace.steps.rbegin(); step != trace.steps.rend() && !m_wants.empty(); ++step) {
+        step->kind >= Step::Kind::LongCall ? passCall(*step, open) : passInstruction(*step);
+    }
+    Open registers{{}, trace.begin};
+    for (Want& want : std::exchange(m_wants, {})) {
+        if (flow::isRegister(want.part.at) && !isIndex(want)) {
+            registers.wants.push_back(std::move(want));
+        } else if (want.isSpill && !isIndex(want)) {
+            open.push_back({{std::move(want)}, trace.begin});
+        } else {
+            giveUp(want);
+        }
+    }
+    open.push_back(std::move(registers));
+    return open;
+}
+
+void Slice::giveUp(const Want& want) {
+    Leaf leaf = want.leaf;
+    const flow::Location at = leaf.operand.cell.address;
+    if (flow::isRegister(at)) {
+        const auto number = unsigned(
+            (at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) / flow::kRegisterBytes);
+        if (at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at))) {
+            leaf.operand.name = m_image.files().variableInRegister(
+                want.pc, flow::isVector(at) ? processor::kFirstVector + number : number);
+        }
+    }
+    const bool isIntermediate = flow::isRegister(at) || want.isSpill;
+    leaf.operand.atLink = leaf.operand.atLink && !isIntermediate;
+    if ((!isIndex(want) || !isIntermediate) && at != flow::conditionRegister().at) {
+        m_leaves.push_back(std::move(leaf));
+    }
+}
+
+void Slice::noteGap(const std::string& gap) {
+    m_gap = m_gap.empty() ? gap : m_gap;
+}
+
+void Slice::noteStatement(const Step& step) {
+    const Address code = step.frame.code;
+    const Function* function = m_compares && m_noted.insert(code).second ? m_image.functionAt(code) : nullptr;
+    const auto line =
+        function != nullptr && function->isAuthors() ? m_image.files().lineAt(code) : std::nullopt;
+    if (line && std::ranges::none_of(m_statements, [&line](const Spot& one) {
+            return one.line == line->line && one.file == line->file;
+        })) {
+        m_statements.push_back({step.moment, 0, code, line->file, line->line, line->function});
+    }
+    // The line of an accessor in a header is passed over, but it can be the one that has changed.
+    if (const Row* row = line ? &function->rowAt(code) : nullptr;
+        row != nullptr && *row->file != line->file && !row->file->starts_with("/usr/")) {
+        m_statements.push_back({step.moment, 0, code, *row->file, row->line});
+    }
+}
+
+void Slice::passCall(const Step& step, std::vector<Open>& open) {
+    Open results{{}, step.returned, step.inside};
+    for (const Part& result : flow::resultRegisters()) {
+        std::ranges::remove_copy_if(takeOverlaps(m_wants, result), std::back_inserter(results.wants),
+                                    isIndex);
+    }
+    if (step.kind == Step::Kind::LoggedCall) {
+        for (Want& want : results.wants) {
+            want.leaf.operand.role = Operand::Role::Result;
+            want.leaf.operand.name = "result of " + step.name;
+            want.leaf.operand.atLink = false;
+            m_leaves.push_back(std::move(want.leaf));
+        }
+    } else if (!results.wants.empty()) {
+        open.push_back(std::move(results));
+    }
+    // The call may have written to any memory.
+    for (Want& want : takeOverlaps(m_wants, {0, flow::kRegisters})) {
+        if (want.isSpill && !isIndex(want)) {
+            open.push_back({{std::move(want)}, step.returned});
+        } else {
+            giveUp(want);
+        }
+    }
+}
+
+void Slice::passInstruction(const Step& step) {
+    if (step.kind == Step::Kind::Undecodable && !std::ranges::all_of(m_wants, isIndex) &&
+        (m_image.moduleAt(step.frame.code) != Module::C ||
+         std::ranges::any_of(m_wants, [](const Want& one) { return flow::isVector(one.part.at); }))) {
+        noteGap("the instruction at " + hexText(step.frame.code) + " cannot be decoded");
+        std::ranges::for_each(std::exchange(m_wants, {}), [this](const Want& one) { giveUp(one); });
+    }
+    if (m_countingSteps.contains(step.frame.code)) {
+        return;
+    }
+    // All flows of an instruction read before any of them writes.
+    std::vector<std::vector<Want>> taken;
+    taken.reserve(step.flows.size());
+    for (const flow::Flow& one : step.flows) {
+        taken.push_back(takeOverlaps(m_wants, one.to));
+    }
+    for (std::size_t i = taken.size(); i-- > 0;) {
+        ++m_executions;
+        for (const Want& want : taken[i]) {
+            passFlow(step, i, want);
+        }
+    }
+}
+
+void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
+    const flow::Flow& one = step.flows[number];
+    if (one.operation == Operation::Unknown) {
+        if (!isIndex(want)) {
+            noteGap("the instruction " + step.name + " at " + hexText(step.frame.code) + " is not followed");
+        }
+        return;
+    }
+    noteStatement(step);
+    if (m_compares && one.condition.size != 0 && !isIndex(want) &&
+        m_conditions.insert(step.frame.code).second) {
+        push({one.condition, {{Operand::Role::Value, {one.condition.at, {}}, step.moment}}, step.frame.code});
+    }
+    const bool bytewise = one.operation <= Operation::Bitwise;
+    const bool chooses = one.operation == Operation::Minimum || one.operation == Operation::Maximum;
+    if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
+        m_source = step.moment;
+    }
+    if (!m_arguments && (!bytewise || (want.pc == 0 && !flow::isRegister(one.to.at)))) {
+        m_arguments.emplace(m_image.files(), step.frame.code);
+        m_argumentFrame = step.frame.cfa;
+    }
+    if (!isIndex(want) && flow::exceptionOf(one) != 0) {
+        const Function* function = m_image.functionAt(step.frame.code);
+        m_exception =
+            flow::formulaOf(one) +
+            (function != nullptr ? " in line " + std::to_string(function->rowAt(step.frame.code).line) : "");
+    }
+    for (std::size_t i = one.from.size(); i-- > 0;) {
+        const Input input{step.frame.code, number, i};
+        if ((chooses && !m_compares && i != flow::chosenSource(one)) ||
+            (!bytewise && closesCycle(want, input))) {
+            continue;
+        }
+        Want next{bytewise ? one.from[i].piece(want.part.at - one.to.at, want.part.size) : one.from[i],
+                  want.leaf, step.frame.code};
+        Operand& operand = next.leaf.operand;
+        operand = {operand.role,
+                   {next.part.at, next.part.value},
+                   step.moment,
+                   bytewise ? operand.real : one.real && !flow::isGeneral(next.part.at),
+                   operand.copied && one.operation == Operation::Copy};
+        if (!bytewise) {
+            next.leaf.path = std::make_shared<Passage>(
+                Passage{input, one, step.moment, step.next, m_executions, want.leaf.path});
+        }
+        m_ends.contains(input) && !isIndex(want) ? giveUp(next) : request(step, std::move(next));
+    }
+    if (!flow::isRegister(one.to.at) && !want.leaf.path && want.pc == 0) { // the indices of the target
+        request(step, {{one.to.at, 0, one.to.base, one.to.index}, {}, step.frame.code});
+    }
+}
+
+bool Slice::closesCycle(const Want& want, const Input& input) {
+    Cycle cycle;
+    for (auto one = want.leaf.path; one; one = one->later) {
+        cycle.passages.insert(cycle.passages.begin(), one);
+        if (one->input.pc != input.pc || one->input.flow != input.flow) {
+            continue;
+        }
+        const auto isSame = [&one](const Cycle& other) {
+            return other.passages.front()->execution == one->execution;
+        };
+        if (!isIndex(want) && std::ranges::none_of(m_cycles, isSame)) {
+            m_cycles.push_back(std::move(cycle));
+            // A counter is shown as its user has read it.
+            const auto reader = !one->flow.real && one->later ? one->later : one;
+            const Part& carried = reader->flow.from[reader->input.source];
+            Operand operand{
+                Operand::Role::Value, {carried.at, carried.value}, reader->before, reader->flow.real};
+            operand.remark = reader == one ? "from the previous iteration" : "";
+            giveUp({carried, {operand, reader}, reader->input.pc, true});
+            const Part& counter = one->flow.to;
+            if (m_compares && m_cycles.back().passages.size() == 1 && flow::isGeneral(counter.at) &&
+                one->flow.from[one->input.source].at == counter.at) {
+                m_countingSteps.insert(input.pc);
+                push({counter, {{Operand::Role::Value, {counter.at, carried.value}, one->before}}, input.pc});
+            }
+        }
+        return true;
+    }
+    return false;
+}
+
+bool Slice::isArgument(const Step& step, const Want& want) const {
+    const flow::Location at = want.part.at;
+    const Function* function = m_image.functionAt(step.frame.code);
+    const auto number = unsigned((at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) /
+                                 flow::kRegisterBytes);
+    return m_arguments && step.frame.cfa == m_argumentFrame && !isIndex(want) &&
+           at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at)) &&
+           function != nullptr && function->isAuthors() &&
+           m_arguments->occupy(flow::isVector(at) ? processor::kFirstVector + number : number,
+                               step.frame.code);
+}
+
+void Slice::request(const Step& step, Want want) {
+    const Part part = want.part;
+    if (flow::isRegister(part.at)) {
+        if (part.at != flow::generalRegister(processor::kSp)) {
+            isArgument(step, want) ? giveUp(want) : push(std::move(want));
+        }
+        return;
+    }
+    const bool onFrame = part.base == flow::generalRegister(processor::kSp) ||
+                         (part.base == flow::generalRegister(processor::kFramePointer) &&
+                          part.at - step.frame.sp + 128 < step.frame.cfa - step.frame.sp + 256);
+    for (const flow::Location at : {onFrame ? 0 : part.base, part.index}) {
+        if (at != 0) {
+            push({{at, 8}, {{Operand::Role::Index, {at, {}}, step.moment}}, step.frame.code});
+        }
+    }
+    want.isSpill = onFrame && part.index == 0;
+    if (part.size != 0) {
+        if (want.leaf.operand.cell.bytes.empty()) { // part of a long copy
+            want.leaf.operand.cell.bytes.resize(part.size);
+        }
+        requestMemory(step, std::move(want));
+    }
+}
+
+void Slice::requestMemory(const Step& step, Want want) {
+    const Address address = want.part.at;
+    const Function* reader = m_image.functionAt(step.frame.code);
+    if (requestLocal(step, want)) {
+        return;
+    }
+    if (!m_image.files().isInSegment(address)) {
+        // Memory that a library both writes and reads here is its own business.
+        reader == nullptr && !isIndex(want) ? push(std::move(want)) : giveUp(want);
+        return;
+    }
+    const bool constant = std::ranges::none_of(m_writable, [address](const ProcessMemory::Region& region) {
+        return region.begin <= address && address < region.end;
+    });
+    if (reader == nullptr && m_image.files().fileAt(address) == m_image.files().fileAt(step.frame.code) &&
+        (constant || isIndex(want))) {
+        return;
+    }
+    if (constant && !isIndex(want)) {
+        want.leaf.operand.role = Operand::Role::Constant;
+    }
+    giveUp(want);
+}
+
+bool Slice::requestLocal(const Step& step, Want& want) {
+    const Address address = want.part.at;
+    const Activation* frame = &step.frame;
+    while (frame != nullptr && address >= frame->cfa) {
+        frame = frame->caller.get();
+    }
+    if (address < step.frame.sp - processor::kRedZone || frame == nullptr || frame->cfa == UINT64_MAX) {
+        return false;
+    }
+    const Function* function = m_image.functionAt(frame->code);
+    const auto variable =
+        function != nullptr && function->isAuthors()
+            ? m_image.files().localAt({.address = address,
+                                       .code = frame->code,
+                                       .frameAddress = frame->cfa,
+                                       .stackPointer = frame->sp,
+                                       .framePointer = frame->cfa - processor::kFrameRecord})
+            : std::nullopt;
+    const bool hasReturned = std::ranges::none_of(
+        m_frames, [&](const StackFrame& one) { return one.cfa == frame->cfa && one.function == function; });
+    Operand& operand = want.leaf.operand;
+    operand.atLink = !hasReturned;
+    if (!variable || variable->name.starts_with("__") ||
+        (hasReturned && (variable->parameter || isIndex(want)))) {
+        want.isSpill = want.isSpill || hasReturned;
+        push(std::move(want));
+        return true;
+    }
+    const bool isWhole = variable->bytes <= want.part.size;
+    if (!isIndex(want) || (isWhole && variable->values != trace::ValueClass::Raw)) {
+        operand.name =
+            (isWhole ? "" : "part of ") + variable->name + (hasReturned ? " in " + function->name() : "");
+    }
+    operand.real =
+        variable->values != trace::ValueClass::Raw
+            ? variable->values == trace::ValueClass::Real || variable->values == trace::ValueClass::Complex
+            : operand.real;
+    want.isSpill = false;
+    giveUp(want);
+    return true;
+}
+
+void Slice::push(Want want) {
+    const auto same = std::ranges::find_if(m_wants, [&want](const Want& one) {
+        return one.part.at == want.part.at && one.part.size == want.part.size &&
+               isIndex(one) == isIndex(want);
+    });
+    if (same == m_wants.end()) {
+        m_wants.push_back(std::move(want));
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,193 @@
+#include "replay/seeker/search/origins/step_recorder.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+constexpr int kMostIterations = 48;
+
+/// The flows of a call of the math library. Its instructions would be no good, because they look results up
+/// in tables, and return constants for bad arguments.
+std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa) {
+    constexpr Address kOwnStack = 1 << 16;
+    const flow::Location integer = flow::generalRegister(processor::kFirstArgument);
+    const flow::Location candidates[] = {flow::vectorRegister(0), flow::vectorRegister(1),
+                                         flow::vectorRegister(2), flow::vectorRegister(3), integer};
+    std::map<flow::Location, flow::Part> arguments;
+    std::set<flow::Location> overwritten;
+    std::vector<flow::Part> results{{flow::vectorRegister(0), 8},
+                                    {flow::vectorRegister(1), 8},
+                                    {flow::generalRegister(processor::kResult), 8}};
+    for (const Step& step : steps) {
+        for (const flow::Flow& one : step.flows) {
+            for (const flow::Part& source : one.from) {
+                const bool isPointer = source.at == integer && source.size == 8;
+                if (std::ranges::count(candidates, source.at) != 0 && !overwritten.contains(source.at) &&
+                    !isPointer) {
+                    flow::Part& argument = arguments.try_emplace(source.at, source.piece(0, 8)).first->second;
+                    argument = argument.piece(0, std::min(argument.size, source.size));
+                }
+            }
+            if (!flow::isRegister(one.to.at) && cfa - one.to.at - 1 >= kOwnStack) {
+                results.push_back({one.to.at, one.to.size});
+            }
+        }
+        for (const flow::Flow& one : step.flows) {
+            overwritten.insert(one.to.at);
+        }
+    }
+    std::vector<flow::Flow> flows;
+    for (const flow::Part& result : results) {
+        flow::Flow& one = flows.emplace_back(flow::Flow{result, flow::Operation::Other, {}, true});
+        std::ranges::transform(arguments, std::back_inserter(one.from),
+                               [](const auto& entry) { return entry.second; });
+    }
+    return flows;
+}
+
+} // namespace
+
+StepRecorder::StepRecorder(Probe& probe, ProgramImage& image, CodeMap& code, Stack lastStack)
+    : m_probe(probe), m_image(image), m_code(code),
+      m_lastStack(std::move(lastStack)), m_trace{{}, image.unwind(probe.tracee())} {
+    const Stack& stack = m_trace.stack;
+    m_calls.push_back({stack.back().cfa});
+    for (std::size_t outer = stack.size() - 1; outer > 0; --outer) {
+        const Activation caller{stack[outer].code, stack[outer - 1].cfa, stack[outer].cfa,
+                                m_calls.back().caller};
+        m_calls.push_back({stack[outer - 1].cfa, stack[outer].pc, std::make_shared<Activation>(caller)});
+    }
+}
+
+Module StepRecorder::moduleAt(Address pc) {
+    const auto [known, isNew] = m_modules.try_emplace(pc >> 12);
+    return isNew ? known->second = m_image.moduleAt(pc) : known->second;
+}
+
+bool StepRecorder::mayLeaveOut(const Call& call) const {
+    const auto lasts =
+        std::ranges::adjacent_find(m_lastStack, [&call](const StackFrame& inner, const StackFrame& outer) {
+            return inner.cfa == call.cfa && outer.pc == call.returnAddress;
+        });
+    return call.step && lasts == m_lastStack.end();
+}
+
+bool StepRecorder::isTooLong(const Call& call) const {
+    constexpr std::uint64_t kBudget = 8000;
+    const std::uint64_t most = m_executed < kBudget || call.math ? 2000 : 60;
+    return (call.loops > kMostIterations && !call.math) || m_executed - call.executedBefore > most;
+}
+
+void StepRecorder::leaveReturnedCalls() {
+    std::vector<Step>& steps = m_trace.steps;
+    for (; m_calls.size() > 1 && m_calls.back().cfa <= m_probe.registers().sp(); m_calls.pop_back()) {
+        if (const Call& call = m_calls.back(); call.math && call.step) {
+            const std::size_t first = *call.step;
+            steps[first].flows = mathFlows(std::span(steps).subspan(first + 1), call.cfa);
+            steps[first].kind = Step::Kind::MathCall;
+            steps.resize(first + 1);
+        }
+    }
+}
+
+std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
+    m_trace.begin = from.at;
+    for (std::optional<Position> position = from; position;) {
+        Walk walk(m_probe, *std::exchange(position, std::nullopt), to, {.everyInstruction = true});
+        while (auto hit = walk.next()) {
+            leaveReturnedCalls();
+            const Module module = moduleAt(hit->trigger.address);
+            Call& call = m_calls.back();
+            call.math = call.math || module == Module::Math;
+            // The loader's own calls look symbols up. Its first function preserves the arguments.
+            const bool looksUp =
+                module == Module::Loader && call.step && moduleAt(call.returnAddress) == module;
+            if (looksUp || (module == Module::Stopline && m_calls.size() > 1) ||
+                (isTooLong(call) && mayLeaveOut(call))) {
+                position = leaveOutCall(*hit, to, module);
+                break;
+            }
+            if (call.loops > kMostIterations && !call.math) {
+                return hit;
+            }
+            if (const flow::Instruction* instruction = addStep(*hit);
+                instruction != nullptr && instruction->repeated) {
+                position = runTo(instruction->next, 0, hit->position, to);
+                break;
+            }
+        }
+    }
+    leaveReturnedCalls();
+    return std::nullopt;
+}
+
+const flow::Instruction* StepRecorder::addStep(const Hit& hit) {
+    const Address pc = hit.trigger.address;
+    const Address sp = m_probe.registers().sp();
+    Call& call = m_calls.back();
+    if (!m_trace.steps.empty()) {
+        const Activation& before = m_trace.steps.back().frame;
+        call.loops += before.cfa == call.cfa && pc <= before.code ? 1 : 0;
+    }
+    ++m_executed;
+    Step& step = m_trace.steps.emplace_back(
+        Step{Step::Kind::Instruction, hit.position.at, {pc, sp, call.cfa, call.caller}});
+    const flow::Instruction* instruction = m_code.at(m_probe.memory(), pc);
+    const bool matters = moduleAt(pc) != Module::Loader;
+    if (instruction == nullptr) {
+        step.kind = matters ? Step::Kind::Undecodable : step.kind;
+        return nullptr;
+    }
+    step.next = instruction->next;
+    step.name = instruction->name;
+    if (matters) {
+        step.flows = flow::flowsOf(*instruction, m_probe.tracee().machine());
+    }
+    if (instruction->branch == flow::Instruction::Branch::Call) {
+        m_calls.push_back({sp, instruction->next, std::make_shared<Activation>(step.frame),
+                           m_trace.steps.size() - 1, m_executed});
+    }
+    return instruction;
+}
+
+std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Mark& to, Module module) {
+    // A segment starts deep inside the library.
+    while (m_calls.size() > 2 && !m_calls.back().step &&
+           moduleAt(m_calls.back().returnAddress) == Module::Stopline) {
+        m_calls.pop_back();
+    }
+    const Call call = m_calls.back();
+    m_calls.pop_back();
+    const Stack stack = module == Module::Stopline ? m_image.unwind(m_probe.tracee()) : Stack();
+    const auto entry = std::ranges::find(stack, call.cfa, &StackFrame::cfa);
+    std::vector<Step>& steps = m_trace.steps;
+    if (call.step) {
+        steps.resize(*call.step + 1);
+    } else {
+        steps.push_back({Step::Kind::LoggedCall, hit.position.at, *call.caller, call.returnAddress});
+    }
+    auto after = runTo(call.returnAddress, call.cfa, hit.position, to);
+    if (module != Module::Loader) {
+        Step& step = steps.back();
+        step.kind = module == Module::Stopline ? Step::Kind::LoggedCall : Step::Kind::LongCall;
+        step.flows.clear();
+        step.name = m_image.nameAt(entry != stack.end() ? entry->code : hit.trigger.address);
+        step.returned = after ? after->at : to;
+        step.inside = hit.trigger.address;
+    }
+    return after;
+}
+
+std::optional<Position> StepRecorder::runTo(Address pc, Address sp, const Position& from, const Mark& to) {
+    Walk walk(m_probe, from, to, {{pc}});
+    while (const auto hit = walk.next()) {
+        if (m_probe.registers().sp() >= sp) {
+            return hit->position;
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace stopline::seek

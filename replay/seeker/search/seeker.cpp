@@ -1,0 +1,197 @@
+#include "replay/seeker/search/seeker.h"
+
+#include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/seeker/probe/relocation.h"
+#include "replay/seeker/search/gdb_helper.h"
+#include "replay/seeker/search/origins/block_search.h"
+#include "replay/seeker/search/origins/instruction_inputs.h"
+#include "replay/seeker/search/origins/nan_search.h"
+#include "replay/seeker/search/origins/origin_search.h"
+#include "replay/seeker/search/stops/breakpoint_search.h"
+#include "replay/seeker/search/stops/output_search.h"
+#include "replay/seeker/search/stops/python_search.h"
+#include "replay/seeker/search/stops/reverse_stepper.h"
+#include "replay/seeker/search/stops/stop_resolver.h"
+#include "replay/seeker/search/stops/thread_search.h"
+#include "replay/seeker/search/values/register_search.h"
+#include "replay/seeker/search/values/visit_search.h"
+
+namespace stopline::seek {
+
+namespace {
+
+Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, const Mark& stop) {
+    using enum Query::Kind;
+    if (const PythonSearch python(search); python.present() && python.covers(search.at(stop).stack)) {
+        return kind == Step ? python.step(stop) : kind == Next ? python.next(stop) : python.finish(stop);
+    }
+    const ReverseStepper stepper(search);
+    const Mark from = ThreadSearch(inquiry, search).inOwnThread(stop);
+    return kind == Finish ? authorsSpot(search.image(), stepper.finish(from))
+           : kind == Step ? spotOf(stepper.step(from))
+                          : stepper.nextOverInlined(from);
+}
+
+} // namespace
+
+Answer Seeker::answer(const Query& query) {
+    Answer result;
+    m_inquiry.doubts.clear();
+    m_inquiry.passes = 0;
+    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ", query.mark.text());
+    try {
+        m_inquiry.tick();
+        perform(query, result);
+    } catch (const SearchError& error) {
+        result.error = error.what();
+    } catch (const std::exception& error) {
+        result.error = std::string("cannot be searched: ") + error.what();
+    }
+    // The thread pool of NumPy's BLAS is no reason for doubt.
+    if (m_inquiry.doubts.contains(kSeveralThreads) &&
+        PythonSearch::hasOneThread(m_inquiry.shown() != 0 ? m_inquiry.shown()
+                                                          : m_replays.roots().back().slot->pid.load())) {
+        m_inquiry.doubts.erase(kSeveralThreads);
+    }
+    result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
+    STOPLINE_LOG("answer ", m_inquiry.context.number, " after ", m_inquiry.passes, " hits: ",
+                 result.error.empty()
+                     ? diagnostics::joinText(result.spot.moment.text(), ", line ", result.spot.line, ", ",
+                                             result.links.size(), " links")
+                     : result.error);
+    for (const std::string& doubt : result.doubts) {
+        STOPLINE_LOG("doubt: ", doubt);
+    }
+    return result;
+}
+
+Address Seeker::translate(Address address, int from, int to) {
+    const ProcessMemory source(from);
+    return m_image.isFixed(source, address)
+               ? address
+               : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
+}
+
+void Seeker::takeCheckpoint(const Query& query) {
+    const Mark moment = resolveStop(m_inquiry, m_search, query.mark);
+    const bool inWorker = !query.mark.pending().empty() && query.mark.stops.back().thread.pointer != 0;
+    if (inWorker && m_inquiry.doubts.size() != m_inquiry.doubts.count(kSeveralThreads)) {
+        throw SearchError("cannot tell its stop from other visits in a replay");
+    }
+    const auto probe = m_replays.reach(moment);
+    probe->catchUp(query.mark.calls);
+    // The past process enters the call, and so gets to its event.
+    if (inWorker && probe->event() < query.nearEvent && !probe->bringMainThreadToCall(query.mark.calls + 1)) {
+        throw SearchError("does not come to the call beside its stop in a replay");
+    }
+    probe->publishCheckpoint(query.stop);
+}
+
+void Seeker::perform(const Query& query, Answer& result) {
+    using Kind = Query::Kind;
+    const QueryContext& context = m_inquiry.context;
+    m_replays.refresh();
+    // A checkpoint has no breakpoints in its code, and outlives the rank.
+    const int newest = m_replays.roots().back().slot->pid.load();
+    m_image.map(newest);
+    if ((query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) ||
+        query.kind == Kind::Block) {
+        m_image.readLines(newest, query.libraries, m_inquiry.tick);
+    }
+    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
+    switch (query.kind) {
+    case Kind::Step:
+    case Kind::Next:
+    case Kind::Finish:
+        result.spot = stepBack(m_inquiry, m_search, query.kind, stop());
+        break;
+    case Kind::Continue:
+        findLastHit(m_inquiry, m_search, stop(), query.sites, result);
+        break;
+    case Kind::Origin:
+    case Kind::SentOrigin:
+    case Kind::SentValue: {
+        OriginSearch origin(m_inquiry, m_search, result, query.term, query.compares);
+        query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
+                                   : origin.startAt(query.sent, query.cell.bytes);
+        if (query.kind != Kind::SentValue) {
+            origin.follow();
+        }
+        break;
+    }
+    case Kind::WindowOrigin:
+        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
+            .followInWindow(query.window, query.cell.bytes);
+        break;
+    case Kind::Operand:
+        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
+            .followOperand(query.mark, query.cell);
+        break;
+    case Kind::Nans:
+        NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
+            return !query.mark.pending().empty() && query.mark.isTraceable() ? stop()
+                                                                             : Mark::endOf(context.end.calls);
+        });
+        break;
+    case Kind::Operation:
+        OriginSearch(m_inquiry, m_search, result).explainException(query.mark);
+        break;
+    case Kind::LastValues:
+        answerAboutRegisters(m_inquiry, m_search, query, result);
+        break;
+    case Kind::Evaluate:
+        result.spot.moment = stop();
+        result.data =
+            askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment), "calls.evaluate", query.text);
+        break;
+    case Kind::Payload:
+        result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)
+                           .payload(query.sent.edge);
+        break;
+    case Kind::Stack: {
+        const CallLog log(m_inquiry, m_replays);
+        const ReplayedCall call = ReplayedCall::atEvent(m_replays, log, query.sent.event);
+        for (const StackFrame& frame : m_image.unwind(call.probe().tracee())) {
+            result.stack.push_back(frame.code + 1);
+        }
+        break;
+    }
+    case Kind::Output:
+        result.spot = findOutput(m_inquiry, m_search, query);
+        break;
+    case Kind::LastLine:
+        result.spot = PythonSearch(m_search).present()
+                          ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
+                          : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
+        break;
+    case Kind::Checkpoint:
+        takeCheckpoint(query);
+        break;
+    case Kind::Visits:
+        findVisits(m_inquiry, m_search, query, result);
+        break;
+    case Kind::Instruction:
+        explainInstruction(m_inquiry, m_search, query, result);
+        break;
+    case Kind::Path:
+        m_answerPath(m_inquiry, m_search, query, result);
+        break;
+    case Kind::Block:
+        findBlock(m_inquiry, m_search, stop(), query, result);
+        break;
+    case Kind::ReadLog: // the agent answers it
+    case Kind::Verify:
+    case Kind::Digest:
+    case Kind::Memory:
+    case Kind::MemoryPlace:
+        break;
+    case Kind::ToLive:
+        result.address = translate(query.cell.address, context.past, context.live);
+        break;
+    case Kind::ToPast:
+        result.address = translate(query.cell.address, context.live, context.past);
+        break;
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "replay/seeker/search/history_search.h"
+
+namespace stopline::seek {
+
+/// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
+class Seeker {
+  public:
+    using Extension = std::function<void(Inquiry&, const HistorySearch&, const Query&, Answer&)>;
+
+    /// Paths need translated code, which lies in a higher layer.
+    Seeker(Inquiry& inquiry, Extension answerPath)
+        : m_inquiry(inquiry), m_answerPath(std::move(answerPath)) {}
+
+    Answer answer(const Query& query);
+    [[nodiscard]] const HistorySearch& search() const { return m_search; }
+    bool trimSnapshots(std::uint64_t bytes) { return m_replays.trimSnapshots(bytes); }
+
+  private:
+    void perform(const Query& query, Answer& result);
+    void takeCheckpoint(const Query& query);
+    [[nodiscard]] Address translate(Address address, int from, int to);
+
+    Inquiry& m_inquiry;
+    Extension m_answerPath;
+    Replays m_replays{m_inquiry};
+    ProgramImage m_image;
+    HistorySearch m_search{m_replays, m_image};
+};
+
+} // namespace stopline::seek

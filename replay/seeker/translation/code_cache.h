@@ -1,0 +1,126 @@
+// Runs a probe on an instrumented copy of its code. The folder of the processor implements this file.
+// See resources/docs/internals/memory.md.
+#pragma once
+
+#include "gdbmi/base/processor/registers.h"
+#include "replay/seeker/probe/process_memory.h"
+#include "tracelib/format/control/memory_control.h"
+
+#include <map>
+#include <memory>
+#include <set>
+
+namespace stopline::translation {
+
+using processor::Registers;
+using seek::Address;
+
+enum class Checks : std::uint8_t {
+    None,
+    Bounds,     ///< of accesses, by the shadow
+    UnsetReads, ///< loads of trace::kUnsetByte
+};
+
+enum class CodeKind : std::uint8_t {
+    Unchecked,
+    Libc, ///< only its stores and the arguments of some functions are checked
+    Library,
+    Own, ///< it has source lines
+};
+
+struct CodeFacts {
+    CodeKind kind = CodeKind::Library;
+    bool late =
+        false; ///< it was loaded after the checkpoint, so it can be unloaded or lie elsewhere next time
+    Address function = 0; ///< the entry of the function around it, if its frames are filled
+    Address end = 0;      ///< these facts hold up to here
+    bool hasFramePointer = false;
+};
+
+/// A thread notes the number when it comes to an instruction, or leaves a conditional branch.
+struct Record {
+    enum class When : std::uint8_t { Before, Taken, NotTaken };
+    When when = When::Before;
+    std::uint16_t number = 0;
+};
+/// The word at kFreeRecords counts down to the index of the latest number. At 0 the thread raises an alarm.
+inline constexpr Address kFreeRecords = machine::kMemoryAreaBegin;
+inline constexpr Address kRecords = kFreeRecords + 8;
+inline constexpr std::uint64_t kMostRecords = std::uint64_t{1} << 25;
+
+struct Plan {
+    Checks checks = Checks::None;
+    Address counted = 0; ///< the instruction whose visits each thread counts
+    /// With these, only one thread may run in the cache. The threads that it creates leave it.
+    std::multimap<Address, Record> records = {};
+    std::set<Address> entries = {}; ///< they get only one translation, so a breakpoint can count their visits
+};
+
+/// One probe, as the cache needs it.
+struct Host {
+    const seek::ProcessMemory* memory = nullptr;
+    std::function<CodeFacts(Address)> factsAt;
+    std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
+};
+
+/// A check that has failed. The instruction has not been executed yet.
+struct Alarm {
+    Address address = 0;
+    std::uint64_t bytes = 0; ///< can be machine::kWholeString
+    bool writes = false;
+    bool isArgument = false;  ///< of a function that is being entered
+    bool mayOverread = false; ///< a wide load, which correct code lets reach into the rest of an aligned word
+    CodeKind code = CodeKind::Own;
+    Address site = 0;
+};
+
+struct Served {
+    enum class Kind : std::uint8_t {
+        Foreign, ///< the trap is not the cache's
+        Done,    ///< the thread can go on with the changed registers
+        Alarm,   ///< it can go on too
+        Untranslatable,
+    };
+    Kind kind = Kind::Done;
+    Alarm alarm = {};
+};
+
+/// Why this processor cannot run translated code; empty if it can.
+[[nodiscard]] std::string missingFeature();
+
+/// Code is translated when a thread first comes near it. The cache serves the probes of one checkpoint in
+/// turn.
+class CodeCache {
+  public:
+    CodeCache(const trace::MemoryControl& control, Plan plan);
+    ~CodeCache();
+    CodeCache(const CodeCache&) = delete;
+    CodeCache& operator=(const CodeCache&) = delete;
+
+    /// Copies the code so far into a new probe.
+    void install(Host host);
+    /// The translation of one of Plan::entries. It reaches the probe with the next enter().
+    [[nodiscard]] Address entryOf(Address source);
+    /// Moves a stopped thread into the cache.
+    void enter(Registers& registers);
+    /// For a thread that has executed a breakpoint instruction.
+    Served serve(Registers& registers);
+    /// In this probe, the check raises no further alarm.
+    void silence(const Alarm& alarm);
+
+    [[nodiscard]] static bool holds(Address pc) {
+        return pc - machine::kCodeCacheBegin < machine::kCodeCacheBytes;
+    }
+    /// The registers that the thread would have without translation, at an alarm, a trap or a fault.
+    [[nodiscard]] Registers original(const Registers& registers) const;
+    /// The functions with filled frames that have been translated.
+    [[nodiscard]] std::vector<Address> filledFunctions() const;
+    /// The number of translated instructions whose accesses could not be decoded.
+    [[nodiscard]] std::uint64_t uncheckedInstructions() const;
+
+  private:
+    class State;
+    std::unique_ptr<State> m_state;
+};
+
+} // namespace stopline::translation

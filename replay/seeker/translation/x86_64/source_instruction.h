@@ -1,0 +1,68 @@
+// An instruction of the program, with the facts that its translation needs. The encoding supplies everything
+// that a correct copy depends on. Capstone, which lacks newer instructions, only supplies what the checks
+// need.
+#pragma once
+
+#include "replay/seeker/flow/instruction.h"
+#include "replay/seeker/translation/x86_64/assembler.h"
+
+namespace stopline::translation {
+
+struct SourceInstruction {
+    enum class Flow : std::uint8_t {
+        Plain,
+        Branch,      ///< by the condition in the opcode
+        CountBranch, ///< loop and jrcxz, which have no long form
+        SystemCall,
+        // These do not fall through.
+        Jump,
+        Call,
+        IndirectJump,
+        IndirectCall,
+        Return,
+        Halt,
+        Unknown,
+    };
+    enum class Flags : std::uint8_t { Kept, Read, Replaced };
+
+    std::uint64_t address = 0;
+    std::string bytes;
+    Flow flow = Flow::Unknown;
+    Flags flags = Flags::Read;
+    std::uint64_t target = 0; ///< of a direct branch; of a return: the bytes that it pops
+
+    std::size_t opcodeOffset = 0; ///< of the first byte after the legacy prefixes and REX
+    std::size_t modRmOffset = 0;  ///< 0: none
+    int opcode = 0;               ///< with 0x100 for the two-byte map; -1: it is in another map or has VEX
+    bool wide = false;
+    bool repeats = false;
+    bool shortOperand = false;
+    Register reg = NoRegister;    ///< the fields of the encoding, which can also name vector registers
+    Register source = NoRegister; ///< VEX.vvvv
+    Register direct = NoRegister; ///< in place of `memory`
+    std::optional<MemoryOperand> memory;
+    std::uint16_t usedRegisters = 0; ///< one bit for each that it may name
+    bool namesHighByte = false;      ///< so it cannot take a REX prefix
+
+    // Of the access to `memory`.
+    std::uint64_t accessBytes = 0; ///< 0: there is none that can be checked
+    bool undecoded = false;
+    bool reads = false;
+    bool writes = false;
+    bool assumesNoAlignment = false;
+
+    /// `code` starts with it.
+    [[nodiscard]] static SourceInstruction decode(const flow::Decoder& decoder, std::string_view code,
+                                                  std::uint64_t address);
+    [[nodiscard]] std::uint64_t next() const { return address + bytes.size(); }
+    [[nodiscard]] bool fallsThrough() const { return flow < Flow::Jump; }
+    /// The signed number in its last bytes.
+    [[nodiscard]] std::int64_t immediate(std::size_t size) const;
+    /// The same instruction, with its relative operand at the address in a register.
+    [[nodiscard]] std::string basedOn(Register base) const;
+};
+
+/// An upper bound for the stack that a function uses below its return address; 0 if it keeps nothing there.
+[[nodiscard]] std::uint64_t frameBytesOf(std::string_view function);
+
+} // namespace stopline::translation

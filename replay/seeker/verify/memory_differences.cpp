@@ -1,0 +1,133 @@
+#include "replay/seeker/verify/memory_differences.h"
+
+#include <algorithm>
+#include <set>
+
+namespace stopline::verify {
+
+namespace {
+
+std::uint8_t byteOf(std::uint64_t word, unsigned number) {
+    return std::uint8_t(word >> 8 * number);
+}
+
+/// Small variables can share a word, so the size tells roots apart.
+std::pair<Address, std::uint64_t> keyOfObject(const Object& object) {
+    return {object.live, object.parent == Object::kNone ? object.size : 0};
+}
+
+} // namespace
+
+MemoryDifferences::MemoryDifferences(ProcessView& live, ProcessView& replayed, std::vector<Root> roots,
+                                     UnstableMemory& unstable, std::function<void()> tick)
+    : m_live(live), m_roots(std::move(roots)), m_tick(std::move(tick)) {
+    constexpr std::size_t kMostSamples = 4096;
+    Entry current;
+    RangeSet locks = usedLocksOf(replayed);
+    const auto differs = [&](const Object& object, std::uint64_t offset, std::uint64_t one,
+                             std::uint64_t other) {
+        unsigned mask = 0;
+        for (unsigned i = 0; i < 8; ++i) {
+            if (byteOf(one, i) != byteOf(other, i) && !unstable.holds(object.live + offset + i) &&
+                !locks.holds(object.replayed + offset + i)) {
+                mask |= 1U << i;
+                ++m_byteCounts[byteOf(other, i)];
+            }
+        }
+        if (mask != 0) {
+            current.masks.resize((object.size + 7) / 8);
+            current.masks[offset / 8] = std::uint8_t(mask);
+            if (++current.words <= kMostSamples) {
+                current.samples[offset / 8] = other;
+            }
+        }
+    };
+    const auto completed = [&](std::size_t number, const Object& object) {
+        current.object = number;
+        const auto key = keyOfObject(object);
+        if (const auto before = m_entries.find(key); current.words == 0 && object.parent != Object::kNone) {
+            m_entries.erase(key);
+        } else if (current.words != 0 &&
+                   (before == m_entries.end() || current.words < before->second.words)) {
+            m_entries[key] = std::move(current);
+        }
+        current = {};
+    };
+    PairedWalk walk(live, replayed, m_roots, {differs, completed, m_tick});
+    m_objects = walk.run();
+    m_comparedBytes = walk.comparedBytes();
+}
+
+std::uint8_t MemoryDifferences::rarestByte() const {
+    constexpr std::ptrdiff_t kFirst = 0xa1; // as numbers of any type, these are unusual but finite
+    constexpr std::ptrdiff_t kEnd = 0xbf;
+    return std::uint8_t(std::min_element(m_byteCounts.begin() + kFirst, m_byteCounts.begin() + kEnd) -
+                        m_byteCounts.begin());
+}
+
+void MemoryDifferences::excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill) {
+    std::set<std::pair<Address, std::uint64_t>> reached;
+    const auto differs = [&](const Object& object, std::uint64_t offset, std::uint64_t, std::uint64_t value) {
+        const auto found = m_entries.find(keyOfObject(object));
+        if (found == m_entries.end() || offset / 8 >= found->second.masks.size()) {
+            return;
+        }
+        std::uint8_t& mask = found->second.masks[offset / 8];
+        const bool differed = mask != 0;
+        for (unsigned i = 0; i < 8; ++i) {
+            mask &= std::uint8_t(byteOf(value, i) == fill ? ~(1U << i) : ~0U);
+        }
+        found->second.words -= differed && mask == 0 ? 1 : 0;
+    };
+    const auto completed = [&](std::size_t, const Object& object) {
+        if (m_entries.contains(keyOfObject(object))) {
+            reached.insert(keyOfObject(object));
+        }
+    };
+    PairedWalk walk(m_live, filled, roots, {differs, completed, m_tick});
+    std::unordered_map<Address, Address> counterparts;
+    for (const Object& object : walk.run()) {
+        counterparts.emplace(object.live, object.replayed);
+    }
+    // A block does not count if only an unset pointer has led to it.
+    const auto hangsOnUnset = [&](std::size_t number) {
+        for (; m_objects[number].parent != Object::kNone; number = m_objects[number].parent) {
+            const Object& parent = m_objects[m_objects[number].parent];
+            if (const auto found = counterparts.find(parent.live); found != counterparts.end()) {
+                return filled.space.read(found->second + m_objects[number].slot - parent.live, 8) ==
+                       std::string(8, char(fill));
+            }
+        }
+        return false;
+    };
+    std::erase_if(m_entries, [&](const auto& one) {
+        return one.second.words == 0 || (!reached.contains(one.first) && hangsOnUnset(one.second.object));
+    });
+}
+
+bool MemoryDifferences::areCounters() const {
+    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
+    for (const auto& [key, entry] : m_entries) {
+        for (std::size_t word = 0; word < entry.masks.size(); ++word) {
+            const auto sample = entry.masks[word] != 0 ? entry.samples.find(word) : entry.samples.end();
+            if (entry.masks[word] != 0 &&
+                (sample == entry.samples.end() ||
+                 ((sample->second | m_live.space.word(key.first + 8 * word)) & kHighBytes) != 0)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+std::vector<const MemoryDifferences::Entry*> MemoryDifferences::entries() const {
+    std::vector<const Entry*> all;
+    all.reserve(m_entries.size());
+    for (const auto& [key, entry] : m_entries) {
+        all.push_back(&entry);
+    }
+    std::ranges::sort(all, {}, &Entry::object);
+    return all;
+}
+
+} // namespace stopline::verify

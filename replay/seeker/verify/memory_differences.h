@@ -1,0 +1,45 @@
+#pragma once
+
+#include "replay/seeker/verify/paired_walk.h"
+#include "replay/seeker/verify/unstable_memory.h"
+
+namespace stopline::verify {
+
+/// The bytes in which a replay differs from the live process.
+class MemoryDifferences {
+  public:
+    struct Entry {
+        std::size_t object = 0;
+        std::vector<std::uint8_t> masks;                ///< for each word, a bit for each differing byte
+        std::uint64_t words = 0;                        ///< that differ
+        std::map<std::uint64_t, std::uint64_t> samples; ///< the replay's first such words, by number
+    };
+
+    MemoryDifferences(ProcessView& live, ProcessView& replayed, std::vector<Root> roots,
+                      UnstableMemory& unstable, std::function<void()> tick);
+
+    /// A value for unset bytes that the differing ones have least often.
+    [[nodiscard]] std::uint8_t rarestByte() const;
+    /// Forgets the bytes that are unset in another replay, which has filled such memory with `fill`.
+    void excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill);
+
+    /// All differing words hold small whole numbers on both sides.
+    [[nodiscard]] bool areCounters() const;
+    /// In the order of the walk.
+    [[nodiscard]] std::vector<const Entry*> entries() const;
+    [[nodiscard]] const std::deque<Object>& objects() const { return m_objects; }
+    [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
+    [[nodiscard]] std::uint64_t comparedBytes() const { return m_comparedBytes; }
+
+  private:
+    ProcessView& m_live;
+    std::vector<Root> m_roots;
+    std::function<void()> m_tick;
+    std::deque<Object> m_objects;
+    /// By the live address and size of the object. Of a block with several counterparts, the closest counts.
+    std::map<std::pair<Address, std::uint64_t>, Entry> m_entries;
+    std::array<std::uint64_t, 256> m_byteCounts{};
+    std::uint64_t m_comparedBytes = 0;
+};
+
+} // namespace stopline::verify
