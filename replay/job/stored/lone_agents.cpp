@@ -14,9 +14,9 @@ class LoneAgent : public QProcess {
     LoneAgent& operator=(const LoneAgent&) = delete;
 
     ~LoneAgent() override {
-        constexpr int kPatienceMs = 5000;
+        constexpr int kEndPatienceMs = 5000;
         terminate();
-        waitForFinished(kPatienceMs);
+        waitForFinished(kEndPatienceMs);
     }
 };
 
