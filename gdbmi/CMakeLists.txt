@@ -27,3 +27,15 @@ target_link_options(stopline-agent PRIVATE LINKER:--as-needed)
 if(NOT STOPLINE_SANITIZE)
     target_link_options(stopline-agent PRIVATE -static-libstdc++ -static-libgcc)
 endif()
+
+# The agent finds gdb's helpers beside itself.
+file(GLOB_RECURSE gdb_scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/gdb/python gdb/python/*.py)
+foreach(script IN LISTS gdb_scripts)
+    set(copy ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${script})
+    add_custom_command(OUTPUT ${copy} DEPENDS gdb/python/${script}
+        COMMAND ${CMAKE_COMMAND} -E copy ${CMAKE_CURRENT_SOURCE_DIR}/gdb/python/${script} ${copy} VERBATIM)
+    list(APPEND gdb_script_copies ${copy})
+endforeach()
+add_custom_target(stopline_gdb_helpers ALL DEPENDS ${gdb_script_copies})
+add_dependencies(stopline_environment stopline_gdb_helpers)
+install(DIRECTORY gdb/python/ DESTINATION ${STOPLINE_PRIVATE_DIR} PATTERN __pycache__ EXCLUDE)

@@ -31,10 +31,3 @@ add_custom_target(stopline_demo ALL DEPENDS ${demo_outputs})
 # The window finds a source file beside its program.
 install(PROGRAMS ${demo_outputs} DESTINATION ${STOPLINE_PRIVATE_DIR}/demo)
 install(DIRECTORY demo DESTINATION ${STOPLINE_PRIVATE_DIR})
-
-# The agent finds gdb's helper scripts beside itself.
-file(GLOB gdb_scripts CONFIGURE_DEPENDS gdb/*.py gdb/${STOPLINE_PROCESSOR}/*.py)
-foreach(script IN LISTS gdb_scripts)
-    configure_file(${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ COPYONLY)
-endforeach()
-install(FILES ${gdb_scripts} DESTINATION ${STOPLINE_PRIVATE_DIR})

@@ -21,7 +21,7 @@ class CLanguage final : public Language {
             return;
         }
         addPending(in.gdb, 1);
-        mi::callHelper(in.gdb, in.scope, "fortran.qualify", {expression},
+        mi::callHelper(in.gdb, in.scope, "evaluation.qualify", {expression},
                        [=](const Result<QJsonValue>& found) {
                            addPending(in.gdb, -1);
                            handler(found ? found.value().toString() : expression);

@@ -81,7 +81,7 @@ class FortranLanguage final : public Language {
             handler(expression);
             return;
         }
-        mi::callHelper(in.gdb, in.scope, "fortran.qualify", {expression},
+        mi::callHelper(in.gdb, in.scope, "evaluation.qualify", {expression},
                        [=](const Result<QJsonValue>& found) {
                            const bool failed = !found && found.error().code != ErrorCode::Unavailable;
                            handler(failed  ? Result<QString>(found.error())

@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(sys.argv[1])
-CHECKED = ["gdbmi", "replay", "viewer", "app", "resources/gdb"]
+CHECKED = ["gdbmi", "replay", "viewer", "app"]
 COMMENT = re.compile(r'''("(?:\\.|[^"\\\n])*")|//.*|(?:^|\s)#\s.*''')
 SPECIFIC = re.compile(r"""
     \b(?:[re][abcd]x|[re][sd]i|[re][sb]p|rip|r(?:8|9|1[0-5])|eflags|orig_rax|[fg]s_base|[xyz]mm\d+|mxcsr)\b

@@ -68,7 +68,9 @@ class Assignment:
             with_lines = [frame for frame in frames() if frame.find_sal().line > 0]
             if with_lines:
                 with_lines[min(self.frame, len(with_lines) - 1)].select()
-            with __import__("stopline_edits").breakpoints_off() if "(" in self.expression else nullcontext():
+            from stopline_gdb.values.edits import breakpoints_off
+
+            with breakpoints_off() if "(" in self.expression else nullcontext():
                 gdb.parse_and_eval(self.expression)
             gdb.selected_inferior().write_memory(self.flag, b"\1")
             self.report("")

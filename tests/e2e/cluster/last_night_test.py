@@ -25,6 +25,7 @@ class Tests(unittest.TestCase):
         for pattern in ("stopline", "stopline-*", "libstopline-*", "*.py"):
             for file in (BUILD / "bin").glob(pattern):
                 shutil.copy(file, SHARED / "bin")
+        shutil.copytree(BUILD / "bin/stopline_gdb", SHARED / "bin/stopline_gdb")
         os.chown(HOME, USER.pw_uid, USER.pw_gid)
         os.chdir(HOME)
         # With twice the demo's work, the run outlasts 20 saved stretches even where forks are slow.

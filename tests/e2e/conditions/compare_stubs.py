@@ -6,11 +6,11 @@ from pathlib import Path
 
 import gdb
 
-import stopline_ptrace as ptrace
-import stopline_stub_frame as machine
-import stopline_stubs as stubs
-from stopline_compiling import compile_stubs
-from stopline_processor import VECTOR_SET
+from stopline_gdb.machine import ptrace
+from stopline_gdb.machine import stub_frame as machine
+from stopline_gdb.patching import stubs
+from stopline_gdb.patching.compiling import compile_stubs
+from stopline_gdb.machine.processor import VECTOR_SET
 
 C_VALUES = """k u big x f i sum seen cell->small cell->port cell->weight cell->colour GREEN cell->history[i]
     cell[0].history[u%3] cell->next->weight (cell->next==0) grid[u%4][1] grid[1][k]""".split()

@@ -4,8 +4,8 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "resources/gdb"))
-from stopline_assignments import Source  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[3] / "gdbmi/gdb/python"))
+from stopline_gdb.source.assignments import Source  # noqa: E402
 
 
 def in_c(text: str, pointer: bool = False) -> bool:

@@ -4,9 +4,9 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "resources/gdb"))
-from stopline_declarations import Procedure, actual_argument  # noqa: E402
-from stopline_statements import assigns, references, statement_at, tokens  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[3] / "gdbmi/gdb/python"))
+from stopline_gdb.source.declarations import Procedure, actual_argument  # noqa: E402
+from stopline_gdb.source.statements import assigns, references, statement_at, tokens  # noqa: E402
 
 PROCEDURE = """subroutine sweep(n, low, u, &
                  v, w)

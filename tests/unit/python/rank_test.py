@@ -14,7 +14,7 @@ from rank_scripts import load
 
 def ask(function: str, *arguments: Any, uncaught: int = 0) -> Any:
     """Level 1 is the caller's frame. The result, or the error's text."""
-    script = load("resources/gdb/stopline_python_rank.py")
+    script = load("gdbmi/gdb/python/stopline_gdb/python/rank.py")
     saved = sys.stdout, sys.stderr, sys.getrecursionlimit()
     try:
         reply = script.answer(getattr(script, function), 0 if uncaught else threading.get_ident(), uncaught, *arguments)

@@ -4,7 +4,7 @@ import unittest
 
 from rank_scripts import load
 
-SCRIPT = load("resources/gdb/stopline_python_source.py")
+SCRIPT = load("gdbmi/gdb/python/stopline_gdb/python/syntax.py")
 SOURCE = '''\
 # comment
 class Box:

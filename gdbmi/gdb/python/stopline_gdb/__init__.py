@@ -1,0 +1,1 @@
+"""Stopline's helpers in gdb. See resources/docs/internals/processes.md."""

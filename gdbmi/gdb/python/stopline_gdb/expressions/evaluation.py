@@ -1,0 +1,157 @@
+"""The evaluation of the user's expressions."""
+import contextlib
+import re
+from typing import Any, Iterator, List
+
+import gdb  # type: ignore
+
+from stopline_gdb.expressions.modules import modules
+from stopline_gdb.expressions.slices import Reader
+from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.source.statements import assigns, closing, masked, tokens
+
+# Strings and dotted operators, or a name that is neither a component nor qualified.
+_TOKEN = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|(?<![\w%$])(?<!::)([A-Za-z]\w*)\b(?!::)""")
+_SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])([A-Za-z][\w%]*)\s*\(""")
+# gdb's parser takes these for its own words, even where the program has a variable of that name.
+_RESERVED = {"abs", "allocated", "associated", "ceiling", "cmplx", "double", "floor", "kind", "lbound", "loc", "mod",
+             "modulo", "precision", "rank", "shape", "single", "size", "sizeof", "ubound"}
+_unwinders: List[bool] = []  # empty until they have been loaded
+_remembered: List[List[Any]] = []
+
+
+def _qualified(match: Any) -> str:
+    name = (match[1] or "").lower()
+    if not name or gdb.lookup_symbol(name)[0] is not None:
+        return str(match[0])
+    choices = [f"{module}::{name}" for module, names in modules().items() if name in names]
+    if len(choices) > 1:
+        raise ValueError(f"{name} is ambiguous. Write {' or '.join(choices)}.")
+    return choices[0] if choices else str(match[0])
+
+
+def _check_subscripted(match: Any) -> str:
+    """gdb aborts if it subscripts an array whose descriptor the compiler has optimised out."""
+    name = match[1]
+    if name and not match.string[:match.start()].rstrip().endswith("%"):
+        try:
+            value = gdb.parse_and_eval(name)
+        except gdb.error:
+            return ""
+        kind = value.type.strip_typedefs()
+        if kind.code == gdb.TYPE_CODE_ARRAY and kind.dynamic and value.address is None:
+            raise ValueError(f"The array {name} is optimised out here. Look at it in the caller, or compile with -O0.")
+    return ""
+
+
+def load_unwinders() -> None:
+    """The variables of an OpenMP region are found through libgomp's frames. A condition must not load symbols."""
+    if not _unwinders and gdb.selected_thread() is not None and not gdb.selected_thread().is_running():
+        _unwinders.append(True)
+        with contextlib.suppress(gdb.error):
+            if "libgomp" in gdb.execute("info sharedlibrary", to_string=True):
+                selected = gdb.selected_frame()
+                gdb.execute(r"sharedlibrary /lib\(gomp\|c\|m\|pthread\)[-.]", to_string=True)
+                selected.select()
+
+
+def frame_locals() -> Any:
+    """The selected frame's locals.Locals."""
+    from stopline_gdb.expressions.locals import Locals
+
+    frame = gdb.selected_frame()
+    known = next((found for other, found in _remembered[-1] if other == frame), None) if _remembered else None
+    if known is None:
+        known = Locals(READER)
+        if _remembered:
+            _remembered[-1].append((frame, known))
+    return known
+
+
+@contextlib.contextmanager
+def remembering() -> Iterator[None]:
+    """The process stays where it is meanwhile."""
+    _remembered.append(_remembered[-1] if _remembered else [])
+    try:
+        yield
+    finally:
+        _remembered.pop()
+
+
+def _is_hidden_variable(name: str) -> bool:
+    symbol = gdb.lookup_symbol(name)[0] if name in _RESERVED else None
+    return symbol is not None and not symbol.is_function
+
+
+def _recovered(text: str, own: Any) -> str:
+    """Replaces the names that need `own` by $_stopline_local(). $pc binds a variable object of gdb to its frame."""
+    for match in _TOKEN.finditer(text):
+        name, rest = (match[1] or "").lower(), text[match.end():].lstrip()
+        start = f"{text[:match.start()]}$_stopline_local('{name}', $pc"
+        subscripts = masked(rest[1:closing(rest, 0)]).replace("::", "") if rest.startswith("(") else ""
+        is_hidden = _is_hidden_variable(name)
+        is_array = bool(name) and (own.array(name) if is_hidden else own.replaced_array(name)) is not None
+        if is_array and subscripts and ":" not in subscripts:
+            return f"{start}, {_recovered(rest[1:], own)}"
+        if is_array or (is_hidden and not subscripts) or (name and own.scalar(name) is not None):
+            return f"{start}{', .true.' if is_array and subscripts else ''}){_recovered(rest, own)}"
+    return text
+
+
+def in_region() -> bool:
+    return gdb.selected_thread() is not None and "._omp_fn." in (gdb.selected_frame().name() or "")
+
+
+def _recovered_in_c(text: str) -> str:
+    """Outside OpenMP regions, gdb finds all that can be found."""
+    words = tokens(text) if in_region() else []
+    own = frame_locals() if words else None
+    for position, word in enumerate(words):
+        if own is not None and word.isidentifier() and words[position - 1:position] not in (["."], ["->"]):
+            name = "this" if gdb.lookup_symbol(word)[1] else word
+            if own.scalar(name) is not None:
+                words[position] = f'$_stopline_local("{name}", $pc)' + (f"->{word}" if name != word else "")
+    return " ".join(words) if any(word.startswith("$_stopline_local(") for word in words) else text
+
+
+def _followed(value: Any) -> Any:
+    is_reference = value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF)
+    return value.referenced_value() if is_reference else value
+
+
+def local(name: Any, _frame: Any, *subscripts: Any) -> Any:
+    """$_stopline_local(NAME, $pc, SUBSCRIPTS). The subscript .true. announces a section."""
+    own, text = frame_locals(), str(name).strip("'\"")
+    for_section = len(subscripts) == 1 and subscripts[0].type.code == gdb.TYPE_CODE_BOOL
+    if not subscripts or for_section:
+        return own.value(text, for_section)
+    array = own.array(text)
+    if array is None:
+        raise ValueError(f"There is no array {text} here.")
+    return array.shape().element([int(_followed(one)) for one in subscripts])
+
+
+def qualify(expression: str) -> str:
+    """The expression as gdb can evaluate it in the selected frame, in any language."""
+    if not in_fortran():
+        from stopline_gdb.expressions.accessors import expand
+
+        return _recovered_in_c(expand(expression))
+    qualified = _TOKEN.sub(_qualified, expression)
+    qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
+    _SUBSCRIPTED.sub(_check_subscripted, qualified)
+    return qualified
+
+
+def refuse_assignment(text: str) -> None:
+    if assigns(text, in_fortran()):
+        raise ValueError(f"{text} would change the program. Leave out assignments and increments.")
+
+
+def evaluate(expression: str) -> Any:
+    """The value in the selected frame, in any language. References are followed."""
+    with remembering():
+        return _followed(gdb.parse_and_eval(qualify(expression)))
+
+
+READER = Reader(evaluate, frame_locals)

@@ -1,0 +1,156 @@
+"""The variables of a frame in optimised code and in OpenMP regions, above all in Fortran.
+
+gdb loses those that depend on a register at the start of the call. It can also take wrong array bounds, or abort.
+"""
+import contextlib
+import re
+from typing import Any, Dict, Iterator, List, Optional, Tuple
+
+import gdb  # type: ignore
+
+from stopline_gdb.expressions.shapes import REFERENCES, ArrayVariable, element_type, value_at
+from stopline_gdb.expressions.slices import Reader
+from stopline_gdb.frames.activations import ENTRY_VALUE, Activation, Lost, load
+from stopline_gdb.frames.dwarf import Description, frame_at
+from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.procedures import argument_in_caller, block_of, function_block
+
+
+def _needs_help(block: Any) -> bool:
+    function = function_block(block)
+    if function is None:
+        return False
+    producer = function.function.symtab.producer or ""
+    is_optimised = re.findall(r" -O(\S*)", producer)[-1:] not in ([], ["0"])
+    return producer.startswith("GNU") and (is_optimised or "._omp_fn." in function.function.name)
+
+
+def _depends_on_entry(variable: Description) -> bool:
+    return any(code == ENTRY_VALUE for code, _ in variable["location"] or ())
+
+
+def _is_passed_by_reference(variable: Description) -> bool:
+    return [code for code, _ in variable["location"] or ()] == [ENTRY_VALUE]
+
+
+def _is_local(symbol: Any) -> bool:
+    return bool(symbol.needs_frame or symbol.is_argument or symbol.addr_class == gdb.SYMBOL_LOC_OPTIMIZED_OUT)
+
+
+def may_recover(address: int, names: List[str]) -> bool:
+    """One of the names may need this module at a breakpoint."""
+    block = gdb.block_for_pc(address)
+    found = frame_at(address) if _needs_help(block) else None
+    if found is None:
+        return False
+    plain = {one["name"] for one in found["variables"] if not one["array"] and not _depends_on_entry(one)}
+    symbols = (gdb.lookup_symbol(name, block)[0] for name in names if name not in plain)
+    return any(symbol is not None and _is_local(symbol) for symbol in symbols)
+
+
+class Locals:
+    """Those of the selected frame, at one moment."""
+
+    def __init__(self, reader: Reader) -> None:
+        self._reader = reader
+        self._frame = gdb.selected_frame()
+        self._block = block_of(self._frame)
+        self._call = Activation(self._frame)
+
+    @property
+    def replaces_gdb(self) -> bool:
+        return _needs_help(self._block) and bool(self._call.description["symbol"])
+
+    def _shared(self) -> Iterator[Tuple[Activation, Description]]:
+        """The arguments and arrays of the procedures around an OpenMP region. A scalar may be private."""
+        host = self._call.host() if self._call.depth == 0 else None
+        while host is not None:
+            yield from ((host, one) for one in host.description["variables"]
+                        if one["depth"] == host.depth and (one["argument"] or one["array"]))
+            host = host.host()
+
+    def names(self) -> List[Tuple[str, bool]]:
+        """Each with whether it is an argument. Those come first."""
+        found: Dict[str, bool] = {}
+        block = self._block
+        while block is not None and not block.is_static:
+            for symbol in block:
+                if symbol.is_variable or symbol.is_constant or _is_local(symbol):
+                    found.setdefault(symbol.name, symbol.is_argument)
+            block = None if block.function else block.superblock
+        for _, entry in reversed(list(self._shared())):
+            found.setdefault(entry["name"], entry["argument"])
+        written = (one for one in found.items() if re.fullmatch(r"[A-Za-z]\w*", one[0]))
+        return sorted(written, key=lambda one: not one[1])
+
+    def _find(self, name: str) -> Iterator[Tuple[Activation, Description, Any]]:
+        """The variable in this call, or else in those around its region."""
+        symbol = gdb.lookup_symbol(name, self._block)[0] if self._block is not None else None
+        is_array = symbol is not None and symbol.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY
+        if (symbol is not None and not _is_local(symbol)) or not (is_array or _needs_help(self._block)):
+            return
+        own = [one for one in self._call.description["variables"]
+               if one["depth"] == self._call.depth and one["name"] == name]
+        if own and symbol is not None:
+            yield self._call, own[0], symbol
+            return
+        for host, entry in self._shared():
+            symbol = gdb.lookup_symbol(name, gdb.block_for_pc(host.code))[0] if entry["name"] == name else None
+            if symbol is not None:
+                yield host, entry, symbol
+
+    def array(self, name: str) -> Optional[ArrayVariable]:
+        for owner, entry, symbol in self._find(name):
+            is_known = entry["array"] and element_type(symbol.type).sizeof > 0
+            return ArrayVariable(self._reader, owner, entry, symbol.type, self.replaces_gdb) if is_known else None
+        return None
+
+    def replaced_array(self, name: str) -> Optional[ArrayVariable]:
+        """One that must not be left to gdb. gdb 13 gets a negative stride wrong in any code."""
+        found = self.array(name)
+        with contextlib.suppress(ValueError):
+            if found is not None and (self.replaces_gdb or any(one.stride < 0 for one in found.shape().dimensions)):
+                return found
+        return None
+
+    def scalar(self, name: str) -> Any:
+        """The value of a variable that gdb cannot find, or else None."""
+        for owner, entry, symbol in self._find(name) if self.replaces_gdb else ():
+            # In Fortran, gdb shows a reference as its address.
+            is_reference = in_fortran() and symbol.type.strip_typedefs().code in REFERENCES
+            if entry["array"] or (owner is self._call and not is_reference and not _depends_on_entry(entry)):
+                return None
+            with contextlib.suppress(Lost):
+                place, kind = owner.place(entry["location"]), symbol.type
+                value = value_at(place.address, kind) if place.address else gdb.Value(load(place, kind.sizeof), kind)
+                return value.referenced_value() if kind.strip_typedefs().code in REFERENCES else value
+            # Only an argument that is passed by reference is the same as the actual one.
+            if entry["argument"] and in_fortran() and _is_passed_by_reference(entry):
+                with contextlib.suppress(Lost), argument_in_caller(owner, name, False) as argument:
+                    value = self._reader.evaluate(argument)
+                    return value if value.address is not None and value.type.sizeof == symbol.type.sizeof else None
+        return None
+
+    def value(self, name: str, for_section: bool = False) -> Any:
+        """Of any variable in scope."""
+        array = self.replaced_array(name) if in_fortran() else None
+        value = self.scalar(name) if array is None else array.value(for_section)
+        return self._frame.read_var(name, self._block) if value is None else value
+
+    def row(self, name: str, argument: bool) -> Dict[str, Any]:
+        """For the list of variables. One that cannot be read has the reason as its value."""
+        kind, composite = "", False
+        try:
+            array = self.array(name)
+            kind = array.type_text() if array is not None else str(gdb.lookup_symbol(name, self._block)[0].type)
+            value = self.value(name)
+            if value.type.strip_typedefs().code in REFERENCES and not value.is_optimized_out:
+                value = value.referenced_value()
+            composite = value.type.strip_typedefs().code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_STRUCT)
+            kind = str(value.type)
+            text = str(value)
+        except Lost:
+            text = "<optimized out>"
+        except (RuntimeError, ValueError, OverflowError, AttributeError) as error:  # gdb.error is a RuntimeError
+            text = "<" + re.split(r"\.\s|\.$|\n", str(error))[0] + ">"
+        return {"name": name, "type": kind, "value": text, "argument": argument, "composite": composite}

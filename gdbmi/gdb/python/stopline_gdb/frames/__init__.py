@@ -1,0 +1,1 @@
+"""Stack frames and their debug information."""

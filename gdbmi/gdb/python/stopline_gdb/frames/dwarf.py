@@ -1,0 +1,86 @@
+"""Debug information that gdb hides from Python. The seeker reads it; see gdbmi/debuginfo/code_description.h."""
+import functools
+import json
+import os
+import re
+from typing import Any, Dict, List, Optional
+
+import gdb  # type: ignore
+
+Description = Dict[str, Any]
+
+SEEKER = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../stopline-seeker"))
+_SECONDS = 15
+
+
+def objfile_at(address: int) -> Any:
+    symtab = gdb.find_pc_line(address).symtab
+    return symtab.objfile if symtab is not None else None
+
+
+@functools.lru_cache(maxsize=None)
+def _text_of(library: Optional[str]) -> Optional[int]:
+    place = f" in {re.escape(library)}" if library else ""
+    found = re.search(rf"^\s*(0x\w+) - 0x\w+ is \.text{place}$", gdb.execute("info files", to_string=True), re.M)
+    return int(found[1], 16) if found else None
+
+
+def _run_seeker(*words: Any) -> Optional[str]:
+    import subprocess  # only optimised code pays for it
+
+    try:
+        return os.fsdecode(subprocess.run([SEEKER, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                                          stderr=subprocess.DEVNULL, timeout=_SECONDS, check=True).stdout)
+    except (OSError, subprocess.SubprocessError):
+        return None
+
+
+@functools.lru_cache(maxsize=256)
+def _ask(address: int, *question: str) -> Any:
+    objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
+    if objfile is None or text is None:
+        return None
+    # The second path leads to the running build after a rebuild.
+    for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if objfile.build_id else 1]:
+        reply = _run_seeker("--describe", path, objfile.build_id or "", text, address, *question)
+        if reply is None:
+            return None
+        found = json.loads(reply)
+        if found is not None:
+            return found
+    return None
+
+
+def _forget(_event: Any) -> None:
+    _text_of.cache_clear()
+    _ask.cache_clear()
+
+
+gdb.events.clear_objfiles.connect(_forget)
+
+
+def frame_at(address: int) -> Optional[Description]:
+    return _ask(address)  # type: ignore
+
+
+def functions_named(address: int, name: str, owner: str) -> List[Description]:
+    return _ask(address, name, owner) or []
+
+
+def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
+    return _ask(address, "steps", str(depth), str(line))  # type: ignore
+
+
+def pieces_in_do_loops(file: str, line: int, known: List[int]) -> List[List[List[int]]]:
+    """The entries and all rows of each piece of code that executes an optimised Fortran line in a DO loop."""
+    reply = _run_seeker("--pieces", gdb.selected_inferior().pid, file, line, *known) or ""
+    return [[list(map(int, half.split())) for half in piece.split("/")] for piece in reply.splitlines()]
+
+
+def code_of(frame: Any) -> int:
+    """An address inside the frame's current instruction."""
+    callee = frame.newer()
+    while callee is not None and callee.type() == gdb.INLINE_FRAME:
+        callee = callee.newer()
+    has_called = callee is not None and callee.type() in (gdb.NORMAL_FRAME, gdb.TAILCALL_FRAME)
+    return max(int(frame.pc()) - has_called, 0)

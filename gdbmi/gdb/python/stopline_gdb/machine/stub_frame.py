@@ -1,0 +1,2 @@
+"""Selects the module of this name for the processor."""
+from stopline_gdb.machine.x86_64.stub_frame import *  # noqa: F401,F403

@@ -1,0 +1,1 @@
+"""Conditions that run in the rank."""

@@ -1,0 +1,1 @@
+"""gdb's part in the searches of replays."""

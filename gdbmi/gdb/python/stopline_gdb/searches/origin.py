@@ -1,0 +1,136 @@
+"""The memory of an expression, and the names of a statement's operands."""
+import re
+from typing import Any, Dict, List, Optional
+
+import gdb  # type: ignore
+
+from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
+from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.searches.names import names_of
+from stopline_gdb.source import statements
+from stopline_gdb.stops.breakpoints import C_SIZES, PLAIN_MEMORY
+from stopline_gdb.values import arrays
+
+Cell = Dict[str, Any]
+
+_KINDS = {gdb.TYPE_CODE_FLT: "real", gdb.TYPE_CODE_COMPLEX: "complex", gdb.TYPE_CODE_PTR: "pointer",
+          gdb.TYPE_CODE_INT: "signed", gdb.TYPE_CODE_CHAR: "signed", gdb.TYPE_CODE_BOOL: "signed",
+          gdb.TYPE_CODE_ENUM: "signed"}
+_OWNERS = re.compile(r"std::(__cxx11::)?(vector|valarray|basic_string|unique_ptr|shared_ptr|weak_ptr)<")
+
+
+def _cell(text: str, address: int, size: int, kind: str) -> Cell:
+    data = bytes(gdb.selected_inferior().read_memory(address, size))
+    return {"text": text, "address": address, "bytes": data.hex(), "kind": kind}
+
+
+def _kind(kind: Any) -> str:
+    name = _KINDS.get(kind.code, "")
+    return "unsigned" if name == "signed" and "unsigned" in str(kind) else name
+
+
+def is_scalar(value: Any) -> bool:
+    return value.type.strip_typedefs().code in _KINDS
+
+
+def cell_of(text: str, value: Any) -> Cell:
+    if not is_scalar(value):
+        raise ValueError(f"{text} is not a number or a pointer. Name one element or member.")
+    if value.address is None:
+        raise ValueError(f"{text} is not in memory. Name a variable, an element or a member.")
+    kind = value.type.strip_typedefs()
+    return _cell(text, int(value.address), kind.sizeof, _kind(kind))
+
+
+def read(text: str) -> Any:
+    """Evaluates without changing the process."""
+    refuse_assignment(text)
+    allowed = gdb.parameter("may-call-functions")
+    gdb.execute("set may-call-functions off")
+    try:
+        return evaluate(text)
+    except gdb.error:
+        if not text.endswith("]"):
+            raise
+        return arrays.element(text)  # operator[] of a std::vector
+    finally:
+        gdb.execute(f"set may-call-functions {'on' if allowed else 'off'}")
+
+
+def try_read(text: str) -> Any:
+    try:
+        return read(text)
+    except (gdb.error, ValueError):
+        return None
+
+
+def locate(text: str) -> Cell:
+    plain = PLAIN_MEMORY.fullmatch(text)
+    if plain:
+        kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"
+        return _cell(text, int(plain[3], 16), C_SIZES[plain[2]], kind)
+    return cell_of(text, read(text))
+
+
+def _owned_pointer(value: Any) -> Any:
+    """The pointer inside a string, vector or smart pointer of libstdc++, or None."""
+    for field in value.type.strip_typedefs().fields():
+        if not hasattr(field, "bitpos"):  # a static member
+            continue
+        part = value[field]
+        code = part.type.strip_typedefs().code
+        if code == gdb.TYPE_CODE_PTR and field.name in ("_M_start", "_M_p", "_M_ptr", "_M_head_impl", "_M_data"):
+            return part
+        found = _owned_pointer(part) if code == gdb.TYPE_CODE_STRUCT else None
+        if found is not None:
+            return found
+    return None
+
+
+def pointer(text: str) -> Dict[str, int]:
+    """The address to which a pointer or a container leads, and where that pointer is kept. Any other value stands
+    for its own memory."""
+    value = read(text)
+    if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
+        value = value.referenced_value()
+    kind = value.type.strip_typedefs()
+    if _OWNERS.match(kind.unqualified().tag or ""):
+        inner = _owned_pointer(value)
+        value = value if inner is None else inner
+    if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR:
+        if value.is_optimized_out:
+            raise ValueError(f"{text} is optimised out. Select another frame, or compile with -O0.")
+        address, slot = int(value), int(value.address or 0)
+    elif "not allocated" in str(kind) or "not associated" in str(kind):
+        address = slot = 0
+    elif value.address is None:
+        raise ValueError(f"{text} is neither a pointer nor in memory.")
+    else:
+        address, slot = int(value.address), 0
+    if address == 0:
+        raise ValueError(f"{text} is {'not allocated' if in_fortran() else 'null or empty'}.")
+    if not 0 < address < 1 << 53:
+        raise ValueError(f"{text} is {address % (1 << 64):#x}, which is no valid address. It may be uninitialised.")
+    return {"address": address, "slot": slot}
+
+
+def _statement(path: str, line: int) -> str:
+    try:
+        with open(path, encoding="utf-8", errors="replace") as source:
+            return statements.statement_at(source.read(), line, in_fortran(), path.lower().endswith((".f", ".for")))
+    except OSError:
+        return ""
+
+
+def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str, Any]:
+    """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
+    name is needed."""
+    known = sorted(((cell, number) for number, cell in enumerate(cells) if cell), key=lambda one: not one[0][2])
+    statement = _statement(path, line)
+    found = names_of([(cell[0], cell[1]) for cell, _ in known], sum(cell[2] for cell, _ in known), statement)
+    names: List[Dict[str, str]] = [{} for _ in cells]
+    for (_, number), name in zip(known, found):
+        if name:
+            kind = "" if name.kind is None else _kind(name.kind)
+            names[number] = {"guess" if name.pointer else "text": name.text, **({"kind": kind} if kind else {})}
+    return {"statement": statement, "names": names}

@@ -1,0 +1,148 @@
+"""The places of an optimised line that gdb leaves out.
+
+A vectoriser makes several versions of a loop, and gdb breaks only in the first. gdb also loses a statement that begins
+with inlined code of another file, and breaks on a later line instead. In optimised Fortran, a statement begins where
+its addresses are computed, which is often before its loop.
+"""
+import os
+import re
+from typing import Any, Dict, Iterator, List, Tuple
+
+import gdb  # type: ignore
+from stopline_gdb.frames.dwarf import pieces_in_do_loops
+from stopline_gdb.machine.processor import may_leave, target_of_branch
+
+_COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
+_OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
+_DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|\s*(!|$))", re.IGNORECASE)
+_LONGEST_LOOP = 4096  # bytes
+
+
+def _rows(file: str, line: int) -> Dict[int, bool]:
+    """The addresses of a line in gdb's table, and whether a statement begins there."""
+    name = re.sub(r"[.*[\\]", r"\\\g<0>", os.path.basename(file))
+    table = gdb.execute(rf"maintenance info line-table \(^\|/\){name}$", to_string=True)
+    rows: Dict[int, bool] = {}
+    for address, mark in re.findall(rf"^\d+ +{line} +(0x\w+)(?: +0x\w+)?( +Y)?", table, re.MULTILINE):
+        rows[int(address, 16)] = rows.get(int(address, 16), False) or bool(mark)
+    return rows
+
+
+def _shows(address: int, file: str, line: int) -> bool:
+    shown = gdb.find_pc_line(address)
+    return bool(shown.line == line and
+                (shown.symtab.filename == file or shown.symtab.fullname().endswith("/" + file.lstrip("/"))))
+
+
+def _statements(place: Any) -> List[int]:
+    """The addresses at which the line of a place begins."""
+    file = place.symtab.filename
+    return sorted(row for row, begins in _rows(file, place.line).items() if begins and _shows(row, file, place.line))
+
+
+def _loop_around(address: int) -> range:
+    """The addresses of the innermost loop. It is empty for code that only prepares a loop."""
+    for at, target in _branches(address, address + _LONGEST_LOOP):
+        if target <= at:
+            return range(target, at) if target <= address else range(0)
+    return range(0)
+
+
+def _branches(start: int, end: int) -> Iterator[Tuple[int, int]]:
+    """The conditional branches with their targets."""
+    while start < end and gdb.find_pc_line(start).line:
+        instruction, = gdb.selected_inferior().architecture().disassemble(start)
+        target = target_of_branch(instruction["asm"])
+        if target is not None:
+            yield start, target
+        start += instruction["length"]
+
+
+def _in_do_loops(places: List[Any]) -> Iterator[Tuple[List[int], List[int]]]:
+    """The addresses to break at, and all rows, of each piece of code that executes a Fortran line in a DO loop."""
+    fortran = [one for one in places if _OPTIMISED_FORTRAN.match(one.symtab.producer or "")]
+    for file, line in sorted({(one.symtab.filename, one.line) for one in fortran}):
+        for entries, rows in pieces_in_do_loops(os.path.basename(file), line, [one.pc for one in fortran]):
+            shown = [row for row in rows if _shows(row, file, line)]
+            hidden = set(entries) & set(rows) - set(shown)  # gdb would name another line there
+            yield shown[:1] if hidden else entries, rows
+
+
+def _runs_into(start: int, address: int) -> bool:
+    return 0 < address - start < _LONGEST_LOOP and not any(
+        may_leave(one["asm"]) for one in gdb.selected_inferior().architecture().disassemble(start, address - 1))
+
+
+def _function_at(address: int) -> int:
+    block = gdb.block_for_pc(address)
+    while block.superblock is not None and not block.superblock.is_static:
+        block = block.superblock
+    return int(block.start)
+
+
+def _lost_line(file: str, line: int) -> List[int]:
+    """For a line with code but no statement: its first address in each innermost loop, or else in each function."""
+    rows = _rows(file, line)
+    functions: Dict[int, Dict[range, int]] = {}
+    for row in () if any(rows.values()) else sorted(rows):
+        if _shows(row, file, line):
+            functions.setdefault(_function_at(row), {}).setdefault(_loop_around(row), row)
+    found: List[int] = []
+    for firsts in functions.values():
+        loops = [loop for loop in firsts if loop]
+        innermost = [one for one in loops if not any(other != one and other.stop in one for other in loops)]
+        found += [firsts[loop] for loop in innermost or [range(0)]]
+    return found
+
+
+def _places(location: str) -> List[Any]:
+    try:
+        return [one for one in gdb.decode_line(location)[1] or () if one.pc and one.symtab]
+    except gdb.error:
+        return []
+
+
+def _doubt(places: List[Any], in_loop: bool) -> List[str]:
+    """Why a breakpoint in Fortran can still miss visits of its line, and the remedy. Usually empty."""
+    for place in places:
+        producer = place.symtab.producer or ""
+        unrolled = bool(re.search(r" -funroll(-all)?-loops", producer))
+        if not _OPTIMISED_FORTRAN.match(producer) or not (unrolled or _COPIES_LOOPS.search(producer)):
+            continue
+        path = place.symtab.fullname()
+        try:
+            with open(path, encoding="latin-1") as source:
+                text = "".join(source.readlines()[place.line - 1:place.line])
+        except OSError:
+            return [f"a vectorised loop cannot be recognised without {path}", "Put that file on the rank's host."]
+        if _DO_STATEMENT.match(text):
+            return ["the compiler can drop a DO statement from versions of its loop",
+                    "Set the breakpoint in the loop's body, or compile the file with -O1."]
+        if unrolled and in_loop:
+            return ["a loop of few iterations can skip the unrolled code", "Compile the file without -funroll-loops."]
+    return []
+
+
+def missed(location: str) -> Dict[str, Any]:
+    """An address in each further loop that executes a line. `instead`: they replace gdb's own places."""
+    name, _, number = location.rpartition(":")
+    line = int(number)
+    places = _places(location)
+    if not any(_shows(place.pc, place.symtab.filename, line) for place in places):
+        files = {place.symtab.filename for place in places} or {name}  # gdb may find no later line either
+        lost = [row for file in sorted(files) for row in _lost_line(file, line)]
+        if lost:
+            return {"addresses": lost, "instead": True}
+    known = [place.pc for place in places]
+    pieces = list(_in_do_loops(places))
+    copied = {one.symtab.filename: one for one in places
+              if not pieces and _COPIES_LOOPS.search(one.symtab.producer or "")}
+    for row in sorted(row for place in copied.values() for row in _statements(place)):
+        loop = range(0) if row in known else _loop_around(row)
+        if loop and not any(address in loop for address in known):
+            known.append(row)
+    inside = [entry for entries, rows in pieces if not set(known) & set(rows) for entry in entries]
+    kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
+    instead = kept != known
+    return {"addresses": (kept if instead else known[len(places):]) + inside, "instead": instead,
+            "doubt": _doubt(places, bool(pieces))}

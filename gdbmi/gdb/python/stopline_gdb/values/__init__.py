@@ -1,0 +1,1 @@
+"""Variables and arrays as the debugger shows them."""

@@ -1,0 +1,134 @@
+"""Describes where the elements of an array or slice are. Stopline reads the memory itself."""
+import os
+import re
+from typing import Any, Dict, List, Optional, Tuple
+
+import gdb  # type: ignore
+
+from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
+from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, select, split
+from stopline_gdb.frames.language import in_fortran
+
+_MAX_ROWS = 100000
+
+
+def fortran_shape(text: str) -> Shape:
+    return fortran_slice(READER, text)
+
+
+def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
+    """A pointer to the first element, the length if known, and whether the elements are inside the value."""
+    kind = value.type.strip_typedefs()
+    name = kind.tag or ""
+    if name.startswith("std::array<"):
+        return sequence_of(value["_M_elems"])
+    if name.startswith("std::vector<") and not name.startswith("std::vector<bool"):
+        start = value["_M_impl"]["_M_start"]
+        return start, int(value["_M_impl"]["_M_finish"] - start), False
+    if kind.code == gdb.TYPE_CODE_ARRAY:
+        return gdb.Value(address_of(value)).cast(kind.target().pointer()), kind.range()[1] + 1 or None, True
+    return (value, None, False) if kind.code == gdb.TYPE_CODE_PTR else None
+
+
+def _c_slice(value: Any, subscripts: List[str]) -> Shape:
+    sequence = sequence_of(value)
+    if sequence is None:
+        if subscripts:
+            raise ValueError(f"{value.type} is not an array, a pointer or a std::vector.")
+        return [address_of(value)], [], value.type.strip_typedefs()
+    pointer, length, _ = sequence
+    first, rest = pointer.dereference(), subscripts[1:]
+    stride = first.type.sizeof
+    inner = sequence_of(first) if length != 0 else None
+    columns: List[Axis] = []
+    if inner is None:  # further ranges give flat storage a shape
+        for subscript in reversed(rest):
+            columns.insert(0, select(READER, subscript, 0, None, stride, False))
+            if columns[0].fixed or columns[0].first != 0 or columns[0].step != 1:
+                raise ValueError("Give the rows of a flat array whole, as in p[2:5][0:columns].")
+            stride *= columns[0].length
+        length = None if length is None else length * first.type.sizeof // max(stride, 1)
+    upper = None if length is None else length - 1
+    axis = select(READER, subscripts[0] if subscripts else ":", 0, upper, stride, False)
+    if inner is None:
+        return [int(pointer) + axis.first * stride], [axis] + columns, first.type.strip_typedefs()
+
+    def row(index: int) -> Shape:
+        address = int(pointer) + axis.first * stride + index * axis.stride
+        return _c_slice(gdb.Value(address).cast(pointer.type).dereference(), rest)
+
+    blocks, axes, kind = row(0)
+    if inner[2] and all(one.stride for one in axes):
+        return blocks, [axis] + axes, kind
+    if axis.length * len(blocks) > _MAX_ROWS:
+        raise ValueError(f"The array has more than {_MAX_ROWS} separately allocated rows. Take a slice.")
+    for index in range(1, axis.length):
+        more, same, _ = row(index)
+        if same != axes:
+            raise ValueError("The rows differ in length. Give a range for the columns.")
+        blocks += more
+    return blocks, [axis._replace(stride=0)] + axes, kind
+
+
+def _c_shape(text: str) -> Shape:
+    repeated = split(text, "@")
+    if len(repeated) == 2:
+        return _c_slice(evaluate(f"&({repeated[0]})"), [f"0:{repeated[1]}"])
+    subscripts: List[str] = []
+    base, group = last_group(text, "[]")
+    while group is not None:
+        subscripts.insert(0, group)
+        base, group = last_group(base, "[]")
+    return _c_slice(evaluate(base), subscripts)
+
+
+def element(text: str) -> Any:
+    """The value of an expression that ends in subscripts, without calling any operator[]."""
+    blocks, axes, kind = _c_shape(text)
+    if not all(axis.fixed for axis in axes):
+        raise ValueError(f"{text} is not a single element.")
+    return gdb.Value(blocks[0]).cast(kind.pointer()).dereference()
+
+
+def _element(kind: Any) -> str:
+    if kind.code == gdb.TYPE_CODE_FLT and kind.sizeof in (4, 8):
+        return "real"
+    if kind.code in (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_ENUM):
+        return "unsigned" if "unsigned" in str(kind) else "signed"
+    raise ValueError(f"Elements of type {kind} cannot be shown. Of a structure, select a member: p[0:n].x or p(:)%x.")
+
+
+def _member(kind: Any, name: str) -> Tuple[int, Any]:
+    for field in kind.fields():
+        if field.name == name and not field.bitsize:
+            return field.bitpos // 8, field.type.strip_typedefs()
+    raise ValueError(f"{kind} has no member {name}.")
+
+
+def local_process() -> Dict[str, Any]:
+    """Lets a debugger in the same pid namespace read the memory directly."""
+    if "native" not in gdb.execute("maintenance print target-stack", to_string=True):
+        return {}
+    with open("/proc/sys/kernel/random/boot_id", encoding="ascii") as boot:
+        host = f"{boot.read().strip()} {os.stat('/proc/self/ns/pid').st_ino}"
+    return {"pid": gdb.selected_inferior().pid, "host": host}
+
+
+def describe(text: str) -> Dict[str, Any]:
+    refuse_assignment(text)
+    fortran, text = in_fortran(), text.strip()
+    member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
+    blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)
+    if not axes:
+        raise ValueError(f"{text} is not an array.")
+    for name in re.findall(r"\w+", member[2]) if member else ():
+        offset, kind = _member(kind, name.lower() if fortran else name)
+        blocks = [block + offset for block in blocks]
+    if not fortran:
+        axes.reverse()
+    label = str(kind)
+    if kind.code == gdb.TYPE_CODE_COMPLEX or (kind.tag or "").startswith("std::complex<"):
+        kind = kind.target() if kind.code == gdb.TYPE_CODE_COMPLEX else kind.template_argument(0)
+        axes.insert(0, Axis(int(fortran), 2, 1, kind.sizeof, False))
+    return {"blocks": blocks, "axes": [axis._asdict() for axis in axes], "element": _element(kind),
+            "size": kind.sizeof, "type": label, "fortran": fortran, **local_process()}

@@ -1,0 +1,27 @@
+"""The variables of a Fortran frame and of modules, for the list of variables."""
+from typing import Any, Dict, List, Optional
+
+import gdb  # type: ignore
+
+from stopline_gdb.expressions.evaluation import frame_locals, remembering
+from stopline_gdb.expressions.modules import modules
+
+
+def layout(module: str) -> List[List[str]]:
+    """Each variable with its present type. The type changes when an array is allocated."""
+    if module not in modules():
+        raise ValueError(f"There is no Fortran module {module} here.")
+    result = []
+    for name in modules()[module]:
+        try:
+            result.append([name, str(gdb.parse_and_eval(f"{module}::{name}").type)])
+        except gdb.error as error:
+            result.append([name, str(error)])
+    return result
+
+
+def variables(always: bool) -> Optional[List[Dict[str, Any]]]:
+    """The rows of the selected frame, arguments first. None if gdb can list them."""
+    with remembering():
+        own = frame_locals()
+        return [own.row(*one) for one in own.names()] if own.replaces_gdb or always else None

@@ -1,0 +1,87 @@
+"""Stopline's entry points in gdb. Every rank pays for this file at start-up, so the helpers load on first use."""
+import os
+import sys
+from typing import Any
+
+import gdb  # type: ignore
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)))
+
+# The modules whose functions the debugger and the seeker call.
+_CALLED = {
+    "arrays": "values.arrays", "breakpoints": "stops.breakpoints", "calls": "searches.calls", "copies": "stops.copies",
+    "edits": "values.edits", "evaluation": "expressions.evaluation", "fortran": "values.fortran",
+    "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
+    "patches": "patching.patches", "python": "python.inspection", "python_lines": "python.lines",
+    "reverse": "searches.reverse", "steps": "stops.steps", "takeover": "patching.takeover", "visits": "searches.visits"}
+
+
+def _stopline_module(name: str) -> Any:
+    return __import__(f"stopline_gdb.{name}", fromlist=["*"])
+
+
+class StoplineCall(gdb.Command):  # type: ignore
+    """stopline-call MODULE.FUNCTION ARGUMENTS: calls a helper with hex-encoded JSON and prints its JSON reply."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-call", gdb.COMMAND_NONE)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        import json
+
+        name, arguments = text.split()
+        module, function = name.split(".")
+        try:
+            if module not in ("takeover", "patches", "copies") and not module.startswith("python"):
+                _stopline_module("expressions.evaluation").load_unwinders()
+            result = getattr(_stopline_module(_CALLED[module]), function)(*json.loads(bytes.fromhex(arguments)))
+        except Exception as error:
+            raise gdb.GdbError(str(error)) from error
+        gdb.write(f"\nstopline-reply {json.dumps([result])}\n")
+
+
+class StoplineHit(gdb.Function):  # type: ignore
+    """$_stopline_hit(ID, PEER_ARGUMENTS, TAG_ARGUMENTS): whether a breakpoint stops. It works in every language."""
+
+    def __init__(self) -> None:
+        super().__init__("_stopline_hit")
+
+    def invoke(self, *numbers: Any) -> int:
+        return int(_stopline_module("stops.breakpoints").hit(*map(int, numbers)))
+
+
+class StoplineFunction(gdb.Function):  # type: ignore
+    """A function of a helper, for expressions that Stopline has rewritten."""
+
+    def __init__(self, name: str, module: str, function: str) -> None:
+        super().__init__(name)
+        self.module, self.function = module, function
+
+    def invoke(self, *arguments: Any) -> Any:
+        try:
+            return getattr(_stopline_module(self.module), self.function)(*arguments)
+        except (gdb.error, ValueError) as error:
+            raise gdb.GdbError(str(error)) from error
+
+
+_stopline_module("values.stl_printers")
+_stopline_module("stops.detours")
+StoplineCall()
+StoplineHit()
+StoplineFunction("_stopline_local", "expressions.evaluation", "local")
+StoplineFunction("_stopline_forked", "patching.patches", "on_fork")
+StoplineFunction("_stopline_condition", "stops.rewriting", "holds")
+for _event in (gdb.events.breakpoint_created, gdb.events.breakpoint_modified):
+    _event.connect(lambda point: _stopline_module("stops.locations").on_change(point))
+_VERSION = int(gdb.VERSION.split(".")[0])
+if _VERSION < 15:
+    gdb.execute("maintenance set target-non-stop off")
+    gdb.events.inferior_call.connect(lambda event: _stopline_module("stops.conditions").on_call(event))
+if _VERSION < 14:
+    gdb.events.inferior_call.connect(lambda event: _stopline_module("machine.vectors").on_call(event))
+_CONFIG = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
+_INIT_FILES = ([os.environ["STOPLINE_GDBINIT"]] if "STOPLINE_GDBINIT" in os.environ
+               else [os.path.join(_CONFIG, "gdb/gdbinit"), os.path.expanduser("~/.gdbinit")])
+for _path in filter(os.path.isfile, _INIT_FILES):
+    _stopline_module("values.user_printers").load(_path)
+    break
