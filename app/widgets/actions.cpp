@@ -1,6 +1,7 @@
 #include "app/widgets/actions.h"
 
 #include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
@@ -21,7 +22,8 @@ constexpr const char* kWhyNot = "stoplineWhyNot";
 } // namespace
 
 Actions::Actions(replay::UsesAll session, QWidget* window)
-    : QObject(window), m_session(session), m_window(window), m_commands(new CommandLauncher(session, this)) {
+    : QObject(window), m_session(session), m_window(window),
+      m_commands(new CommandLauncher(session, new DiscardGuard(session, window), this)) {
     const auto key = [](const char* text) { return QKeySequence(QString::fromLatin1(text)); };
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),
                  tr("Choose the program, the number of ranks and how they are started"));
@@ -375,6 +377,7 @@ void Actions::update() {
     const bool job = m_session.ranks().jobExists();
     runOrContinue->setIcon(icon(job ? QStringLiteral("continue") : QStringLiteral("run")));
     runOrContinue->setText(job ? tr("&Continue %1").arg(who) : tr("&Run"));
+    runOrContinue->setIconText(job ? tr("Continue") : tr("Run"));
     setWhyNot(runOrContinue, m_commands->whyNot(job ? QStringLiteral("continue") : QStringLiteral("run")));
     for (const auto& [action, command, verb] : std::as_const(m_bindings)) {
         QString text = action->text();

@@ -1,12 +1,14 @@
 #include "app/widgets/command_launcher.h"
 
 #include "app/verbs/verbs.h"
+#include "app/widgets/discard_guard.h"
 
 namespace stopline::app {
 
-CommandLauncher::CommandLauncher(replay::UsesAll session, QObject* parent)
+CommandLauncher::CommandLauncher(replay::UsesAll session, DiscardGuard* guard, QObject* parent)
     : QObject(parent),
-      m_dispatcher(session, standardCommands(), {.interactive = true, .keepsStopAtStart = true}) {}
+      m_dispatcher(session, standardCommands(), {.interactive = true, .keepsStopAtStart = true}),
+      m_guard(guard) {}
 
 ScriptLine CommandLauncher::lineOf(const QString& command) const {
     return m_dispatcher.line(command.section(u' ', 0, 0), command.section(u' ', 1));
@@ -23,6 +25,10 @@ void CommandLauncher::start(const QString& verb, const QStringList& words) {
 }
 
 void CommandLauncher::launch(const ScriptLine& line) {
+    m_guard->confirm(line.name, [this, line] { invoke(line); });
+}
+
+void CommandLauncher::invoke(const ScriptLine& line) {
     auto* invocation = new Invocation(m_dispatcher, line, &m_invocations);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
     connect(invocation, &Invocation::finished, this, [this, invocation] { report(invocation, {}); });

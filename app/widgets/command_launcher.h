@@ -5,12 +5,16 @@
 
 namespace stopline::app {
 
+class DiscardGuard;
+
 /// Starts commands for the window, without a time limit. The panels show their effects, so the replies are
-/// not used.
+/// not used. A command that discards a past waits for the consent of the user.
 class CommandLauncher : public QObject {
     Q_OBJECT
   public:
-    CommandLauncher(replay::UsesAll session, QObject* parent);
+    CommandLauncher(replay::UsesAll session, DiscardGuard* guard, QObject* parent);
+
+    [[nodiscard]] DiscardGuard* guard() const { return m_guard; }
 
     /// `command` is a verb of the standard commands, in its documented spelling, and its arguments.
     void start(const QString& command);
@@ -29,9 +33,11 @@ class CommandLauncher : public QObject {
   private:
     [[nodiscard]] ScriptLine lineOf(const QString& command) const;
     void launch(const ScriptLine& line);
+    void invoke(const ScriptLine& line);
     void report(Invocation* invocation, const QString& text);
 
     Dispatcher m_dispatcher;
+    DiscardGuard* m_guard;
     QString m_progress;
     QPointer<Invocation> m_reporting;
     QObject m_invocations;                         ///< their parent, which is destroyed before the dispatcher

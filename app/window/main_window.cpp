@@ -29,6 +29,7 @@
 #include "app/panels/status/status_line.h"
 #include "app/script/text.h"
 #include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
 #include "app/widgets/theme.h"
 #include "app/panels/frames/variables_dock.h"
 
@@ -47,8 +48,6 @@
 #include <QDir>
 #include <QFileInfo>
 #include <QInputDialog>
-#include <QMessageBox>
-#include <QPushButton>
 #include <QSplitter>
 #include <QStatusBar>
 #include <QTimer>
@@ -382,7 +381,19 @@ void MainWindow::chooseRank() {
     dialog->open();
 }
 
+void MainWindow::setAttended(bool attended) {
+    m_actions->commands()->guard()->setAttended(attended);
+}
+
 void MainWindow::closeEvent(QCloseEvent* event) {
+    if (DiscardGuard* guard = m_actions->commands()->guard(); guard->asksBefore(QStringLiteral("quit"))) {
+        event->ignore();
+        guard->confirm(QStringLiteral("quit"), [this] {
+            setAttended(false);
+            QMetaObject::invokeMethod(this, &QWidget::close, Qt::QueuedConnection);
+        });
+        return;
+    }
     if (m_closing || !m_session.ranks().jobExists()) {
         if (m_memory == Memory::Keep) {
             saveLayout();
@@ -392,20 +403,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
         return;
     }
     event->ignore();
-    if (!m_askBeforeClose || m_session.ranks().isExternal() || m_session.ranks().retired()) { // no rank is killed
-        endJobThenClose();
-        return;
-    }
-    auto* box = new QMessageBox(QMessageBox::Question, tr("Close Stopline"),
-                                tr("The job has not ended. Kill it and close the window?"), QMessageBox::Cancel, this);
-    box->setAttribute(Qt::WA_DeleteOnClose);
-    QPushButton* end = box->addButton(tr("End the job"), QMessageBox::AcceptRole);
-    connect(box, &QMessageBox::buttonClicked, this, [this, end](QAbstractButton* clicked) {
-        if (clicked == static_cast<QAbstractButton*>(end)) {
-            endJobThenClose();
-        }
-    });
-    box->open();
+    endJobThenClose();
 }
 
 void MainWindow::endJobThenClose() {

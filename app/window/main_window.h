@@ -49,8 +49,8 @@ class MainWindow : public QMainWindow {
     ~MainWindow() override;
 
     void setLaunch(const replay::LaunchSpec& spec);
-    /// False: closing the window ends the job without asking. For scripts and tests.
-    void setAskBeforeClose(bool ask) { m_askBeforeClose = ask; }
+    /// False: the window discards a past without asking. For scripts and tests.
+    void setAttended(bool attended);
     void setColourStyle(ColourStyle style, bool remember);
     void resetLayout();
     /// Next of: more source, more diagram, diagram alone, source alone.
@@ -136,7 +136,6 @@ class MainWindow : public QMainWindow {
     PanelLayout* m_panels;
     CommandPalette* m_palette = nullptr; ///< made at its first use
     Memory m_memory;
-    bool m_askBeforeClose = true;
     bool m_closing = false;
     bool m_withoutSource = false; ///< no file is open, and the last stack had no line
     bool m_stripDue = false;

@@ -3,6 +3,9 @@
 
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
+#include "app/widgets/steady_width.h"
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/panels/status/focus_selector.h"
 #include "app/panels/history/go_back_group.h"
@@ -37,11 +40,11 @@ void MainWindow::buildToolBars() {
     run->setIconSize(QSize(18, 18));
     run->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     run->addAction(m_actions->runOrContinue);
-    run->addAction(m_actions->pause);
     const auto add = [run](QAction* action, const QString& shortText) {
         action->setIconText(shortText);
         run->addAction(action);
     };
+    add(m_actions->pause, tr("Pause"));
     add(m_actions->stepOver, tr("Over"));
     add(m_actions->stepInto, tr("Into"));
     add(m_actions->stepOut, tr("Out"));
@@ -50,6 +53,9 @@ void MainWindow::buildToolBars() {
     add(m_actions->kill, tr("Kill"));
     add(m_actions->restart, tr("Restart"));
     add(m_actions->replay, tr("Replay"));
+    const auto button = [run](QAction* action) { return qobject_cast<QToolButton*>(run->widgetForAction(action)); };
+    fixWidthFor(*button(m_actions->runOrContinue), {tr("Run"), tr("Continue")});
+    fixWidthFor(*button(m_actions->kill), {tr("Kill"), tr("Detach"), tr("Close")});
 
     addToolBarBreak();
     auto* ranks = addToolBar(tr("Ranks"));
@@ -109,7 +115,8 @@ void MainWindow::buildMenus() {
     };
     Actions& a = *m_actions;
     fill(tr("&Session"),
-         {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill, nullptr, a.quit});
+         {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
+          a.commands()->guard()->toggle(), nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
                       nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.crashOrigin, a.checkMemory});
     connect(a.checkMemory, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });

@@ -3,6 +3,9 @@
 
 #include "app/panels/status/message_bar.h"
 #include "app/source/source_view.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
 
 #include <QDir>
 #include <QFileDialog>
@@ -18,9 +21,11 @@ void MainWindow::chooseRecording() {
     dialog->setFileMode(QFileDialog::ExistingFile);
     dialog->setNameFilters({tr("Recordings (*.stopline *.stopline.part)"), tr("All files (*)")});
     connect(dialog, &QFileDialog::fileSelected, this, [this](const QString& file) {
-        m_bar->clear();
-        m_session.job().openRecording(file);
-    });
+        m_actions->commands()->guard()->confirm(QStringLiteral("open"), [this, file] {
+            m_bar->clear();
+            m_session.job().openRecording(file);
+        });
+    }, Qt::QueuedConnection); // the file dialog closes first
     dialog->open();
 }
 

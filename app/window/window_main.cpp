@@ -125,7 +125,7 @@ int runWindow(char* programName, const CommandLine& line) {
     applySessionOptions(session, line);
     quitOnSignals(session);
     MainWindow window(session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
-    window.setAskBeforeClose(!unattended);
+    window.setAttended(!unattended);
     if (!unattended) {
         askInDialogs(session, &window);
     }

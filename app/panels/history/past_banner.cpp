@@ -60,7 +60,7 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);
     row->addWidget(m_text, 1);
-    for (QToolButton* button : {m_exact, m_present, m_release}) {
+    for (QToolButton* button : {m_exact, m_release, m_present}) {
         row->addWidget(button);
     }
 
@@ -89,8 +89,9 @@ void PastBanner::refresh() {
     const bool retired = m_session.ranks().retired();
     setVisible(!past.isEmpty() || retired);
     m_exact->setVisible(inexact);
-    m_present->setVisible(!past.isEmpty());
-    m_release->setVisible(past.isEmpty());
+    // Release must never appear where another button has just been clicked.
+    m_release->setVisible(retired);
+    m_release->setEnabled(past.isEmpty());
     QString text = past.isEmpty() ? tr("<b>The program has exited, and you can still go back.</b> ")
                                   : tr("<b>In the past: %1.</b> ").arg(replay::rankListText(past));
     text += retired                     ? tr("The checkpoints hold the job's allocation.")

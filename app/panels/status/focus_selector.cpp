@@ -2,6 +2,7 @@
 
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
+#include "app/widgets/steady_width.h"
 #include "app/script/text.h"
 #include "replay/describe/words.h"
 
@@ -40,6 +41,8 @@ FocusSelector::FocusSelector(Access session, Look* look, Actions* actions, QWidg
     auto* menu = new QMenu(m_one);
     m_one->setMenu(menu);
     m_one->setPopupMode(QToolButton::MenuButtonPopup);
+    fixWidthFor(*m_group, {tr("Several"), tr("0,00-00")});
+    fixWidthFor(*m_one, {tr("Rank %1").arg(8888)});
     connect(menu, &QMenu::aboutToShow, this, &FocusSelector::fillMenu);
     connect(m_all, &QToolButton::clicked, actions->scopeAll, &QAction::trigger);
     connect(m_group, &QToolButton::clicked, actions->scopeGroup, &QAction::trigger);
@@ -86,13 +89,12 @@ void FocusSelector::update() {
     m_group->setChecked(!focus.group.isEmpty());
     m_one->setChecked(focus.rank.has_value());
     const replay::Focus& group = m_actions->chosenGroup();
-    m_group->setVisible(!group.all());
-    if (!group.all()) {
-        const QString ranks = rankSetText(rankNumbers(group.group));
-        m_group->setText(tr("%1 ranks: %2").arg(group.group.size()).arg(
-            m_group->fontMetrics().elidedText(ranks, Qt::ElideRight, m_group->fontMetrics().averageCharWidth() * 18)));
-        m_group->setToolTip(m_actions->scopeGroup->toolTip());
-    }
+    const QFontMetrics metrics = m_group->fontMetrics();
+    m_group->setEnabled(!group.all());
+    m_group->setText(group.all() ? tr("Several")
+                                 : metrics.elidedText(rankSetText(rankNumbers(group.group)), Qt::ElideRight,
+                                                      metrics.horizontalAdvance(tr("0,00-00"))));
+    m_group->setToolTip(m_actions->scopeGroup->toolTip());
     m_one->setText(tr("Rank %1").arg(rankText(m_session.ranks().shownRank())));
     m_one->setEnabled(m_session.ranks().rankCount() > 0);
     m_all->setToolTip(m_actions->scopeAll->toolTip());

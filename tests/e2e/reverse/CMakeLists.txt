@@ -103,5 +103,10 @@ set_target_properties(reverse_window_test PROPERTIES AUTOMOC ON)
 target_link_libraries(reverse_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
 target_compile_definitions(reverse_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/nan_through_halo")
 add_test(NAME e2e.origin.window COMMAND reverse_window_test)
-set_tests_properties(e2e.origin.statements e2e.origin.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300
+add_executable(discard_window_test discard_window_test.cpp)
+set_target_properties(discard_window_test PROPERTIES AUTOMOC ON)
+target_link_libraries(discard_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+target_compile_definitions(discard_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/tally")
+add_test(NAME e2e.discard.window COMMAND discard_window_test)
+set_tests_properties(e2e.origin.statements e2e.origin.window e2e.discard.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300
     ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto")

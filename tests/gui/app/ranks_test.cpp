@@ -185,7 +185,7 @@ class RanksTest : public WindowFixture {
                 return b->isVisible() && b->isChecked() && b->text() == text;
             });
         };
-        QVERIFY(named(QStringLiteral("2 ranks: 0,3")));
+        QVERIFY(named(QStringLiteral("0,3")));
         scriptOf(*m_session).calls.clear();
         m_window->actions()->stepOver->trigger();
         QCOMPARE(calls(), QStringList{QStringLiteral("stepOver 0+3")});

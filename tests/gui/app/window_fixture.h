@@ -31,7 +31,7 @@ class WindowFixture : public QObject {
 
     void open() {
         m_window = std::make_unique<MainWindow>(m_session->api());
-        m_window->setAskBeforeClose(false);
+        m_window->setAttended(false);
         m_window->resize(1400, 900);
         m_window->show();
         QVERIFY(QTest::qWaitForWindowExposed(m_window.get()));
