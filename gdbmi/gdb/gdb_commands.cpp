@@ -231,6 +231,20 @@ void CommandQueue::answer(Record record) {
     sent.command.handler(Answer{std::move(record), toText(sent.console)});
 }
 
+void CommandQueue::assumeDone(QByteArrayView name) {
+    const auto found = std::ranges::find_if(m_sent, [name](const Sent& s) { return s.command.text.startsWith(name); });
+    if (found == m_sent.end()) {
+        return;
+    }
+    const auto handler = std::move(found->command.handler);
+    m_late.push_back({found->token, {}});
+    m_sent.erase(found);
+    schedulePump();
+    if (handler) {
+        handler(Answer{});
+    }
+}
+
 bool CommandQueue::capture(const std::string& text) {
     for (Sent& sent : m_sent) {
         if (sent.command.captureConsole) {

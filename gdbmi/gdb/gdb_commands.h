@@ -70,6 +70,8 @@ class CommandQueue : public QObject {
     void hold(bool held);
     /// Answers or drops a result record.
     void answer(Record record);
+    /// Completes the outstanding request with this name as if gdb had answered "done". Its real result is dropped.
+    void assumeDone(QByteArrayView name);
     /// Stream text while a request is outstanding; true if that request wanted it.
     bool capture(const std::string& text);
     /// Fails all requests, now and from now on.

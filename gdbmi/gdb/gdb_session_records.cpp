@@ -192,6 +192,9 @@ void GdbSession::Impl::announceStop(StopEvent event) {
     }
     if (attachPhase == AttachPhase::Asked) {
         attachPhase = AttachPhase::StoppedFirst;
+        if (!isExit(event.cause)) {
+            queue.assumeDone("-target-attach"); // cuda-gdb withholds the result, but serves further commands
+        }
         return;
     }
     const QString complaint = conditionComplaint.told();

@@ -75,6 +75,11 @@ class Tests(Case):
         self.build_solver("mpicc", prefix / "lib", f"-Wl,-rpath,{prefix}/lib")
         self.expect_solver_breakpoint("-n", 1, "./app")
 
+    def test_cuda_gdb(self):
+        self.environment["STOPLINE_GDB"] = str(toolchain("cuda_gdb") / "bin/cuda-gdb")
+        self.call("mpicc", "-g", ROOT / "resources/demo/rows.c", "-lm", "-o", "rows")
+        self.story("mpirun", "-n", 4, "./rows")
+
     def add_module(self, name):
         prefix = self.install("my tools")
         for module in prefix.glob("lib/stopline/libstopline-mpi-*.so"):

@@ -10,7 +10,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stop
 # Builds whose name starts with "h" hold the library. The others refer to an external MPI.
 PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpich42": ["mpich=4.2.*=h*"],
             "mpich5": ["mpich=5.*=h*"], "mvapich": ["mvapich=4.1"], "impi": ["impi_rt=2021.17"], "gdb": ["gdb"],
-            "shell": ["bash", "coreutils", "tar", "gzip"],
+            "shell": ["bash", "coreutils", "tar", "gzip"], "cuda_gdb": ["cuda-gdb=13.1", "python=3.11"],
             **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"]
                for minor in (9, 10, 12, 13, 14)},
             "python315": ["python=3.15"], "apptainer": ["apptainer"], "rattler": ["rattler-build"],

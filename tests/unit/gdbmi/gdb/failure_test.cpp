@@ -152,6 +152,25 @@ TEST(GdbFailure, AnAttachedProcessThatDoesNotStopIsToldOfBeforeItIsGivenUp) {
     EXPECT_EQ(told.size(), 2);
 }
 
+TEST(GdbFailure, TheStopCompletesAnAttachWhoseResultComesLate) { // as with cuda-gdb 13.1
+    FakeGdb gdb;
+    GdbSession session(&gdb);
+    QByteArray withheld;
+    gdb.answer = [&withheld](const QByteArray& line) -> QByteArray {
+        if (line.contains("-target-attach")) {
+            withheld = "&\"warning: Failed to attach in time\\n\"\n" + FakeGdb::done(line);
+            return "*stopped,thread-id=\"1\",stopped-threads=\"all\"\n";
+        }
+        return std::exchange(withheld, {}) + FakeGdb::done(line);
+    };
+    QTimer::singleShot(0, &gdb, [&gdb] { gdb.say("(gdb) \n"); });
+    ASSERT_TRUE(answerOf<Unit>([&](auto handler) { session.initialise(handler); }).ok());
+    ASSERT_TRUE(answerOf<Unit>([&](auto handler) { session.attach(1, handler); }).ok());
+    EXPECT_TRUE(answerOf<Unit>([&](auto handler) { session.deleteBreakpoint(1, handler); }).ok());
+    EXPECT_EQ(session.state(), GdbState::Stopped);
+    EXPECT_TRUE(session.pending().isEmpty());
+}
+
 TEST(GdbFailure, AResumeDropsRefreshesThatWait) {
     FakeGdb gdb;
     GdbSession session(&gdb);
