@@ -75,6 +75,31 @@ class Tests(Case):
         self.debug("mapped", self.device_file("kfd"))
         self.debug("opened", self.device_file("dri/renderD128"))
 
+    def expect_checkpoints(self, *options):
+        output = self.script(f"break {line('gpu.c', 'STEP')} if step >= 4; run; wait; continue; wait; undo; "
+                             f"expect print sum rank 0 = 105; {FINISH}",
+                             "--rewind", "checkpoint", *options, *OFTEN, *job("./gpu", "host"))
+        self.assertEqual(self.results(output), ["rank 0, sum 156, forked", "rank 1, sum 150, forked"])
+        self.assertNotIn("GPU", output)
+
+    def test_driver_without_context(self):
+        self.environment["DRIVER"] = str(self.device_file("nvidia0"))
+        self.expect_checkpoints()
+
+    def test_context_on_the_driver_of_mpi(self):
+        self.environment["DRIVER"] = str(self.device_file("nvidia0"))
+        self.debug("context")
+
+    def test_override(self):
+        self.environment["STOPLINE_USES_GPU"] = "1"
+        self.debug("host")
+        self.environment["STOPLINE_USES_GPU"] = "0"
+        self.debug("send")  # device memory still counts
+        del self.environment["STOPLINE_USES_GPU"]
+        self.environment["DRIVER"] = str(self.device_file("kfd"))
+        self.debug("host")
+        self.expect_checkpoints("--env", "STOPLINE_USES_GPU=0")
+
     def test_similar_file_is_no_context(self):
         notes = self.device_file("nvidia/notes")
         output = self.script("run; wait exited; output", *OFTEN, *job("./gpu", "opened", notes))

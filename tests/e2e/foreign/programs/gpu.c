@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 void device_start(const char* where, void* host);
+void device_create_context(void);
 void* device_allocate(size_t bytes);
 void device_copy(void* to, const void* from, size_t bytes);
 
@@ -111,6 +112,9 @@ static void start_device(const char* where) {
             mmap(NULL, PAGE, PROT_NONE, MAP_SHARED, file, 0);
             close(file);
         }
+    }
+    if (is("context")) {
+        device_create_context();
     }
     device_start(where, host);
     device_out = device_allocate(BYTES);

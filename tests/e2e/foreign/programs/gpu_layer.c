@@ -2,6 +2,7 @@
  * device_allocate() returns. Only this layer knows the memory behind them. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <mpi.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,6 +46,24 @@ void device_copy(void* to, const void* from, size_t bytes) {
 #define LAYER(name, parameters, arguments)                       \
     int PMPI_##name parameters { return NEXT(name) arguments; } \
     int MPI_##name parameters __attribute__((alias("PMPI_" #name)));
+
+/* As UCX's call of cuInit does, MPI_Init opens the device file $DRIVER and maps its registers. */
+static int driver = -1;
+int PMPI_Init(int* argc, char*** argv) {
+    if (getenv("DRIVER") != NULL) {
+        driver = open(getenv("DRIVER"), O_RDWR);
+        if (mmap(NULL, BYTES, PROT_WRITE, MAP_SHARED, driver, 0) == MAP_FAILED) {
+            abort();
+        }
+    }
+    return NEXT(Init)(argc, argv);
+}
+int MPI_Init(int* argc, char*** argv) __attribute__((alias("PMPI_Init")));
+
+void device_create_context(void) {
+    syscall(SYS_mmap, NULL, BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, driver, 0L);
+}
+
 #define DATA int count, MPI_Datatype type
 #define PEER int peer, int tag, MPI_Comm comm
 

@@ -11,12 +11,12 @@ namespace stopline::preload {
 /// Any thread may use it. A positive answer lasts for the rest of the run.
 class GpuUse {
   public:
-    /// True if MPI has got device memory, or if a device file of CUDA, ROCm or Level Zero is open or mapped.
+    /// True if MPI has got device memory, or if the rank has a context of CUDA, ROCm or Level Zero.
     /// Call it before each fork.
     [[nodiscard]] bool forbidsFork();
     /// The same, but it searches for a context only the first time.
     [[nodiscard]] bool isKnown() { return m_searched.exchange(true) ? m_used.load() : forbidsFork(); }
-    /// The program has opened this descriptor. True if it is such a device file.
+    /// The program has opened this descriptor outside MPI. True if it is the device file of a GPU.
     bool examineDescriptor(int descriptor);
 
     /// For a buffer that is not all readable, and that MPI has not used yet. True if it is device memory, and
