@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/checkpoint/image_point.h"
 
+#include "tracelib/machine/register_permissions.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
 #include "tracelib/preload/rank/process/signals.h"
@@ -15,6 +16,7 @@ struct KernelState {
     SignalAction actions[NSIG];
     stack_t signalStack;
     unsigned floatState;
+    std::uint64_t registerPermissions;
 
     void save() {
         for (int number = 1; number < NSIG; ++number) {
@@ -22,9 +24,11 @@ struct KernelState {
         }
         kernel(SYS_sigaltstack, 0, &signalStack);
         floatState = machine::floatState();
+        registerPermissions = machine::registerPermissions();
     }
 
     void restore() {
+        machine::requestRegisterPermissions(registerPermissions);
         for (int number = 1; number < NSIG; ++number) {
             kernelAction(number, &actions[number], nullptr);
         }
