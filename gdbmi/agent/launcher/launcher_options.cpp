@@ -119,6 +119,7 @@ const Table& srunLong() {
     static const Table table = makeTable({
         {1, "ntasks", OptionRole::Ranks},
         {1, "nodelist nodefile nodes exclude", OptionRole::Hosts},
+        {1, "time", OptionRole::Time},
         {0, "multi-prog", OptionRole::Programs},
         {1, "ou out outp outpu er err erro"}, // srun accepts abbreviations, and these are common
         {1,
@@ -133,7 +134,7 @@ const Table& srunLong() {
          "ntasks-per-socket open-mode output partition power prefer priority profile prolog qos relative "
          "reservation segment signal slurmd-debug sockets-per-node switches task-epilog task-prolog "
          "thread-spec "
-         "threads threads-per-core time time-min tmp tres-bind tres-per-task uid wait wckey"},
+         "threads threads-per-core time-min tmp tres-bind tres-per-task uid wait wckey"},
         {0,
          "bcast compress contiguous disable-status exact exclusive external-launcher help hold immediate "
          "interactive kill-on-bad-exit label nice no-allocate no-kill overcommit overlap oversubscribe "
@@ -199,6 +200,8 @@ OptionInfo letterInfo(const Table& longOptions, const Letters& letters, const QS
             info.attached = word.mid(i + 1);
             if (letter == u'n') {
                 info.role = OptionRole::Ranks;
+            } else if (letter == u't') {
+                info.role = OptionRole::Time;
             } else if (letters.ofHosts.contains(letter)) {
                 info.role = OptionRole::Hosts;
             }

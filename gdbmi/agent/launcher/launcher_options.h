@@ -10,6 +10,7 @@ enum class OptionRole {
     None,
     Ranks,   ///< its value is the number of ranks
     Hosts,   ///< ranks may run on other hosts
+    Time,    ///< its value limits the run time
     Programs ///< the programs stand in a file: the agent cannot be put before them
 };
 

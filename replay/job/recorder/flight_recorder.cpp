@@ -27,6 +27,9 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     config.data.memoryBytes = m_options.memoryBytes;
     config.data.diskBytes = m_options.logBytes;
     config.data.directory = m_options.logDirectory;
+    if (m_stepLimit && m_links.empty()) {
+        m_timeLimit.endsIn(*m_stepLimit);
+    }
     m_links[rank] = link;
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, rank](const agent::RankStatus&, const agent::RankStatus& now) { onStatus(rank, now); });

@@ -13,6 +13,8 @@ class FlightRecorder : public QObject {
   public:
     FlightRecorder(FlightOptions options, FlightFile file);
 
+    /// It counts from the first rank's start, because srun may wait in the queue.
+    void setStepLimit(std::optional<std::chrono::minutes> limit) { m_stepLimit = limit; }
     /// Call it before the link is configured with `config`.
     void add(RankId rank, agent::AgentLink* link, agent::RankConfig& config);
     /// The rank's end is in the file. This takes over AgentLink::finish(), which shows that end to the
@@ -51,6 +53,7 @@ class FlightRecorder : public QObject {
     FlightOptions m_options;
     FlightFile m_file;
     TimeLimit m_timeLimit;
+    std::optional<std::chrono::minutes> m_stepLimit;
     FlightLinks m_links;
     std::set<RankId> m_held;
     FlightSave* m_save = nullptr; ///< a child

@@ -150,6 +150,9 @@ QString RecordingJob::start() {
         connect(&m_launcher, &QProcess::started, m_input.get(), &InputTee::start);
     }
     prepareLauncher(m_launcher, m_spec, m_server);
+    if (m_flight) {
+        m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.processEnvironment()));
+    }
     m_started = QDateTime::currentMSecsSinceEpoch() * 1'000'000;
     m_clock.start();
     writeJob();

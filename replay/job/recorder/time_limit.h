@@ -2,6 +2,8 @@
 #pragma once
 
 #include <QObject>
+#include <QProcessEnvironment>
+#include <QTimer>
 
 #include <chrono>
 #include <optional>
@@ -11,6 +13,13 @@ namespace stopline::replay {
 /// Reads squeue's form of a duration, [[DAYS-]HOURS:]MINUTES:SECONDS. Nothing for UNLIMITED and other words.
 [[nodiscard]] std::optional<std::chrono::seconds> parseSlurmDuration(const QString& text);
 
+/// Reads the value of `srun --time`, and rounds it up as Slurm does. Nothing if it sets no limit.
+[[nodiscard]] std::optional<std::chrono::minutes> parseSlurmLimit(const QString& text);
+
+/// The limit of the step that this command starts, if its launcher is srun.
+[[nodiscard]] std::optional<std::chrono::minutes> stepLimitOf(const QStringList& command,
+                                                              const QProcessEnvironment& environment);
+
 /// At the limit, Slurm signals the launcher and all agents together, which leaves little time for a save.
 class TimeLimit : public QObject {
     Q_OBJECT
@@ -18,12 +27,18 @@ class TimeLimit : public QObject {
     /// Stays silent outside a Slurm job.
     TimeLimit();
 
+    /// Adds a limit. Only the earliest one is announced.
+    void endsIn(std::chrono::seconds left);
+
   signals:
     void approaches(qint64 secondsLeft);
 
   private:
     void askSlurm(const QString& job);
-    void watch(qint64 end);
+    void watch();
+
+    qint64 m_end = std::numeric_limits<qint64>::max(); ///< in seconds since the epoch
+    QTimer m_timer;
 };
 
 } // namespace stopline::replay

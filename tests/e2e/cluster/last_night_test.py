@@ -94,6 +94,13 @@ class Tests(unittest.TestCase):
         self.expect_short_stretch()
         self.follow_the_year("expect where 2 seasons.c:48", "focus 2", "break seasons.c:32", "continue", "wait")
 
+    def test_time_limit_of_the_step(self):
+        Path("idle.c").write_text("#include <mpi.h>\n#include <unistd.h>\n"
+                                  "int main() { for (MPI_Init(0, 0);; sleep(1)) MPI_Barrier(MPI_COMM_WORLD); }\n")
+        subprocess.run(["mpicc.openmpi", "-g", "idle.c", "-o", "idle"], check=True, timeout=120)
+        log = self.run_job(60, "--time=1 ./idle", "FAILED")
+        self.assertRegex(log, r"(?s)time limit is in 15 s. Saving the recent past.*Saved rank.*DUE TO TIME LIMIT")
+
 
 if __name__ == "__main__":
     become_front()

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <random>
+
 namespace stopline::replay {
 namespace {
 
@@ -15,6 +17,40 @@ TEST(TimeLimit, ReadsTheDurationsOfSqueue) {
     EXPECT_EQ(seconds("365-00:00:01"), 31'536'001);
     for (const char* other : {"", "UNLIMITED", "NOT_SET", "INVALID", "12", "1-02:03", "-0:05"}) {
         EXPECT_EQ(seconds(other), -1) << other;
+    }
+}
+
+long stepMinutes(const std::string& command, const char* variable = "") {
+    QProcessEnvironment environment;
+    environment.insert(QStringLiteral("SLURM_TIMELIMIT"), QString::fromLatin1(variable));
+    const auto limit = stepLimitOf(QString::fromStdString(command).split(u' '), environment);
+    return limit ? limit->count() : -1;
+}
+
+TEST(TimeLimit, ReadsTheLimitOfAStep) {
+    EXPECT_EQ(stepMinutes("srun --time=90 ./app"), 90);
+    EXPECT_EQ(stepMinutes("srun --time 2:01 ./app"), 3);
+    EXPECT_EQ(stepMinutes("/usr/bin/srun -n 4 -t 1:30:00 ./app"), 90);
+    EXPECT_EQ(stepMinutes("srun -lt1-2 ./app"), 26 * 60);
+    EXPECT_EQ(stepMinutes("srun -t 5 -t 0-1:05 ./app"), 65);
+    EXPECT_EQ(stepMinutes("srun -t 9 ./ocean : -t 7 ./ice"), 7);
+    EXPECT_EQ(stepMinutes("srun ./app", "12"), 12);
+    EXPECT_EQ(stepMinutes("srun -t 0 ./app", "12"), -1);
+    EXPECT_EQ(stepMinutes("mpirun -n 2 ./app", "12"), -1);
+    for (const char* other : {"srun ./app -t 5", "srun --time-min=5 ./app", "srun -J -t5 ./app",
+                              "srun -t -1 ./app", "srun --time=UNLIMITED ./app", "srun -t"}) {
+        EXPECT_EQ(stepMinutes(other), -1) << other;
+    }
+}
+
+TEST(TimeLimit, RandomLimitsArePositive) {
+    std::mt19937 random(1);
+    for (int round = 0; round < 5000; ++round) {
+        QString text;
+        for (auto left = random() % 24; left > 0; --left) {
+            text += QLatin1Char("00199999:-"[random() % 10]);
+        }
+        EXPECT_GT(parseSlurmLimit(text).value_or(std::chrono::minutes(1)).count(), 0) << text.toStdString();
     }
 }
 
