@@ -18,7 +18,7 @@ using namespace stopline::app;
 using namespace stopline::replay;
 using namespace Qt::StringLiterals;
 
-#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 60000), #condition)
+#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 30000), #condition)
 
 /// The cases build on each other.
 class DiscardWindowTest : public QObject {
@@ -67,7 +67,7 @@ class DiscardWindowTest : public QObject {
     }
     static QMessageBox* question() { return qobject_cast<QMessageBox*>(QApplication::activeModalWidget()); }
     static void pressEnterAt(const QString& text) {
-        SOON(question() != nullptr);
+        SOON(question() != nullptr && question()->isActiveWindow());
         QVERIFY2(question()->text().contains(text), qPrintable(question()->text()));
         QTest::keyClick(question(), Qt::Key_Return);
         SOON(question() == nullptr);
