@@ -44,7 +44,7 @@ TEST(TimeLimit, ReadsTheLimitOfAStep) {
 }
 
 TEST(TimeLimit, RandomLimitsArePositive) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 5000; ++round) {
         QString text;
         for (auto left = random() % 24; left > 0; --left) {
