@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/host/shared_block.h"
+#include "tracelib/format/control/timeout_report.h"
 
 #include <chrono>
 
@@ -11,7 +12,11 @@ bool requestFork(trace::CheckpointSlot& checkpoint, std::uint32_t request) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     const auto waitWhile = [&](std::uint32_t value) {
         while (checkpoint.request.load() == value) {
-            if (hasEnded(checkpoint.pid.load()) || std::chrono::steady_clock::now() > deadline) {
+            if (hasEnded(checkpoint.pid.load())) {
+                return false;
+            }
+            if (std::chrono::steady_clock::now() > deadline) {
+                trace::reportTimeout("the fork of a checkpoint");
                 return false;
             }
             const timespec pause{0, 20'000'000};

@@ -5,6 +5,7 @@
 #include "gdbmi/agent/program/live/traced_thread.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/processor/registers.h"
+#include "tracelib/format/control/timeout_report.h"
 
 #include <algorithm>
 #include <array>
@@ -28,6 +29,7 @@ bool becomesTrue(const auto& condition) {
     const std::int64_t end = monotonicNs() + kPatienceNs;
     while (!condition()) {
         if (monotonicNs() > end) {
+            trace::reportTimeout("a rank that has lost its gdb");
             return false;
         }
         ::usleep(kLookUs);

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/live/traced_thread.h"
 
 #include "gdbmi/agent/host/agent_hold.h"
+#include "tracelib/format/control/timeout_report.h"
 
 #include <csignal>
 #include <elf.h>
@@ -46,13 +47,14 @@ int TracedThread::awaitStop() const {
     for (useconds_t look = 50; monotonicNs() < end; look = std::min(2 * look, kLongestLookUs)) {
         siginfo_t info{};
         if (::waitid(P_PID, static_cast<id_t>(m_thread), &info, WSTOPPED | WNOHANG | __WALL) != 0) {
-            break;
+            return 0;
         }
         if (info.si_pid != 0) {
             return info.si_status;
         }
         ::usleep(look);
     }
+    trace::reportTimeout("the stop of a traced thread");
     return 0;
 }
 

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/past/shadow_follower.h"
 
 #include "gdbmi/agent/host/agent_hold.h"
+#include "tracelib/format/control/timeout_report.h"
 
 #include <utility>
 
@@ -60,7 +61,11 @@ void ShadowFollower::update(std::uint64_t lead) {
         }
     }
     // A shadow that is stuck must not hold up the job.
-    m_control.logCeiling = monotonicNs() > m_progressTime + kPatienceNs ? UINT64_MAX : m_replayedBytes + lead;
+    const bool isStuck = monotonicNs() > m_progressTime + kPatienceNs;
+    if (isStuck && m_files.end().totalBytes() > m_control.logCeiling.load()) {
+        trace::reportTimeout("a shadow");
+    }
+    m_control.logCeiling = isStuck ? UINT64_MAX : m_replayedBytes + lead;
 }
 
 } // namespace stopline::agent

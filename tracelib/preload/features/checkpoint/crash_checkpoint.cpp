@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/checkpoint/crash_checkpoint.h"
 
 #include "tracelib/format/control/crash_slot.h"
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
@@ -66,8 +67,8 @@ void CrashCheckpoint::await() {
     for (std::uint32_t state = m_state; state != kNoCrash && !rank.replays(); state = m_state) {
         if (state != kCrashRequested || kernelTime() < deadline) {
             futexWait(m_state, state, kAcceptPatience / 4);
-        } else {
-            m_state.compare_exchange_strong(state, kNoCrash);
+        } else if (m_state.compare_exchange_strong(state, kNoCrash)) {
+            trace::reportTimeout("the checkpoint of a crash");
         }
     }
 }

@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/files/disk_room.h"
 
 #include "tracelib/files/disk_flag.h"
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/files/view.h"
 
@@ -31,7 +32,9 @@ class RoomRequest {
             return true;
         }
         if (kernelTime() >= *m_deadline) {
-            waitedInVain = waitedInVain || *m_deadline != 0;
+            if (*m_deadline != 0 && !waitedInVain.exchange(true)) {
+                trace::reportTimeout("disk space");
+            }
             return false;
         }
         m_flag.raise();

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/inputs/descriptors.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
@@ -61,7 +62,11 @@ void awaitOwnDescriptors() {
     }
     const timespec pause{0, 100'000};
     for (const std::int64_t deadline = kernelTime() + kPatienceNs;
-         slot->state.load() == trace::CheckpointSlot::State::Claimed && kernelTime() < deadline;) {
+         slot->state.load() == trace::CheckpointSlot::State::Claimed;) {
+        if (kernelTime() >= deadline) {
+            trace::reportTimeout("the descriptors of a checkpoint");
+            break;
+        }
         kernel(SYS_nanosleep, &pause, 0);
     }
     sharingSlot.compare_exchange_strong(slot, nullptr);

@@ -1,4 +1,5 @@
 // Which message a receive has got, and when receives and probes are decided.
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/features/order/online.h"
 
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -103,6 +104,9 @@ Online::Answer Online::ask(const Receive& receive, std::int32_t& source, std::in
         }
         const MPI_Request handle =
             freed != nullptr ? freed->handle : mpi.requestTable.handleOf(receive.serial);
+        if (tries == kTries) {
+            trace::reportTimeout("a matched message");
+        }
         if (handle == kNoRequest || tries == kTries) {
             return Answer::NotTold;
         }

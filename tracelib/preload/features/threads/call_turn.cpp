@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/call_turn.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/features/threads/open_call.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
@@ -26,6 +27,7 @@ bool mayBlock(const LoggedCall& call) {
 bool lockCalls() {
     while (!threadOrder.callLock.lock(kTurnPatienceMs)) {
         if (!rank.replays()) {
+            trace::reportTimeout("the turn of an MPI call");
             endDataLog(trace::DataLimit::Threads);
             return false;
         }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/serial_team.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/rank/process/rank.h"
 
@@ -64,6 +65,9 @@ void SerialTeam::awaitTurn(const Member& own) {
         const std::uint32_t before = std::exchange(running, m_running.load());
         rounds = running != before || rank.holder.load() != 0 ? 0 : rounds + 1;
         if (rounds == kMostRounds) {
+            if (!rank.replays()) {
+                trace::reportTimeout("a serial thread");
+            }
             releaseAll();
         }
     }

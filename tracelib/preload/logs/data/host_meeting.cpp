@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/host_meeting.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 
@@ -24,8 +25,11 @@ namespace {
 long listenerAt(long socket, const sockaddr_un& address) {
     constexpr timespec kPause{0, 1'000'000};
     // The owner may be between bind and listen.
-    for (int left = 200; left > 0 && kernel(SYS_connect, socket, &address, sizeof address) == -ECONNREFUSED;
-         --left) {
+    for (int left = 5000; kernel(SYS_connect, socket, &address, sizeof address) == -ECONNREFUSED; --left) {
+        if (left == 0) {
+            trace::reportTimeout("another rank of a window");
+            break;
+        }
         kernel(SYS_nanosleep, &kPause, 0);
     }
     ucred peer{};

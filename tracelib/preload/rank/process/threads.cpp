@@ -1,5 +1,6 @@
 #include "tracelib/preload/rank/process/threads.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/process/signals.h"
@@ -208,6 +209,9 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
         }
         futexWait(m_arrivals, arrivals, kCapturePatience / 50);
     }
+    if (!rank.replays()) {
+        trace::reportTimeout("the threads of a checkpoint");
+    }
     return false;
 }
 
@@ -254,6 +258,9 @@ void ProgramThreads::park() {
         }
         lock(); // the signal came after its checkpoint was given up
         if (!m_capturing) {
+            if (!rank.replays()) {
+                trace::reportTimeout("the start of a checkpoint");
+            }
             m_parked = nullptr;
             ++m_generation;
         }
