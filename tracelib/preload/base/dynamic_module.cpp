@@ -31,6 +31,15 @@ struct GnuHashTable {
     std::span<const std::uint32_t> buckets;
 };
 
+constexpr ElfW(Half) kOutdatedVersion = 0x8000; ///< a flag in a version number
+constexpr ElfW(Half) kFirstVersionNumber = 2;
+
+/// The entries of the version tables are linked by offsets. An offset of 0 ends a list.
+template <typename Entry>
+const Entry* linkedEntry(const void* from, ElfW(Word) offset) {
+    return offset != 0 ? fromWord<const Entry*>(toWord(from) + offset) : nullptr;
+}
+
 } // namespace
 
 const ElfW(Phdr) * LoadedModule::segmentAt(Word address, ElfW(Word) type) const {
@@ -68,12 +77,15 @@ DynamicModule::DynamicModule(const LoadedModule& module) : m_module(module) {
         return;
     }
     Word entries[DT_JMPREL + 1] = {};
+    Word versionEntries[DT_VERSIONTAGNUM] = {};
     Word gnuHash = 0;
     std::size_t relative = 0; // they come first, and name no symbol
     for (const auto* entry = fromWord<const ElfW(Dyn)*>(module.base + Word(segment->p_vaddr));
          entry->d_tag != DT_NULL; ++entry) {
         if (std::size_t(entry->d_tag) < std::size(entries)) {
             entries[entry->d_tag] = Word(entry->d_un.d_val);
+        } else if (std::size_t(DT_VERSIONTAGIDX(entry->d_tag)) < std::size(versionEntries)) {
+            versionEntries[DT_VERSIONTAGIDX(entry->d_tag)] = Word(entry->d_un.d_val);
         }
         gnuHash = entry->d_tag == DT_GNU_HASH ? Word(entry->d_un.d_val) : gnuHash;
         relative = entry->d_tag == DT_RELACOUNT ? entry->d_un.d_val : relative;
@@ -90,6 +102,10 @@ DynamicModule::DynamicModule(const LoadedModule& module) : m_module(module) {
     m_strings = fromWord<const char*>(address(entries[DT_STRTAB]));
     m_gnuHash = fromWord<const std::uint32_t*>(address(gnuHash));
     m_oldHash = fromWord<const std::uint32_t*>(address(entries[DT_HASH]));
+    const auto versionTable = [&](int tag) { return address(versionEntries[DT_VERSIONTAGIDX(tag)]); };
+    m_versionNumbers = fromWord<const ElfW(Half)*>(versionTable(DT_VERSYM));
+    m_definedVersions = fromWord<const ElfW(Verdef)*>(versionTable(DT_VERDEF));
+    m_neededVersions = fromWord<const ElfW(Verneed)*>(versionTable(DT_VERNEED));
     const auto data = table(DT_RELA, DT_RELASZ);
     m_relocations[0] = data.subspan(std::min(relative, data.size()));
     m_relocations[1] = table(DT_JMPREL, DT_PLTRELSZ);
@@ -103,15 +119,65 @@ const Symbol* DynamicModule::definitionAt(std::uint32_t index, const SymbolName&
                : nullptr;
 }
 
+ElfW(Half) DynamicModule::versionNumberOf(const Symbol& symbol) const {
+    return m_versionNumbers != nullptr ? m_versionNumbers[&symbol - m_symbols] : VER_NDX_GLOBAL;
+}
+
+std::string_view DynamicModule::versionOf(const Symbol& symbol) const {
+    const int number = versionNumberOf(symbol) & ~kOutdatedVersion;
+    if (number < kFirstVersionNumber) {
+        return {};
+    }
+    for (const auto* own = m_definedVersions; own != nullptr; own = linkedEntry<ElfW(Verdef)>(own, own->vd_next)) {
+        if (const auto* name = linkedEntry<ElfW(Verdaux)>(own, own->vd_aux); own->vd_ndx == number && name != nullptr) {
+            return m_strings + name->vda_name;
+        }
+    }
+    for (const auto* file = m_neededVersions; file != nullptr; file = linkedEntry<ElfW(Verneed)>(file, file->vn_next)) {
+        for (const auto* needed = linkedEntry<ElfW(Vernaux)>(file, file->vn_aux); needed != nullptr;
+             needed = linkedEntry<ElfW(Vernaux)>(needed, needed->vna_next)) {
+            if ((needed->vna_other & ~kOutdatedVersion) == number) {
+                return m_strings + needed->vna_name;
+            }
+        }
+    }
+    return {};
+}
+
+Word DynamicModule::functionOf(const Symbol& symbol) const {
+    const Word address = addressOf(symbol);
+    return ELF64_ST_TYPE(symbol.st_info) == STT_GNU_IFUNC ? fromWord<Word (*)()>(address)() : address;
+}
+
 const Symbol* DynamicModule::find(const SymbolName& name) const {
+    return findIf(name, [](const Symbol&) { return true; });
+}
+
+const Symbol* DynamicModule::findCurrent(const SymbolName& name) const {
+    return findIf(name, [this](const Symbol& symbol) { return versionNumberOf(symbol) < kOutdatedVersion; });
+}
+
+const Symbol* DynamicModule::find(const SymbolName& name, std::string_view version) const {
+    if (!version.empty()) {
+        return findIf(name, [&](const Symbol& symbol) {
+            return versionNumberOf(symbol) < kFirstVersionNumber || versionOf(symbol) == version;
+        });
+    }
+    const Symbol* oldest = findIf(name, [this](const Symbol& symbol) {
+        return (versionNumberOf(symbol) & ~kOutdatedVersion) <= kFirstVersionNumber;
+    });
+    return oldest != nullptr ? oldest : findCurrent(name);
+}
+
+const Symbol* DynamicModule::findIf(const SymbolName& name, Call<const Symbol&> accepts) const {
     if (m_gnuHash == nullptr) {
-        return findByOldHash(name);
+        return findByOldHash(name, accepts);
     }
     const GnuHashTable table(m_gnuHash);
     std::uint32_t index = table.mayHave(name.hash) ? table.buckets[name.hash % table.buckets.size()] : 0;
     for (; index != 0; index = (table.chainAt(index) & 1) != 0 ? 0 : index + 1) {
         if (const Symbol* symbol =
-                (table.chainAt(index) ^ name.hash) <= 1 ? definitionAt(index, name) : nullptr) {
+                (table.chainAt(index) ^ name.hash) <= 1 ? definitionAt(index, name) : nullptr; symbol != nullptr && accepts(*symbol) != 0) {
             return symbol;
         }
     }
@@ -119,7 +185,7 @@ const Symbol* DynamicModule::find(const SymbolName& name) const {
 }
 
 /// DT_HASH has the numbers of buckets and symbols, the first symbol of each bucket, and each one's successor.
-const Symbol* DynamicModule::findByOldHash(const SymbolName& name) const {
+const Symbol* DynamicModule::findByOldHash(const SymbolName& name, Call<const Symbol&> accepts) const {
     if (m_oldHash == nullptr || m_oldHash[0] == 0) {
         return nullptr;
     }
@@ -130,7 +196,7 @@ const Symbol* DynamicModule::findByOldHash(const SymbolName& name) const {
     }
     const std::uint32_t* successors = m_oldHash + 2 + m_oldHash[0];
     for (std::uint32_t index = m_oldHash[2 + hash % m_oldHash[0]]; index != 0; index = successors[index]) {
-        if (const Symbol* symbol = definitionAt(index, name)) {
+        if (const Symbol* symbol = definitionAt(index, name); symbol != nullptr && accepts(*symbol) != 0) {
             return symbol;
         }
     }
@@ -175,6 +241,14 @@ std::span<Symbol> DynamicModule::symbols() const {
 }
 
 void DynamicModule::changeImports(Call<const Symbol&, Word> change) const {
+    visitImports(change, true);
+}
+
+void DynamicModule::changeNewImports(Call<const Symbol&, Word> change) const {
+    visitImports(change, false);
+}
+
+void DynamicModule::visitImports(Call<const Symbol&, Word> change, bool seals) const {
     for (const auto relocations : m_relocations) {
         for (const ElfW(Rela) & relocation : relocations) {
             if (!machine::storesAddress(ELF64_R_TYPE(relocation.r_info)) || relocation.r_addend != 0) {
@@ -184,13 +258,13 @@ void DynamicModule::changeImports(Call<const Symbol&, Word> change) const {
             const Word before = *fromWord<const Word*>(slot);
             if (const Word after = change(m_symbols[ELF64_R_SYM(relocation.r_info)], before);
                 after != before) {
-                storeImport(slot, after);
+                storeImport(slot, after, seals);
             }
         }
     }
 }
 
-void DynamicModule::storeImport(Word slot, Word value) const {
+void DynamicModule::storeImport(Word slot, Word value, bool seals) const {
     constexpr Word kPage = AddressRange::kPage;
     const ElfW(Phdr)* segment = m_module.segmentAt(slot);
     if (segment == nullptr || (segment->p_flags & PF_W) == 0) {
@@ -202,8 +276,23 @@ void DynamicModule::storeImport(Word slot, Word value) const {
     if (!sealed || kernel(SYS_mprotect, page, kPage, PROT_READ | PROT_WRITE) == 0) {
         *fromWord<Word*>(slot) = value;
     }
-    if (sealed) {
+    if (sealed && seals) {
         kernel(SYS_mprotect, page, kPage, PROT_READ);
+    }
+}
+
+void DynamicModule::changeSymbols(std::span<const Symbol> symbols, Call<> change) const {
+    const ElfW(Phdr)* segment = m_module.segmentAt(toWord(symbols.data()));
+    if (segment == nullptr) {
+        return;
+    }
+    const AddressRange pages =
+        AddressRange{std::uint64_t(toWord(symbols.data())), symbols.size_bytes()}.wholePages();
+    const int usual = PROT_READ | ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0) |
+                      ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0);
+    if (kernel(SYS_mprotect, pages.begin, pages.bytes, usual | PROT_WRITE) == 0) {
+        change();
+        kernel(SYS_mprotect, pages.begin, pages.bytes, usual);
     }
 }
 

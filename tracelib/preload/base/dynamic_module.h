@@ -46,6 +46,12 @@ class DynamicModule {
     [[nodiscard]] const LoadedModule& loaded() const { return m_module; }
     /// The module's definition of any version, or null.
     [[nodiscard]] const Symbol* find(const SymbolName& name) const;
+    /// The definition that the loader accepts for a reference to this version, which is empty if it has none.
+    [[nodiscard]] const Symbol* find(const SymbolName& name, std::string_view version) const;
+    /// The definition that a new program would be linked with.
+    [[nodiscard]] const Symbol* findCurrent(const SymbolName& name) const;
+    /// Of a definition or a reference. Empty if it has none.
+    [[nodiscard]] std::string_view versionOf(const Symbol& symbol) const;
     /// Whether `other` too defines one of this module's symbols for which `counts` returns true.
     [[nodiscard]] bool sharesDefinition(const DynamicModule& other,
                                         bool (*counts)(const Symbol&, std::string_view name)) const;
@@ -55,20 +61,32 @@ class DynamicModule {
     [[nodiscard]] Word addressOf(const Symbol& symbol) const {
         return m_module.base + toWord(symbol.st_value);
     }
+    /// The same, but it asks the resolver of an indirect function.
+    [[nodiscard]] Word functionOf(const Symbol& symbol) const;
 
     /// Visits each word that the loader fills with a symbol's address. `change` returns its new value.
     void changeImports(Call<const Symbol&, Word> change) const;
+    /// The same for a module that the loader may still be relocating. Changed pages stay writable.
+    void changeNewImports(Call<const Symbol&, Word> change) const;
+    /// `change` may write to these symbols of the module.
+    void changeSymbols(std::span<const Symbol> symbols, Call<> change) const;
 
   private:
+    [[nodiscard]] const Symbol* findIf(const SymbolName& name, Call<const Symbol&> accepts) const;
+    [[nodiscard]] ElfW(Half) versionNumberOf(const Symbol& symbol) const;
     [[nodiscard]] const Symbol* definitionAt(std::uint32_t index, const SymbolName& name) const;
-    [[nodiscard]] const Symbol* findByOldHash(const SymbolName& name) const;
-    void storeImport(Word slot, Word value) const;
+    [[nodiscard]] const Symbol* findByOldHash(const SymbolName& name, Call<const Symbol&> accepts) const;
+    void visitImports(Call<const Symbol&, Word> change, bool seals) const;
+    void storeImport(Word slot, Word value, bool seals) const;
 
     LoadedModule m_module;
     Symbol* m_symbols = nullptr;
     const char* m_strings = nullptr;
     const std::uint32_t* m_gnuHash = nullptr;
     const std::uint32_t* m_oldHash = nullptr;
+    const ElfW(Half) * m_versionNumbers = nullptr; ///< one for each symbol
+    const ElfW(Verdef) * m_definedVersions = nullptr;
+    const ElfW(Verneed) * m_neededVersions = nullptr;
     std::span<const ElfW(Rela)> m_relocations[2];
 };
 

@@ -14,8 +14,8 @@ namespace stopline::preload {
 /// Before glibc 2.36, RTLD_NEXT finds a function's first version instead of its current one.
 inline void* lookUpNext(const char* name) {
     void* function = dlsym(RTLD_NEXT, name);
-    if (function != nullptr &&
-        __builtin_strncmp(name, "omp_", 4) == 0) { // the first locks had another layout
+    if (function != nullptr && __builtin_strncmp(name, "omp_", 4) == 0 &&
+        function == dlvsym(RTLD_NEXT, name, "OMP_1.0")) { // the first locks had another layout
         void* current = dlvsym(RTLD_NEXT, name, "OMP_3.0");
         return current != nullptr ? current : function;
     }

@@ -1,5 +1,6 @@
 // libc functions that list directories. They hide the store, and show a replay the entries of its view.
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/features/files/listing.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/features/inputs/operations.h"
@@ -193,18 +194,33 @@ STOPLINE_EXPORT int scandir(const char* path, dirent*** result, int (*select)(co
 }
 STOPLINE_ALIAS(scandir64, scandir);
 
-STOPLINE_EXPORT int glob(const char* pattern, int flags, int (*onError)(const char*, int),
-                         glob_t* result) noexcept {
+using OnGlobError = int(const char*, int);
+using GlobFunction = int(const char*, int, OnGlobError*, glob_t*);
+
+static int globInView(GlobFunction* next, const char* pattern, int flags, OnGlobError* onError, glob_t* result) {
     if (View::instance() == nullptr || mayBeNull(result) == nullptr || (flags & GLOB_ALTDIRFUNC) != 0) {
-        return STOPLINE_NEXT(glob)(pattern, flags, onError, result);
+        return next(pattern, flags, onError, result);
     }
     result->gl_opendir = [](const char* path) -> void* { return opendir(path); };
     result->gl_readdir = [](void* stream) { return readdir(static_cast<DIR*>(stream)); };
     result->gl_closedir = [](void* stream) { closedir(static_cast<DIR*>(stream)); };
     result->gl_stat = stat;
     result->gl_lstat = lstat;
-    const int error = STOPLINE_NEXT(glob)(pattern, flags | GLOB_ALTDIRFUNC, onError, result);
+    const int error = next(pattern, flags | GLOB_ALTDIRFUNC, onError, result);
     result->gl_flags &= ~GLOB_ALTDIRFUNC;
     return error;
 }
+
+STOPLINE_EXPORT int glob(const char* pattern, int flags, OnGlobError* onError, glob_t* result) noexcept {
+    return globInView(STOPLINE_NEXT(glob), pattern, flags, onError, result);
+}
 STOPLINE_ALIAS(glob64, glob);
+
+// The version before glibc 2.27 ignores dangling links, and its callers need not set gl_lstat.
+STOPLINE_SECOND_WRAPPER(oldGlob, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result), "glob") {
+    return globInView(oldGlob.next<GlobFunction>(), pattern, flags, onError, result);
+}
+
+STOPLINE_SECOND_WRAPPER(oldGlob64, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result), "glob64") {
+    return globInView(oldGlob64.next<GlobFunction>(), pattern, flags, onError, result);
+}

@@ -5,6 +5,9 @@
 #include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the linker's names
+extern "C" __attribute__((visibility("hidden"))) const char __ehdr_start[], __etext[];
+
 namespace stopline::preload {
 
 namespace {
@@ -79,6 +82,10 @@ bool passesOnCall(const LoadedModule& caller, std::string_view name) {
 
 extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const char* name, Word caller) {
     const int savedErrno = errno;
+    // A wrapper's first lookup comes before most constructors of other libraries, and so before their calls.
+    if (caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
+        exportedNames.start(kMpiFamily);
+    }
     const Lookup chosen = isMpiName(name) ? chooseForMpiName(handle, name, caller) : nextLookup();
     errno = savedErrno;
     return chosen;

@@ -1,5 +1,6 @@
 // Ways in which a rank ends without MPI_Finalize: they stop first, if a debugger is there, and then go on as
 // always. Those after a fatal MPI error are each MPI's own: ends_openmpi.cpp, ends_mpich.cpp.
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/base/interpose.h"
@@ -47,4 +48,10 @@ STOPLINE_EXPORT void quick_exit(int code) {
     stopAtExit(code);
     STOPLINE_NEXT(quick_exit)(code);
     __builtin_unreachable();
+}
+
+/// The first version also destroys the thread's objects.
+STOPLINE_SECOND_WRAPPER(oldQuickExit, void, (int code), "quick_exit") {
+    stopAtExit(code);
+    oldQuickExit.next<void(int)>()(code);
 }

@@ -3,6 +3,7 @@
 #include "tracelib/format/control/used_locks.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/entry/libc/deadline.h"
 #include "tracelib/preload/features/inputs/shared_semaphores.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
@@ -98,8 +99,8 @@ int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt,
 
 /// A thread that was started with all signals blocked, as jemalloc's is, takes part in checkpoints from its
 /// first wait on.
-template <typename Wait>
-int awaitCondition(const void* caller, pthread_cond_t* condition, pthread_mutex_t* mutex, Wait wait) {
+template <typename Condition, typename Wait>
+int awaitCondition(const void* caller, Condition* condition, pthread_mutex_t* mutex, Wait wait) {
     static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
     constexpr int kNumber = stopline::trace::kCheckpointSignal;
     if (!takesSignal && !thread.inLibrary &&
@@ -254,6 +255,27 @@ STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mu
 STOPLINE_EXPORT int pthread_cond_signal(pthread_cond_t* condition) noexcept {
     return rank.replays() && threadLog.isActive() ? pthread_cond_broadcast(condition)
                                                   : STOPLINE_NEXT(pthread_cond_signal)(condition);
+}
+
+/// Before glibc 2.3.2. Its clock is always CLOCK_REALTIME.
+struct OldCondition {
+    pthread_cond_t* allocated;
+};
+
+STOPLINE_SECOND_WRAPPER(oldWait, int, (OldCondition* condition, pthread_mutex_t* mutex), "pthread_cond_wait") {
+    return awaitCondition(STOPLINE_CALLER, condition, mutex,
+                          [=] { return oldWait.next<decltype(oldWaitEntry)>()(condition, mutex); });
+}
+
+STOPLINE_SECOND_WRAPPER(oldTimedWait, int, (OldCondition* condition, pthread_mutex_t* mutex, const timespec* time), "pthread_cond_timedwait") {
+    const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);
+    return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
+        return oldTimedWait.next<decltype(oldTimedWaitEntry)>()(condition, mutex, deadline.get());
+    });
+}
+
+STOPLINE_SECOND_WRAPPER(oldSignal, int, (OldCondition* condition), "pthread_cond_signal", "pthread_cond_broadcast") {
+    return oldSignal.next<decltype(oldSignalEntry)>(rank.replays() && threadLog.isActive() ? 1 : 0)(condition);
 }
 
 /// One thread gets another result than the others.

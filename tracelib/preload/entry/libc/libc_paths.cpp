@@ -2,6 +2,7 @@
 // /dev/urandom.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/entry/libc/next_stat.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
@@ -226,6 +227,11 @@ STOPLINE_EXPORT char* getcwd(char* buffer, size_t size) noexcept {
 STOPLINE_EXPORT char* realpath(const char* path, char* buffer) noexcept {
     return findPath(InputCall("realpath").named(mayBeNull(path)), buffer, buffer != nullptr ? PATH_MAX : 0,
                     [path](char* to, size_t) { return visibleRealPath(path, to); });
+}
+
+/// The first version does not allocate.
+STOPLINE_SECOND_WRAPPER(oldRealpath, char*, (const char* path, char* buffer), "realpath") {
+    return buffer == nullptr ? oldRealpath.next<char*(const char*, char*)>()(path, buffer) : realpath(path, buffer);
 }
 
 STOPLINE_EXPORT char* __realpath_chk(const char* path, char* buffer, size_t size) noexcept {

@@ -1,6 +1,7 @@
 // Child processes. A replay starts none: their ids, output and exit codes come from the log.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/second_wrapper.h"
 #include "tracelib/preload/entry/libc/programs.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/inputs/input_call.h"
@@ -21,10 +22,17 @@ int startProgram(const char* function, const char* command, pid_t* child, Call<>
     return static_cast<int>(input.named(command).changes().run(call, Filled::object(child)));
 }
 
-/// posix_spawn returns its error instead of setting errno.
-long spawnInView(const char* path, files::Search search, Call<const char*> spawn) {
-    const long result = files::withProgram(path, search, spawn);
-    return result < 0 ? errno : result;
+#define STOPLINE_SPAWN_PARAMETERS pid_t* child, const char* path, const posix_spawn_file_actions_t* actions, const posix_spawnattr_t* attributes, char* const* arguments, char* const* environment
+#define STOPLINE_SPAWN_ARGUMENTS child, path, actions, attributes, arguments, environment
+using SpawnFunction = int(STOPLINE_SPAWN_PARAMETERS);
+
+int spawnInView(SpawnFunction* next, files::Search search, STOPLINE_SPAWN_PARAMETERS) {
+    return startProgram(search == files::Search::Yes ? "posix_spawnp" : "posix_spawn", path, child, [&] {
+        const long result = files::withProgram(path, search, [&](const char* used) {
+            return next(child, used, actions, attributes, arguments, environment);
+        });
+        return result < 0 ? errno : result; // posix_spawn returns its error instead of setting errno
+    });
 }
 
 } // namespace
@@ -33,24 +41,21 @@ STOPLINE_EXPORT int system(const char* command) {
     return startProgram("system", command, nullptr, [&] { return STOPLINE_NEXT(system)(command); });
 }
 
-STOPLINE_EXPORT int posix_spawn(pid_t* child, const char* path, const posix_spawn_file_actions_t* actions,
-                                const posix_spawnattr_t* attributes, char* const* arguments,
-                                char* const* environment) {
-    return startProgram("posix_spawn", path, child, [&] {
-        return spawnInView(path, files::Search::No, [&](const char* used) {
-            return STOPLINE_NEXT(posix_spawn)(child, used, actions, attributes, arguments, environment);
-        });
-    });
+STOPLINE_EXPORT int posix_spawn(STOPLINE_SPAWN_PARAMETERS) {
+    return spawnInView(STOPLINE_NEXT(posix_spawn), files::Search::No, STOPLINE_SPAWN_ARGUMENTS);
 }
 
-STOPLINE_EXPORT int posix_spawnp(pid_t* child, const char* file, const posix_spawn_file_actions_t* actions,
-                                 const posix_spawnattr_t* attributes, char* const* arguments,
-                                 char* const* environment) {
-    return startProgram("posix_spawnp", file, child, [&] {
-        return spawnInView(file, files::Search::Yes, [&](const char* used) {
-            return STOPLINE_NEXT(posix_spawnp)(child, used, actions, attributes, arguments, environment);
-        });
-    });
+STOPLINE_EXPORT int posix_spawnp(STOPLINE_SPAWN_PARAMETERS) {
+    return spawnInView(STOPLINE_NEXT(posix_spawnp), files::Search::Yes, STOPLINE_SPAWN_ARGUMENTS);
+}
+
+// The versions before glibc 2.15 pass a file of unknown format to the shell.
+STOPLINE_SECOND_WRAPPER(oldSpawn, int, (STOPLINE_SPAWN_PARAMETERS), "posix_spawn") {
+    return spawnInView(oldSpawn.next<SpawnFunction>(), files::Search::No, STOPLINE_SPAWN_ARGUMENTS);
+}
+
+STOPLINE_SECOND_WRAPPER(oldSpawnp, int, (STOPLINE_SPAWN_PARAMETERS), "posix_spawnp") {
+    return spawnInView(oldSpawnp.next<SpawnFunction>(), files::Search::Yes, STOPLINE_SPAWN_ARGUMENTS);
 }
 
 STOPLINE_EXPORT pid_t fork() noexcept {

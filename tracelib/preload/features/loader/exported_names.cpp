@@ -4,7 +4,6 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
-#include "tracelib/preload/base/pages.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -70,7 +69,8 @@ void ExportedNames::start(trace::MpiFamily family) {
         }
         return 0;
     });
-    changeSymbols([this] {
+    ImportBinder(m_library, modules()).bindAll();
+    m_library.changeSymbols(m_library.symbols(), [this] {
         Symbol& hook = *const_cast<Symbol*>(m_library.find({"__cxa_finalize"}));
         hook.st_value = std::uint64_t(toWord(&resolveFinalize) - m_library.loaded().base);
         hook.st_info = ELF64_ST_INFO(STB_GLOBAL, STT_GNU_IFUNC);
@@ -80,13 +80,17 @@ void ExportedNames::start(trace::MpiFamily family) {
 
 void ExportedNames::update() {
     const LibraryScope scope;
-    if (listModules(Age::Newest)) {
+    const Changes changes = listModules(Age::Newest);
+    if (changes.affectNames) {
         decide();
+    }
+    if (changes.addModules) {
+        ImportBinder(m_library, modules()).bindNewest();
     }
 }
 
 /// The loader appends new modules to its list, so the known ones come first and keep their order.
-bool ExportedNames::listModules(Age age) {
+ExportedNames::Changes ExportedNames::listModules(Age age) {
     const std::size_t known = m_count;
     std::size_t next = 0;
     std::size_t kept = 0;
@@ -114,7 +118,7 @@ bool ExportedNames::listModules(Age age) {
     });
     bool changed = definers() != definersBefore;
     if (kept == m_count) {
-        return changed;
+        return {changed, false};
     }
     for (Module& module : modules().first(kept)) {
         if (module.age == Age::Newest) {
@@ -122,7 +126,7 @@ bool ExportedNames::listModules(Age age) {
             changed = changed || module.definesOurs;
         }
     }
-    return markDefiners(modules().subspan(kept)) || changed;
+    return {markDefiners(modules().subspan(kept)) || changed, true};
 }
 
 bool ExportedNames::markDefiners(std::span<Module> added) const {
@@ -189,11 +193,11 @@ void ExportedNames::decide() {
         }
     }
     examineMpi({definers, count});
-    changeSymbols([&] {
+    m_library.changeSymbols(m_library.symbols(), [&] {
         for (Symbol& symbol : m_library.symbols()) {
             if (const SymbolName name(m_library.nameOf(symbol)); wrapsFunction(symbol, name.text)) {
                 const bool exported = deservesExport(name, {definers, count});
-                if (exported != isExported(&symbol)) {
+                if (exported != isExported(&symbol) && symbol.st_other != ImportBinder::kWithdrawn) {
                     symbol.st_other = exported ? STV_DEFAULT : STV_HIDDEN;
                 }
             }
@@ -213,29 +217,11 @@ void ExportedNames::rebind(const DynamicModule& module) {
         }
         for (const Module& other : modules()) {
             if (const Symbol* definition = other.dynamic.find(name)) {
-                const Word found = other.dynamic.addressOf(*definition);
-                return ELF64_ST_TYPE(definition->st_info) == STT_GNU_IFUNC ? fromWord<Word (*)()>(found)()
-                                                                           : found;
+                return other.dynamic.functionOf(*definition);
             }
         }
         return ELF64_ST_BIND(import.st_info) == STB_WEAK ? 0 : address;
     });
-}
-
-void ExportedNames::changeSymbols(Call<> change) const {
-    const std::span<Symbol> symbols = m_library.symbols();
-    const ElfW(Phdr)* segment = m_library.loaded().segmentAt(toWord(symbols.data()));
-    if (segment == nullptr) {
-        return;
-    }
-    const AddressRange pages =
-        AddressRange{std::uint64_t(toWord(symbols.data())), symbols.size_bytes()}.wholePages();
-    const int usual = PROT_READ | ((segment->p_flags & PF_X) != 0 ? PROT_EXEC : 0) |
-                      ((segment->p_flags & PF_W) != 0 ? PROT_WRITE : 0);
-    if (kernel(SYS_mprotect, pages.begin, pages.bytes, usual | PROT_WRITE) == 0) {
-        change();
-        kernel(SYS_mprotect, pages.begin, pages.bytes, usual);
-    }
 }
 
 } // namespace stopline::preload

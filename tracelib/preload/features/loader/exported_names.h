@@ -5,6 +5,7 @@
 #include "tracelib/format/control/mpi_family.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/pool.h"
+#include "tracelib/preload/features/loader/import_binder.h"
 
 namespace stopline::preload {
 
@@ -28,25 +29,20 @@ class ExportedNames {
     }
 
   private:
-    enum class Age : std::uint8_t { Start, Earlier, Newest };
-    /// A module behind this library.
-    struct Module {
-        DynamicModule dynamic;
-        std::uint64_t identity;
-        Age age;
-        bool definesOurs;
+    using Module = ListedModule;
+    using Age = Module::Age;
+    struct Changes {
+        bool affectNames;
+        bool addModules;
     };
 
     [[nodiscard]] std::span<Module> modules() { return {m_modules.data(), m_count}; }
-    /// Returns true if the change can affect a name.
-    bool listModules(Age age);
+    Changes listModules(Age age);
     bool markDefiners(std::span<Module> added) const;
     [[nodiscard]] bool deservesExport(const SymbolName& name, std::span<const Module* const> definers) const;
     void examineMpi(std::span<const Module* const> definers);
     void decide();
     void rebind(const DynamicModule& module);
-    /// `change` may write to the symbols.
-    void changeSymbols(Call<> change) const;
 
     bool m_started = false;
     trace::MpiFamily m_family = trace::MpiFamily::Unknown;
