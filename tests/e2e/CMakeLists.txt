@@ -19,10 +19,6 @@ function(stopline_session_driver name)
     stopline_precompile(${name} gtest)
 endfunction()
 
-# The only retry in the tests. Open MPI 4.1.4 sometimes loses a wake-up under MPI_THREAD_MULTIPLE: without Stopline,
-# 2 of 29 runs of such a test program hung. A test exits with 75 if a job that did not end is its only failure.
-set(twice sh -c "\"$0\" \"$@\" || { test $? = 75 && exec \"$0\" \"$@\"\n}")
-
 # stopline_script_test(NAME SCRIPT RANKS n PROGRAM words… [ENVIRONMENT …] [ERRORS regex…] [EXIT n] [LABELS …])
 function(stopline_script_test name script)
     cmake_parse_arguments(ARG "" "RANKS;EXIT" "PROGRAM;LAUNCH;ENVIRONMENT;ERRORS;LABELS" ${ARGN})

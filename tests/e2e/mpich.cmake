@@ -63,13 +63,19 @@ add_test(NAME e2e.mpich.racing_replay COMMAND racing_replay ${programs_mpich}/ra
 set_tests_properties(e2e.mpich.copies e2e.mpich.racing_replay PROPERTIES TIMEOUT 600 LABELS e2e)
 add_test(NAME e2e.mpich.racing_replay.long COMMAND racing_replay ${programs_mpich}/racing 1000 500 5 4 25 ${STOPLINE_MPIRUN_MPICH})
 set_tests_properties(e2e.mpich.racing_replay.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 7200 LABELS soak)
+# With MPI_THREAD_MULTIPLE, Open MPI 4.1.4 never returns from an MPI_Waitall on a request that has already failed.
+add_test(NAME e2e.mpich.racing_replay.threads COMMAND racing_replay ${programs_mpich}/racing 1 6 2 4 6 ${STOPLINE_MPIRUN_MPICH})
+add_test(NAME e2e.mpich.racing_replay.tag.threads
+    COMMAND racing_replay --by-tag ${programs_mpich}/racing 1 6 2 4 6 ${STOPLINE_MPIRUN_MPICH})
+set_tests_properties(e2e.mpich.racing_replay.threads e2e.mpich.racing_replay.tag.threads
+    PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "RACING_THREADS=1")
 # What MPICH has allocated when MPI_Init returns is the same each time; Open MPI's is not.
 foreach(how shown hidden sent plain)
     add_test(NAME e2e.mpich.byaddress.${how} COMMAND byaddress ${programs_mpich}/byaddress ${how} ${STOPLINE_MPIRUN_MPICH})
     set_tests_properties(e2e.mpich.byaddress.${how} PROPERTIES TIMEOUT 300 LABELS e2e)
 endforeach()
 # Races found while a job runs.
-foreach(case races_limits races_online races_replayed races_seeds races_unfinished)
+foreach(case races_limits races_online races_replayed races_seeds races_threads races_unfinished)
     add_test(NAME e2e.mpich.record.${case}
         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/record_test.py --stopline $<TARGET_FILE:stopline>
             --demo ${demo} --programs ${programs_mpich} --scripts ${CMAKE_CURRENT_SOURCE_DIR}/scripts

@@ -13,13 +13,10 @@ set_tests_properties(e2e.racing_replay.tag-bounded PROPERTIES TIMEOUT 600 LABELS
 add_test(NAME e2e.racing_replay.tag.long COMMAND racing_replay --by-tag ${programs}/racing 1000 500 5 4 25)
 set_tests_properties(e2e.racing_replay.tag.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 7200 LABELS soak)
 
-# Where several threads may call MPI, and one does, as in most programs in Python.
-add_test(NAME e2e.racing_replay.threads COMMAND ${twice} $<TARGET_FILE:racing_replay> ${programs}/racing 1 6 2)
-add_test(NAME e2e.racing_replay.tag.threads COMMAND ${twice} $<TARGET_FILE:racing_replay> --by-tag ${programs}/racing 1 6 2 4 6)
-foreach(how racing_replay racing_replay.tag)
-    set_tests_properties(e2e.${how}.threads PROPERTIES RUN_SERIAL TRUE TIMEOUT 1200 LABELS e2e
-        ENVIRONMENT "RACING_THREADS=1")
-endforeach()
+# Where several threads may call MPI, and one does, as in most programs in Python. mpich.cmake has the whole program.
+add_test(NAME e2e.racing_replay.threads COMMAND racing_replay --by-tag ${programs}/racing 1 6 2 4 6)
+set_tests_properties(e2e.racing_replay.threads PROPERTIES TIMEOUT 600 LABELS e2e
+    ENVIRONMENT "RACING_THREADS=1;RACING_NO_FAILING_WAITALL=1")
 
 # Sends that are complete at once share a handle, and which ones are is chance.
 stopline_session_driver(copies)

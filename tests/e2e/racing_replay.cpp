@@ -29,9 +29,6 @@ namespace {
 
 constexpr int kSeconds = 300; ///< that one execution may take
 
-int hangs = 0;
-int faults = 0; ///< all failed checks, with the hangs
-
 struct Settings {
     QString program;
     int first = 1;
@@ -72,12 +69,10 @@ class Job {
     /// True when everything was as it has to be.
     bool passes() {
         if (!execute(&Session::run, 1)) {
-            ++faults;
             return false;
         }
         const Output other = output();
         if (!execute(&Session::restart, 2)) {
-            ++faults;
             return false;
         }
         const Output recorded = output();
@@ -86,10 +81,8 @@ class Job {
         out << name() << ": " << total(events) << " events, " << racing << " of " << m_seeds << " seeds raced"
             << Qt::endl;
         bool good = racing * 2 >= m_seeds;
-        faults += good ? 0 : 1;
         for (int replay = 0; replay < m_settings.replays; ++replay) {
             const bool same = replayed(replay, recorded, events);
-            faults += same ? 0 : 1;
             good = same && good;
         }
         return good;
@@ -117,7 +110,6 @@ class Job {
             return true;
         }
         out << name() << ", execution " << jitter << (inTime ? ": ended badly" : ": did not end") << Qt::endl;
-        hangs += inTime ? 0 : 1;
         printStates(m_session);
         endJob(m_session);
         return false;
@@ -276,6 +268,5 @@ int main(int argc, char** argv) {
     }
     out << settings.seeds << " seeds in " << jobs << " jobs, each replayed " << settings.replays << " times, "
         << failures << " jobs failed, " << clock.elapsed() / 1000 << " s" << Qt::endl;
-    constexpr int kOnlyHung = 75;
-    return failures == 0 && jobs > 0 ? 0 : hangs > 0 && hangs == faults ? kOnlyHung : 1;
+    return failures == 0 && jobs > 0 ? 0 : 1;
 }

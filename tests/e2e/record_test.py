@@ -338,18 +338,16 @@ def main():
     parser.add_argument("case", choices=sorted(CASES))
     options = parser.parse_args()
     case = Case(options)
-    hung = False
     try:
         CASES[options.case](case)
     except (RuntimeError, subprocess.TimeoutExpired, KeyError, StopIteration) as error:
         case.fail(f"{type(error).__name__}: {error}")
-        hung = isinstance(error, subprocess.TimeoutExpired) and len(case.failures) == 1
     finally:
         case.nothing_left()
         shutil.rmtree(case.folder)
     for text in case.failures:
         print("FAILED: " + text)
-    return os.EX_TEMPFAIL if hung else 1 if case.failures else 0
+    return 1 if case.failures else 0
 
 
 if __name__ == "__main__":

@@ -79,6 +79,9 @@ static void receive_list(const struct comm *comm, int count, int tag)
 static int wait_for_list(int count, MPI_Request *requests, MPI_Status *statuses, int *indices)
 {
     enum { WAITALL, TESTALL, WAITSOME, TESTSOME } how = (int)draw_own(4);
+    if (how == WAITALL && getenv("RACING_NO_FAILING_WAITALL") != NULL) {
+        how = WAITSOME;
+    }
     int outcount = 0, flag = 0, failures = 0, code = MPI_SUCCESS;
     jitter();
     do {
