@@ -128,12 +128,15 @@ std::string_view DynamicModule::versionOf(const Symbol& symbol) const {
     if (number < kFirstVersionNumber) {
         return {};
     }
-    for (const auto* own = m_definedVersions; own != nullptr; own = linkedEntry<ElfW(Verdef)>(own, own->vd_next)) {
-        if (const auto* name = linkedEntry<ElfW(Verdaux)>(own, own->vd_aux); own->vd_ndx == number && name != nullptr) {
+    for (const auto* own = m_definedVersions; own != nullptr;
+         own = linkedEntry<ElfW(Verdef)>(own, own->vd_next)) {
+        if (const auto* name = linkedEntry<ElfW(Verdaux)>(own, own->vd_aux);
+            own->vd_ndx == number && name != nullptr) {
             return m_strings + name->vda_name;
         }
     }
-    for (const auto* file = m_neededVersions; file != nullptr; file = linkedEntry<ElfW(Verneed)>(file, file->vn_next)) {
+    for (const auto* file = m_neededVersions; file != nullptr;
+         file = linkedEntry<ElfW(Verneed)>(file, file->vn_next)) {
         for (const auto* needed = linkedEntry<ElfW(Vernaux)>(file, file->vn_aux); needed != nullptr;
              needed = linkedEntry<ElfW(Vernaux)>(needed, needed->vna_next)) {
             if ((needed->vna_other & ~kOutdatedVersion) == number) {
@@ -177,7 +180,8 @@ const Symbol* DynamicModule::findIf(const SymbolName& name, Call<const Symbol&> 
     std::uint32_t index = table.mayHave(name.hash) ? table.buckets[name.hash % table.buckets.size()] : 0;
     for (; index != 0; index = (table.chainAt(index) & 1) != 0 ? 0 : index + 1) {
         if (const Symbol* symbol =
-                (table.chainAt(index) ^ name.hash) <= 1 ? definitionAt(index, name) : nullptr; symbol != nullptr && accepts(*symbol) != 0) {
+                (table.chainAt(index) ^ name.hash) <= 1 ? definitionAt(index, name) : nullptr;
+            symbol != nullptr && accepts(*symbol) != 0) {
             return symbol;
         }
     }

@@ -1,5 +1,5 @@
-// An exported wrapper calls one definition. A caller that needs another one, such as an older version or that of
-// a second OpenMP runtime, is bound to the second wrapper of that name. See ImportBinder.
+// An exported wrapper calls one definition. A caller that needs another one, such as an older version or that
+// of a second OpenMP runtime, is bound to the second wrapper of that name. See ImportBinder.
 #pragma once
 
 #include "tracelib/preload/base/kernel.h"
@@ -23,8 +23,9 @@ struct alignas(64) SecondWrapper {
 } // namespace stopline::preload
 
 /// Begins a function, and defines the SecondWrapper `wrapper` for it. The further arguments are its names.
-#define STOPLINE_SECOND_WRAPPER(wrapper, Result, parameters, ...) \
-    static Result wrapper##Entry parameters; \
-    __attribute__((section("stopline_second"), used)) static constinit ::stopline::preload::SecondWrapper wrapper{ \
-        [] { return ::stopline::preload::toWord(&wrapper##Entry); }, {__VA_ARGS__}, {}}; \
+#define STOPLINE_SECOND_WRAPPER(wrapper, Result, parameters, ...)                                            \
+    static Result wrapper##Entry parameters;                                                                 \
+    __attribute__((section("stopline_second"),                                                               \
+                   used)) static constinit ::stopline::preload::SecondWrapper wrapper{                       \
+        [] { return ::stopline::preload::toWord(&wrapper##Entry); }, {__VA_ARGS__}, {}};                     \
     static Result wrapper##Entry parameters

@@ -197,7 +197,8 @@ STOPLINE_ALIAS(scandir64, scandir);
 using OnGlobError = int(const char*, int);
 using GlobFunction = int(const char*, int, OnGlobError*, glob_t*);
 
-static int globInView(GlobFunction* next, const char* pattern, int flags, OnGlobError* onError, glob_t* result) {
+static int globInView(GlobFunction* next, const char* pattern, int flags, OnGlobError* onError,
+                      glob_t* result) {
     if (View::instance() == nullptr || mayBeNull(result) == nullptr || (flags & GLOB_ALTDIRFUNC) != 0) {
         return next(pattern, flags, onError, result);
     }
@@ -217,10 +218,12 @@ STOPLINE_EXPORT int glob(const char* pattern, int flags, OnGlobError* onError, g
 STOPLINE_ALIAS(glob64, glob);
 
 // The version before glibc 2.27 ignores dangling links, and its callers need not set gl_lstat.
-STOPLINE_SECOND_WRAPPER(oldGlob, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result), "glob") {
+STOPLINE_SECOND_WRAPPER(oldGlob, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result),
+                        "glob") {
     return globInView(oldGlob.next<GlobFunction>(), pattern, flags, onError, result);
 }
 
-STOPLINE_SECOND_WRAPPER(oldGlob64, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result), "glob64") {
+STOPLINE_SECOND_WRAPPER(oldGlob64, int,
+                        (const char* pattern, int flags, OnGlobError* onError, glob_t* result), "glob64") {
     return globInView(oldGlob64.next<GlobFunction>(), pattern, flags, onError, result);
 }

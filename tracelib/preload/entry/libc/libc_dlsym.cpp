@@ -7,6 +7,8 @@
 
 // NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the linker's names
 extern "C" __attribute__((visibility("hidden"))) const char __ehdr_start[], __etext[];
+extern "C" __attribute__((weak, visibility("default"))) void
+sanitizerMark() asm("__sanitizer_set_report_path");
 
 namespace stopline::preload {
 
@@ -83,7 +85,8 @@ bool passesOnCall(const LoadedModule& caller, std::string_view name) {
 extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const char* name, Word caller) {
     const int savedErrno = errno;
     // A wrapper's first lookup comes before most constructors of other libraries, and so before their calls.
-    if (caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
+    // A sanitizer may not be ready to serve libc's functions then.
+    if (&sanitizerMark == nullptr && caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
         exportedNames.start(kMpiFamily);
     }
     const Lookup chosen = isMpiName(name) ? chooseForMpiName(handle, name, caller) : nextLookup();

@@ -262,20 +262,25 @@ struct OldCondition {
     pthread_cond_t* allocated;
 };
 
-STOPLINE_SECOND_WRAPPER(oldWait, int, (OldCondition* condition, pthread_mutex_t* mutex), "pthread_cond_wait") {
+STOPLINE_SECOND_WRAPPER(oldWait, int, (OldCondition * condition, pthread_mutex_t* mutex),
+                        "pthread_cond_wait") {
     return awaitCondition(STOPLINE_CALLER, condition, mutex,
                           [=] { return oldWait.next<decltype(oldWaitEntry)>()(condition, mutex); });
 }
 
-STOPLINE_SECOND_WRAPPER(oldTimedWait, int, (OldCondition* condition, pthread_mutex_t* mutex, const timespec* time), "pthread_cond_timedwait") {
+STOPLINE_SECOND_WRAPPER(oldTimedWait, int,
+                        (OldCondition * condition, pthread_mutex_t* mutex, const timespec* time),
+                        "pthread_cond_timedwait") {
     const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);
     return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
         return oldTimedWait.next<decltype(oldTimedWaitEntry)>()(condition, mutex, deadline.get());
     });
 }
 
-STOPLINE_SECOND_WRAPPER(oldSignal, int, (OldCondition* condition), "pthread_cond_signal", "pthread_cond_broadcast") {
-    return oldSignal.next<decltype(oldSignalEntry)>(rank.replays() && threadLog.isActive() ? 1 : 0)(condition);
+STOPLINE_SECOND_WRAPPER(oldSignal, int, (OldCondition * condition), "pthread_cond_signal",
+                        "pthread_cond_broadcast") {
+    return oldSignal.next<decltype(oldSignalEntry)>(rank.replays() && threadLog.isActive() ? 1
+                                                                                           : 0)(condition);
 }
 
 /// One thread gets another result than the others.

@@ -231,7 +231,8 @@ STOPLINE_EXPORT char* realpath(const char* path, char* buffer) noexcept {
 
 /// The first version does not allocate.
 STOPLINE_SECOND_WRAPPER(oldRealpath, char*, (const char* path, char* buffer), "realpath") {
-    return buffer == nullptr ? oldRealpath.next<char*(const char*, char*)>()(path, buffer) : realpath(path, buffer);
+    return buffer == nullptr ? oldRealpath.next<char*(const char*, char*)>()(path, buffer)
+                             : realpath(path, buffer);
 }
 
 STOPLINE_EXPORT char* __realpath_chk(const char* path, char* buffer, size_t size) noexcept {

@@ -22,7 +22,9 @@ int startProgram(const char* function, const char* command, pid_t* child, Call<>
     return static_cast<int>(input.named(command).changes().run(call, Filled::object(child)));
 }
 
-#define STOPLINE_SPAWN_PARAMETERS pid_t* child, const char* path, const posix_spawn_file_actions_t* actions, const posix_spawnattr_t* attributes, char* const* arguments, char* const* environment
+#define STOPLINE_SPAWN_PARAMETERS                                                                            \
+    pid_t *child, const char *path, const posix_spawn_file_actions_t *actions,                               \
+        const posix_spawnattr_t *attributes, char *const *arguments, char *const *environment
 #define STOPLINE_SPAWN_ARGUMENTS child, path, actions, attributes, arguments, environment
 using SpawnFunction = int(STOPLINE_SPAWN_PARAMETERS);
 

@@ -23,6 +23,10 @@ UNLOGGED = r"Group_from_session_pset|Errhandler_(create|get)|Type_(hindexed|hvec
 
 ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 
+# Local functions that may wait for another process, and traced ones that do not.
+WAITING = r"Buffer_(detach|flush)|Comm_(detach|flush)_buffer|(Comm|Win)_set_info|File_get_position_shared"
+IMMEDIATE = r"I[bsr]?send(recv(_replace)?)?|Im?recv|Start(all)?|Request_free|Cancel|Grequest_start"
+
 # The first pattern that matches a function's name, in lower case and without _c, decides.
 LIMITS = {
     r"comm_(spawn.*|accept|connect|join)": "Processes",
@@ -179,6 +183,11 @@ def timing_of(name: str, arguments: Arguments) -> str:
     return "Epoch" if look_up(ACTIONS, name) == "Access" else "Now"
 
 
+def waits(name: str, events: str) -> bool:
+    plain = name.removesuffix("_c")
+    return not re.fullmatch(IMMEDIATE, plain) if events == "Call" else bool(re.fullmatch(WAITING, plain))
+
+
 def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> str:
     """The definition of kSpec_<name>."""
     # A displacement in a dynamic window is an address.
@@ -189,7 +198,8 @@ def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> s
             f"Action::{look_up(ACTIONS, name)}, Timing::{timing_of(name, arguments)}, "
             f"WindowAction::{look_up(WINDOW_ACTIONS, name)}, "
             f"stopline::trace::DataLimit::{look_up(LIMITS, name)}, Returns::{returns}, {integers}, {wide}, "
-            f"{{{', '.join(map(str, roles_of(name, arguments)))}}}, {{{', '.join(outputs_of(name, arguments))}}}}};")
+            f"{{{', '.join(map(str, roles_of(name, arguments)))}}}, {{{', '.join(outputs_of(name, arguments))}}}, "
+            f"{str(waits(name, events)).lower()}}};")
 
 
 def begin_lines(name: str, arguments: Arguments, result: str = "int") -> list[str]:

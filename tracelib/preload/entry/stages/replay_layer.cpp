@@ -107,7 +107,7 @@ inline void ReplayLayer::setInCall(bool inCall) {
         (rank.replays() ? m_replay->inCall : m_control->inCall)
             .store(inCall ? 1 : 0, std::memory_order_relaxed);
     }
-    if (!inCall && thread.hasTurn && threadCall.callbacks == 0) {
+    if (!inCall && thread.hasTurn) {
         callTurn.give();
     }
     std::atomic_signal_fence(std::memory_order_seq_cst);
@@ -184,12 +184,11 @@ void ReplayLayer::leaveCall() {
     }
 }
 
-/// A callback keeps the turn of its call.
 inline CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
     thread.inCall = true;
     std::atomic_signal_fence(std::memory_order_seq_cst);
     const auto outcome =
-        threadLog.isActive() && threadCall.callbacks == 0 ? callTurn.take(call) : CallTurn::Outcome::Taken;
+        threadLog.isActive() ? callTurn.take(call, threadCall.callbacks != 0) : CallTurn::Outcome::Taken;
     thread.inCall = outcome != CallTurn::Outcome::Refused;
     return outcome;
 }
@@ -291,9 +290,9 @@ bool ReplayLayer::beginCall() {
     if (spec.action == Action::Init) [[unlikely]] {
         rank.programThreads.beforeMpiInit();
     }
-    CallTurn::Suspension* suspension =
-        thread.hasTurn && threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
-    if (suspension != nullptr && suspension->entry.save(threadCall.frame)) [[unlikely]] {
+    CallTurn::Suspension* suspension = thread.hasTurn ? callTurn.prepareSuspension(threadCall.call) : nullptr;
+    if (suspension != nullptr && !suspension->keepsTurn && suspension->entry.save(threadCall.frame))
+        [[unlikely]] {
         threadCall.call.begun = threadCall.call.resumed = true;
         enterCall(&threadCall.call);
         replayCall();
@@ -301,6 +300,9 @@ bool ReplayLayer::beginCall() {
     }
     dataLog.logger.before(threadCall.call, suspension != nullptr ? &suspension->statuses : nullptr);
     threadCall.statuses = dataLog.logger.statuses();
+    if (threadCall.call.events == Events::None) { // it has no Frame
+        callTurn.suspend();
+    }
     return false;
 }
 
@@ -395,20 +397,22 @@ void ReplayLayer::wrapFortranCallbacks(void*& copy, void*& remove) {
 }
 
 int ReplayLayer::callBack(Callback callback, void* copy, int* flag) {
-    if (threadCall.callbacks == CallLogger::kMostNestedCallbacks) {
-        endDataLog(DataLimit::Function);
-    }
     const bool isLogged = rank.logMode == LogMode::Log && rank.owner && thread.inCall && !threadCall.isAside;
     if (isLogged) {
         callTurn.resume();
     }
-    if (!isLogged || dataLog.logger.ended()) {
+    auto* const interrupted = isLogged && !dataLog.logger.ended() ? callTurn.enterCallback() : nullptr;
+    if (interrupted == nullptr) {
+        callTurn.suspend();
         return dataLog.callbacks.invoke(callback, copy, flag);
     }
     const bool suspends = std::exchange(thread.suspends, false);
-    dataLog.logger.beginCallback(threadCall.call, callback, flag != nullptr, threadCall.callbacks);
+    dataLog.logger.beginCallback(threadCall.call, callback, flag != nullptr, *interrupted);
     const int result = runCallback(callback, copy, flag);
-    dataLog.logger.endCallback(threadCall.callbacks);
+    callTurn.leaveCallback();
+    if (thread.inCall) { // otherwise the log has ended
+        dataLog.logger.takeUp(*interrupted);
+    }
     thread.suspends = suspends;
     callTurn.suspend();
     return result;
@@ -495,10 +499,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
-    // A past process could not return from a callback into MPI.
     if (m_control->interval == 0 ||
-        (!rank.replays() &&
-         (dataLog.logger.ended() || threadCall.callbacks != 0 || !callTurn.allowsCheckpoint()))) {
+        (!rank.replays() && (dataLog.logger.ended() || !callTurn.allowsCheckpoint()))) {
         return;
     }
     if (isLive() && rank.gpu.forbidsFork()) {
@@ -641,7 +643,7 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
         const std::uint64_t shown = self.isLive() ? 0 : self.m_replay->shownThread;
         const bool atCrash = crashCheckpoint.accept();
         thread.inCall = true;
-        if (thread.hasTurn || callTurn.takeBetweenCalls()) {
+        if (callTurn.takeBetweenCalls()) {
             self.setInCall(true);
             self.checkpoint(CheckpointKind::AtStop, atCrash ? &trace::crashSlot(*self.m_control) : nullptr);
             self.setInCall(false);
@@ -657,6 +659,9 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
         crashCheckpoint.finish(); // there is no checkpoint inside a call, and the crash need not wait
     } else { // in a probe, it is about to wait for the thread that the seeker has stopped
         thread.signalPending = thread.signalPending || self.isProbe();
+    }
+    if (!joins && !thread.signalPending && !rank.replays()) {
+        rank.programThreads.finishStop();
     }
     rank.signals.unblockReserved(maskAfterHandler(context));
     errno = savedErrno;

@@ -19,9 +19,9 @@ using ModuleAge = ListedModule::Age;
 
 /// 0 if the name has no second wrapper, or if that already serves another definition.
 Word claimSecondWrapper(const DynamicModule& module, const Symbol& definition) {
-    SecondWrapper* wrapper = std::find_if(firstSecondWrapper, endOfSecondWrappers, [&](const SecondWrapper& one) {
-        return module.nameOf(definition) == one.names[0];
-    });
+    SecondWrapper* wrapper =
+        std::find_if(firstSecondWrapper, endOfSecondWrappers,
+                     [&](const SecondWrapper& one) { return module.nameOf(definition) == one.names[0]; });
     if (wrapper == endOfSecondWrappers) {
         return 0;
     }
@@ -119,8 +119,8 @@ bool ImportBinder::bypassesLibrary(const DynamicModule& module) const {
     module.changeNewImports([&](const Symbol& import, Word address) {
         if (module.nameOf(import) == "__cxa_finalize" && module.loaded().segmentAt(address) == nullptr) {
             bypasses = bypasses || std::ranges::any_of(m_modules, [address](const ListedModule& other) {
-                return other.dynamic.loaded().segmentAt(address) != nullptr;
-            });
+                           return other.dynamic.loaded().segmentAt(address) != nullptr;
+                       });
         }
         return address;
     });
@@ -134,7 +134,8 @@ void ImportBinder::bindStartModule(const DynamicModule& module) const {
             return address;
         }
         // In a program at a fixed address, the symbol's value is a stub that stands for the function.
-        const bool isLazy = module.loaded().segmentAt(address) != nullptr && address != module.addressOf(import);
+        const bool isLazy =
+            module.loaded().segmentAt(address) != nullptr && address != module.addressOf(import);
         return isLazy || address == m_library.addressOf(*reference.wrapper) ? targetOf(reference) : address;
     });
 }
@@ -146,7 +147,8 @@ void ImportBinder::bindLateModule(const DynamicModule& module) const {
         if (reference.wrapper == nullptr || address != m_library.addressOf(*reference.wrapper)) {
             return address;
         }
-        return reference.plain.module->age == ModuleAge::Start ? targetOf(reference) : reference.plain.function();
+        return reference.plain.module->age == ModuleAge::Start ? targetOf(reference)
+                                                               : reference.plain.function();
     });
     if (bypassesLibrary(module)) {
         return;

@@ -1,5 +1,6 @@
 // The loader binds every version of a name to this library's wrapper, which calls the current version in the
-// first library behind it. ImportBinder corrects the references for which a plain run finds another definition.
+// first library behind it. ImportBinder corrects the references for which a plain run finds another
+// definition.
 #pragma once
 
 #include "tracelib/preload/base/dynamic_module.h"

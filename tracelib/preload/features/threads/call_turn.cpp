@@ -6,34 +6,28 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
-#include <tuple>
-
 namespace stopline::preload {
 
 constinit CallTurn callTurn{};
 
 namespace {
 
-/// The holder makes no call that waits for a peer, so only a callback or a forced order keeps it for long.
-constexpr std::uint32_t kTurnPatienceMs = 20'000;
+constexpr std::uint32_t kTakeOverMs = 50;
 
-bool mayBlock(const LoggedCall& call) {
-    const CallSpec& spec = *call.spec;
-    return call.events == Events::Call && spec.timing != Timing::Request && spec.action != Action::Start &&
-           spec.action != Action::FreeRequest;
+/// These change the log's tables of requests and keys in a way that depends on the order within MPI.
+bool isIndivisible(const CallSpec& spec) {
+    return spec.action == Action::Start || spec.action == Action::FreeRequest ||
+           spec.action == Action::CreateKey;
 }
 
-/// False if the live rank has ended its log instead.
-bool lockCalls() {
-    while (!threadOrder.callLock.lock(kTurnPatienceMs)) {
-        if (!rank.replays()) {
-            trace::reportTimeout("the turn of an MPI call");
-            endDataLog(trace::DataLimit::Threads);
-            return false;
-        }
-        kernel(SYS_sched_yield);
+bool provideSuspension(CallTurn::Suspension*& place) {
+    if (place == nullptr) {
+        place = static_cast<CallTurn::Suspension*>(takePages(sizeof *place));
     }
-    return true;
+    if (place == nullptr) {
+        endDataLog(trace::DataLimit::Memory);
+    }
+    return place != nullptr;
 }
 
 void logCaller(unsigned slot) {
@@ -55,6 +49,40 @@ void waitOutsideCall(Wait wait) {
 }
 
 } // namespace
+
+bool CallTurn::lockCalls() {
+    constexpr std::uint32_t kPatienceMs = 20'000;
+    for (std::uint32_t waited = 0; !m_abandoned.load(std::memory_order_relaxed); waited += kTakeOverMs) {
+        if (threadOrder.callLock.lock(kTakeOverMs) || takeOver()) {
+            return true;
+        }
+        if (waited >= kPatienceMs && !rank.replays()) {
+            trace::reportTimeout("the turn of an MPI call");
+            endDataLog(trace::DataLimit::Threads);
+            m_abandoned = true;
+        }
+    }
+    return false;
+}
+
+/// The lock passes to the calling thread. Its former holder learns that in takeBack().
+bool CallTurn::takeOver() {
+    Suspension* other = m_offered.exchange(nullptr);
+    if (other != nullptr) {
+        noteSuspended(*other);
+    }
+    return other != nullptr;
+}
+
+void CallTurn::noteSuspended(Suspension& call) {
+    m_unsplit = &call;
+    m_incomplete += call.canContinue() ? 0 : 1;
+}
+
+/// The main thread gets its slot, which is the first, only when it starts another thread.
+CallTurn::Suspension*& CallTurn::ownSuspension() {
+    return m_suspensions[thread.slot != 0 ? thread.slot - 1 : 0];
+}
 
 void CallTurn::hold() {
     thread.hasTurn = true;
@@ -81,11 +109,13 @@ void CallTurn::noteCaller() {
     segmentGate.beginTurn(dataLog.state.position.calls); // a probe may start inside this call
 }
 
-CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
+CallTurn::Outcome CallTurn::take(const LoggedCall* call, bool inCallback) {
     if (!threadLog.isActive()) [[likely]] {
         return Outcome::Taken;
     }
-    if ((call == nullptr && dataLog.state.isShared()) || !lockCalls()) {
+    // Older logs have the values of a callback in the call stream.
+    const bool isThreadValue = call == nullptr && dataLog.state.isShared() && !(inCallback && rank.replays());
+    if (isThreadValue || !lockCalls()) {
         return Outcome::Refused;
     }
     hold();
@@ -110,7 +140,7 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
             hold();
             if (calls != dataLog.replayer.calls()) { // the order is lost, and another thread was faster
                 give();
-                return take(call);
+                return take(call, inCallback);
             }
         }
         segmentGate.beginTurn(dataLog.replayer.calls());
@@ -126,11 +156,18 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
 
 bool CallTurn::takeBetweenCalls() {
     constexpr std::uint32_t kBriefMs = 100;
+    constexpr std::uint32_t kPatienceMs = 400;
     if (!threadLog.isActive()) {
         return true;
     }
-    if (!threadOrder.callLock.lock(kBriefMs)) {
-        return false;
+    for (std::uint32_t waited = kBriefMs; !threadOrder.callLock.lock(kBriefMs); waited += kBriefMs) {
+        if (rank.replays() || m_offered.load() != nullptr) {
+            return false; // no checkpoint could continue that call
+        }
+        if (waited == kPatienceMs) {
+            trace::reportTimeout("the turn of a checkpoint");
+            return false;
+        }
     }
     hold();
     return true;
@@ -154,39 +191,48 @@ void CallTurn::give() {
 }
 
 CallTurn::Suspension* CallTurn::prepareSuspension(const LoggedCall& call) {
-    if (!thread.hasTurn || !mayBlock(call)) [[likely]] {
+    if (!thread.hasTurn || isIndivisible(*call.spec)) [[likely]] {
         return nullptr;
     }
-    Suspension*& own = m_suspensions[thread.slot - 1];
-    if (own == nullptr) {
-        own = static_cast<Suspension*>(takePages(sizeof *own));
-    }
-    if (own == nullptr) {
-        endDataLog(trace::DataLimit::Memory);
+    Suspension*& own = ownSuspension();
+    if (!provideSuspension(own)) {
         give();
         return nullptr;
     }
     own->key = call.key();
+    own->keepsTurn = !call.spec->waits;
     thread.suspends = true;
     return own;
 }
 
 void CallTurn::giveForNow() {
-    m_unsplit = m_suspensions[thread.slot - 1];
-    m_incomplete += m_unsplit->entry.isComplete() ? 0 : 1;
-    thread.suspended = true;
-    give();
+    Suspension& own = *ownSuspension();
+    if (!own.keepsTurn) {
+        noteSuspended(own);
+        thread.suspended = true;
+        give();
+    } else if (!std::exchange(own.offers, true)) { // the call of an error handler comes here again
+        m_offered.store(&own, std::memory_order_release);
+    }
 }
 
 void CallTurn::takeBack() {
-    Suspension& own = *m_suspensions[thread.slot - 1];
+    Suspension& own = *ownSuspension();
+    if (Suspension* offered = &own;
+        std::exchange(own.offers, false) && !m_offered.compare_exchange_strong(offered, nullptr)) {
+        thread.suspended = true;
+        thread.hasTurn = false;
+    }
+    if (!thread.suspended) {
+        return;
+    }
     const bool locked = lockCalls();
     thread.suspended = false;
     if (!locked) {
         thread.suspends = false;
         return;
     }
-    m_incomplete -= own.entry.isComplete() ? 0 : 1;
+    m_incomplete -= own.canContinue() ? 0 : 1;
     m_unsplit = m_unsplit == &own ? nullptr : m_unsplit;
     hold();
     noteCaller();
@@ -195,10 +241,26 @@ void CallTurn::takeBack() {
     }
 }
 
+CallLogger::InterruptedCall* CallTurn::enterCallback() {
+    Suspension*& own = ownSuspension();
+    if (!provideSuspension(own) || !provideSuspension(own->inner)) {
+        return nullptr;
+    }
+    ++m_incomplete; // a past process could not return into MPI
+    own->inner->outer = own;
+    return &std::exchange(own, own->inner)->logged;
+}
+
+void CallTurn::leaveCallback() {
+    --m_incomplete;
+    Suspension*& own = ownSuspension();
+    own = own->outer;
+}
+
 void CallTurn::leaveMpi() {
     thread.suspends = thread.suspended = thread.asking = false;
     thread.depth = 0;
-    m_suspensions[thread.slot - 1]->entry.resume();
+    ownSuspension()->entry.resume();
 }
 
 std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool stalled) {
@@ -216,7 +278,7 @@ std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool s
         if ((isOwn || byKey) && replayer.isNext(call, isOwn)) {
             return Outcome::Taken;
         }
-        const bool isLoose = call.events == Events::Poll || replayer.hasRepeated(call);
+        const bool isLoose = !call.begun && (call.events == Events::Poll || replayer.hasRepeated(call));
         const bool mayPass = stalled ? isOwn || threadOrder.isLost() : isOwn && !awaitsOthers;
         if (mayPass && (stalled || !isLoose || !replayer.nextHasRecord()) && replayer.passIdleCall()) {
             continue;
@@ -238,8 +300,8 @@ std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool s
 CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
     constexpr std::int64_t kExtraPollNs = 100'000;
     if (call == nullptr) {
-        std::ignore = dataLog.replayer.nextCaller();
-        if (dataLog.state.isShared()) {
+        const bool isOwn = dataLog.replayer.nextCaller() == thread.slot - 1U;
+        if (dataLog.state.isShared() && !(isOwn && dataLog.replayer.nextIsValue())) {
             give();
         }
         return thread.hasTurn ? Outcome::Taken : Outcome::Refused;

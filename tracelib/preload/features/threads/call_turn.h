@@ -1,6 +1,8 @@
 // The data log is one sequence of calls, whichever threads make them. A thread has the turn from the entry of
 // a call to its return, except while MPI may block it. If another thread takes the turn meanwhile, the two
 // parts of the suspended call count as two calls.
+// A call that should return at once can still block, for instance in a function of the program. It therefore
+// offers the turn while it is in MPI, and a thread that has waited for long takes it over.
 #pragma once
 
 #include "tracelib/preload/features/threads/continuation.h"
@@ -21,18 +23,24 @@ class CallTurn {
     struct Suspension {
         std::uint64_t key;
         bool isSplit;
+        bool keepsTurn;    ///< it only offers the turn, and has no `entry`
+        bool offers;       ///< now
+        Suspension* outer; ///< of the call whose callback makes this one
+        Suspension* inner;
         CallLogger::InterruptedCall logged;
         Pool<MPI_Status, 16> statuses;
         Continuation entry; ///< where a past process goes on with it
+
+        [[nodiscard]] bool canContinue() const { return !keepsTurn && entry.isComplete(); }
     };
 
     /// `call` is null for a value of the main thread. That is refused once other threads make calls.
-    Outcome take(const LoggedCall* call);
+    Outcome take(const LoggedCall* call, bool inCallback);
     /// For a checkpoint at a stop.
     bool takeBetweenCalls();
     void give();
 
-    /// For the live call that has the turn. Null unless it is to be suspended.
+    /// For the live call that has the turn. Null if no other call may come between its parts.
     Suspension* prepareSuspension(const LoggedCall& call);
     /// The wrapper calls these after the begin event and before the end event.
     void suspend() {
@@ -41,10 +49,14 @@ class CallTurn {
         }
     }
     void resume() {
-        if (thread.suspended) [[unlikely]] {
+        if (thread.suspends) [[unlikely]] {
             takeBack();
         }
     }
+    /// A live call runs a callback, which needs no turn and may make calls. Returns the room for the
+    /// interrupted call, or null if the log has ended for lack of memory.
+    CallLogger::InterruptedCall* enterCallback();
+    void leaveCallback();
     /// In a past process, for a thread whose checkpoint was taken while it was suspended.
     [[noreturn]] void leaveMpi();
 
@@ -52,6 +64,11 @@ class CallTurn {
     [[nodiscard]] bool allowsCheckpoint() const { return m_incomplete == 0; }
 
   private:
+    /// False if the live rank has ended its log instead.
+    bool lockCalls();
+    bool takeOver();
+    void noteSuspended(Suspension& call);
+    Suspension*& ownSuspension();
     void hold();
     void splitSuspended();
     void noteCaller();
@@ -63,9 +80,11 @@ class CallTurn {
 
     Suspension* m_suspensions[trace::kThreadSlots] = {};
     Suspension* m_unsplit = nullptr; ///< the suspended call, if no thread has had the turn since
-    unsigned m_incomplete = 0;       ///< suspended calls without a continuation
-    bool m_pollsFreely = false;      ///< a loop of polls has proved to depend on more than the log has
-    bool m_othersOnlySpin = false;   ///< no thread has made the logged call in place of its live caller
+    std::atomic<Suspension*> m_offered{nullptr};
+    std::atomic<bool> m_abandoned{false}; ///< the wait for the turn has timed out
+    unsigned m_incomplete = 0;            ///< callbacks, and suspended calls without a continuation
+    bool m_pollsFreely = false;           ///< a loop of polls has proved to depend on more than the log has
+    bool m_othersOnlySpin = false;        ///< no thread has made the logged call in place of its live caller
 };
 extern CallTurn callTurn;
 

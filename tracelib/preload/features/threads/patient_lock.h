@@ -5,12 +5,10 @@
 
 namespace stopline::preload {
 
-/// A lock around a call into another library. Such a call may wait for a thread that waits for the lock, so
-/// waiters give up in the end.
+/// A lock whose waiters give up if its holder does not change.
 class PatientLock {
   public:
-    /// False after about `patienceMs` in which the debugger has not held the process. Others then give up at
-    /// once, until the lock is released.
+    /// False after about `patienceMs` in which the debugger has not held the process.
     bool lock(std::uint32_t patienceMs) {
         constexpr int kSpins = 200;
         constexpr std::int64_t kMillisecond = 1'000'000;
@@ -22,8 +20,7 @@ class PatientLock {
             }
         }
         for (std::uint32_t waited = 0; m_state.exchange(kWanted) != kFree;) {
-            if (waited >= patienceMs || m_overdue.load()) {
-                m_overdue = true;
+            if (waited >= patienceMs) {
                 return false;
             }
             const std::uint32_t releases = m_releases.load();
@@ -33,7 +30,6 @@ class PatientLock {
         return true;
     }
     void unlock() {
-        m_overdue.store(false, std::memory_order_relaxed);
         if (m_state.exchange(kFree) == kWanted) {
             ++m_releases;
             futexWake(m_state);
@@ -48,7 +44,6 @@ class PatientLock {
 
     std::atomic<std::uint32_t> m_state{kFree};
     std::atomic<std::uint32_t> m_releases{0}; ///< that a thread was waiting for
-    std::atomic<bool> m_overdue{false};
 };
 
 } // namespace stopline::preload

@@ -246,11 +246,13 @@ class Frame {
             holdIfWanted(number);
         }
         enterMpi();
+        callTurn.suspend();
     }
 
     /// A poll that said "not yet": nothing is recorded.
     template <typename Fill>
     void pollFailed(Fill fill) {
+        callTurn.resume();
         const RankLock lock;
         if (!pollIsOpen()) { // another thread's call has ended it meanwhile
             openPoll(fill);
@@ -262,6 +264,7 @@ class Frame {
     /// Records the end of a poll, holds there if wanted.
     template <typename FillBegin, typename Fill>
     void endPoll(int code, FillBegin fillBegin, Fill fill) {
+        callTurn.resume();
         std::uint64_t number = 0;
         {
             const RankLock lock;

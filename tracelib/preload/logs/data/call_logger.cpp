@@ -717,10 +717,12 @@ void CallLogger::swapCall(InterruptedCall& other) {
     std::swap(m_ownStatuses, other.ownStatuses);
     std::swap(m_statuses, other.statuses);
     std::swap(m_callsBefore, other.callsBefore);
+    std::swap(m_before, other.packingPosition);
 }
 
-void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth) {
-    swapCall(m_interrupted[depth]);
+void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool copies,
+                               InterruptedCall& interrupted) {
+    swapCall(interrupted);
     callback.valueBase = keptBase(call, callback.value);
     callback.copyBase = copies ? trace::kArgumentBases + m_nextKept++ % kKeptPointers : Callback::kDeletes;
     beginRecord();

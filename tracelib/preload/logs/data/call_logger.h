@@ -22,6 +22,7 @@ class CallLogger {
         Pool<MPI_Status, 16> ownStatuses;
         MPI_Status* statuses = nullptr;
         std::uint64_t callsBefore = 0;
+        Word packingPosition = 0;
     };
 
     void open(trace::DataControl& control, LogState& state);
@@ -45,11 +46,8 @@ class CallLogger {
     void setAside(std::uint64_t key, InterruptedCall& call);
     void takeUp(InterruptedCall& call) { swapCall(call); }
 
-    static constexpr std::size_t kMostNestedCallbacks = 8;
-    /// Sets the call in progress aside, and logs the callback with the bases that it chooses. `depth` counts
-    /// the callbacks that are already running.
-    void beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth);
-    void endCallback(std::size_t depth) { swapCall(m_interrupted[depth]); }
+    /// Sets the call in progress aside until takeUp(), and logs the callback with the bases that it chooses.
+    void beginCallback(const LoggedCall& call, Callback& callback, bool copies, InterruptedCall& interrupted);
 
     [[nodiscard]] WindowLogger& windows() { return m_windows; }
     [[nodiscard]] const PendingTransfers& pending() const { return m_pending; }
@@ -109,7 +107,6 @@ class CallLogger {
     PendingTransfers m_pending;
     WindowLogger m_windows;
     std::uint32_t m_nextKept = 0;
-    InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;
     bool m_hasFreedGeneralized = false;
     std::size_t m_freedReceives = 0; ///< whose data has not arrived

@@ -439,7 +439,9 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
 }
 
 void CallReplayer::countBegin(const LoggedCall& call, std::optional<std::uint64_t> lastEvent) {
-    if (call.begun || call.events == Events::None) {
+    // A poll begins again if another thread's call has ended it meanwhile.
+    const bool mayReopen = call.events == Events::Poll && lastEvent && m_state->isShared();
+    if ((call.begun && !mayReopen) || call.events == Events::None) {
         return;
     }
     if (lastEvent && m_state->isShared()) { // each thread can have an open poll

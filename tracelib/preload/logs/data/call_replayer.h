@@ -41,6 +41,7 @@ class CallReplayer {
     /// `byCaller`: the calling thread is that one.
     bool isNext(const LoggedCall& call, bool byCaller);
     bool nextHasRecord() { return upcomingRecord() != nullptr; }
+    bool nextIsValue() { return upcomingFunction(trace::kCallbackRecord) < trace::kCallbackRecord; }
     /// True for a local call whose effects are known from an earlier one.
     [[nodiscard]] bool hasRepeated(const LoggedCall& call) const;
     /// Leaves out the next call if it was a failed poll or a plain query.

@@ -150,6 +150,7 @@ struct CallSpec {
     std::uint16_t wide;     ///< bit i: argument i points to 64-bit integers
     std::int8_t roles[static_cast<std::size_t>(Role::Last)]; ///< argument numbers; -1: absent
     Output outputs[5];
+    bool waits; ///< it may wait for another process
 };
 
 /// Generated. Null for an unknown id.

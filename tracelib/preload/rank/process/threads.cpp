@@ -228,6 +228,18 @@ void ProgramThreads::release() {
     futexWake(m_generation);
 }
 
+void ProgramThreads::finishStop() {
+    lock();
+    rank.dataControl->stop = 0;
+    if (!m_capturing) {
+        m_inInput = false;
+        m_parked = nullptr;
+        ++m_generation;
+    }
+    m_locked = false;
+    futexWake(m_generation);
+}
+
 void ProgramThreads::park() {
     wasParked = true;
     Parked self{};
@@ -237,14 +249,18 @@ void ProgramThreads::park() {
         })) {
         return;
     }
-    if (thread.inInput && !rank.replays()) {
-        m_inInput = true;
-    }
     if (__builtin_setjmp(self.jump) != 0) {
         onRestart();
         return;
     }
     lock();
+    if (!m_capturing && !rank.replays() && rank.dataControl->stop == 0) {
+        m_locked = false;
+        return;
+    }
+    if (thread.inInput && !rank.replays()) {
+        m_inInput = true;
+    }
     const std::uint32_t generation = m_generation;
     self.next = std::exchange(m_parked, &self);
     m_locked = false;
@@ -256,7 +272,7 @@ void ProgramThreads::park() {
         if (m_generation != generation || m_capturing || kernelTime() < deadline) {
             continue;
         }
-        lock(); // the signal came after its checkpoint was given up
+        lock(); // the main thread has not taken its signal
         if (!m_capturing) {
             if (!rank.replays()) {
                 trace::reportTimeout("the start of a checkpoint");

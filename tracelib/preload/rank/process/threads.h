@@ -34,8 +34,11 @@ class ProgramThreads {
     bool capture(const trace::DataControl& control, bool signalled);
     void release();
     [[nodiscard]] bool isCapturing() const { return m_capturing; }
-    /// Called by the signal handler of the other threads.
+    /// Called by the signal handler of the other threads. It returns at once if the signal has come after its
+    /// checkpoint was given up.
     void park();
+    /// The main thread of the live rank has taken or refused the checkpoint of a stop.
+    void finishStop();
     /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0. The main
     /// thread leads the process, whichever thread has taken the checkpoint.
     bool recreate(std::atomic<std::uint32_t>* gate);

@@ -1,0 +1,117 @@
+"""A wrapper reaches the definition of a plain run, and keeps no other thread waiting."""
+import os
+import re
+import unittest
+from unittest import mock
+
+from foreign_case import FINISH, LIBRARY, MPI, Case, job, line
+from checkpoint_case import BUILD, NO_RERUN
+
+MODULE = BUILD / f"bin/libstopline-mpi-{MPI}.so"
+GNU, LLVM = "libgomp.so.1", "libomp.so.5"
+WAYS_TO_BLOCK = ("detach", "wait", "callback", "join", "operation", "poll")
+
+
+def linked(*libraries):
+    return ("-Wl,--no-as-needed", *(f"-l:{name}" for name in libraries), "-ldl", "-Wl,--as-needed")
+
+
+class Tests(Case):
+    def setUp(self):
+        super().setUp()
+        self.environment["STOPLINE_REPORT_TIMEOUTS"] = "1"
+
+    def expect_result(self, expected, output):
+        self.assertEqual(set(self.results(output)), {expected}, output)
+        self.assertNotRegex(output, "time-out|differ")
+
+    def expect_replay(self, expected, command):
+        self.expect_result(expected, self.stopline("record", "--data=all", "-o", "run.stopline", *command))
+        self.expect_result(expected, self.stopline("replay", "run.stopline", "--rank", 0))
+
+    def expect_in_all_modes(self, expected, command):
+        self.expect_result(expected, self.call(*command))
+        self.expect_result(expected, self.stopline("record", *command))
+        self.expect_result(expected, self.stopline("record", "--last", "10s", *command))
+        self.expect_result(expected, self.script(f"break main; run; wait; {FINISH}", *command))
+        self.expect_replay(expected, command)
+
+    def functions_of(self, path):
+        return re.findall(r" [TWi] (\w+)@*(\S*)", self.call("nm", "-D", "--defined-only", path))
+
+    def expect_bindings(self, libraries, *loaded_at_start):
+        """Refers to each version of each wrapped function. Returns the references that have no wrapper."""
+        wrapped = {name for name, _ in self.functions_of(MODULE)}
+        references = sorted({(name, version) for library in libraries for name, version in
+                             self.functions_of(self.call("cc", f"-print-file-name={library}").strip())
+                             if name in wrapped})
+        self.assertGreater(len(references), 100)
+        (self.folder / "references.h").write_text("".join(f'REFERENCE(function{number}, "{name}", "{version}")\n'
+                                                          for number, (name, version) in enumerate(references)))
+        self.build("libreferences.so", "bindings.c", *LIBRARY, "-DLIBRARY", "-I.", *linked(*libraries), compiler="cc")
+        self.build("bindings", "bindings.c", *linked(*loaded_at_start), compiler="cc")
+        sections = self.call("readelf", "-SW", MODULE)
+        tables = [int(number, 16) for name in ("next", "second")
+                  for number in re.search(rf"stopline_{name} +\w+ +(\w+) \w+ (\w+)", sections).groups()]
+        plain, traced = ([row.split() for row in self.call("env", f"LD_PRELOAD={preload}", "./bindings", *tables)
+                          .splitlines()] for preload in ("", MODULE))
+        self.assertEqual((len(plain), len(traced)), (len(references), len(references)))
+        self.assertEqual([(one, other) for one, other in zip(plain, traced) if one[:2] != other[:2]], [])
+        return [row[0] for row in traced if row[2] == "0"]
+
+    def test_all_versions(self):
+        for start in (GNU, "libreferences.so"):
+            self.assertEqual(self.expect_bindings((GNU, "libc.so.6"), start), ["sched_getaffinity@GLIBC_2.3.3"])
+
+    def test_all_versions_with_libomp(self):
+        self.assertEqual(self.expect_bindings((LLVM,), LLVM), [])
+        for runtimes in (GNU, LLVM), (LLVM, GNU):
+            for start in ("libreferences.so",), runtimes, runtimes[:1], ():
+                with self.subTest(runtimes=runtimes, start=start):
+                    self.expect_bindings(runtimes, *start)
+
+    def build_old_versions(self):
+        self.build("old", "old_versions.c", "-pthread")
+        (self.folder / "dangling").symlink_to("absent")
+        (self.folder / "no_interpreter").write_text("exit 7\n")
+        (self.folder / "no_interpreter").chmod(0o755)
+        return "woken 1, link 0, allocated 0, shell 7", job("./old", ranks=1)
+
+    def test_old_versions(self):
+        self.expect_replay(*self.build_old_versions())
+
+    def test_old_versions_in_all_modes(self):
+        self.expect_in_all_modes(*self.build_old_versions())
+
+    def test_libgomp_beside_libomp(self):
+        expected = "program 50, library 51"
+        for program, library in ("gcc", "clang"), ("clang", "gcc"):
+            self.build("libcount.so", "two_runtimes.c", *LIBRARY, "-O2", "-fopenmp", "-DLIBRARY", "-DNAME=other",
+                       compiler=library)
+            with mock.patch.dict(os.environ, OMPI_CC=program, MPICH_CC=program):
+                self.build("linked", "two_runtimes.c", "-O2", "-fopenmp", *linked("libcount.so"))
+                self.build("loading", "two_runtimes.c", "-O2", "-fopenmp", "-ldl")
+            self.expect_in_all_modes(expected, job("./linked", ranks=1))
+            self.expect_in_all_modes(expected, job("./loading", "./libcount.so", ranks=1))
+
+    def test_blocked_calls(self):
+        self.build("blocked", "blocked_calls.c", "-pthread")
+        self.expect_replay("total 607", job("./blocked", *WAYS_TO_BLOCK))
+
+    def test_past_of_blocked_calls(self):
+        self.build("blocked", "blocked_calls.c", "-pthread")
+        visits = "".join(f"reverse-continue; expect print total = {total}; " for total in (507, 405, 301, 201, 101, 1))
+        for interval in "100s", "2events":
+            output = self.script(f"break {line('blocked_calls.c', 'LATE')}; run; wait; focus 0; "
+                                 f"break {line('blocked_calls.c', 'ADD')}; {visits}present; {FINISH}",
+                                 *NO_RERUN, "--checkpoint-interval", interval, *job("./blocked", *WAYS_TO_BLOCK))
+            self.expect_result("total 607", output)
+
+    def test_report_of_a_timeout(self):
+        self.build("waiting", "waiting_team.c", "-fopenmp")
+        self.assertIn("stopline: time-out while waiting for a serial thread\n",
+                      self.stopline("record", "--serial-threads", *job("./waiting", ranks=1)))
+
+
+if __name__ == "__main__":
+    unittest.main()
