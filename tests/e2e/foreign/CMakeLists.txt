@@ -13,4 +13,4 @@ foreign_tests(gpu "debugger|record_and_check|context_with_host_buffers|driver_wi
 foreign_tests(names "plugin_with_fortran_name|weak_references|lookups_of_a_wheel|late_fortran|profiling_layer")
 foreign_tests(address_space "limit|legacy_layout")
 foreign_tests(own_faults "record_and_check|debugger|faults_of_the_program")
-foreign_tests(wrappers "all_versions|old_versions|blocked_calls")
+foreign_tests(interposition "all_versions|old_versions|blocked_calls")

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace stopline::trace {
@@ -17,12 +18,12 @@ namespace stopline::trace {
         return;
     }
     constexpr std::string_view kPrefix = "stopline: time-out while waiting for ";
-    char line[160];
-    std::size_t size = kPrefix.copy(line, kPrefix.size());
-    size += awaited.copy(line + size, sizeof line - size - 1);
-    line[size++] = '\n';
+    const auto part = [](std::string_view text) {
+        return iovec{const_cast<char*>(text.data()), text.size()};
+    };
+    const iovec line[] = {part(kPrefix), part(awaited), part("\n")};
     const int savedErrno = errno;
-    ::syscall(SYS_write, STDERR_FILENO, line, size);
+    ::syscall(SYS_writev, STDERR_FILENO, line, std::size(line));
     errno = savedErrno;
 }
 

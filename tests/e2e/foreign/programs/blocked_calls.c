@@ -85,7 +85,7 @@ static void block(const char* way, MPI_Op add) {
     }
     if (strcmp(way, "join") != 0) pthread_join(helper, NULL);
     if (answer == 0) receive_answer();
-    total += answer; /* ADD */
+    total += answer;
 }
 
 static void respond(const char* way, MPI_Op add) {

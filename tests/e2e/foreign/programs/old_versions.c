@@ -1,10 +1,12 @@
 /* Uses the first versions of glibc's functions, where they behave differently from the current ones. */
+#define _GNU_SOURCE
 #include <glob.h>
 #include <mpi.h>
 #include <pthread.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -38,12 +40,12 @@ int main(int argc, char** argv) {
     pthread_mutex_unlock(&mutex);
     pthread_join(waker, NULL);
 
-    glob_t found;
+    glob_t found, without_lstat = {.gl_stat = stat};
     pid_t child;
     int status = 0;
     char* command[] = {"./no_interpreter", NULL};
     if (posix_spawn(&child, command[0], NULL, NULL, command, command + 1) == 0) waitpid(child, &status, 0);
-    printf("result: woken %d, link %d, allocated %d, shell %d\n", ready, glob("dangling", 0, NULL, &found) == 0,
-           realpath(".", NULL) != NULL, WEXITSTATUS(status));
+    printf("result: woken %d, link %d %d, allocated %d, shell %d\n", ready, glob("dangling", 0, NULL, &found) == 0,
+           glob("dangling", GLOB_ALTDIRFUNC, NULL, &without_lstat) == 0, realpath(".", NULL) != NULL, WEXITSTATUS(status));
     return MPI_Finalize();
 }

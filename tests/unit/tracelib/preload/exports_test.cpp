@@ -109,6 +109,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
                                      "openat64", "__open_2", "__open64_2", "read", "__read_chk", "close", "fopen",
                                      "fopen64", "fdopen", "fileno", "syscall", "_ZNSt13random_device9_M_getvalEv"};
     allowed.insert({"__start_stopline_next", "__stop_stopline_next"}); // hidden, but GNU ld lists them
+    allowed.insert({"__start_stopline_second", "__stop_stopline_second"});
     allowed.insert({"getrusage", "times"});
     allowed.insert({"__cxa_finalize", "dlsym", "mprotect"});
     allowed.insert({"madvise"});

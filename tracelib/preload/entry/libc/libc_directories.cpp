@@ -207,7 +207,8 @@ static int globInView(GlobFunction* next, const char* pattern, int flags, OnGlob
     result->gl_closedir = [](void* stream) { closedir(static_cast<DIR*>(stream)); };
     result->gl_stat = stat;
     result->gl_lstat = lstat;
-    const int error = next(pattern, flags | GLOB_ALTDIRFUNC, onError, result);
+    // The old version would use gl_stat in place of gl_lstat.
+    const int error = STOPLINE_NEXT(glob)(pattern, flags | GLOB_ALTDIRFUNC, onError, result);
     result->gl_flags &= ~GLOB_ALTDIRFUNC;
     return error;
 }
@@ -217,7 +218,7 @@ STOPLINE_EXPORT int glob(const char* pattern, int flags, OnGlobError* onError, g
 }
 STOPLINE_ALIAS(glob64, glob);
 
-// The version before glibc 2.27 ignores dangling links, and its callers need not set gl_lstat.
+// Callers of the version before glibc 2.27 need not set gl_lstat.
 STOPLINE_SECOND_WRAPPER(oldGlob, int, (const char* pattern, int flags, OnGlobError* onError, glob_t* result),
                         "glob") {
     return globInView(oldGlob.next<GlobFunction>(), pattern, flags, onError, result);

@@ -75,7 +75,7 @@ class Tests(Case):
         (self.folder / "dangling").symlink_to("absent")
         (self.folder / "no_interpreter").write_text("exit 7\n")
         (self.folder / "no_interpreter").chmod(0o755)
-        return "woken 1, link 0, allocated 0, shell 7", job("./old", ranks=1)
+        return "woken 1, link 1 0, allocated 0, shell 7", job("./old", ranks=1)
 
     def test_old_versions(self):
         self.expect_replay(*self.build_old_versions())
@@ -100,12 +100,18 @@ class Tests(Case):
 
     def test_past_of_blocked_calls(self):
         self.build("blocked", "blocked_calls.c", "-pthread")
-        visits = "".join(f"reverse-continue; expect print total = {total}; " for total in (507, 405, 301, 201, 101, 1))
+        visits = "".join(f"point 0 {event} before; stopline past; go; expect print total rank 0 = {total}; "
+                         for event, total in ((31, 405), (27, 301), (7, 1)))
         for interval in "100s", "2events":
-            output = self.script(f"break {line('blocked_calls.c', 'LATE')}; run; wait; focus 0; "
-                                 f"break {line('blocked_calls.c', 'ADD')}; {visits}present; {FINISH}",
+            output = self.script(f"break {line('blocked_calls.c', 'LATE')}; run; wait; verify all 0; "
+                                 f"{visits}present; {FINISH}",
                                  *NO_RERUN, "--checkpoint-interval", interval, *job("./blocked", *WAYS_TO_BLOCK))
             self.expect_result("total 607", output)
+            self.assertIn("[0] is verified between events 0 and", output)
+
+    def test_stalled_polls(self):
+        self.build("stalled", "stalled_polls.c", "-pthread")
+        self.expect_replay("total 269550", job("./stalled"))
 
     def test_report_of_a_timeout(self):
         self.build("waiting", "waiting_team.c", "-fopenmp")
