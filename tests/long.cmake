@@ -24,7 +24,7 @@ set(STOPLINE_REPETITIONS
     "^programs.plain" "^suite[.]")
 # The smoke set of each kind stays in the default run.
 set(STOPLINE_SMOKE_SET
-    "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag)$"
+    "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag|record.races_threads)$"
     "^e2e.wildcard.tag$" "^e2e.cluster.open_mpi$"
     "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
     "^e2e.(overwrite.random|byaddress.shown|byaddress.hidden)$"

@@ -113,6 +113,14 @@ class Tests(Case):
         self.build("stalled", "stalled_polls.c", "-pthread")
         self.expect_replay("total 269550", job("./stalled"))
 
+    def test_errors_with_threads(self):
+        self.build("errors", "threaded_errors.c")
+        for options in (), ("--data=all",), ("--checks",):
+            self.expect_result("returned 4, handled 1", self.stopline("record", *options, *job("./errors", ranks=1)))
+        output = self.script(f"run; wait; expect where 0 {line('threaded_errors.c', 'FATAL')}; ranks",
+                             *job("./errors", "fatal", ranks=1))
+        self.assertIn("MPI_ERR_RANK", output)
+
     def test_report_of_a_timeout(self):
         self.build("waiting", "waiting_team.c", "-fopenmp")
         self.assertIn("stopline: time-out while waiting for a serial thread\n",

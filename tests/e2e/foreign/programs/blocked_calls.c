@@ -2,7 +2,6 @@
  * The arguments name the ways to block. */
 #include <mpi.h>
 #include <pthread.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -10,18 +9,17 @@
 enum { GO = 1, ANSWER = 2 };
 static char data[1 << 20], room[2 << 20];
 static int rank, answer, total;
-static atomic_int sent;
 static pthread_t helper;
 
 static void* send_go(void* unused) {
     usleep(100000); /* the main thread must be inside its call */
     MPI_Send(NULL, 0, MPI_BYTE, 1, GO, MPI_COMM_WORLD);
-    sent = 1;
     return unused;
 }
 
+/* A replay skips reduction operations, so this changes no state. */
 static void await_helper(void) {
-    while (rank == 0 && !sent) usleep(1000);
+    for (clockid_t clock; rank == 0 && pthread_getcpuclockid(helper, &clock) == 0;) usleep(1000);
 }
 
 static void receive_answer(void) {
@@ -60,7 +58,7 @@ static void poll_reduction(MPI_Op add) {
 }
 
 static void block(const char* way, MPI_Op add) {
-    answer = sent = 0;
+    answer = 0;
     pthread_create(&helper, NULL, send_go, NULL);
     if (strcmp(way, "detach") == 0) {
         void* old;

@@ -254,6 +254,9 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
     names = ", ".join(argument for _, argument in arguments)
     lines.append(f"    const auto returned = reinterpret_cast<decltype(&local{name})>(next)({names});")
     lines += check_specs.after_local(name, arguments)
+    if name == "Comm_set_errhandler":
+        lines += ["    if (comm == mpi.predefined.world && returned == MPI_SUCCESS) {",
+                  "        worldErrorHandler = toWord(errhandler);", "    }"]
     return "\n".join(lines + (END_LINES if logged else ["    return returned;"]) + ["}"])
 
 
@@ -272,7 +275,8 @@ def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
         functions += read_local_functions("functions_abi.def")
     parts = ["// Made by call_specs.py from functions_local.def and the files beside it.",
              *(f'#include "tracelib/preload/{name}.h"' for name in
-               ("base/interpose", "entry/stages/replay_layer", "features/checks/checks", "features/inputs/input_call")),
+               ("base/interpose", "entry/stages/fatal_end", "entry/stages/replay_layer", "features/checks/checks",
+                "features/inputs/input_call", "rank/mpi/mpi_state")),
              "using namespace stopline::preload;",
              *(local_entry(*function) for function in functions),
              *fortran_specs.entries(spec)]

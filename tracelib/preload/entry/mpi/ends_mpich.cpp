@@ -1,6 +1,7 @@
 // MPICH's way out after an error, through its function that calls the error handler of a communicator or
 // window: where that handler is to end the job, the rank stops first. And nobody hears of errors in what the
 // wrappers ask MPI for their own purposes: the user's own call is to report what is wrong with its arguments.
+#include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/features/trace/frame.h"
@@ -34,8 +35,29 @@ MPI_Win handleOfWindow(ObjectHead* win) {
 
 constexpr int kFatalBit = 0x80; ///< of an error code: no handler may go on
 
+/// An object without a handler has the world's. The pointer's offset depends on MPICH's version, so this looks
+/// for a pointer to an object with the handle of an error handler.
+bool holdsFatalHandler(const ObjectHead* object) {
+    constexpr std::size_t kSearchedWords = 48;
+    constexpr std::uint32_t kBuiltIn = 0x54000000; // the first one is MPI_ERRORS_ARE_FATAL
+    constexpr std::uint32_t kAbort = kBuiltIn + 3;
+    Word words[kSearchedWords];
+    const bool isRead = peekMemory(rank.pid, toWord(object), words, sizeof words);
+    for (const Word word : std::span(words, isRead ? kSearchedWords : 0)) {
+        if (std::uint32_t handle = 0; word != 0 && peekMemory(rank.pid, word, &handle, sizeof handle) && handle >= kBuiltIn &&
+                                      (handle ^ kBuiltIn) << 2U >> 18U == 0) { // any storage class, and a small index
+            return handle == kBuiltIn || handle == kAbort;
+        }
+    }
+    const Word world = worldErrorHandler;
+    return world == 0 || world == toWord(MPI_ERRORS_ARE_FATAL) || world == toWord(MPI_ERRORS_ABORT);
+}
+
 template <typename Handle>
-bool endsJob(Handle handle, int code, int (*ask)(Handle, MPI_Errhandler*)) {
+bool endsJob(const ObjectHead* object, Handle handle, int code, int (*ask)(Handle, MPI_Errhandler*)) {
+    if (rank.multiple) { // MPICH holds its lock, and would abort at a further call
+        return (code & kFatalBit) != 0 || holdsFatalHandler(object);
+    }
     const Asking asking;
     MPI_Errhandler handler = MPI_ERRORS_ARE_FATAL;
     if ((code & kFatalBit) != 0 || ask(handle, &handler) != MPI_SUCCESS) {
@@ -66,7 +88,7 @@ STOPLINE_EXPORT int MPIR_Err_return_comm(ObjectHead* comm, const char* function,
     }
     if (isOurs() && rank.phase != Phase::Finalized) {
         // Errors without a communicator go to the world's handler.
-        stopAtError(endsJob(comm != nullptr ? handleOfComm(comm) : MPI_COMM_WORLD, code, mpi.real.Comm_get_errhandler),
+        stopAtError(endsJob(comm, comm != nullptr ? handleOfComm(comm) : MPI_COMM_WORLD, code, mpi.real.Comm_get_errhandler),
                     code);
     }
     const auto next =
@@ -79,7 +101,7 @@ STOPLINE_EXPORT int MPIR_Err_return_win(ObjectHead* win, const char* function, i
         return code;
     }
     if (isOurs() && win != nullptr) {
-        stopAtError(endsJob(handleOfWindow(win), code, mpi.real.Win_get_errhandler), code);
+        stopAtError(endsJob(win, handleOfWindow(win), code, mpi.real.Win_get_errhandler), code);
     }
     const auto next = reinterpret_cast<decltype(&MPIR_Err_return_win)>(nextDefinition("MPIR_Err_return_win"));
     return next == nullptr ? code : next(win, function, code);

@@ -33,6 +33,9 @@ class PendingResult {
     void (*m_invoke)(const void*, DetailsView&, int);
 };
 
+/// The handle that the program has set for MPI_COMM_WORLD, or 0. MPICH cannot always be asked for it.
+inline constinit std::atomic<Word> worldErrorHandler{0};
+
 /// Stops before something that would end the rank, if a debugger is there. Once for each reason to end.
 /// `code` is as MappingHeader::stopCode.
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code);

@@ -324,6 +324,7 @@ void ReplayLayer::replayCall() {
             break;
         }
     }
+    m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
     threadCall.result = dataLog.replayer.perform(threadCall.call);
     if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.afterCall();
@@ -347,6 +348,7 @@ void ReplayLayer::end(Word result) {
     if (thread.hasTurn && rank.recorder.lastEvent() != dataLog.state.event) {
         threadLog.flush(); // a stored log, which lacks the rings, then has the steps before each event
     }
+    m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
     const bool replayable = dataLog.logger.after(threadCall.call, result);
     if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.afterCall();

@@ -33,8 +33,6 @@ void Verification::beforeRareCall(trace::DataControl& control, const LoggedCall&
     const Action action = call.spec->action;
     if (action == Action::AttachBuffer) {
         m_attached = {std::uint64_t(call.words[0]), std::uint64_t(call.words[1]), UINT64_MAX};
-    } else if (action == Action::DetachBuffer) {
-        m_attached.lastCall = dataLog.state.position.calls;
     } else if (action == Action::Init) {
         unsetFill.enterInit();
         OpenCall::noteInit();

@@ -14,9 +14,14 @@ class Verification {
 
     void beforeCall(trace::DataControl& control, const LoggedCall& call) {
         if (const Action action = call.spec->action; action == Action::Init || action == Action::Finalize ||
-                                                     action == Action::AttachBuffer ||
-                                                     action == Action::DetachBuffer) [[unlikely]] {
+                                                     action == Action::AttachBuffer) [[unlikely]] {
             beforeRareCall(control, call);
+        }
+    }
+    /// Before the last part of a call, which follows so many others.
+    void beforeReturn(const LoggedCall& call, std::uint64_t calls) {
+        if (call.spec->action == Action::DetachBuffer) [[unlikely]] {
+            m_attached.lastCall = calls;
         }
     }
     /// In a new past process, before its threads start. `runs`: it returns to the program at once.

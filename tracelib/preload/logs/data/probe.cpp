@@ -128,7 +128,11 @@ trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool 
         const auto handle = call.get<MPI_Datatype>(type);
         const bool askable = mpiIsReady && call.has(buffer) && isPredefinedType(toWord(handle)) &&
                              handle != mpi.predefined.datatypeNull;
-        if (const TypeLayout* layout = askable ? dataLog.layouts.of(handle) : nullptr) {
+        // A thread that was inside MPICH at the checkpoint has left it without releasing its lock.
+        const bool mayBeLocked = kMpiFamily != trace::MpiFamily::OpenMpi && state.isShared();
+        if (const TypeLayout* layout = !askable      ? nullptr
+                                       : mayBeLocked ? dataLog.layouts.known(handle)
+                                                     : dataLog.layouts.of(handle)) {
             found.bytes =
                 layout->runs.empty() ? static_cast<std::uint64_t>(call.get(count) * layout->size) : 0;
             found.signature = layout->signature;
