@@ -22,6 +22,7 @@ fuzz_target(maps stopline_debuginfo)
 fuzz_target(mi stopline_mi)
 fuzz_target(names stopline_debuginfo)
 fuzz_target(relay stopline_protocol)
+fuzz_target(source stopline_scanner)
 fuzz_target(step stopline_host)
 fuzz_target(trace stopline_timeline)
 

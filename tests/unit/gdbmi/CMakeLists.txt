@@ -34,7 +34,7 @@ stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host link launche
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
-stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo LIBRARIES stopline_expression)
+stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo source LIBRARIES stopline_expression)
 target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
     FAKE_RANK_SOURCE="${PROJECT_SOURCE_DIR}/tests/unit/replay/seeker/search/fake_rank.cpp")
 add_dependencies(debuginfo_tests fake_rank stopline-agent)
