@@ -110,6 +110,7 @@ void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QStri
 }
 
 void listFunctions(GdbSession& gdb, const QString& file, GdbSession::Handler<QVector<Frame>> handler) {
+    gdb.post({.text = "-gdb-set language c++"}); // gdb 13 crashes on printing a region's type as Fortran
     gdb.post({.text = "-file-symbol-file"});
     gdb.post({.text = "-file-exec-and-symbols" + argument(file), .deadline = kSymbolDeadline});
     ask(gdb, {.text = "-symbol-info-functions", .deadline = kSymbolDeadline}, std::move(handler),

@@ -61,9 +61,12 @@ SourceIndex::SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QStr
     m_pending = files.size();
     m_gdb.initialise([](const Status&) {});
     for (const QString& file : files) {
-        mi::listFunctions(m_gdb, file, [this](const Result<QVector<mi::Frame>>& functions) {
+        mi::listFunctions(m_gdb, file, [this, file](const Result<QVector<mi::Frame>>& functions) {
             if (functions) {
                 add(functions.value());
+            } else if (m_problem.isEmpty()) {
+                m_problem = tr("gdb cannot list the functions of %1 (%2); try another one with STOPLINE_GDB")
+                                .arg(file, functions.error().text);
             }
             if (--m_pending == 0) {
                 m_gdb.quit();

@@ -15,6 +15,8 @@ class SourceIndex : public QObject {
     [[nodiscard]] bool done() const { return m_pending == 0; }
     /// A file has no function and line 0.
     [[nodiscard]] const QVector<SourceLocation>& entries() const { return m_entries; }
+    /// Why gdb has failed to read one of the files; empty if the entries are complete.
+    [[nodiscard]] const QString& problem() const { return m_problem; }
 
   signals:
     void finished();
@@ -24,6 +26,7 @@ class SourceIndex : public QObject {
     mi::GdbProcess m_process;
     mi::GdbSession m_gdb{&m_process};
     QVector<SourceLocation> m_entries;
+    QString m_problem;
     qsizetype m_pending = 0;
 };
 

@@ -26,6 +26,13 @@ Task<QVector<SourceLocation>> SourceLibrary::search(Context& c, QString pattern)
         const SourceIndex index(m_session, programPath(m_session.job().launch()));
         c.waiter.wakeOn(&index, &SourceIndex::finished);
         co_await c.until([&] { return index.done(); }, noAnswerFromGdb());
+        if (!index.problem().isEmpty()) {
+            if (index.entries().isEmpty()) {
+                co_return failure(index.problem());
+            }
+            c.session.notices().say(Severity::Warning,
+                                    u"Some sources are not listed: %1."_s.arg(index.problem()));
+        }
         m_index = index.entries();
         m_indexedLaunch = m_session.job().launches();
     }
