@@ -1,10 +1,12 @@
 // What a rank is told to do: run, step, pause, end.
 #include "gdbmi/gdb/rank_conditions.h"
 #include "gdbmi/gdb/resume_gate.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/describe/words.h"
 #include "replay/job/agent_tracer.h"
 #include "replay/job/call_after.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/frames/inlined_program.h"
 #include "replay/job/frames/inlined_step.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/python_lines.h"
@@ -143,6 +145,17 @@ void RankProcess::runToFirst(const QString& function, std::function<void()> othe
             return;
         }
         const QString plain = QStringLiteral("main");
+        if (bp && function == plain && source::isFortranFile(bp.value().fullName.toStdString())) {
+            moveToInlinedProgram(*m_gdb, bp.value(), [this](int number) {
+                if (stopped()) {
+                    m_gdb->deleteBreakpoint(number, [](Status) {});
+                } else {
+                    m_startBreakpoint = number;
+                    letGo();
+                }
+            });
+            return;
+        }
         if ((bp && !bp.value().pending) || (function == plain && !otherwise)) {
             m_startBreakpoint = bp ? bp.value().number : 0;
             letGo();

@@ -94,3 +94,20 @@ def end() -> Dict[str, Any]:
     for point in points:
         point.delete()
     return {"line": step.reached, "breakpoints": numbers}
+
+
+def inlined_program(address: int) -> Optional[str]:
+    """The name of a Fortran main program that is inlined into the `main` at this address."""
+    def functions_at(code: int) -> List[Any]:
+        found, block = [], gdb.block_for_pc(code)
+        while block is not None:
+            found += [block] if block.function is not None else []
+            block = block.superblock
+        return found
+
+    main = functions_at(address)[-1]
+    for code in range(address, main.end):
+        blocks = functions_at(code)
+        if len(blocks) > 1:
+            return str(blocks[-2].function.name)
+    return None
