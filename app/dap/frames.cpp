@@ -3,6 +3,7 @@
 #include "app/dap/rank_threads.h"
 #include "app/script/text.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/symbols/function_label.h"
 
 namespace stopline::app::dap {
 
@@ -13,7 +14,8 @@ using enum Field::Type;
 namespace {
 
 QString frameName(const mi::Frame& frame) {
-    return frame.function == u"??" && !frame.from.isEmpty() ? frame.from.section(u'/', -1) : frame.function;
+    return frame.function == u"??" && !frame.from.isEmpty() ? frame.from.section(u'/', -1)
+                                                            : replay::functionLabel(frame.function);
 }
 
 /// The library function that a rank is in. Empty between two calls, where the rank stands in Stopline's

@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "replay/inspect/rank_values.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/symbols/function_label.h"
 
 namespace stopline::app {
 
@@ -74,7 +75,7 @@ void JobReporter::flush() {
         view.silent = false; // a slow gdb is no new stop
         QString state = fullStateText(view);
         if (view.phase == RankPhase::Stopped && view.location.known()) {
-            state += u"  %1 %2"_s.arg(lineText(view.location), view.location.function);
+            state += u"  %1 %2"_s.arg(lineText(view.location), replay::functionLabel(view.location.function));
         }
         if (!view.difference.isEmpty()) {
             state += u"  (may differ from the live run)"_s;

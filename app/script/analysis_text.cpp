@@ -2,6 +2,7 @@
 
 #include "app/script/text.h"
 #include "replay/describe/argument_words.h"
+#include "replay/symbols/function_label.h"
 
 namespace stopline::app {
 
@@ -36,7 +37,8 @@ QString siteText(Uses<RecordingApi> session, CallRef call) {
         return locationText(location);
     }
     constexpr std::uint64_t kPageSize = 4096;
-    const QString name = location.function.isEmpty() ? location.module : location.function;
+    const QString name =
+        location.function.isEmpty() ? location.module : replay::functionLabel(location.function);
     const std::uint64_t address = argumentsOf(session.recording().timeline(), call).site.value();
     return (name + u" (address …%1)"_s.arg(address % kPageSize, 3, 16, QLatin1Char('0'))).trimmed();
 }

@@ -1,6 +1,7 @@
 #include "app/script/text.h"
 
 #include "replay/describe/words.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QLocale>
@@ -43,7 +44,8 @@ std::optional<QVector<int>> parseRankSet(const QString& text) {
     return ranks;
 }
 
-QString shortFunction(const QString& name) {
+QString shortFunction(const QString& fullName) {
+    const QString name = replay::functionLabel(fullName);
     qsizetype begin = 0;
     qsizetype end = name.size();
     int depth = 0; // of brackets: what is in them is no prefix

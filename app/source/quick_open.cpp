@@ -1,5 +1,7 @@
 #include "app/source/quick_open.h"
 
+#include "replay/symbols/function_label.h"
+
 #include <QBoxLayout>
 #include <QFileInfo>
 #include <QHeaderView>
@@ -38,14 +40,20 @@ void QuickOpen::search() {
     m_rows.setRowCount(0);
     for (const SourceLocation& match : std::as_const(m_matches)) {
         const QFileInfo file(match.file);
-        m_rows.appendRow({new QStandardItem(match.known() ? match.function : file.fileName()),
-                          new QStandardItem(match.known() ? lineText(match) : file.path())});
+        m_rows.appendRow(
+            {new QStandardItem(match.known() ? replay::functionLabel(match.function) : file.fileName()),
+             new QStandardItem(match.known() ? lineText(match) : file.path())});
+        if (match.known()) {
+            m_rows.item(m_rows.rowCount() - 1)
+                ->setToolTip(u"<p>%1</p>"_s.arg(match.function.toHtmlEscaped()));
+        }
     }
     m_view->setCurrentIndex(m_rows.index(0, 0));
-    m_view->setNote(!m_index.done() ? tr("Reading the program's symbols…")
-                    : m_index.entries().isEmpty()
-                        ? tr("The program has no debug information. Compile it with -g.")
-                        : tr("Nothing matches."));
+    m_view->setNote(
+        !m_index.done()                ? tr("Reading the program's symbols…")
+        : !m_index.problem().isEmpty() ? tr("Some files are not listed: %1").arg(m_index.problem())
+        : m_index.entries().isEmpty()  ? tr("The program has no debug information. Compile it with -g.")
+                                       : tr("Nothing matches."));
 }
 
 void QuickOpen::choose() {

@@ -5,6 +5,7 @@
 #include "app/source/source_watch.h"
 #include "app/source/value_hover.h"
 #include "app/widgets/value_actions.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileDialog>
 #include <QFileInfo>
@@ -278,7 +279,7 @@ void SourceView::showMissing(const SourceLocation& location) {
             .arg(location.file.toHtmlEscaped())
             .arg(location.line)
             .arg(location.function.isEmpty() ? QString()
-                                             : tr(", in %1").arg(location.function.toHtmlEscaped())));
+                                             : tr(", in %1").arg(replay::functionLabel(location.function).toHtmlEscaped())));
     m_stack->setCurrentIndex(2);
 }
 

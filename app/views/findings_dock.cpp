@@ -6,6 +6,7 @@
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/findings/suppressions.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/symbols/function_label.h"
 
 #include <QHeaderView>
 #include <QSplitter>
@@ -25,7 +26,9 @@ QStandardItem* sideItem(const FindingSide& side, const QPalette& palette) {
     auto* item = new QStandardItem(side.source.shortText());
     for (const FindingSource& frame :
          side.stack.size() > 1 || side.source.approximate ? side.stack : CallStack()) {
-        const QList row{new QStandardItem(frame.placeText(false)), new QStandardItem(frame.function)};
+        const QList row{new QStandardItem(frame.placeText(false)),
+                        new QStandardItem(replay::functionLabel(frame.function))};
+        row.last()->setToolTip(u"<p>%1</p>"_s.arg(frame.function.toHtmlEscaped()));
         for (QStandardItem* cell : frame.owner != CodeOwner::User ? row : QList<QStandardItem*>()) {
             cell->setForeground(palette.placeholderText());
         }

@@ -1,6 +1,7 @@
 #include "app/views/stacks_dock.h"
 
 #include "replay/inspect/rank_queries.h"
+#include "replay/symbols/function_label.h"
 
 #include <QHeaderView>
 #include <QPointer>
@@ -56,6 +57,7 @@ void StacksDock::addRows(QStandardItem* parent, const StackNode& node) {
             row << new QStandardItem(text);
             row.last()->setToolTip(u"<p>%1</p>"_s.arg(text.toHtmlEscaped()));
         }
+        row.first()->setText(replay::functionLabel(child.location.function));
         QFont face;
         face.setItalic(child.library);
         row.first()->setFont(face);

@@ -2,6 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/symbols/function_label.h"
 
 #include <QRegularExpression>
 
@@ -57,7 +58,7 @@ SourceLocation frameLocation(const mi::Frame& frame) {
 }
 
 QString nodeText(const SourceLocation& location) {
-    return (location.function + u' ' + lineText(location)).trimmed();
+    return (functionLabel(location.function) + u' ' + lineText(location)).trimmed();
 }
 
 struct StackStep {

@@ -1,5 +1,7 @@
 #include "replay/job/verdicts.h"
 
+#include "replay/symbols/function_label.h"
+
 #include <QObject>
 #include <QRegularExpression>
 
@@ -111,8 +113,9 @@ QString verdictText(const Verdict& verdict, const QString& when) {
 }
 
 QString variableName(const verify::Variable& variable) {
-    return QString::fromStdString(variable.function.empty() ? variable.name
-                                                            : variable.name + " in " + variable.function);
+    return QString::fromStdString(variable.function.empty()
+                                      ? variable.name
+                                      : variable.name + " in " + debuginfo::functionLabel(variable.function));
 }
 
 QString variableText(const verify::Variable& variable) {

@@ -2,6 +2,7 @@
 
 #include "replay/reverse/good_operands.h"
 #include "replay/reverse/payload.h"
+#include "replay/symbols/function_label.h"
 
 #include <QRegularExpression>
 
@@ -417,7 +418,8 @@ void LinkComparison::describeOtherStore(bool sameStatement) {
     const QString deed = theirs.what.section(u": "_s, 0, 0);
     chain.links.last().what +=
         theirs.location.known()
-            ? u" (the good run has %1 at %2 in %3)"_s.arg(deed, theirs.placeText(), theirs.location.function)
+            ? u" (the good run has %1 at %2 in %3)"_s.arg(deed, theirs.placeText(),
+                                                          replay::functionLabel(theirs.location.function))
             : u" (good run: %1)"_s.arg(deed);
     const QString store = u"the good run has %1 from %2, which is another %3"_s.arg(
         theirs.value, theirs.placeText(), sameStatement ? u"execution of this statement"_s : u"statement"_s);
@@ -429,8 +431,8 @@ void LinkComparison::blameMissing(const PathOutcome& outcome, const QString& dee
     const QString what =
         outcome.level + 1 == outcome.stack.size()
             ? deed
-            : u"calls %1 from %2"_s.arg(QString::fromStdString(outcome.stack[outcome.level + 1].function),
-                                        QString::fromStdString(frame.function));
+            : u"calls %1 from %2"_s.arg(replay::functionLabel(outcome.stack[outcome.level + 1].function),
+                                        replay::functionLabel(frame.function));
     m_chains.bad.verdict = verdictOn(
         m_runs.sources().at(outcome.run, frame.file, frame.line), frame.function,
         u"%1 %2, and %3 does not"_s.arg(runText(outcome.run), what, runText(otherThan(outcome.run))));

@@ -1,6 +1,7 @@
 #include "replay/report/report.h"
 
 #include "replay/report/diagram_excerpt.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>
@@ -99,7 +100,8 @@ QString mergedStacks(const CheckReport& report, const QVector<RankId>& ranks, st
     for (const RankId rank : ranks) {
         if (const auto& stack = report.stacks[std::size_t(rank.value())]; depth < stack.size()) {
             const FindingSource& frame = stack[depth];
-            callees[frame.line > 0 ? frame.function + u' ' + frame.shortText() : frame.function] << rank;
+            const QString function = functionLabel(frame.function);
+            callees[frame.line > 0 ? function + u' ' + frame.shortText() : function] << rank;
         }
     }
     QString text;

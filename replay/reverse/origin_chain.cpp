@@ -3,6 +3,7 @@
 #include "replay/describe/words.h"
 #include "replay/reverse/payload.h"
 #include "replay/reverse/seek_client.h"
+#include "replay/symbols/function_label.h"
 
 namespace stopline::replay {
 
@@ -36,7 +37,7 @@ QString linkText(RankId rank, const seek::Link& link) {
     case Kind::Computed:
         return by.isEmpty() ? u"computed"_s : by;
     case Kind::Unset:
-        return u"uninitialised since %1 was entered"_s.arg(QString::fromStdString(link.spot.function));
+        return u"uninitialised since %1 was entered"_s.arg(functionLabel(link.spot.function));
     case Kind::Allocated:
         return u"allocated by %1, and never set"_s.arg(by);
     case Kind::Initial:
@@ -94,7 +95,9 @@ QString OriginChoice::comment() const {
 }
 
 QString OriginLink::placeText() const {
-    return location.known() ? lineText(location) : location.function.isEmpty() ? u"-"_s : location.function;
+    return location.known()              ? lineText(location)
+           : location.function.isEmpty() ? u"-"_s
+                                         : functionLabel(location.function);
 }
 
 OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& scalar) {

@@ -1,5 +1,7 @@
 #include "replay/reverse/pointer_target.h"
 
+#include "replay/symbols/function_label.h"
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -11,7 +13,7 @@ QString PointerTarget::summary() const {
     case Kind::Frame:
         return facts.function.empty()
                    ? u"%1 is on the stack, in no frame of the program"_s.arg(subject)
-                   : u"%1 is in the stack frame of %2"_s.arg(subject, QString::fromStdString(facts.function));
+                   : u"%1 is in the stack frame of %2"_s.arg(subject, functionLabel(facts.function));
     case Kind::Static:
         return u"%1 is in the static data of the program or a library"_s.arg(subject);
     case Kind::OldHeap:

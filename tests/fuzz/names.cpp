@@ -1,4 +1,5 @@
-// The parsers of names that come from other processes and files: descriptor paths and the symbols of Flang.
+// The parsers of names that come from other processes and files: descriptor paths and function names.
+#include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "tracelib/format/control/descriptor_service.h"
 
@@ -14,6 +15,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         }
     }
     if (text.starts_with("_Q") && stopline::debuginfo::readableFunctionName(text).empty()) {
+        std::abort();
+    }
+    if (stopline::debuginfo::functionLabel(text).empty() != text.empty()) {
         std::abort();
     }
     return 0;

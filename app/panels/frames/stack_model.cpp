@@ -2,6 +2,7 @@
 
 #include "replay/session/api/uses.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QFont>
@@ -41,7 +42,7 @@ void StackModel::rebuild() {
     const replay::LibraryFrames isLibrary(m_frames);
     for (int i = 0; i < m_frames.size(); ++i) {
         const mi::Frame& frame = m_frames.at(i);
-        const QString name = frame.function != u"??" ? frame.function
+        const QString name = frame.function != u"??" ? replay::functionLabel(frame.function)
                              : frame.from.isEmpty()  ? tr("unnamed function")
                                                      : tr("in %1").arg(QFileInfo(frame.from).fileName());
         if (m_showInternal || !isLibrary(frame)) {
@@ -107,7 +108,7 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
         case Level:
             return row.frame;
         case Function:
-            return frame.function.isEmpty() ? QStringLiteral("??") : frame.function;
+            return frame.function.isEmpty() ? QStringLiteral("??") : replay::functionLabel(frame.function);
         case Location:
             return frame.line > 0
                        ? QStringLiteral("%1:%2").arg(QFileInfo(frame.file).fileName()).arg(frame.line)
@@ -116,6 +117,9 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
             return {};
         }
     case Qt::ToolTipRole:
+        if (index.column() == Function && replay::functionLabel(frame.function) != frame.function) {
+            return QStringLiteral("<p>%1</p>").arg(frame.function.toHtmlEscaped());
+        }
         return frame.line > 0 ? QStringLiteral("%1:%2")
                                     .arg(frame.fullName.isEmpty() ? frame.file : frame.fullName)
                                     .arg(frame.line)

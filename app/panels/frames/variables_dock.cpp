@@ -10,6 +10,7 @@
 #include "replay/describe/words.h"
 #include "app/widgets/value_actions.h"
 #include "replay/language/language.h"
+#include "replay/symbols/function_label.h"
 
 #include <QAction>
 #include <QBoxLayout>
@@ -221,7 +222,7 @@ void VariablesDock::reload() {
     }
     const mi::Frame& frame = m_look->frames().at(level);
     const RankId rank = m_look->rank();
-    setWindowTitle(tr("Variables — rank %1, %2").arg(rankText(rank)).arg(frame.function));
+    setWindowTitle(tr("Variables — rank %1, %2").arg(rankText(rank)).arg(replay::functionLabel(frame.function)));
     // The depth tells apart the calls of a function that calls itself.
     const QString function = QStringLiteral("%1 %2").arg(frame.function, frame.fullName);
     const QString scope =

@@ -3,6 +3,7 @@
 #include "replay/describe/argument_words.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/time_words.h"
+#include "replay/symbols/function_label.h"
 #include "tracelib/format/functions.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
@@ -180,7 +181,7 @@ QString stackHtml(const CallStack& stack) {
         const QString place = frame.placeText(false).toHtmlEscaped();
         lines << QStringLiteral("%1 in %2").arg(
             frame.line > 0 ? QStringLiteral("<a href='frame:%1'>%2</a>").arg(QString::number(lines.size()), place) : place,
-            frame.function.toHtmlEscaped());
+            replay::functionLabel(frame.function).toHtmlEscaped());
     }
     return lines.join(QStringLiteral("<br>"));
 }
@@ -242,13 +243,13 @@ QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi, FindingApi> sess
                       .arg(locationText(where).toHtmlEscaped(),
                            where.function.isEmpty()
                                ? QString()
-                               : QStringLiteral("in ") + where.function.toHtmlEscaped()));
+                               : QStringLiteral("in ") + replay::functionLabel(where.function).toHtmlEscaped()));
     } else if (!where.module.isEmpty()) {
         table.row(QStringLiteral("line"), QStringLiteral("not known; called from %1%2")
                                               .arg(where.module.toHtmlEscaped(),
                                                    where.function.isEmpty()
                                                        ? QString()
-                                                       : QStringLiteral(", in ") + where.function.toHtmlEscaped()));
+                                                       : QStringLiteral(", in ") + replay::functionLabel(where.function).toHtmlEscaped()));
     }
     table.row(QStringLiteral("stack"), stack.size() > 1 || !where.known() ? stackHtml(stack) : QString());
     if (functionText(begin.function).startsWith(u"MPI_File_")) {

@@ -2,6 +2,7 @@
 
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
+#include "replay/symbols/function_label.h"
 
 namespace stopline::app {
 
@@ -12,7 +13,7 @@ namespace {
 
 QString lineAndFunction(const SourceLocation& location, bool fullPath) {
     const QString text = locationText(location, fullPath);
-    return location.function.isEmpty() ? text : text + u' ' + location.function;
+    return location.function.isEmpty() ? text : text + u' ' + replay::functionLabel(location.function);
 }
 
 /// "running  after 12 MPI_Send", "waiting in MPI  inside 17 MPI_Allreduce  rows.c:36 deal_rows"

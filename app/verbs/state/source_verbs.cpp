@@ -5,6 +5,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/source_library.h"
 #include "app/verbs/verbs.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>
@@ -127,7 +128,7 @@ Task<> sourcesVerb(Context& c) {
             c.print(entry.file.section(u'/', -1));
             files << entry.file;
         } else if (!c.line.words.isEmpty()) {
-            c.print(entry.function + u' ' + lineText(entry));
+            c.print(replay::functionLabel(entry.function) + u' ' + lineText(entry));
             functions << toJson(entry);
         }
     }

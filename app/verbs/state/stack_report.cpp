@@ -3,6 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
 
@@ -45,7 +46,7 @@ Status printParts(Context& c, const std::map<qsizetype, QVector<RankAnswer>>& pa
 QString stackFrameText(const mi::Frame& frame, bool verbose) {
     QString text =
         verbose ? u"#%1 0x%2 "_s.arg(FrameId(frame).number()).arg(frame.address, 0, 16) : QString();
-    text += frame.function;
+    text += replay::functionLabel(frame.function);
     if (frame.line > 0) {
         const QString file =
             verbose && !frame.fullName.isEmpty() ? frame.fullName : QFileInfo(frame.file).fileName();

@@ -1,7 +1,8 @@
 #include "replay/findings/evidence/call_stack.h"
 
-#include "gdbmi/debuginfo/fortran_source.h"
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "gdbmi/source/source_file.h"
+#include "replay/symbols/function_label.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -32,7 +33,7 @@ bool isGenerated(const FindingSource& frame, const CallStack& inner) {
     named.file = frame.file;
     const bool fortranStart = frame.function == u"main" && !inner.empty() &&
                               inner.back().file == frame.file &&
-                              debuginfo::FortranSource::isFortranFile(frame.file.toStdString());
+                              source::isFortranFile(frame.file.toStdString());
     return frame.function == u"_start" || frame.function.startsWith(u"__libc_start") ||
            frame.function.startsWith(u"<signal") || fortranStart || mi::isSanitizerFrame(named);
 }
@@ -130,7 +131,7 @@ QStringList stackLines(const CallStack& stack, bool paths) {
     QStringList lines;
     for (const FindingSource& frame : stack) {
         const QString place = frame.placeText(paths);
-        QString text = frame.function;
+        QString text = functionLabel(frame.function);
         if (frame.line > 0) {
             text = text.isEmpty() ? place : text + u" at "_s + place;
         } else if (!text.startsWith(place)) {

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
+#include "replay/symbols/function_label.h"
 
 #include <QRegularExpression>
 
@@ -122,9 +123,8 @@ QString MemoryError::unsetText() const {
                    ? u"a value on the heap"_s
                    : u"the value at offset %1 of %2"_s.arg(QString::number(m_problem.offset), blockText());
     }
-    return m_problem.function.empty()
-               ? u"a value on the stack"_s
-               : u"a local variable of "_s + QString::fromStdString(m_problem.function);
+    return m_problem.function.empty() ? u"a value on the stack"_s
+                                      : u"a local variable of "_s + functionLabel(m_problem.function);
 }
 
 QString MemoryError::text() const {

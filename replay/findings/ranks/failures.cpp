@@ -4,6 +4,7 @@
 #include "replay/describe/end_words.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/symbols/function_label.h"
 #include "replay/timeline/waits/rank_end.h"
 
 namespace stopline::replay {
@@ -56,7 +57,8 @@ FailurePlace failurePlace(const Evidence& evidence, RankId rank, const UserStack
     }
     place.side = evidence.side(rank, evidence.timeline.lastEvent(rank), *stack);
     place.where = place.side.action =
-        u"in "_s + (stack->entered.isEmpty() ? stack->frames.front().function : stack->entered);
+        u"in "_s +
+        (stack->entered.isEmpty() ? functionLabel(stack->frames.front().function) : stack->entered);
     place.uncaughtException = stack->entered == u"cxa_throw" || stack->entered == u"cxa_rethrow";
     return place;
 }
