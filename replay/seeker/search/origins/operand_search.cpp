@@ -153,7 +153,8 @@ std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Mark& store, co
         const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
         Slice slice(m_search.image(), memory, trace->stack, {}, m_compares);
         const auto open = slice.follow(
-            *trace, {storedPart(*trace, wholeValue({cell.address, cell.bytes.size()}, false, store))});
+            *trace, {storedPart(*trace, wholeValue({cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false,
+                                                   store))});
         return open.size() == 1 && open.front().wants.empty() ? std::optional(std::move(slice))
                                                               : std::nullopt;
     } catch (const SearchError&) { // it has taken another path

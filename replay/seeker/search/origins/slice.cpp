@@ -1,5 +1,6 @@
 #include "replay/seeker/search/origins/slice.h"
 
+#include "gdbmi/debuginfo/function_labels.h"
 #include "replay/seeker/flow/arithmetic.h"
 
 #include <algorithm>
@@ -44,6 +45,13 @@ std::vector<Slice::Want> takeOverlaps(std::vector<Slice::Want>& wants, const Par
         taken.push_back(withPart(std::move(want), begin, end));
     }
     return taken;
+}
+
+/// The wanted bytes as their reader has seen them.
+std::string bytesSeen(const Slice::Want& want) {
+    const Cell& cell = want.leaf.operand.cell;
+    const std::uint64_t offset = want.part.at - cell.address;
+    return offset < cell.bytes.size() ? cell.bytes.substr(offset, want.part.size) : std::string();
 }
 
 std::string hexText(Address address) {
@@ -204,6 +212,10 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         }
         Want next{bytewise ? one.from[i].piece(want.part.at - one.to.at, want.part.size) : one.from[i],
                   want.leaf, step.frame.code};
+        if (one.operation == Operation::Copy && !flow::isRegister(one.to.at) &&
+            next.part.value.size() < next.part.size) {
+            next.part.value = bytesSeen(want); // the source of a long copy is not recorded
+        }
         Operand& operand = next.leaf.operand;
         operand = {operand.role,
                    {next.part.at, next.part.value},
@@ -281,10 +293,11 @@ void Slice::request(const Step& step, Want want) {
         }
     }
     want.isSpill = onFrame && part.index == 0;
-    if (part.size != 0) {
-        if (want.leaf.operand.cell.bytes.empty()) { // part of a long copy
-            want.leaf.operand.cell.bytes.resize(part.size);
+    if (want.leaf.operand.cell.bytes.size() < part.size) {
+        if (!isIndex(want)) {
+            noteGap("the value that was read at " + hexText(part.at) + " is unknown");
         }
+    } else if (part.size != 0) {
         requestMemory(step, std::move(want));
     }
 }
@@ -343,8 +356,8 @@ bool Slice::requestLocal(const Step& step, Want& want) {
     }
     const bool isWhole = variable->bytes <= want.part.size;
     if (!isIndex(want) || (isWhole && variable->values != trace::ValueClass::Raw)) {
-        operand.name =
-            (isWhole ? "" : "part of ") + variable->name + (hasReturned ? " in " + function->name() : "");
+        operand.name = (isWhole ? "" : "part of ") + variable->name +
+                       (hasReturned ? " in " + debuginfo::functionLabel(function->name()) : "");
     }
     operand.real =
         variable->values != trace::ValueClass::Raw
