@@ -1,6 +1,7 @@
 #include "gdbmi/debuginfo/fortran_calls.h"
 
 #include "gdbmi/base/processor/processor.h"
+#include "gdbmi/source/source_file.h"
 
 #include <algorithm>
 
@@ -36,7 +37,7 @@ const FortranSource& FortranCalls::sourceOf(const std::string& path) {
 }
 
 void FortranCalls::correctLine(std::uint64_t address, CodeLine& place) {
-    const std::string symbol = FortranSource::isFortranFile(place.file) ? calleeAt(address) : std::string();
+    const std::string symbol = source::isFortranFile(place.file) ? calleeAt(address) : std::string();
     const std::string name = subroutineName(symbol);
     if (name.empty() || sourceOf(place.file).mentions(place.line, name)) {
         return;
@@ -60,7 +61,7 @@ void FortranCalls::correctLine(std::uint64_t address, CodeLine& place) {
 }
 
 std::optional<WrittenCall> FortranCalls::writtenCall(std::uint64_t address, const CodeLine& place) {
-    const std::string symbol = FortranSource::isFortranFile(place.file) ? calleeAt(address) : std::string();
+    const std::string symbol = source::isFortranFile(place.file) ? calleeAt(address) : std::string();
     const std::string name =
         symbol.find("_f08") == std::string::npos ? subroutineName(symbol) : std::string();
     const auto arguments = name.empty() ? std::nullopt : sourceOf(place.file).argumentCount(place.line, name);

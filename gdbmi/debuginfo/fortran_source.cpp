@@ -1,44 +1,13 @@
 #include "gdbmi/debuginfo/fortran_source.h"
 
+#include "gdbmi/source/source_file.h"
+
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <filesystem>
-#include <fstream>
-#include <utility>
 
 namespace stopline::debuginfo {
 
 namespace {
-
-std::string lowerExtension(std::string_view path) {
-    std::string extension(path.substr(std::min(path.size(), path.rfind('.'))));
-    std::ranges::transform(extension, extension.begin(),
-                           [](unsigned char c) { return char(std::tolower(c)); });
-    return extension;
-}
-
-bool isFixedForm(std::string_view path) {
-    const std::string extension = lowerExtension(path);
-    return extension == ".f" || extension == ".for" || extension == ".ftn" || extension == ".f77";
-}
-
-/// `quote` is that of the string which is open, or 0.
-std::string significantPart(std::string_view line, char& quote) {
-    std::string text;
-    const std::size_t last = line.find_last_not_of(" \t\r");
-    for (std::size_t i = 0; i < line.size() && (quote != 0 || line[i] != '!'); ++i) {
-        const char letter = line[i];
-        if (letter == quote || (quote == 0 && (letter == '"' || letter == '\''))) {
-            quote = quote == 0 ? letter : '\0';
-            text += '"';
-        } else if (quote == 0 ? std::isspace(static_cast<unsigned char>(letter)) == 0
-                              : letter == '&' && i == last) {
-            text += char(std::tolower(static_cast<unsigned char>(letter)));
-        }
-    }
-    return text;
-}
 
 /// The position after "callNAME", or npos.
 std::size_t endOfCall(const std::string& text, std::string_view name) {
@@ -58,15 +27,12 @@ bool endsProcedure(const std::string& text) {
            text.starts_with("endprocedure");
 }
 
-bool isInName(char letter) {
-    return std::isalnum(static_cast<unsigned char>(letter)) != 0 || letter == '_';
-}
-
 /// Whether the name occurs whole, after the position `from`.
 bool hasName(std::string_view text, std::string_view name, std::size_t from = 0) {
     for (std::size_t at = text.find(name, from); at != std::string_view::npos; at = text.find(name, at + 1)) {
         const std::size_t end = at + name.size();
-        if ((at == 0 || !isInName(text[at - 1])) && (end == text.size() || !isInName(text[end]))) {
+        if ((at == 0 || !source::isWordCharacter(text[at - 1])) &&
+            (end == text.size() || !source::isWordCharacter(text[end]))) {
             return true;
         }
     }
@@ -102,54 +68,18 @@ std::string_view counterOf(std::string_view text) {
 
 } // namespace
 
-bool FortranSource::isFortranFile(std::string_view path) {
-    const std::string extension = lowerExtension(path);
-    return isFixedForm(path) || extension == ".f90" || extension == ".f95" || extension == ".f03" ||
-           extension == ".f08";
-}
-
 FortranSource FortranSource::read(const std::string& path) {
-    constexpr std::uintmax_t kMostBytes = 16 << 20;
-    std::error_code error;
-    const std::uintmax_t bytes = std::filesystem::file_size(path, error);
-    std::string text(error || bytes > kMostBytes ? 0 : bytes, '\0');
-    if (!text.empty()) {
-        std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text));
-    }
-    return {text, isFixedForm(path)};
+    const std::string text = source::readText(path);
+    return {text, source::formOf(path, text, true) == source::Form::FixedFortran};
 }
 
 FortranSource::FortranSource(std::string_view text, bool fixedForm) {
-    constexpr std::size_t kMarkColumn = 5;
-    bool continued = false;
-    bool directive = false;
-    char quote = 0;
-    for (int number = 1; !text.empty(); ++number) {
-        std::string_view line = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(text.size(), line.size() + 1));
-        const std::size_t first = line.find_first_not_of(" \t\r");
-        const bool marked =
-            fixedForm && first != std::string_view::npos &&
-            (line[0] == '\t' ? first == 1 && std::isdigit(static_cast<unsigned char>(line[1])) != 0
-                             : first == kMarkColumn && line[first] != '0');
-        if (!marked && (first == std::string_view::npos || line[first] == '!' || line[first] == '#' ||
-                        (fixedForm && std::string_view("cC*").find(line[0]) != std::string_view::npos))) {
-            directive = directive || (first != std::string_view::npos && line[first] == '#');
-            continue;
+    const source::SourceFile file(text, fixedForm ? source::Form::FixedFortran : source::Form::FreeFortran);
+    for (const source::Statement& one : file.statementsByLine()) {
+        if (!one.isDirective()) {
+            m_statements.push_back({one.firstLine(), one.lastLine(), one.code(), one.isConditional()});
+            std::erase(m_statements.back().text, ' ');
         }
-        if ((continued || marked) && !m_statements.empty()) {
-            line.remove_prefix(marked || line[first] == '&' ? first + 1 : 0);
-            m_statements.back().conditional |= directive;
-        } else {
-            m_statements.push_back({number, number, {}, false});
-            quote = 0;
-        }
-        Statement& statement = m_statements.back();
-        statement.lastLine = number;
-        statement.text += significantPart(line, quote);
-        continued = statement.text.ends_with('&');
-        statement.text.resize(statement.text.size() - (continued ? 1 : 0));
-        directive = false;
     }
 }
 

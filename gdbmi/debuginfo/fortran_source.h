@@ -10,8 +10,6 @@ namespace stopline::debuginfo {
 /// The statements of a Fortran source file, as far as they matter for finding calls and loops.
 class FortranSource {
   public:
-    /// Judges by the extension.
-    [[nodiscard]] static bool isFortranFile(std::string_view path);
     /// A file that cannot be read has no statements.
     [[nodiscard]] static FortranSource read(const std::string& path);
     FortranSource(std::string_view text, bool fixedForm);

@@ -1,15 +1,15 @@
 #include "gdbmi/debuginfo/function_source.h"
 
+#include "gdbmi/source/source_file.h"
+
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
 #include <span>
-#include <sstream>
 
 namespace stopline::debuginfo {
 
 namespace {
 
+using source::isWordCharacter;
 using Words = std::span<const std::string>;
 
 constexpr std::size_t kMostFunctionTokens = 400;
@@ -18,53 +18,8 @@ bool isOneOf(std::string_view word, std::initializer_list<std::string_view> choi
     return std::ranges::find(choices, word) != choices.end();
 }
 
-bool isDigitCharacter(char c) {
-    return c >= '0' && c <= '9';
-}
-
-bool isWordCharacter(char c) {
-    return c == '_' || isDigitCharacter(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
 bool isIdentifier(const std::string& word) {
-    return !word.empty() && isWordCharacter(word[0]) && !isDigitCharacter(word[0]);
-}
-
-/// Up to the end of the line, or of the first unescaped `closing`.
-std::size_t escapedLength(std::string_view text, char closing) {
-    std::size_t end = 1;
-    while (end < text.size() && text[end] != closing && text[end] != '\n') {
-        end += text[end] == '\\' ? 2 : 1;
-    }
-    return std::min(end + 1, text.size());
-}
-
-/// Of the token, comment, directive or blank at the start of a text.
-std::size_t tokenLength(std::string_view text) {
-    if (text.starts_with("/*")) {
-        return std::min(text.find("*/", 2), text.size() - 2) + 2;
-    }
-    if (text.starts_with("//") || text[0] == '#') {
-        return escapedLength(text, '\n');
-    }
-    if (text[0] == '"' || text[0] == '\'') {
-        return escapedLength(text, text[0]);
-    }
-    const bool number =
-        isDigitCharacter(text[0]) || (text[0] == '.' && text.size() > 1 && isDigitCharacter(text[1]));
-    std::size_t end = 0;
-    while (end < text.size() &&
-           (isWordCharacter(text[end]) ||
-            (number && (text[end] == '.' || text[end] == '\'' ||
-                        ((text[end] == '+' || text[end] == '-') && (text[end - 1] | ' ') == 'e'))))) {
-        ++end;
-    }
-    if (end == 0 &&
-        isOneOf(text.substr(0, 2), {"->", "::", "++", "--", "<<", ">>", "<=", ">=", "==", "!=",
-                                    "&&", "||", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^="})) {
-        return 2;
-    }
-    return std::max<std::size_t>(end, 1);
+    return !word.empty() && isWordCharacter(word[0]) && !source::isDigit(word[0]);
 }
 
 /// The position of the bracket that closes the one at `opening`, or else the size.
@@ -180,28 +135,15 @@ bool FunctionText::isAccessor() const {
 }
 
 FunctionSource FunctionSource::read(const std::string& path) {
-    std::ostringstream text;
-    if (std::error_code error; std::filesystem::is_regular_file(path, error)) {
-        text << std::ifstream(path).rdbuf();
-    }
-    return FunctionSource(text.str());
+    return FunctionSource(source::readText(path));
 }
 
 FunctionSource::FunctionSource(std::string_view text) {
-    int line = 1;
-    int column = 1;
-    while (!text.empty()) {
-        const std::string_view token = text.substr(0, tokenLength(text));
-        if (static_cast<unsigned char>(token[0]) > ' ' && !token.starts_with("//") &&
-            !token.starts_with("/*")) {
-            const bool opaque = token[0] == '#' || token[0] == '"' || token[0] == '\'';
-            m_tokens.push_back({std::string(opaque ? token.substr(0, 1) : token), line, column});
+    for (source::Token& token : source::scanC(text)) {
+        if (!token.inDirective || token.starts) {
+            token.text.resize(token.isLiteral ? 1 : token.text.size());
+            m_tokens.push_back({std::move(token.text), token.line, token.column});
         }
-        for (const char c : token) {
-            line += c == '\n' ? 1 : 0;
-            column = c == '\n' ? 1 : column + 1;
-        }
-        text.remove_prefix(token.size());
     }
 }
 

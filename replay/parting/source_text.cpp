@@ -1,103 +1,17 @@
 #include "replay/parting/source_text.h"
 
-#include <QRegularExpression>
+#include "gdbmi/source/source_file.h"
 
 #include <algorithm>
 
 namespace stopline::parting {
 
-using namespace Qt::StringLiterals;
-
-namespace {
-
-/// Removes comments, and blanks outside quotes. `inComment` lasts from line to line.
-QString codeOf(const QString& line, bool fortran, bool& inComment) {
-    QString code;
-    QChar quote;
-    for (qsizetype i = 0; i < line.size(); ++i) {
-        const QStringView rest = QStringView(line).mid(i);
-        if (inComment) {
-            inComment = !rest.startsWith(u"*/");
-            i += inComment ? 0 : 1;
-        } else if (!quote.isNull()) {
-            const qsizetype length = !fortran && line[i] == u'\\' ? 2 : 1;
-            code += rest.left(length);
-            quote = line[i] == quote ? QChar() : quote;
-            i += length - 1;
-        } else if (fortran ? line[i] == u'!' : rest.startsWith(u"//")) {
-            break;
-        } else if (!fortran && rest.startsWith(u"/*")) {
-            inComment = true;
-            ++i;
-        } else if (!line[i].isSpace()) {
-            code += line[i];
-            quote = line[i] == u'"' || line[i] == u'\'' ? line[i] : QChar();
-        }
-    }
-    return code;
-}
-
-bool endsCStatement(const QString& code) {
-    static const QRegularExpression kControl(uR"(^[{}]*(else)?((if|for|while|switch)\(.*\)|do)?$)"_s);
-    static const QRegularExpression kQuoted(uR"("(\\.|[^"\\])*"|'(\\.|[^'\\])*')"_s);
-    if (code.endsWith(u'{') || (code.startsWith(u'#') && !code.endsWith(u'\\'))) {
-        return true;
-    }
-    const QString plain = QString(code).remove(kQuoted);
-    const bool isOpen = plain.count(u'(') > plain.count(u')');
-    return !isOpen && (u";}:"_s.contains(code.back()) || kControl.match(plain).hasMatch());
-}
-
-} // namespace
-
-SourceText::SourceText(const QString& name, const QString& text) : m_lines(text.split(u'\n')) {
-    const QString suffix = name.section(u'.', -1).toLower();
-    if (suffix.startsWith(u'f')) {
-        splitFortran(QStringList{u"f"_s, u"for"_s, u"ftn"_s, u"f77"_s}.contains(suffix));
-    } else {
-        splitC();
-    }
-}
-
-void SourceText::add(int line, const QString& code, bool continues) {
-    constexpr int kMostLines = 40; // as in a table of data
-    if (!continues || m_statements.empty() || line - m_statements.back().first >= kMostLines) {
-        m_statements.push_back({line, line, {}});
-    }
-    m_statements.back().last = line;
-    m_statements.back().code += code;
-}
-
-void SourceText::splitC() {
-    bool inComment = false;
-    bool continues = false;
-    for (int i = 0; i < m_lines.size(); ++i) {
-        if (const QString code = codeOf(m_lines[i], false, inComment); !code.isEmpty()) {
-            add(i + 1, code, continues && !code.startsWith(u'#'));
-            continues = !endsCStatement(m_statements.back().code);
-        }
-    }
-}
-
-void SourceText::splitFortran(bool fixedForm) {
-    constexpr qsizetype kMarkColumn = 5;
-    bool inComment = false;
-    bool continues = false;
-    for (int i = 0; i < m_lines.size(); ++i) {
-        QString line = m_lines[i];
-        if (line.trimmed().startsWith(u"!$")) { // OpenMP
-            line.replace(line.indexOf(u'!'), 1, u' ');
-        } else if (fixedForm && !line.isEmpty() && u"cC*"_s.contains(line[0])) {
-            continue;
-        } else if (fixedForm && line.size() > kMarkColumn && line.startsWith(u"     ") &&
-                   !u" 0"_s.contains(line[kMarkColumn])) {
-            line[kMarkColumn] = u' ';
-            continues = true;
-        }
-        if (QString code = codeOf(line, true, inComment).toLower(); !code.isEmpty()) {
-            const bool goesOn = code.endsWith(u'&');
-            add(i + 1, code.remove(u'&'), std::exchange(continues, goesOn));
-        }
+SourceText::SourceText(const QString& name, const QString& text) {
+    const std::string bytes = text.toStdString();
+    const source::SourceFile file(bytes, source::formOf(name.toStdString(), bytes));
+    for (const source::Statement& one : file.statementsByLine()) {
+        m_statements.push_back({one.firstLine(), one.lastLine(), QString::fromStdString(one.key()),
+                                QString::fromStdString(one.text())});
     }
 }
 
@@ -106,10 +20,6 @@ std::optional<std::size_t> SourceText::statementAt(int line) const {
     return found != m_statements.end() && found->first <= line
                ? std::optional(std::size_t(found - m_statements.begin()))
                : std::nullopt;
-}
-
-QString SourceText::textOf(const Statement& statement) const {
-    return m_lines.mid(statement.first - 1, statement.last - statement.first + 1).join(u' ').simplified();
 }
 
 /// Myers' algorithm. `reach[d]` has the furthest position in `own` on each diagonal after d differences.

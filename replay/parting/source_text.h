@@ -14,6 +14,7 @@ class SourceText {
         int first = 0; ///< lines, from 1
         int last = 0;
         QString code; ///< without comments and blanks
+        QString text; ///< as written, on one line
     };
 
     /// The file's name tells the language.
@@ -21,15 +22,8 @@ class SourceText {
 
     [[nodiscard]] const std::vector<Statement>& statements() const { return m_statements; }
     [[nodiscard]] std::optional<std::size_t> statementAt(int line) const;
-    /// As written, on one line.
-    [[nodiscard]] QString textOf(const Statement& statement) const;
 
   private:
-    void splitC();
-    void splitFortran(bool fixedForm);
-    void add(int line, const QString& code, bool continues);
-
-    QStringList m_lines;
     std::vector<Statement> m_statements;
 };
 

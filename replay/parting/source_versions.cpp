@@ -130,7 +130,7 @@ Statement SourceVersions::describe(const File& file, Run run, std::size_t index)
         const SourceText& text = file.text[which].value();
         const SourceText::Statement& one = text.statements()[number];
         found.lines[which] = {file.path[which], one.first, one.last};
-        found.text[which] = text.textOf(one);
+        found.text[which] = one.text;
     };
     fill(run, index);
     if (!file.text[other]) {

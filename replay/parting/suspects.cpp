@@ -1,5 +1,7 @@
 #include "replay/parting/suspects.h"
 
+#include "gdbmi/source/source_file.h"
+
 #include <QRegularExpression>
 
 #include <algorithm>
@@ -11,11 +13,9 @@ using replay::FaultVerdict;
 
 FaultVerdict verdictOn(const Statement& statement, const std::string& function, const QString& reason,
                        bool certain) {
-    static const QRegularExpression kFortran(uR"(\.[fF]\w*$)"_s);
     static const QRegularExpression kParallelRegion(uR"((::__\w+_MOD_\w+)?\._omp_fn\.\d+$)"_s);
     QString name = QString::fromStdString(function).remove(kParallelRegion);
-    if (name.endsWith(u'_') && !name.endsWith(u"__") &&
-        QString::fromStdString(statement.own().file).contains(kFortran)) {
+    if (name.endsWith(u'_') && !name.endsWith(u"__") && source::isFortranFile(statement.own().file)) {
         name.chop(1); // the linker's name of an external procedure
     }
     const auto sourceOf = [&](Run run) {

@@ -7,7 +7,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 TOP = ROOT / "gdbmi/gdb/python"
-FOLDERS = ["machine", "source", "frames", "expressions", "values", "stops", "patching", "python", "searches"]
+FOLDERS = ["seeker", "machine", "source", "frames", "expressions", "values", "stops", "patching", "python", "searches"]
 MODULES = {".".join(path.relative_to(TOP).with_suffix("").parts): path.read_text()
            for path in TOP.glob("stopline_gdb/**/*.py") if path.stem != "__init__"}
 

@@ -5,6 +5,9 @@
 // helpers.
 // stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
 // stopline-seeker --pieces PID FILE LINE ADDRESS...: prints "ENTRY... / ROW..." for each of findLinePieces().
+// stopline-seeker --statements FILE c|fortran: prints SourceFile::listing().
+// stopline-seeker --names: reads an OperandRequest from standard input, and prints proposeOperandNames().
+// stopline-seeker --function NAME: prints functionLabel().
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
 #include "gdbmi/agent/protocol/agent_frames.h"
 #include "gdbmi/agent/protocol/rewind_protocol.h"
@@ -12,7 +15,9 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/debuginfo/code_description.h"
+#include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/seeker/condition/condition_compiler.h"
 #include "replay/seeker/expression/line_code.h"
 #include "replay/seeker/memory/memory_search.h"
@@ -20,6 +25,7 @@
 #include "replay/seeker/peek/peek.h"
 #include "replay/seeker/search/seeker.h"
 #include "replay/seeker/verify/memory_digest.h"
+#include "replay/seeker/verify/operand_names.h"
 #include "replay/seeker/verify/verifier.h"
 
 #include <csignal>
@@ -196,6 +202,18 @@ int printPieces(std::span<char*> words) {
     return 0;
 }
 
+int printStatements(const std::string& path, std::string_view language) {
+    const std::string text = source::readText(path);
+    std::cout << source::SourceFile(text, source::formOf(path, text, language == "fortran")).listing();
+    return 0;
+}
+
+int printNames() {
+    prepareProcess();
+    const auto request = verify::OperandRequest::parse(std::cin);
+    return request && std::cout << verify::proposeOperandNames(*request) ? 0 : 2;
+}
+
 int servePeek() {
     prepareProcess();
     const auto request =
@@ -211,6 +229,15 @@ int main(int argc, char** argv) {
     }
     if (argc >= 6 && std::string_view(argv[1]) == "--pieces") {
         return printPieces({argv + 2, argv + argc});
+    }
+    if (argc == 4 && std::string_view(argv[1]) == "--statements") {
+        return printStatements(argv[2], argv[3]);
+    }
+    if (argc == 2 && std::string_view(argv[1]) == "--names") {
+        return printNames();
+    }
+    if (argc == 3 && std::string_view(argv[1]) == "--function") {
+        return std::cout << debuginfo::functionLabel(argv[2]) ? 0 : 2;
     }
     if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {
         return servePeek();

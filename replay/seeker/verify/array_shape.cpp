@@ -61,8 +61,8 @@ std::vector<Axis> axesOf(Dwarf_Die type, std::uint64_t address, const Surroundin
         axis.stride = axis.stride != 0 ? axis.stride : std::int64_t(stride);
         stride = std::uint64_t(axis.stride) * std::uint64_t(axis.length);
     }
-    return std::ranges::all_of(axes, [](const Axis& axis) { return axis.stride > 0; }) ? axes
-                                                                                       : std::vector<Axis>();
+    return std::ranges::all_of(axes, [](const Axis& axis) { return axis.stride != 0; }) ? axes
+                                                                                        : std::vector<Axis>();
 }
 
 std::uint64_t bytesOf(Dwarf_Die type, std::uint64_t address, const Surroundings& around) {
@@ -77,13 +77,30 @@ std::uint64_t bytesOf(Dwarf_Die type, std::uint64_t address, const Surroundings&
     return std::uint64_t(outer.stride) * std::uint64_t(outer.length);
 }
 
+std::uint64_t bytesBeforeFirst(const std::vector<Axis>& axes) {
+    std::uint64_t bytes = 0;
+    for (const Axis& axis : axes) {
+        bytes -= axis.stride < 0 && axis.length > 0
+                     ? std::uint64_t(axis.stride) * std::uint64_t(axis.length - 1)
+                     : 0;
+    }
+    return bytes;
+}
+
 std::string subscriptsAt(const std::vector<Axis>& axes, std::int64_t& offset, bool fortran) {
+    std::vector<std::size_t> outerFirst(axes.size());
+    fortran ? std::iota(outerFirst.rbegin(), outerFirst.rend(), 0)
+            : std::iota(outerFirst.begin(), outerFirst.end(), 0);
+    std::ranges::stable_sort(outerFirst, std::greater(),
+                             [&axes](std::size_t i) { return std::abs(axes[i].stride); });
+    offset += std::int64_t(bytesBeforeFirst(axes));
     std::vector<std::int64_t> indices(axes.size());
-    for (std::size_t i = 0; i < axes.size(); ++i) {
-        const std::size_t number = fortran ? axes.size() - 1 - i : i;
-        const std::int64_t stride = axes[number].stride;
+    for (const std::size_t number : outerFirst) {
+        const Axis& axis = axes[number];
+        const std::int64_t stride = std::abs(axis.stride);
         const std::int64_t position = offset / stride - (offset % stride < 0 ? 1 : 0);
-        indices[number] = axes[number].first + position;
+        indices[number] =
+            axis.first + (axis.stride > 0 ? position : std::max<std::int64_t>(axis.length, 1) - 1 - position);
         offset -= position * stride;
     }
     std::string text;

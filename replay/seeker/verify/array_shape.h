@@ -23,7 +23,9 @@ struct Axis {
 [[nodiscard]] std::vector<Axis> axesOf(Dwarf_Die type, std::uint64_t address, const Surroundings& around);
 /// The bytes of an object, of a descriptor only its pointer. 0 if that is unknown.
 [[nodiscard]] std::uint64_t bytesOf(Dwarf_Die type, std::uint64_t address, const Surroundings& around);
-/// "[2][7]" or "(8,3)". It removes the element's start from `offset`.
+/// How far an array with negative strides reaches below its first element.
+[[nodiscard]] std::uint64_t bytesBeforeFirst(const std::vector<Axis>& axes);
+/// "[2][7]" or "(8,3)". `offset` counts from the first element, and afterwards from the named one.
 [[nodiscard]] std::string subscriptsAt(const std::vector<Axis>& axes, std::int64_t& offset, bool fortran);
 
 } // namespace stopline::verify

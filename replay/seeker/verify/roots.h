@@ -12,7 +12,7 @@ struct Root {
         Data,     ///< a section of a file
         Variable, ///< of a frame
         Frame,    ///< its words and saved registers, of which only the pointers count
-        Array,    ///< the elements of a Python object
+        Array,    ///< elements with given axes: of a Python object, or located by gdb
     };
     Kind kind = Kind::Data;
     Address live = 0; ///< for contents outside memory, a number that no address has

@@ -73,6 +73,14 @@ TypedPath PathFinder::start(Dwarf_Die variable, Address address) const {
     return path;
 }
 
+std::uint64_t PathFinder::bytesWithPointers(const TypedPath& path) const {
+    std::optional<Dwarf_Die> inner = path.type;
+    while (inner && tagOf(*inner) == DW_TAG_array_type && !isDescriptor(*inner)) {
+        inner = debuginfo::plainTypeOf(*inner);
+    }
+    return !inner || isNumber(*inner) ? 0 : bytesOf(*path.type, path.address, m_around);
+}
+
 TypedPath PathFinder::element(TypedPath array, Address data, Address target) const {
     const std::vector<Axis> axes = axesOf(*array.type, array.address, m_around);
     const std::uint64_t bytes =

@@ -34,6 +34,8 @@ class PathFinder {
     /// The element at `target` of the memory to which a pointer with this value leads, in a block.
     [[nodiscard]] TypedPath follow(const TypedPath& pointer, Address value, Address target,
                                    Range block) const;
+    /// The size of the object, or 0 if it has only numbers or no known type.
+    [[nodiscard]] std::uint64_t bytesWithPointers(const TypedPath& path) const;
 
   private:
     void takeTypeOf(Dwarf_Die entry, TypedPath& path) const;

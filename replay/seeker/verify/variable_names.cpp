@@ -72,6 +72,7 @@ VariableNames::Index& VariableNames::indexOf(const std::string& path) {
         index.dwarf = index.module != nullptr ? dwfl_module_getdwarf(index.module, &index.bias) : nullptr;
         if (index.dwarf != nullptr) {
             index.statics.emplace(index.dwarf);
+            index.units = debuginfo::unitsOf(index.dwarf);
         }
     }
     return index;
@@ -83,10 +84,10 @@ std::optional<Dwarf_Die> VariableNames::findClass(const std::string& name) {
             continue;
         }
         Index& index = indexOf(file.path);
-        for (const Dwarf_Die root : debuginfo::unitsOf(index.hasClasses ? nullptr : index.dwarf)) {
-            indexClasses(root, index.classes);
+        for (; index.unitsWithClasses < index.units.size() && !index.classes.contains(name);
+             ++index.unitsWithClasses) {
+            indexClasses(index.units[index.unitsWithClasses], index.classes);
         }
-        index.hasClasses = true;
         if (const auto found = index.classes.find(name); found != index.classes.end() && !name.empty()) {
             return found->second;
         }
@@ -119,9 +120,15 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
     around = root.around;
     if (root.kind == Root::Kind::Variable) {
         named.path = finderFor(around).start(*root.variable, root.live);
+        named.whole = {root.live, root.live + root.size};
     } else if (root.kind == Root::Kind::Array) {
-        auto offset = std::int64_t(target - root.live);
-        named.path.text += root.axes.empty() ? "" : subscriptsAt(root.axes, offset, false);
+        if (root.variable) {
+            const PathFinder finder = finderFor(around);
+            named.path.type = finder.start(*root.variable, root.live).type;
+            named.path.array = finder.bytesWithPointers(named.path) == 0 ? named.path.array : Range();
+        }
+        auto offset = std::int64_t(target - root.live - bytesBeforeFirst(root.axes));
+        named.path.text += root.axes.empty() ? "" : subscriptsAt(root.axes, offset, around.fortran);
         named.path.address = target - Address(offset);
         named.variable.root = root.name.substr(0, root.name.find_first_of(".["));
     } else if (root.kind == Root::Kind::Frame) {
@@ -139,6 +146,9 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
             dwarf_diecu(&found->first, &unit, nullptr, nullptr) != nullptr && debuginfo::isFortranUnit(&unit);
         named.path = finderFor(around).start(found->first, found->second + index.bias);
         named.variable.root = named.path.text;
+        named.global = found->first;
+        const Address begin = named.path.address;
+        named.whole = {begin, begin + (named.path.type ? bytesOf(*named.path.type, begin, around) : 0)};
     } else {
         GElf_Off offset = 0;
         GElf_Sym symbol{};
@@ -148,6 +158,7 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
         const bool known = text != nullptr && offset < symbol.st_size;
         named.path.text = known ? debuginfo::readableFunctionName(text) : kDataPrefix + fileNameOf(root.name);
         named.path.array = known ? Range{target - offset, target - offset + symbol.st_size} : Range();
+        named.whole = named.path.array;
         named.variable.root = known ? named.path.text : std::string();
     }
     return named;
@@ -175,6 +186,7 @@ VariableNames::Named VariableNames::name(std::size_t object, Address target, std
         path.type = path.text.size() < kLongestName ? path.type : std::nullopt;
         path = finder.follow(path, next.entry, targetIn(level - 1), {next.live, next.live + next.size});
         reachedBlindly = !path.type;
+        named.extent = finder.bytesWithPointers(path);
     }
     named.variable.name = reachedBlindly ? kReachedPrefix + path.text
                           : path.pointee ? "*" + path.text
@@ -207,9 +219,10 @@ std::vector<Variable> VariableNames::of(const std::vector<const MemoryDifference
                                          ? std::string()
                                          : std::string(reinterpret_cast<const char*>(&sample->second), 8);
             const Address target = object.live + at;
-            auto [path, variable] =
-                name(entry->object, target,
-                     word.empty() ? 0xff : std::uint8_t(word[at % 8] ^ liveBytes(target, 1)[0]));
+            Named named = name(entry->object, target,
+                               word.empty() ? 0xff : std::uint8_t(word[at % 8] ^ liveBytes(target, 1)[0]));
+            const TypedPath& path = named.path;
+            Variable& variable = named.variable;
             const auto number = root.kind == Root::Kind::Array ? root.element : numberTypeAt(path);
             if (number && !word.empty() && path.address / 8 == target / 8 &&
                 path.address % 8 + number->bytes <= 8) {

@@ -27,6 +27,9 @@ class VariableNames {
     struct Named {
         TypedPath path;
         Variable variable;
+        std::optional<Dwarf_Die> global = {}; ///< the root variable, if it is static
+        Range whole = {};                     ///< its memory, also of a local one
+        std::uint64_t extent = 0;             ///< bytesWithPointers() of what the last pointer leads to
     };
     /// The number or pointer at `target` in an object. `bits` of that byte are of interest.
     [[nodiscard]] Named name(std::size_t object, Address target, std::uint8_t bits = 0xff);
@@ -39,7 +42,8 @@ class VariableNames {
         Address bias = 0;
         std::optional<debuginfo::DwarfVariables> statics;
         std::map<std::string, Dwarf_Die, std::less<>> classes;
-        bool hasClasses = false;
+        std::vector<Dwarf_Die> units;
+        std::size_t unitsWithClasses = 0; ///< the first ones, which `classes` covers
     };
     [[nodiscard]] Named nameInRoot(const Root& root, Address target, Surroundings& around);
     [[nodiscard]] PathFinder finderFor(const Surroundings& around);

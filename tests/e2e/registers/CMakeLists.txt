@@ -20,7 +20,8 @@ add_custom_target(registers_programs ALL DEPENDS ${built})
 
 stopline_case_tests(registers last_values openmpi ${MPIRUN_OPENMPI} . "calls_and_loops|split_dwarf")
 stopline_case_tests(registers crashes openmpi ${MPIRUN_OPENMPI} . "null_pointer")
-add_test(NAME e2e.last_values.assignments COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/assignments_test.py)
+add_test(NAME e2e.last_values.assignments COMMAND ${CMAKE_COMMAND} -E env STOPLINE_BIN=$<TARGET_FILE_DIR:stopline-seeker>
+    $<TARGET_FILE:Python3::Interpreter> -B ${CMAKE_CURRENT_SOURCE_DIR}/assignments_test.py)
 set_tests_properties(e2e.last_values.assignments PROPERTIES LABELS "e2e;registers")
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)

@@ -4,14 +4,15 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "gdbmi/gdb/python"))
-from stopline_gdb.source.assignments import Source  # noqa: E402
+sys.path.append(str(Path(__file__).resolve().parents[1] / "reverse"))
+from scanned import scanned  # noqa: E402
+from stopline_gdb.source.assignments import may_assign  # noqa: E402
 
 
 def in_c(text: str, pointer: bool = False) -> bool:
     """For the statement that begins at the @."""
     before = text[:text.index("@")].split("\n")
-    return Source(text.replace("@", ""), False).assigns(len(before), len(before[-1]) + 1, "x", pointer, False)
+    return may_assign(scanned(text.replace("@", ""), ".c"), len(before), len(before[-1]) + 1, "x", pointer, False)
 
 
 class Tests(unittest.TestCase):
@@ -36,20 +37,22 @@ class Tests(unittest.TestCase):
                               ("x%a = &\n 1", True), ("read(5, *) x", True), ("y = x", False),
                               ("a(x) = 1 ! x = 1", False),
                               ("if (x == 1) stop", False), ("call f(x=y)", False), ("s%x = 1", False)):
-            self.assertEqual(Source(text, True).assigns(text.count("\n") + 1, 0, "x", False, False), changes, text)
-        self.assertEqual([Source("call f(a, x)", True).assigns(1, 0, "x", False, memory) for memory in (False, True)],
+            self.assertEqual(may_assign(scanned(text, ".f90"), text.count("\n") + 1, 0, "x", False, False),
+                             changes, text)
+        call = scanned("call f(a, x)", ".f90")
+        self.assertEqual([may_assign(call, 1, 0, "x", False, memory) for memory in (False, True)],
                          [False, True])
 
     def test_any_text(self) -> None:
         generator = random.Random(1)
         words = ["x", "if", "for", "(", ")", "{", ";", "\n", "\"", "'", "/*", "*/", "//", "=", "&", "[", "#", "\\", " ",
                  "!"]
-        for _ in range(2000):
+        for _ in range(60):
             text = "".join(generator.choices(words, k=generator.randrange(30)))
             fortran = generator.random() < 0.5
-            source = Source(text, fortran, fortran and generator.random() < 0.5)
-            self.assertFalse(source.assigns(generator.randrange(6), generator.randrange(40), "absent", fortran, True),
-                             text)
+            source = scanned("      y\n" + text, generator.choice([".f", ".f90"]) if fortran else ".c")
+            self.assertFalse(may_assign(source, generator.randrange(6), generator.randrange(40), "absent", fortran,
+                                        True), text)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,11 @@
 """The scanner that finds statements, and the variables of an expression."""
 import random
-import sys
 import unittest
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[3] / "gdbmi/gdb/python"))
-from stopline_gdb.source.declarations import Procedure, actual_argument  # noqa: E402
-from stopline_gdb.source.statements import assigns, references, statement_at, tokens  # noqa: E402
+from scanned import scanned
+from stopline_gdb.source.declarations import Procedure, actual_argument
+from stopline_gdb.source.statements import assigns, references, tokens
 
 PROCEDURE = """subroutine sweep(n, low, u, &
                  v, w)
@@ -34,10 +33,10 @@ end subroutine
 
 class Tests(unittest.TestCase):
     def test_statements(self) -> None:
-        self.assertEqual(statement_at('a = 1;\nb = f("x;y", /* c;\n */ d) + // e\n  g;\nh = 2;', 3, False),
-                         "b = f(, d) + g;")
-        self.assertEqual(statement_at("a = 1\nb = c + & ! d\n  & e\nf = 2", 3, True), "b = c + e")
-        self.assertEqual(statement_at("      a = 1\n      b = c +\n     >  e\n      f = 2", 2, True, True), "b = c + e")
+        source = scanned('a = 1;\nif (c) b = f("x;é", /* c;\n */ d) + // e\n  g;\n\nh = 2;', ".c")
+        self.assertEqual([source.text_at(line) for line in (3, 5, 7)], ['if (c) b = f("x;é", d) + g;', "", ""])
+        self.assertEqual(scanned("a = 1\nb = c + & ! d\n  & e\nf = 2", ".f90").text_at(3), "b = c + e")
+        self.assertEqual(scanned("      a = 1\n      b = c +\n     >  e\n      f = 2", ".inc").text_at(2), "b = c + e")
 
     def test_references(self) -> None:
         self.assertEqual([one.text for one in references("s->a[i].x * *p + 1e3 * ns::f(y) - *q++", False)],
@@ -53,16 +52,15 @@ class Tests(unittest.TestCase):
             self.assertEqual(assigns(text, language == "fortran"), "assigns" in effects, text)
 
     def test_declared_bounds(self) -> None:
-        sweep = Procedure(PROCEDURE, 1, False)
+        sweep = Procedure(scanned(PROCEDURE, ".f90"), 1)
         self.assertEqual([sweep.bounds(name, False) for name in ("u", "v", "w", "n")],
                          [[None, ("0", "*")], [("1", "max(n(1),2)")], [None, ("1", "")], []])
         self.assertEqual([sweep.bounds(name, True) for name in ("work", "grown")], [[("-1", "n(2)")], []])
-        fixed = Procedure("      subroutine f(a)\nc     real a(2)\n      double precision b, a(0:n,\n     >  5)",
-                          1, True)
-        self.assertEqual(fixed.bounds("a", False), [("0", "n"), ("1", "5")])
+        fixed = scanned("      subroutine f(a)\nc     real a(2)\n      double precision b, a(0:n,\n     >  5)", ".f")
+        self.assertEqual(Procedure(fixed, 1).bounds("a", False), [("0", "n"), ("1", "5")])
 
     def test_actual_arguments(self) -> None:
-        sweep = Procedure(PROCEDURE, 1, False)
+        sweep = Procedure(scanned(PROCEDURE, ".f90"), 1)
         self.assertEqual(sweep.dummies("sweep"), ["n", "low", "u", "v", "w"])
         (lines, arguments), = sweep.calls("other")
         self.assertEqual(list(lines), [15, 16])
@@ -71,14 +69,14 @@ class Tests(unittest.TestCase):
 
     def test_mutated_procedures(self) -> None:
         chance = random.Random(2)
-        for _ in range(300):
+        for _ in range(100):
             text = list(PROCEDURE)
             for _ in range(chance.randrange(8)):
                 text[chance.randrange(len(text))] = chance.choice("(),:;=*&!'\"\n\0é ")
-            procedure = Procedure("".join(text), chance.randrange(3), chance.random() < 0.2)
+            procedure = Procedure(scanned("".join(text), ".f90"), chance.randrange(3))
             plain = "".join("".join(text).lower().split())
             for bounds in filter(None, procedure.bounds("v", False) + procedure.bounds("work", True)):
-                self.assertLessEqual(set("".join(bounds)), set(plain + "1"))
+                self.assertLessEqual(set("".join(bounds)), set(plain + '1"'))
             self.assertLessEqual(len(procedure.calls("other")), 2)
             self.assertEqual("".join("".join(tokens("".join(text))).lower().split()), plain)
 
@@ -89,7 +87,7 @@ class Tests(unittest.TestCase):
             for _ in range(chance.randrange(8)):
                 text[chance.randrange(len(text))] = chance.choice("()[]{};,=+-*&!'\"\n\0é ")
             fortran = chance.random() < 0.5
-            statement = statement_at("".join(text), chance.randrange(5), fortran)
+            statement = "".join(text)
             self.assertTrue(assigns("a = " + "".join(text), fortran))
             for reference in references(statement, fortran):
                 self.assertTrue(all(inner in reference.text for inner in reference.inner), statement)

@@ -1,6 +1,7 @@
 #include "replay/seeker/search/origins/instruction_inputs.h"
 
 #include "gdbmi/agent/protocol/path_protocol.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/seeker/search/origins/crash_cause.h"
 #include "replay/seeker/search/origins/operand_search.h"
 #include "replay/seeker/search/replayed_call.h"
@@ -69,11 +70,6 @@ Operand calledAddress(OperandSearch& operands, Probe& probe, const Mark& moment,
     return target;
 }
 
-bool isFortranFile(const std::string& file) {
-    const std::size_t dot = file.rfind('.');
-    return dot != std::string::npos && file.find_first_of("fF", dot) == dot + 1;
-}
-
 } // namespace
 
 Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uint64_t event) {
@@ -113,7 +109,7 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Que
             link.by = search.image().files().fileAt(address).empty() ? kBadAddress : link.by;
             answer.computation.operands = {target};
         }
-        std::ranges::copy(integerArguments(*probe, moment, isFortranFile(spot.file)),
+        std::ranges::copy(integerArguments(*probe, moment, source::isFortranFile(spot.file)),
                           std::back_inserter(answer.computation.operands));
     } else if (instruction->branch == flow::Instruction::Branch::Jump) {
         link.kind = Link::Kind::Decided;

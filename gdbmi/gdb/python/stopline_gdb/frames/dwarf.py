@@ -1,16 +1,14 @@
 """Debug information that gdb hides from Python. The seeker reads it; see gdbmi/debuginfo/code_description.h."""
 import functools
 import json
-import os
 import re
 from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
-Description = Dict[str, Any]
+from stopline_gdb.seeker import run_seeker
 
-SEEKER = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../stopline-seeker"))
-_SECONDS = 15
+Description = Dict[str, Any]
 
 
 def objfile_at(address: int) -> Any:
@@ -25,16 +23,6 @@ def _text_of(library: Optional[str]) -> Optional[int]:
     return int(found[1], 16) if found else None
 
 
-def _run_seeker(*words: Any) -> Optional[str]:
-    import subprocess  # only optimised code pays for it
-
-    try:
-        return os.fsdecode(subprocess.run([SEEKER, *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                          stderr=subprocess.DEVNULL, timeout=_SECONDS, check=True).stdout)
-    except (OSError, subprocess.SubprocessError):
-        return None
-
-
 @functools.lru_cache(maxsize=256)
 def _ask(address: int, *question: str) -> Any:
     objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
@@ -42,7 +30,7 @@ def _ask(address: int, *question: str) -> Any:
         return None
     # The second path leads to the running build after a rebuild.
     for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if objfile.build_id else 1]:
-        reply = _run_seeker("--describe", path, objfile.build_id or "", text, address, *question)
+        reply = run_seeker("--describe", path, objfile.build_id or "", text, address, *question)
         if reply is None:
             return None
         found = json.loads(reply)
@@ -73,7 +61,7 @@ def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]
 
 def pieces_in_do_loops(file: str, line: int, known: List[int]) -> List[List[List[int]]]:
     """The entries and all rows of each piece of code that executes an optimised Fortran line in a DO loop."""
-    reply = _run_seeker("--pieces", gdb.selected_inferior().pid, file, line, *known) or ""
+    reply = run_seeker("--pieces", gdb.selected_inferior().pid, file, line, *known) or ""
     return [[list(map(int, half.split())) for half in piece.split("/")] for piece in reply.splitlines()]
 
 

@@ -8,6 +8,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.frames.activations import Activation, Lost
 from stopline_gdb.source.declarations import Procedure, actual_argument
+from stopline_gdb.source.files import source_file
 
 
 def function_block(block: Any) -> Any:
@@ -27,10 +28,10 @@ def _read(path: str, program: str, line: int) -> Optional[Procedure]:
     try:
         if os.path.getmtime(path) > os.path.getmtime(program):
             return None
-        with open(path, encoding="utf-8", errors="replace") as source:
-            return Procedure(source.read(), line, path.lower().endswith((".f", ".for")))
     except OSError:
         return None
+    source = source_file(path, True)
+    return Procedure(source, line) if source else None
 
 
 def _symbol_of(frame: Any) -> Any:

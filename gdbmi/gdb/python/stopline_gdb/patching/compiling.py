@@ -5,7 +5,7 @@ from typing import Any, Dict, List, Union
 
 import gdb  # type: ignore
 
-from stopline_gdb.frames.dwarf import SEEKER
+from stopline_gdb.seeker import SEEKER
 from stopline_gdb.machine import stub_frame as machine
 from stopline_gdb.patching.stubs import Memory, Refusal, Stub, free_places
 

@@ -6,8 +6,8 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
 from stopline_gdb.frames.language import in_fortran
-from stopline_gdb.searches.names import names_of
-from stopline_gdb.source import statements
+from stopline_gdb.searches import names
+from stopline_gdb.source.files import source_file
 from stopline_gdb.stops.breakpoints import C_SIZES, PLAIN_MEMORY
 from stopline_gdb.values import arrays
 
@@ -16,7 +16,6 @@ Cell = Dict[str, Any]
 _KINDS = {gdb.TYPE_CODE_FLT: "real", gdb.TYPE_CODE_COMPLEX: "complex", gdb.TYPE_CODE_PTR: "pointer",
           gdb.TYPE_CODE_INT: "signed", gdb.TYPE_CODE_CHAR: "signed", gdb.TYPE_CODE_BOOL: "signed",
           gdb.TYPE_CODE_ENUM: "signed"}
-_OWNERS = re.compile(r"std::(__cxx11::)?(vector|valarray|basic_string|unique_ptr|shared_ptr|weak_ptr)<")
 
 
 def _cell(text: str, address: int, size: int, kind: str) -> Cell:
@@ -50,9 +49,9 @@ def read(text: str) -> Any:
     try:
         return evaluate(text)
     except gdb.error:
-        if not text.endswith("]"):
+        if in_fortran() or not re.search(r"]$|(]|->).*\w$", text):
             raise
-        return arrays.element(text)  # operator[] of a std::vector
+        return arrays.element(text)  # the operators of containers and smart pointers
     finally:
         gdb.execute(f"set may-call-functions {'on' if allowed else 'off'}")
 
@@ -72,21 +71,6 @@ def locate(text: str) -> Cell:
     return cell_of(text, read(text))
 
 
-def _owned_pointer(value: Any) -> Any:
-    """The pointer inside a string, vector or smart pointer of libstdc++, or None."""
-    for field in value.type.strip_typedefs().fields():
-        if not hasattr(field, "bitpos"):  # a static member
-            continue
-        part = value[field]
-        code = part.type.strip_typedefs().code
-        if code == gdb.TYPE_CODE_PTR and field.name in ("_M_start", "_M_p", "_M_ptr", "_M_head_impl", "_M_data"):
-            return part
-        found = _owned_pointer(part) if code == gdb.TYPE_CODE_STRUCT else None
-        if found is not None:
-            return found
-    return None
-
-
 def pointer(text: str) -> Dict[str, int]:
     """The address to which a pointer or a container leads, and where that pointer is kept. Any other value stands
     for its own memory."""
@@ -94,9 +78,8 @@ def pointer(text: str) -> Dict[str, int]:
     if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
         value = value.referenced_value()
     kind = value.type.strip_typedefs()
-    if _OWNERS.match(kind.unqualified().tag or ""):
-        inner = _owned_pointer(value)
-        value = value if inner is None else inner
+    inner = arrays.owned_pointer(value)
+    value = value if inner is None else inner
     if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR:
         if value.is_optimized_out:
             raise ValueError(f"{text} is optimised out. Select another frame, or compile with -O0.")
@@ -114,23 +97,18 @@ def pointer(text: str) -> Dict[str, int]:
     return {"address": address, "slot": slot}
 
 
-def _statement(path: str, line: int) -> str:
-    try:
-        with open(path, encoding="utf-8", errors="replace") as source:
-            return statements.statement_at(source.read(), line, in_fortran(), path.lower().endswith((".f", ".for")))
-    except OSError:
-        return ""
+def _described(name: names.Name) -> Dict[str, str]:
+    kind = "" if name.kind is None else _kind(name.kind)
+    return {"guess" if name.is_guess else "text": name.text, **({"kind": kind} if kind else {})}
 
 
 def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str, Any]:
     """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
     name is needed."""
-    known = sorted(((cell, number) for number, cell in enumerate(cells) if cell), key=lambda one: not one[0][2])
-    statement = _statement(path, line)
-    found = names_of([(cell[0], cell[1]) for cell, _ in known], sum(cell[2] for cell, _ in known), statement)
-    names: List[Dict[str, str]] = [{} for _ in cells]
-    for (_, number), name in zip(known, found):
-        if name:
-            kind = "" if name.kind is None else _kind(name.kind)
-            names[number] = {"guess" if name.pointer else "text": name.text, **({"kind": kind} if kind else {})}
-    return {"statement": statement, "names": names}
+    source = source_file(path, in_fortran())
+    code = " ".join(one.code for one in source.at(line)) if source else ""
+    words = set(re.findall(r"(?<![\w.])(?<!->)[A-Za-z_]\w*" if not in_fortran() else r"(?<![\w%])[a-z]\w*", code))
+    asked = [names.Cell(cell[0], cell[1], bool(cell[2])) if cell else None for cell in cells]
+    found = names.names_of(list(filter(None, dict.fromkeys(asked))), words, read)
+    return {"statement": source.text_at(line) if source else "",
+            "names": [_described(found[cell]) if cell and cell in found else {} for cell in asked]}

@@ -9,7 +9,6 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.evaluation import qualify
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, is_plain_store, register, thread_pointer
-from stopline_gdb.searches.names import frame_variables
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
 from stopline_gdb.stops import breakpoints
@@ -61,11 +60,19 @@ def registers() -> List[str]:
     return [f"{register(name):x}" for name in DWARF_REGISTERS]
 
 
+def _frame_variables() -> Iterator[Any]:
+    with contextlib.suppress(RuntimeError):  # there is no debug information
+        block = gdb.selected_frame().block()
+        while block is not None and not block.is_static:
+            yield from (symbol for symbol in block if symbol.is_variable or symbol.is_argument)
+            block = None if block.function else block.superblock
+
+
 def state(phase_offsets: List[int]) -> Dict[str, Any]:
     """A seek::StopState. The offsets are those of the members of trace::ThreadPhase."""
     frame = gdb.newest_frame()
     variables: List[Cell] = []
-    for symbol in frame_variables():
+    for symbol in _frame_variables():
         with contextlib.suppress(gdb.error, ValueError):
             cell = cell_of(symbol.name, symbol.value(frame))
             variables += _words(cell["address"], len(cell["bytes"]) // 2)

@@ -1,9 +1,10 @@
 """Finds array bounds and calls in the source of a Fortran procedure. It needs no gdb."""
 import functools
 import re
-from typing import Iterator, List, Optional, Tuple
+from typing import List, Optional, Tuple
 
-from stopline_gdb.source.statements import FORTRAN_NOISE, closing, masked
+from stopline_gdb.source.files import SourceFile
+from stopline_gdb.source.statements import closing, masked
 
 Bounds = Tuple[str, str]  # the upper one is empty for an assumed shape, and * for an assumed size
 
@@ -13,23 +14,6 @@ _ENDS_PROCEDURE = re.compile(r"contains|end(?:(?:subroutine|function|program|pro
 # The names in these belong to something else.
 _OPENS = re.compile(r"(?:abstract)?interface[^=]*|interface\w+\(.*\)|type(?:,.*::|::)?\w+|(?:\w+:)?block")
 _CLOSES = re.compile(r"end(?:interface.*|type\w*|block\w*)")
-
-
-def _statements(text: str, fixed_form: bool) -> Iterator[Tuple[int, str]]:
-    """Each with its last line, in lower case and without blanks."""
-    pending, last, continued = "", 0, False
-    for number, line in enumerate(text.lower().split("\n"), 1):
-        if line.lstrip().startswith("#") or (fixed_form and line[:1] in ("c", "*", "!")):
-            continue
-        line = FORTRAN_NOISE.sub("", line.expandtabs(6))
-        if not line.strip():
-            continue
-        if not (line[5:6].strip("0 ") if fixed_form else continued):
-            yield from ((last, part) for part in pending.split(";") if part)
-            pending = ""
-        own = "".join((line[6:] if fixed_form else line).split())
-        pending, last, continued = pending + own.strip("&"), number, own.endswith("&")
-    yield from ((last, part) for part in pending.split(";") if part)
 
 
 def _split(text: str, separator: str) -> List[str]:
@@ -76,15 +60,16 @@ def _changes(statement: str, name: str) -> bool:
 class Procedure:
     """The one that starts at a line, without those that it contains."""
 
-    def __init__(self, text: str, line: int, fixed_form: bool) -> None:
+    def __init__(self, source: SourceFile, line: int) -> None:
         self._statements: List[Tuple[int, str]] = []
         self._own: List[str] = []  # without interfaces, types and blocks
         depth = 0
-        for last, statement in (one for one in _statements(text, fixed_form) if one[0] >= line):
+        for one in (one for one in source.statements if one.last_line >= line and one.code):
+            statement = one.code.replace(" ", "").rstrip(";")
             if depth == 0 and _ENDS_PROCEDURE.fullmatch(statement):
                 break
             depth += bool(_OPENS.fullmatch(statement)) - bool(_CLOSES.fullmatch(statement))
-            self._statements.append((last, statement))
+            self._statements.append((one.last_line, statement))
             self._own += [statement] * (depth == 0)
 
     @functools.lru_cache(maxsize=1024)

@@ -1,10 +1,9 @@
-"""Finds C, C++ and Fortran statements in a file, and variables in an expression. It needs no gdb."""
+"""Takes an expression of C, C++ or Fortran apart. It needs no gdb."""
 import re
 from typing import Iterator, List, NamedTuple
 
-_MOST_LINES = 30
 _C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
-FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
+_FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
 # As in replay/language. Only the group is an assignment; the other alternatives skip tokens.
 _C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
                         r"(\+\+|--|<<=|>>=|=)")
@@ -20,28 +19,6 @@ class Reference(NamedTuple):
     text: str
     prefixes: List[str]  # `a` and `a->b` of `a->b[i]`
     inner: List[str]  # the contents of its brackets
-
-
-def statement_at(text: str, line: int, fortran: bool, fixed_form: bool = False) -> str:
-    """The statement that includes a line, without comments and strings."""
-    noise = FORTRAN_NOISE if fortran else _C_NOISE
-    lines = noise.sub(lambda match: "\n" * match[0].count("\n"), text).split("\n")
-    if not 1 <= line <= len(lines):
-        return ""
-
-    def joins_next(index: int) -> bool:
-        end = lines[index].rstrip()[-1:]
-        if fixed_form:
-            return bool(re.match(r" {5}[^ 0]", lines[index + 1]))
-        return end == "&" if fortran else end not in ";{}"
-
-    first = last = line - 1
-    while first > max(0, line - _MOST_LINES) and joins_next(first - 1):
-        first -= 1
-    while last + 1 < min(len(lines), line + _MOST_LINES) and joins_next(last):
-        last += 1
-    parts = [part.expandtabs(6)[6:] if fixed_form else part for part in lines[first:last + 1]]
-    return " ".join(" ".join(part.strip("& \t\r") if fortran else part for part in parts).split())
 
 
 def masked(text: str) -> str:
@@ -97,5 +74,5 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
 
 
 def assigns(expression: str, fortran: bool) -> bool:
-    noise, tokens = (FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
+    noise, tokens = (_FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
     return any(tokens.findall(noise.sub(" ", expression)))

@@ -11,10 +11,11 @@ from typing import Any, Dict, Iterator, List, Tuple
 import gdb  # type: ignore
 from stopline_gdb.frames.dwarf import pieces_in_do_loops
 from stopline_gdb.machine.processor import may_leave, target_of_branch
+from stopline_gdb.source.files import source_file
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
-_DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|\s*(!|$))", re.IGNORECASE)
+_DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|$)")
 _LONGEST_LOOP = 4096  # bytes
 
 
@@ -110,12 +111,10 @@ def _doubt(places: List[Any], in_loop: bool) -> List[str]:
         if not _OPTIMISED_FORTRAN.match(producer) or not (unrolled or _COPIES_LOOPS.search(producer)):
             continue
         path = place.symtab.fullname()
-        try:
-            with open(path, encoding="latin-1") as source:
-                text = "".join(source.readlines()[place.line - 1:place.line])
-        except OSError:
+        source = source_file(path, True)
+        if source is None:
             return [f"a vectorised loop cannot be recognised without {path}", "Put that file on the rank's host."]
-        if _DO_STATEMENT.match(text):
+        if any(_DO_STATEMENT.match(one.code) for one in source.at(place.line)[:1]):
             return ["the compiler can drop a DO statement from versions of its loop",
                     "Set the breakpoint in the loop's body, or compile the file with -O1."]
         if unrolled and in_loop:

@@ -8,12 +8,34 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
 from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, select, split
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.source.statements import masked
 
+_OWNERS = re.compile(r"std::(__cxx11::)?(vector|valarray|basic_string|unique_ptr|shared_ptr|weak_ptr)<")
+_MEMBER = re.compile(r"([\w:]+(?:\[_*]|(?:\.|->)\w+)*)(\.|->)(\w+)")
 _MAX_ROWS = 100000
 
 
 def fortran_shape(text: str) -> Shape:
     return fortran_slice(READER, text)
+
+
+def _pointer_in(value: Any) -> Any:
+    for field in value.type.strip_typedefs().fields():
+        if not hasattr(field, "bitpos"):  # a static member
+            continue
+        part = value[field]
+        code = part.type.strip_typedefs().code
+        if code == gdb.TYPE_CODE_PTR and field.name in ("_M_start", "_M_p", "_M_ptr", "_M_head_impl", "_M_data"):
+            return part
+        found = _pointer_in(part) if code == gdb.TYPE_CODE_STRUCT else None
+        if found is not None:
+            return found
+    return None
+
+
+def owned_pointer(value: Any) -> Any:
+    """The pointer inside a string, vector or smart pointer of libstdc++, or None."""
+    return _pointer_in(value) if _OWNERS.match(value.type.strip_typedefs().unqualified().tag or "") else None
 
 
 def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
@@ -27,7 +49,8 @@ def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
         return start, int(value["_M_impl"]["_M_finish"] - start), False
     if kind.code == gdb.TYPE_CODE_ARRAY:
         return gdb.Value(address_of(value)).cast(kind.target().pointer()), kind.range()[1] + 1 or None, True
-    return (value, None, False) if kind.code == gdb.TYPE_CODE_PTR else None
+    pointer = value if kind.code == gdb.TYPE_CODE_PTR else owned_pointer(value)
+    return None if pointer is None else (pointer, None, False)
 
 
 def _c_slice(value: Any, subscripts: List[str]) -> Shape:
@@ -70,6 +93,15 @@ def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     return blocks, [axis._replace(stride=0)] + axes, kind
 
 
+def _whole(text: str) -> Any:
+    try:
+        return evaluate(text)
+    except gdb.error:
+        if not _MEMBER.fullmatch(masked(text)):
+            raise
+        return element(text)
+
+
 def _c_shape(text: str) -> Shape:
     repeated = split(text, "@")
     if len(repeated) == 2:
@@ -79,11 +111,16 @@ def _c_shape(text: str) -> Shape:
     while group is not None:
         subscripts.insert(0, group)
         base, group = last_group(base, "[]")
-    return _c_slice(evaluate(base), subscripts)
+    return _c_slice(_whole(base), subscripts)
 
 
 def element(text: str) -> Any:
-    """The value of an expression that ends in subscripts, without calling any operator[]."""
+    """The value of an expression that ends in subscripts or a member, without calling any operator."""
+    member = _MEMBER.fullmatch(masked(text))
+    if member:
+        base = text[:member.end(1)] + ("[0]" if member[2] == "->" else "")
+        value = (element(base) if base.endswith("]") else _whole(base))[member[3]]
+        return value.referenced_value() if value.type.code == gdb.TYPE_CODE_REF else value
     blocks, axes, kind = _c_shape(text)
     if not all(axis.fixed for axis in axes):
         raise ValueError(f"{text} is not a single element.")

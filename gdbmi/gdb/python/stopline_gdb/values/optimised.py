@@ -6,7 +6,8 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.frames.language import in_fortran
-from stopline_gdb.source.assignments import Source
+from stopline_gdb.source.assignments import may_assign
+from stopline_gdb.source.files import source_file
 
 _MOST_ELEMENTS = 8
 _MOST_PARTS = 24
@@ -151,14 +152,6 @@ def variables(expression: str, follows: bool) -> Dict[str, Any]:
             "merged": _merged(expression)}
 
 
-def _source(path: str) -> Optional[Source]:
-    try:
-        with open(path, encoding="latin-1", newline="\n") as file:
-            return Source(file.read(), in_fortran(), path.lower().endswith((".f", ".for")))
-    except OSError:
-        return None
-
-
 def _formatted(value: Any) -> str:
     if value.type.strip_typedefs().code in _REFERENCES:
         with contextlib.suppress(gdb.error):
@@ -172,7 +165,6 @@ def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -
     parts = _parts(expression, follows)
     if len(parts) != len(found):
         raise ValueError("The rank has moved during the search.")
-    sources: Dict[str, Optional[Source]] = {}
     results: List[Dict[str, Any]] = []
     for part, entry in zip(parts, found):
         results.append({})
@@ -180,7 +172,7 @@ def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -
             continue
         data, in_memory, since = entry
         path = part.symbol.symtab.fullname()
-        source = sources[path] = sources[path] if path in sources else _source(path)
+        source = source_file(path, in_fortran())
         value = gdb.Value(bytes.fromhex(data), part.value.type)
         results[-1] = {"value": _formatted(value), "file": path, "current": not part.value.is_optimized_out}
         if not part.value.is_optimized_out:
@@ -190,6 +182,6 @@ def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -
         elif value.type.strip_typedefs().code not in _REFERENCES:
             pointer = part.text == part.symbol.name and _kind(part) == "pointer"
             results[-1]["changed"] = max((line for line, column in since
-                                          if source.assigns(line, column, part.symbol.name, pointer, in_memory)),
+                                          if may_assign(source, line, column, part.symbol.name, pointer, in_memory)),
                                          default=0)
     return results
