@@ -25,13 +25,15 @@ class FortranSource {
     /// reduction. So its code has no loop of its own. An operand that is a whole array goes unnoticed.
     [[nodiscard]] bool isScalarAssignment(int line) const;
 
-  private:
     struct Statement {
         int firstLine = 0;
         int lastLine = 0;
         std::string text;         ///< in lower case, without blanks, comments and the contents of strings
         bool conditional = false; ///< it has a preprocessor directive between its lines
     };
+    [[nodiscard]] const std::vector<Statement>& statements() const { return m_statements; }
+
+  private:
     [[nodiscard]] std::vector<Statement>::const_iterator statementFrom(int line) const;
 
     std::vector<Statement> m_statements;

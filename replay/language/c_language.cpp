@@ -1,4 +1,5 @@
 // C and C++, as gdb reads them. To gdb, the arguments of a template are part of its name.
+#include "gdbmi/gdb/user_expressions.h"
 #include "replay/language/language.h"
 
 namespace stopline::replay {
@@ -11,29 +12,32 @@ class CLanguage final : public Language {
   public:
     explicit CLanguage(const Traits& traits) : Language(traits) {}
 
-    /// Replaces accessors by their code, because the compiler may have inlined them, and finds the
-    /// objects that gdb loses in an OpenMP region.
+    /// Spells out the names that gdb would mistake, replaces accessors by their code, and finds the objects
+    /// that gdb loses in an OpenMP region.
     void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
-        static const QRegularExpression path(uR"([\w)\]]\s*(?:[(\[]|->|\.[A-Za-z_]))"_s);
-        // A plain expression must not overtake one that is still being qualified.
-        if (!expression.contains(path) && addPending(in.gdb, 0) == 0) {
-            handler(expression);
-            return;
-        }
-        addPending(in.gdb, 1);
-        mi::callHelper(in.gdb, in.scope, "evaluation.qualify", {expression},
-                       [=](const Result<QJsonValue>& found) {
-                           addPending(in.gdb, -1);
-                           handler(found ? found.value().toString() : expression);
-                       });
+        mi::rewriteText(in.gdb, in.scope, "evaluation.qualify", {expression}, handler);
     }
 
-  private:
-    /// Changes and returns the number of expressions that this gdb is qualifying.
-    static int addPending(mi::GdbSession& gdb, int change) {
-        const int pending = gdb.property("qualifying").toInt() + change;
-        gdb.setProperty("qualifying", pending);
-        return pending;
+    /// A row is opened and changed by its name. So a variable is left out until its declaration hides the
+    /// others.
+    void variables(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {
+        const auto undeclared = std::make_shared<QStringList>();
+        mi::callHelper(in.gdb, in.scope, "scopes.undeclared", {},
+                       [undeclared](const Result<QJsonValue>& found) {
+                           *undeclared = found ? found.value().toVariant().toStringList() : QStringList();
+                       });
+        Language::variables(in, [undeclared, handler](Result<QVector<mi::Variable>> listed) {
+            for (const QString& name : listed ? *undeclared : QStringList()) {
+                QVector<mi::Variable>& rows = listed.value();
+                const auto isInnermost = [&name](const mi::Variable& row) {
+                    return row.name == name && !row.argument;
+                };
+                if (const auto row = std::ranges::find_if(rows, isInnermost); row != rows.end()) {
+                    rows.erase(row);
+                }
+            }
+            handler(listed);
+        });
     }
 };
 

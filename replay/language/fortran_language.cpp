@@ -1,5 +1,6 @@
 // Fortran adds modules to gdb's values. A module is a value whose expression and handle are both "module
 // NAME".
+#include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/countdown.h"
 #include "replay/language/language.h"
 
@@ -75,19 +76,13 @@ class FortranLanguage final : public Language {
                        });
     }
 
-    /// Adds "module::" to the names that the frame cannot see, and replaces those that gdb cannot evaluate.
+    /// Adds "module::" to the names of modules' variables, and replaces those that gdb cannot evaluate.
     void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
         if (ownsHandle(expression)) {
             handler(expression);
             return;
         }
-        mi::callHelper(in.gdb, in.scope, "evaluation.qualify", {expression},
-                       [=](const Result<QJsonValue>& found) {
-                           const bool failed = !found && found.error().code != ErrorCode::Unavailable;
-                           handler(failed  ? Result<QString>(found.error())
-                                   : found ? found.value().toString()
-                                           : expression);
-                       });
+        mi::rewriteText(in.gdb, in.scope, "evaluation.qualify", {expression}, handler);
     }
 
     void modules(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {

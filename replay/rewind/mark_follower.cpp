@@ -1,6 +1,7 @@
 #include "replay/rewind/mark_follower.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/rewind/arrival_check.h"
@@ -44,8 +45,8 @@ void MarkFollower::insertBreakpoint() {
     if (m_wanted.python.present && !m_restored) {
         insertLineArrival(*m_rank, m_wanted.python, inserted);
     } else {
-        m_rank->gdb()->insertBreakpoint(QStringLiteral("*0x%1").arg(m_wanted.pc, 0, 16),
-                                        QString::fromStdString(m_wanted.condition), false, inserted);
+        mi::insertWithCondition(*m_rank->gdb(), QStringLiteral("*0x%1").arg(m_wanted.pc, 0, 16),
+                                QString::fromStdString(m_wanted.condition), inserted);
     }
 }
 

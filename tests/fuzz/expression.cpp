@@ -1,16 +1,55 @@
 #include "replay/seeker/expression/argument_filter.h"
+#include "replay/seeker/expression/assignments.h"
+#include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/names/block_extent.h"
+#include "replay/seeker/names/scoping_units.h"
 
 #include <cstdlib>
+
+namespace {
+
+void readAsSource(const std::string& text, bool fortran) {
+    using namespace stopline;
+    const source::SourceFile file(text, fortran ? source::Form::FreeFortran : source::Form::C);
+    for (const source::Statement& statement : file.statements()) {
+        if (expression::assignedBy(statement).size() > statement.tokens.size()) {
+            std::abort();
+        }
+    }
+    for (const names::ScopingUnit& unit : names::readScopingUnits({text, fortran}, 1, "")) {
+        if (unit.lastLine != 0 && unit.lastLine < unit.firstLine) {
+            std::abort();
+        }
+    }
+    if (names::lastLineOfScope(source::scanC(text), 1, "a").value_or(1) < 1) {
+        std::abort();
+    }
+}
+
+/// `a` is the array 0, 1, 2.
+void compute(const std::string& text, bool fortran) {
+    using namespace stopline::expression;
+    const Scope scope{
+        {.fortran = fortran}, {}, {{"a", {Term::leaf(Term::Kind::Position, 0), {Term::word(3)}}}}};
+    if (const Number result = compile(text, scope)({}); result.type.bytes > sizeof result.integer) {
+        std::abort();
+    }
+}
+
+} // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace stopline::expression;
     for (const bool fortran : {false, true}) {
+        readAsSource({data, data + size}, fortran);
         try {
             if (const std::string text(data, data + size); isArgumentFilter(text)) {
-                const ThreadView thread{
-                    std::vector<std::uint64_t>(17), {}, [](auto, auto) { return std::string(); }};
-                if (compileArgumentFilter(text)(thread).integer > 1) {
+                const ThreadView thread{std::vector<std::uint64_t>(17), {}, [](auto, auto bytes) {
+                                            return std::string(bytes, 0);
+                                        }};
+                if (const Term filter = compileArgumentFilter(text);
+                    !filter.isMissing() && filter(thread).integer > 1) {
                     std::abort();
                 }
             }
@@ -18,8 +57,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             if (tree.kind == Syntax::Kind::Binary && tree.operands.size() != 2) {
                 std::abort();
             }
-        } catch (const Unsupported&) {
-            continue; // the only permitted way to fail
+            compute({data, data + size}, fortran);
+        } catch (const Unsupported&) { // these are the only permitted ways to fail
+            continue;
+        } catch (const NoValue&) {
+            continue;
         }
     }
     return 0;

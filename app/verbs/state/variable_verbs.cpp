@@ -9,6 +9,7 @@
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/language/value_doubt.h"
 #include "replay/reverse/pointer_target.h"
 
 #include <QJsonDocument>
@@ -36,6 +37,18 @@ Waiter::Wait answerOfRank(Context& c, RankId rank, const Pending<T>& answer) {
 Error rankFailure(QJsonArray& list, RankId rank, const Error& error) {
     list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"error"_s, error.text}};
     return failure(u"rank %1: %2"_s.arg(rankText(rank), error.text));
+}
+
+/// A doubt about the value gets a line and a member of its own.
+QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, QString value, QJsonObject object) {
+    const QString doubt = takeDoubt(value);
+    c.print(rank, name + u" = "_s + c.tidy(value));
+    object[u"value"] = value;
+    if (!doubt.isEmpty()) {
+        c.print(rank, u"    "_s + doubt);
+        object[u"doubt"] = doubt;
+    }
+    return object;
 }
 
 QJsonObject printBlockCall(Context& c, RankId rank, const QString& heading, quint64 event,
@@ -144,8 +157,8 @@ Task<> printVerb(Context& c) {
     Status status = Unit{};
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
-            c.print(ranks[i], expression + u" = "_s + c.tidy(answer.value()));
-            QJsonObject object{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
+            QJsonObject object =
+                printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});
             const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, answer.value());
             if (!comm.text.isEmpty()) {
                 c.print(ranks[i], u"    "_s + comm.text);
@@ -228,12 +241,11 @@ Task<> localsVerb(Context& c) {
         }
         QJsonArray variables;
         for (const mi::Variable& variable : answer.result().value()) {
-            c.print(rank, u"%1%2 = %3"_s.arg(variable.argument ? u"argument "_s : QString(), variable.name,
-                                             c.tidy(variable.value)));
-            QJsonObject object{{u"name"_s, variable.name},
-                               {u"type"_s, shortType(variable.type)},
-                               {u"value"_s, variable.value},
-                               {u"argument"_s, variable.argument}};
+            QJsonObject object = printNamedValue(
+                c, rank, (variable.argument ? u"argument "_s : QString()) + variable.name, variable.value,
+                {{u"name"_s, variable.name},
+                 {u"type"_s, shortType(variable.type)},
+                 {u"argument"_s, variable.argument}});
             reportOptimised(c, rank, optimised[rank], variable.name,
                             hiddenByOf(answer.result().value(), variables.size()), object);
             variables << object;

@@ -9,6 +9,8 @@ sys.path.append(os.path.dirname(os.path.abspath(__file__)))
 
 # The modules whose functions the debugger and the seeker call.
 _CALLED = {
+    "commands": "expressions.commands", "rewriting": "stops.rewriting", "scopes": "expressions.scopes",
+    "statement_order": "frames.statement_order",
     "arrays": "values.arrays", "breakpoints": "stops.breakpoints", "calls": "searches.calls", "copies": "stops.copies",
     "edits": "values.edits", "evaluation": "expressions.evaluation", "fortran": "values.fortran",
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
@@ -40,6 +42,19 @@ class StoplineCall(gdb.Command):  # type: ignore
         gdb.write(f"\nstopline-reply {json.dumps([result])}\n")
 
 
+class StoplineQualified(gdb.Command):  # type: ignore
+    """stopline-qualified COMMAND: runs a command with its names looked up in the selected frame."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-qualified", gdb.COMMAND_NONE)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        try:
+            gdb.write(_stopline_module("expressions.commands").run(text))
+        except (gdb.error, ValueError) as error:
+            raise gdb.GdbError(str(error)) from error
+
+
 class StoplineHit(gdb.Function):  # type: ignore
     """$_stopline_hit(ID, PEER_ARGUMENTS, TAG_ARGUMENTS): whether a breakpoint stops. It works in every language."""
 
@@ -67,7 +82,10 @@ class StoplineFunction(gdb.Function):  # type: ignore
 _stopline_module("values.stl_printers")
 _stopline_module("stops.detours")
 StoplineCall()
+StoplineQualified()
 StoplineHit()
+StoplineFunction("_stopline_named", "expressions.scopes", "named")
+StoplineFunction("_stopline_reduce", "expressions.evaluation", "reduce")
 StoplineFunction("_stopline_local", "expressions.evaluation", "local")
 StoplineFunction("_stopline_forked", "patching.patches", "on_fork")
 StoplineFunction("_stopline_condition", "stops.rewriting", "holds")

@@ -69,30 +69,13 @@ Site siteAt(debuginfo::ProcessImage& image, Address address, const decltype(Site
     return entry ? *entry : siteOf(expression::Scope::ofCondition(image, address).point, read);
 }
 
-void addConstants(expression::Scope& scope, const char* list) {
-    using Kind = expression::NumberType::Kind;
-    std::istringstream in(list);
-    std::string name;
-    bool isSigned = false;
-    unsigned bytes = 0;
-    for (std::int64_t value = 0; in >> name >> isSigned >> bytes >> value && bytes >= 1 && bytes <= 8;) {
-        const auto number =
-            expression::Number::ofInteger(value, {isSigned ? Kind::Signed : Kind::Unsigned, bytes});
-        scope.given[name] = {[number](const expression::ThreadView&) { return number; },
-                             expression::Term::constant(number)};
-    }
-}
-
-void printStub(std::ostream& out, const Stub& stub, const expression::Declarations& used) {
+void printStub(std::ostream& out, const Stub& stub) {
     out << "code " << hexOf(stub.code) << "\njump " << hexOf(stub.jump) << "\nend " << stub.end
         << "\nevaluation " << stub.evaluation.first << ' ' << stub.evaluation.second << "\ntrap " << stub.trap
         << '\n';
     for (const Stage& stage : stub.stages) {
         out << "stage " << stage.begin << ' ' << stage.pc << ' ' << stage.stack << ' ' << int(stage.saved)
             << ' ' << stage.counted << ' ' << stage.displaced << '\n';
-    }
-    for (const auto& [name, line] : used) {
-        out << "variable " << name << ' ' << line << '\n';
     }
 }
 
@@ -105,24 +88,23 @@ std::string compileCondition(std::span<char*> words) {
     debuginfo::ProcessImage image;
     image.map(static_cast<int>(numberAt(0)));
     std::ostringstream out;
-    for (std::size_t at = 3; at + 3 <= words.size(); at += 3) {
+    for (std::size_t at = 3; at + 2 <= words.size(); at += 2) {
         try {
-            expression::Declarations used;
             expression::Term term;
             Site site;
             if (expression::isArgumentFilter(words[2])) {
-                term = expression::compileArgumentFilter(words[2]).term;
+                term = expression::compileArgumentFilter(words[2]);
                 site = siteAt(image, numberAt(at), read);
             } else {
-                expression::Scope scope = expression::Scope::ofCondition(image, numberAt(at));
-                addConstants(scope, words[at + 2]);
-                term = expression::compile(words[2], scope, &used).term;
+                const expression::Scope scope = expression::Scope::ofCondition(image, numberAt(at));
+                term = expression::compile(words[2], scope);
                 site = siteOf(scope.point, read);
             }
+            term = term.truth().forMachineCode();
             if (term.isMissing()) {
                 throw Unsupported(term->text);
             }
-            printStub(out, writeStub(site, term, numberAt(at + 1), numberAt(1)), used);
+            printStub(out, writeStub(site, term, numberAt(at + 1), numberAt(1)));
         } catch (const Unsupported& reason) {
             out << "refused " << reason.what() << '\n';
         }

@@ -1,4 +1,4 @@
-// Compiles a breakpoint's condition for stopline_stubs.py, and the filters of probes.
+// Compiles a breakpoint's condition for patching/stubs.py, and the filters of probes.
 #pragma once
 
 #include "gdbmi/debuginfo/process_image.h"
@@ -9,9 +9,8 @@
 
 namespace stopline::condition {
 
-/// `words` are PID COUNTER CONDITION, and then SITE ORIGIN CONSTANTS for each address of the breakpoint.
-/// CONSTANTS has a NAME SIGNED BYTES VALUE for each name that is no variable. The process must be stopped,
-/// without breakpoints in its code.
+/// `words` are PID COUNTER CONDITION, and then SITE ORIGIN for each address of the breakpoint.
+/// The process must be stopped, without breakpoints in its code.
 ///
 /// The answer has a paragraph for each site. Each line is a key and its values.
 [[nodiscard]] std::string compileCondition(std::span<char*> words);

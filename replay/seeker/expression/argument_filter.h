@@ -1,7 +1,7 @@
 // The peer and tag of a `catch`, as a condition at the first instruction of a function.
 #pragma once
 
-#include "replay/seeker/expression/compiler.h"
+#include "replay/seeker/expression/term.h"
 
 namespace stopline::expression {
 
@@ -13,6 +13,6 @@ namespace stopline::expression {
 }
 
 /// Throws Unsupported.
-[[nodiscard]] Evaluator compileArgumentFilter(const std::string& text);
+[[nodiscard]] Term compileArgumentFilter(const std::string& text);
 
 } // namespace stopline::expression

@@ -1,77 +1,72 @@
 #include "replay/seeker/expression/compiler.h"
 
 #include "replay/seeker/expression/gdb_arithmetic.h"
-#include "replay/seeker/expression/objects.h"
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 
 #include <cmath>
 #include <dwarf.h>
 #include <map>
+#include <span>
 
 namespace stopline::expression {
 
 namespace {
 
-using Intrinsic = Number (*)(const Number&);
+using Intrinsic = Term (*)(const Term&);
 
-Number truthValue(bool holds) {
-    return Number::ofInteger(holds ? 1 : 0, {NumberType::Kind::Signed, 4});
+Term smallInteger(std::int64_t value) {
+    return Term::constant(Number::ofInteger(value, {NumberType::Kind::Signed, 4}));
 }
 
-/// Functions that need no call into the program.
+Term infinity() {
+    return Term::constant(Number::ofReal(INFINITY));
+}
+
+/// Functions of one number that need no call into the program.
 const std::map<std::string, Intrinsic>& intrinsics() {
     static const std::map<std::string, Intrinsic> all{
-        {"abs", absolute},
-        {"fabs", absolute},
-        {"sqrt", [](const Number& x) { return Number::ofReal(std::sqrt(x.asReal())); }},
-        {"isnan", [](const Number& x) { return truthValue(std::isnan(x.asReal())); }},
-        {"isinf", [](const Number& x) { return truthValue(std::isinf(x.asReal())); }},
-        {"isfinite", [](const Number& x) { return truthValue(std::isfinite(x.asReal())); }}};
+        {"abs", [](const Term& x) { return x.absolute(); }},
+        {"fabs", [](const Term& x) { return x.absolute(); }},
+        {"sqrt", [](const Term& x) { return x.root(); }},
+        {"isnan", [](const Term& x) { return x.apply("!=", x); }},
+        {"isinf", [](const Term& x) { return x.absolute().apply("==", infinity()); }},
+        {"isfinite", [](const Term& x) { return x.absolute().apply("<", infinity()); }}};
     return all;
-}
-
-Term ownIntrinsicTerm(const std::string& name, const Term& x) {
-    const Term infinity = Term::constant(Number::ofReal(INFINITY));
-    return name.ends_with("abs") ? (x->type.kind == NumberType::Kind::Unsigned ? Term() : x.absolute())
-           : name == "isnan"     ? x.apply("!=", x)
-           : name == "isinf"     ? x.absolute().apply("==", infinity)
-           : name == "isfinite"  ? x.absolute().apply("<", infinity)
-                                 : Term();
 }
 
 class Compiler {
   public:
-    explicit Compiler(const Scope& scope, Declarations* used = nullptr) : m_scope(scope), m_used(used) {}
+    /// With `extents`, it compiles the argument of a reduction, and notes the extents of its arrays there.
+    explicit Compiler(const Scope& scope, std::vector<Term>* extents = nullptr)
+        : m_scope(scope), m_extents(extents) {}
 
     /// Arithmetic on pointers would need their element sizes, so only some places allow one.
-    [[nodiscard]] Evaluator number(const Syntax& syntax, bool allowsPointer = false) const {
+    [[nodiscard]] Term number(const Syntax& syntax, bool allowsPointer = false) const {
         using Kind = Syntax::Kind;
         if (syntax.kind == Kind::Integer || syntax.kind == Kind::Real) {
             const NumberType type{NumberType::Kind::Signed, syntax.integer <= INT32_MAX ? 4U : 8U};
             const Number value = syntax.kind == Kind::Real ? Number::ofReal(syntax.real)
                                                            : Number::ofInteger(syntax.integer, type);
-            return {[value](const ThreadView&) { return value; }, literalTerm(value)};
+            return followsGdb() ? literalTerm(value) : Term::constant(value);
         }
         if (syntax.kind == Kind::Name && m_scope.given.contains(syntax.text)) {
-            return m_scope.given.at(syntax.text);
+            conform(m_scope.given.at(syntax.text).extents);
+            return m_scope.given.at(syntax.text).value;
+        }
+        if (!m_scope.fortran && (syntax.text == "true" || syntax.text == "false") && isFreeName(syntax)) {
+            return smallInteger(syntax.text == "true" ? 1 : 0);
         }
         if (syntax.kind == Kind::Binary) {
             return binary(syntax.text, syntax.operands[0], syntax.operands[1]);
         }
         if (syntax.kind == Kind::Unary && syntax.text != "*") {
-            const Evaluator operand = number(syntax.operands[0], syntax.text == "!");
-            return {
-                [operand, sign = syntax.text[0]](const ThreadView& thread) {
-                    const Number value = operand(thread);
-                    return sign == '!' ? truthValue(!value.isTrue()) : sign == '-' ? negated(value) : value;
-                },
-                unaryTerm(syntax, operand.term, isGdbsFortran())};
+            return unaryTerm(syntax, number(syntax.operands[0], syntax.text == "!"), isGdbsFortran());
         }
-        if (Evaluator result = syntax.kind == Kind::Call ? function(syntax) : Evaluator()) {
-            return result;
+        if (const auto result = syntax.kind == Kind::Call ? function(syntax) : std::nullopt) {
+            return *result;
         }
-        const Object found = object(syntax);
+        const Object found = elemental(object(syntax));
         if (found.isPointer() && !allowsPointer) {
             throw Unsupported("arithmetic on a pointer");
         }
@@ -89,29 +84,21 @@ class Compiler {
     }
 
   private:
-    [[nodiscard]] bool isGdbsFortran() const { return m_scope.fortran && m_scope.point.asGdb; }
-
-    [[nodiscard]] Evaluator binary(const std::string& operation, const Syntax& first,
-                                   const Syntax& second) const {
-        const bool logical = operation == "&&" || operation == "||";
-        const bool allowsPointer = logical || operation.find_first_of("=<>") != std::string::npos;
-        const Evaluator left = number(first, allowsPointer);
-        const Evaluator right = number(second, allowsPointer);
-        const auto compute = [operation, logical, left, right,
-                              widens = isGdbsFortran()](const ThreadView& thread) {
-            if (!logical) {
-                const Number one = left(thread);
-                return apply(operation, widens && !one.type.isReal() ? one.convertedTo({}) : one,
-                             right(thread));
-            }
-            const bool holds = left(thread).isTrue();
-            return truthValue(holds == (operation == "||") ? holds : right(thread).isTrue());
-        };
-        return {compute, binaryTerm(operation, first, second, left.term, right.term, isGdbsFortran())};
+    /// gdb has no reductions. It leaves them to this compiler.
+    [[nodiscard]] bool followsGdb() const { return m_scope.point.asGdb && m_extents == nullptr; }
+    [[nodiscard]] bool isGdbsFortran() const { return m_scope.fortran && followsGdb(); }
+    [[nodiscard]] bool isFreeName(const Syntax& syntax) const {
+        return syntax.kind == Syntax::Kind::Name && !m_scope.hidesIntrinsic(syntax.text);
     }
 
-    /// Empty if the call is no known function.
-    [[nodiscard]] Evaluator function(const Syntax& call) const {
+    [[nodiscard]] Term binary(const std::string& operation, const Syntax& first, const Syntax& second) const {
+        const bool allowsPointer = operation.find_first_of("=<>&|") != std::string::npos;
+        const Term left = number(first, allowsPointer);
+        return binaryTerm(operation, first, second, left, number(second, allowsPointer), isGdbsFortran());
+    }
+
+    /// Nothing if the call is no known function.
+    [[nodiscard]] std::optional<Term> function(const Syntax& call) const {
         const Syntax& callee = call.operands[0];
         if (!m_scope.fortran && callee.kind == Syntax::Kind::Member && callee.text == "size" &&
             call.operands.size() == 1) {
@@ -119,60 +106,112 @@ class Compiler {
             return (whole.isPointer() && whole.target().dimensions() > 0 ? whole.target() : whole)
                 .length(m_scope.point);
         }
-        if (m_scope.fortran && callee.kind == Syntax::Kind::Name && call.operands.size() == 3 &&
-            (callee.text == "lbound" || callee.text == "ubound") &&
-            call.operands[2].kind == Syntax::Kind::Integer && !variable(callee.text)) {
-            return object(call.operands[1])
-                .fortranBound(std::size_t(call.operands[2].integer - 1), callee.text == "ubound",
-                              m_scope.point);
+        const std::string name = callee.text.substr(callee.text.starts_with("std::") ? 5 : 0);
+        if (call.operands.size() == 2 && intrinsics().contains(name) && isFreeName(callee)) {
+            const Term argument = number(call.operands[1]);
+            return followsGdb() ? intrinsicTerm(name, argument, m_scope.fortran)
+                                : intrinsics().at(name)(argument);
         }
-        const bool isModulo = m_scope.fortran && callee.text == "mod" && call.operands.size() == 3;
-        const auto intrinsic =
-            call.operands.size() == 2 ? intrinsics().find(callee.text) : intrinsics().end();
-        if (callee.kind != Syntax::Kind::Name || (!isModulo && intrinsic == intrinsics().end()) ||
-            variable(callee.text)) {
-            return {};
-        }
-        if (isModulo) {
-            return binary("%", call.operands[1], call.operands[2]);
-        }
-        const Evaluator argument = number(call.operands[1]);
-        return {[compute = intrinsic->second, argument](const ThreadView& thread) {
-                    return compute(argument(thread));
-                },
-                m_scope.point.asGdb ? intrinsicTerm(callee.text, argument.term, m_scope.fortran)
-                                    : ownIntrinsicTerm(callee.text, argument.term)};
+        return m_scope.fortran ? fortranFunction(name, call.operands) : std::nullopt;
     }
 
-    [[nodiscard]] std::optional<Object> variable(const std::string& name) const {
-        const auto objectOf = [this](Dwarf_Die die) {
-            return Object{typeOf(die), locatorOf(die, m_scope.point)};
-        };
-        const auto use = [&](std::uint64_t line) {
-            if (m_used != nullptr) {
-                (*m_used)[name] = static_cast<int>(line);
-            }
-        };
-        if (const auto local = m_scope.findLocal(name)) {
-            use(constantOf(*local, DW_AT_decl_line).value_or(0));
-            return objectOf(*local);
+    [[nodiscard]] std::optional<Term> fortranFunction(const std::string& name,
+                                                      const std::vector<Syntax>& operands) const {
+        if (name == "mod" && operands.size() == 3 && isFreeName(operands[0])) {
+            return binary("%", operands[1], operands[2]);
         }
-        if (const auto self = m_scope.fortran ? std::nullopt : m_scope.findLocal("this")) {
-            if (auto member = objectOf(*self).target().member(name)) {
-                use(0);
-                return member;
+        if ((name == "lbound" || name == "ubound") && operands.size() == 3 &&
+            operands[2].kind == Syntax::Kind::Integer && isFreeName(operands[0])) {
+            const FortranArray array = Compiler(m_scope).object(operands[1]).fortranArray(m_scope.point);
+            const auto index = std::size_t(operands[2].integer - 1);
+            if (index >= array.dimensions.size()) {
+                throw Unsupported("an array has another rank");
             }
+            return (name == "lbound" ? array.dimensions[index].lower : array.dimensions[index].upper)
+                .provided(array.exists, "not allocated");
         }
-        if (const auto global = m_scope.findGlobal(name)) {
-            use(constantOf(*global, DW_AT_decl_line).value_or(0));
-            return objectOf(*global);
+        if ((name == "maxval" || name == "minval" || name == "sum" || name == "any") &&
+            isFreeName(operands[0])) {
+            std::vector<Term> extents;
+            const Term element =
+                operands.size() == 2 ? Compiler(m_scope, &extents).number(operands[1]) : Term();
+            if (extents.empty()) {
+                throw Unsupported(name + "() takes one array");
+            }
+            const Term result = element.reduced(name, extents);
+            // gdb's helpers know other ways to bounds.
+            return result.alwaysFails() ? throw Unsupported(result->text) : result;
         }
         return std::nullopt;
     }
 
+    /// All arrays in the argument of a reduction must have the same extents.
+    void conform(const std::vector<Term>& extents) const {
+        if (extents.empty()) {
+            return;
+        }
+        if (m_extents == nullptr || (!m_extents->empty() && m_extents->size() != extents.size())) {
+            throw Unsupported(m_extents == nullptr ? "a value is no plain number"
+                                                   : "the arrays differ in rank");
+        }
+        for (std::size_t i = 0; i < m_extents->size(); ++i) {
+            (*m_extents)[i] =
+                extents[i].provided(extents[i].apply("==", (*m_extents)[i]), "the arrays differ in shape");
+        }
+        if (m_extents->empty()) {
+            *m_extents = extents;
+        }
+    }
+
+    /// An element. For a section, that at the reduction's position.
+    [[nodiscard]] Object subscripted(const Object& whole, std::span<const Syntax> subscripts) const {
+        FortranArray array = whole.fortranArray(m_scope.point);
+        if (array.dimensions.size() != subscripts.size()) {
+            throw Unsupported("an array has another rank");
+        }
+        const auto valueOr = [this](const Syntax& syntax, const Term& omitted) {
+            return syntax.kind == Syntax::Kind::Omitted ? omitted
+                                                        : asSubscript(Compiler(m_scope).number(syntax));
+        };
+        std::vector<Term> extents;
+        StorageTerm& storage = array.first.storage;
+        Term moved = Term::word(0);
+        for (std::size_t i = 0; i < subscripts.size(); ++i) {
+            const Dimension& dimension = array.dimensions[i];
+            if (subscripts[i].kind != Syntax::Kind::Range) {
+                storage = storage.plus(dimension.offsetOf(valueOr(subscripts[i], {})));
+                continue;
+            }
+            const Term first = valueOr(subscripts[i].operands[0], dimension.lower);
+            const Term step = valueOr(subscripts[i].operands[2], Term::word(1));
+            const Term count = valueOr(subscripts[i].operands[1], dimension.upper)
+                                   .apply("-", first)
+                                   .apply("+", step)
+                                   .apply("/", step);
+            // The last element's offset is computed only to check its subscript.
+            const Term end =
+                dimension.offsetOf(count.apply("-", Term::word(1)).apply("*", step).apply("+", first));
+            storage = storage.plus(dimension.offsetOf(first).provided(end.apply("==", end), {}));
+            moved = Term::leaf(Term::Kind::Position, extents.size())
+                        .apply("*", step.apply("*", dimension.stride))
+                        .apply("+", moved);
+            extents.push_back(count.provided(array.exists, "not allocated"));
+        }
+        conform(extents);
+        return {array.first.type, storage.plus(moved)};
+    }
+
+    /// In a reduction, a whole array stands for each of its elements.
+    [[nodiscard]] Object elemental(const Object& found) const {
+        const Syntax all{Syntax::Kind::Range, {}, std::vector(3, Syntax{Syntax::Kind::Omitted})};
+        return m_extents != nullptr && found.dimensions() > 0
+                   ? subscripted(found, std::vector(found.dimensions(), all))
+                   : found;
+    }
+
     /// The object of which `member` names a member.
     [[nodiscard]] Object owner(const Syntax& member) const {
-        const Object whole = object(member.operands[0]);
+        const Object whole = elemental(object(member.operands[0]));
         return whole.isPointer() ? whole.target() : whole;
     }
 
@@ -195,7 +234,7 @@ class Compiler {
         const std::vector<Syntax>& operands = syntax.operands;
         switch (syntax.kind) {
         case Syntax::Kind::Name:
-            return variable(syntax.text);
+            return m_scope.variable(syntax.text);
         case Syntax::Kind::Member:
             return owner(syntax).member(syntax.text);
         case Syntax::Kind::Index:
@@ -204,11 +243,7 @@ class Compiler {
             return syntax.text == "*" ? std::optional(object(operands[0]).target()) : std::nullopt;
         case Syntax::Kind::Call:
             if (m_scope.fortran) {
-                std::vector<Evaluator> indices;
-                for (std::size_t i = 1; i < operands.size(); ++i) {
-                    indices.push_back(number(operands[i]));
-                }
-                return object(operands[0]).fortranElement(indices, m_scope.point);
+                return subscripted(object(operands[0]), std::span(operands).subspan(1));
             }
             if (operands.size() == 2 && operands[0].kind == Syntax::Kind::Member &&
                 operands[0].text == "at") {
@@ -221,13 +256,14 @@ class Compiler {
     }
 
     const Scope& m_scope;
-    Declarations* m_used;
+    std::vector<Term>* m_extents;
 };
 
 } // namespace
 
-Evaluator compile(const std::string& text, const Scope& scope, Declarations* used) {
-    return Compiler(scope, used).number(parse(text, scope.fortran), true);
+Term compile(const std::string& text, const Scope& scope) {
+    const Term term = Compiler(scope).number(parse(text, scope.fortran), true);
+    return term.isMissing() ? throw Unsupported(term->text) : term;
 }
 
 std::optional<Object> compileObject(const std::string& text, const Scope& scope) {

@@ -1,22 +1,21 @@
+// From the text of an expression to a term, for a thread that stands at the address of a scope.
 #pragma once
 
-#include "replay/seeker/expression/term.h"
-#include "replay/seeker/expression/thread_view.h"
-
-#include <map>
+#include "replay/seeker/expression/objects.h"
 
 namespace stopline::expression {
 
 struct Scope;
 
-/// Evaluates an expression in a thread that stands at the address of its scope. It does not use libdw, so it
-/// may run on any thread. Throws NoValue.
-using Evaluator = Compiled<Number(const ThreadView&), Term>;
+/// A number, or all elements of a Fortran array expression.
+struct Elements {
+    Term value; ///< of the element at Term::Kind::Position
+    std::vector<Term> extents = {};
+};
 
-/// The lines on which variables are declared, by their names. A member of `this` has 0.
-using Declarations = std::map<std::string, int>;
-
-/// Throws Unsupported. `used` gets the variables that the names were taken for.
-[[nodiscard]] Evaluator compile(const std::string& text, const Scope& scope, Declarations* used = nullptr);
+/// The term is not missing. Throws Unsupported.
+[[nodiscard]] Term compile(const std::string& text, const Scope& scope);
+/// Nothing if the expression computes a value. Throws Unsupported.
+[[nodiscard]] std::optional<Object> compileObject(const std::string& text, const Scope& scope);
 
 } // namespace stopline::expression

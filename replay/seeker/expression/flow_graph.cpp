@@ -256,6 +256,22 @@ std::set<std::uint64_t> FlowGraph::leadingTo(std::uint64_t instruction,
     return found;
 }
 
+std::set<std::uint64_t>
+FlowGraph::reachedFrom(std::uint64_t instruction,
+                       const std::function<bool(std::uint64_t, std::uint64_t)>& follows) const {
+    std::set<std::uint64_t> found;
+    for (std::vector<std::size_t> due{m_nodeAt.at(instruction)}; !due.empty();) {
+        const Node& node = m_nodes[due.back()];
+        due.pop_back();
+        if (found.insert(node.address).second) {
+            std::ranges::copy_if(node.successors, std::back_inserter(due), [&](std::size_t next) {
+                return follows(node.address, m_nodes[next].address);
+            });
+        }
+    }
+    return found;
+}
+
 bool FlowGraph::hasInnerLoopNear(std::uint64_t address) const {
     constexpr std::uint64_t kCacheLine = 64;
     const auto own = m_nodeAt.find(address);

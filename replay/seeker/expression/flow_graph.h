@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -38,6 +39,10 @@ class FlowGraph {
     /// The instruction and those that lead to it. Paths end at the `barriers`.
     [[nodiscard]] std::set<std::uint64_t> leadingTo(std::uint64_t instruction,
                                                     const std::set<std::uint64_t>& barriers) const;
+    /// The instruction and those to which it leads, by the steps that `follows` accepts.
+    [[nodiscard]] std::set<std::uint64_t>
+    reachedFrom(std::uint64_t instruction,
+                const std::function<bool(std::uint64_t from, std::uint64_t to)>& follows) const;
 
     /// An optimiser spreads a statement over many addresses, and moves parts of it out of its loop. This
     /// picks the addresses of which each execution of the statement passes one: those in the innermost loop

@@ -230,10 +230,10 @@ void FrameCode::findVisibility(FrameVariable& variable, Dwarf_Die block) const {
     }
 }
 
-Locator FrameCode::locatorAt(const FrameVariable& variable, LocationRange::Point point) const {
+StorageTerm FrameCode::storageAt(const FrameVariable& variable, LocationRange::Point point) const {
     CodePoint here = m_point;
     std::tie(here.address, here.view) = point;
-    return locatorOf(variable.die, here);
+    return storageOf(variable.die, here);
 }
 
 std::uint64_t FrameCode::anchorOf(std::span<const FrameVariable> variables) const {

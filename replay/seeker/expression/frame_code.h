@@ -62,7 +62,7 @@ class FrameCode {
 
     /// `line` is that of its declaration. It has no ranges if the compiler has removed it.
     [[nodiscard]] FrameVariable variable(const std::string& name, int line) const;
-    [[nodiscard]] Locator locatorAt(const FrameVariable& variable, LocationRange::Point point) const;
+    [[nodiscard]] StorageTerm storageAt(const FrameVariable& variable, LocationRange::Point point) const;
     /// An instruction that the frame has passed. After its last execution, the frame has passed every moment
     /// at which one of the variables had its last location.
     [[nodiscard]] std::uint64_t anchorOf(std::span<const FrameVariable> variables) const;

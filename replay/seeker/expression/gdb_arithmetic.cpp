@@ -34,7 +34,7 @@ Term unaryTerm(const Syntax& syntax, const Term& operand, bool fortran) {
     }
     const Term zero = Term::constant(Number::ofInteger(0, {NumberType::Kind::Signed, 4}));
     return syntax.text == "!"   ? operand.apply("==", zero)
-           : syntax.text == "-" ? zero.apply("-", promotedTerm(operand, fortran))
+           : syntax.text == "-" ? promotedTerm(operand, fortran).negated()
                                 : operand;
 }
 

@@ -4,6 +4,7 @@
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/seeker/expression/flow_graph.h"
 #include "replay/seeker/expression/scope.h"
+#include "replay/seeker/expression/statement_order.h"
 #include "replay/seeker/expression/syntax.h"
 
 #include <algorithm>
@@ -25,12 +26,6 @@ struct StatementRow {
     int column;
     bool begins; ///< false in the middle of a statement
 };
-
-std::string_view textOf(Dwarf_Die die, unsigned name) {
-    auto attribute = attributeOf(die, name);
-    const char* text = attribute ? dwarf_formstring(&*attribute) : nullptr;
-    return text != nullptr ? text : "";
-}
 
 bool isGnuFortran(Dwarf_Die unit) {
     return textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
@@ -90,16 +85,6 @@ std::vector<StatementRow> rowsOf(const ProgramCode& program, const std::string& 
     return rows;
 }
 
-bool isOptimised(const Scope& scope) {
-    const std::string_view producer = textOf(scope.unit, DW_AT_producer);
-    if (!producer.starts_with("GNU")) { // LLVM describes call sites only when it optimises
-        return attributeOf(scope.point.function, DW_AT_call_all_calls) ||
-               attributeOf(scope.point.function, DW_AT_GNU_all_call_sites);
-    }
-    const std::size_t option = producer.rfind(" -O");
-    return option != std::string_view::npos && !producer.substr(option).starts_with(" -O0");
-}
-
 FlowGraph flowGraphOf(const ProgramCode& program, const Scope& scope) {
     std::map<std::uint64_t, std::string> code;
     std::uint64_t entry = 0;
@@ -143,7 +128,7 @@ struct FunctionCopy {
     /// See piecesInDoLoops(). Empty unless the code is optimised GNU Fortran.
     std::vector<LinePiece> findPieces(const FlowGraph& graph, const std::string& file, int line) {
         const Scope& first = scopes.begin()->second;
-        if (!isGnuFortran(first.unit) || !isOptimised(first)) {
+        if (!isGnuFortran(first.unit) || !first.optimised) {
             return {};
         }
         for (const FlowGraph::Loop& loop : graph.loops()) { // a whole loop can lie inside one row
@@ -166,9 +151,24 @@ struct FunctionCopy {
         return piecesInDoLoops(graph, code);
     }
 
+    /// Only GNU Fortran begins a statement before the calls of the preceding ones.
+    std::set<std::uint64_t> afterCalls(const StatementOrder& order,
+                                       const std::vector<std::uint64_t>& addresses, const std::string& file) {
+        const Scope& first = scopes.begin()->second;
+        std::set<std::uint64_t> stops;
+        for (const std::uint64_t address : addresses) {
+            for (const std::uint64_t stop :
+                 isGnuFortran(first.unit) ? order.stopsFor(address) : std::vector{address}) {
+                stops.insert(scopes.contains(stop) || addContinuation(stop, file, first.line) ? stop
+                                                                                              : address);
+            }
+        }
+        return stops;
+    }
+
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
-        if (!isOptimised(scope)) {
+        if (!scope.optimised) {
             return {lowest};
         }
         // GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
@@ -236,14 +236,17 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
                 }
             }
         }
-        for (const std::uint64_t address : entries.empty() ? copy.entries(graph) : entries) {
+        const StatementOrder order(copy.scopes.begin()->second, program.read);
+        for (const std::uint64_t address :
+             copy.afterCalls(order, entries.empty() ? copy.entries(graph) : entries, result.file)) {
             result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);
-            const Scope& scope =
-                (copy.scopes.contains(address) ? copy.scopes : copy.continuations).at(address);
+            Scope& scope = (copy.scopes.contains(address) ? copy.scopes : copy.continuations).at(address);
+            scope.files = program.files;
+            result.doubt = result.doubt.empty() ? order.doubtAbout(expression, scope) : result.doubt;
             result.function = nameOf(scope.blocks.back());
-            result.optimised = result.optimised || isOptimised(scope);
+            result.optimised = result.optimised || scope.optimised;
             result.scopes.insert_or_assign(address, scope);
-            Evaluator& evaluator = result.evaluators[address];
+            Term& evaluator = result.evaluators[address];
             try {
                 evaluator = compile(expression, scope);
             } catch (const Unsupported& reason) {
@@ -252,7 +255,7 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
         }
     }
     for (auto& [address, evaluator] : result.evaluators) {
-        evaluator = result.whyGdb.empty() ? evaluator : Evaluator();
+        evaluator = result.whyGdb.empty() ? evaluator : Term();
     }
     return result;
 }

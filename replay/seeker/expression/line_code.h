@@ -19,9 +19,10 @@ struct LineCode {
     std::string function;
     bool optimised = false;
     bool besideLoop = false; ///< see FlowGraph::hasInnerLoopNear()
-    /// By address. All are empty if gdb has to evaluate the expression; `whyGdb` then says why.
-    std::map<std::uint64_t, Evaluator> evaluators;
+    /// By address. All are missing if gdb has to evaluate the expression; `whyGdb` then says why.
+    std::map<std::uint64_t, Term> evaluators;
     std::string whyGdb;
+    std::string doubt;                     ///< see StatementOrder::doubtAbout()
     std::map<std::uint64_t, Scope> scopes; ///< by the same addresses
 };
 
@@ -32,6 +33,7 @@ struct ProgramCode {
     /// Moves the entry of a function to the end of its prologue, and returns other addresses as they are. 0
     /// for an address outside the program's functions.
     std::function<std::uint64_t(std::uint64_t address)> skipPrologue;
+    std::vector<std::string> files = {}; ///< all that the process has loaded
 };
 
 /// The error for a unit that has no debuginfo::contentOf().

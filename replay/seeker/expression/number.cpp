@@ -83,21 +83,29 @@ Number Number::ofReal(double value, unsigned bytes) {
     return {{NumberKind::Real, bytes}, 0, bytes == 4 ? static_cast<float>(value) : value};
 }
 
-Number Number::decode(std::string_view bytes, NumberType type) {
-    std::int64_t word = 0;
-    bytes.copy(reinterpret_cast<char*>(&word), type.bytes);
+Number Number::ofBits(std::uint64_t bits, NumberType type) {
     if (!type.isReal()) {
-        return ofInteger(word, type);
+        return ofInteger(static_cast<std::int64_t>(bits), type);
     }
-    return ofReal(type.bytes == 4 ? std::bit_cast<float>(static_cast<std::uint32_t>(word))
-                                  : std::bit_cast<double>(word),
+    return ofReal(type.bytes == 4 ? std::bit_cast<float>(static_cast<std::uint32_t>(bits))
+                                  : std::bit_cast<double>(bits),
                   type.bytes);
 }
 
+Number Number::decode(std::string_view bytes, NumberType type) {
+    std::uint64_t word = 0;
+    bytes.copy(reinterpret_cast<char*>(&word), type.bytes);
+    return ofBits(word, type);
+}
+
+std::uint64_t Number::bits() const {
+    return !type.isReal()    ? static_cast<std::uint64_t>(integer)
+           : type.bytes == 4 ? std::bit_cast<std::uint32_t>(static_cast<float>(real))
+                             : std::bit_cast<std::uint64_t>(real);
+}
+
 std::string Number::encode() const {
-    const std::int64_t word = !type.isReal()    ? integer
-                              : type.bytes == 4 ? std::bit_cast<std::uint32_t>(static_cast<float>(real))
-                                                : std::bit_cast<std::int64_t>(real);
+    const std::uint64_t word = bits();
     return {reinterpret_cast<const char*>(&word), type.bytes};
 }
 
@@ -132,17 +140,6 @@ Number apply(std::string_view operation, const Number& left, const Number& right
                                                (std::is_lt(order) && operation[0] == '<') ||
                                                (std::is_gt(order) && operation[0] == '>');
     return Number::ofInteger(holds ? 1 : 0, {NumberKind::Signed, 4});
-}
-
-Number negated(const Number& number) {
-    return number.type.isReal() ? Number::ofReal(-number.real, number.type.bytes)
-                                : apply("-", Number::ofInteger(0, number.type), number);
-}
-
-Number absolute(const Number& number) {
-    const bool negative = number.type.isReal() ? std::signbit(number.real)
-                                               : number.type.kind == NumberKind::Signed && number.integer < 0;
-    return negative ? negated(number) : number;
 }
 
 } // namespace stopline::expression

@@ -22,8 +22,11 @@ struct Number {
 
     [[nodiscard]] static Number ofInteger(std::int64_t value, NumberType type = {});
     [[nodiscard]] static Number ofReal(double value, unsigned bytes = 8);
+    [[nodiscard]] static Number ofBits(std::uint64_t bits, NumberType type);
     /// Missing bytes count as zeros.
     [[nodiscard]] static Number decode(std::string_view bytes, NumberType type);
+    /// As in memory, with an integer extended to 64 bits.
+    [[nodiscard]] std::uint64_t bits() const;
     [[nodiscard]] std::string encode() const;
     [[nodiscard]] Number convertedTo(NumberType wanted) const;
     [[nodiscard]] double asReal() const { return convertedTo({NumberType::Kind::Real}).real; }
@@ -33,7 +36,5 @@ struct Number {
 [[nodiscard]] NumberType commonType(NumberType one, NumberType other);
 /// `operation` is one of + - * / % ** == != < <= > >= & | ^. Throws NoValue at an integer division by zero.
 [[nodiscard]] Number apply(std::string_view operation, const Number& left, const Number& right);
-[[nodiscard]] Number negated(const Number& number);
-[[nodiscard]] Number absolute(const Number& number);
 
 } // namespace stopline::expression

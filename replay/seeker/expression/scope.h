@@ -2,31 +2,34 @@
 
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/seeker/expression/compiler.h"
-#include "replay/seeker/expression/location.h"
+#include "replay/seeker/names/resolver.h"
 
 #include <map>
 
 namespace stopline::expression {
 
-/// The names that a source line can see at one of its addresses.
-struct Scope {
+/// The variables that a source line can see at one of its addresses.
+struct Scope : names::Viewpoint {
     CodePoint point;
-    Dwarf_Die unit = {};
-    /// The line's function, which may be inlined, and the blocks in it; innermost first.
-    std::vector<Dwarf_Die> blocks = {};
-    std::vector<Dwarf_Die> hosts = {}; ///< the functions and blocks that contain a nested function
-    bool fortran = false;
-    std::map<std::string, Evaluator> given = {}; ///< names that hide those of the program
+    std::map<std::string, Elements> given = {}; ///< names that hide those of the program
+    /// An address in the line's inlined function, if the line begins in the caller's code. Otherwise 0.
+    std::uint64_t nearbyCode = 0;
+    /// Where inlined calls begin at a condition's address, the condition can belong to one of their callers.
+    std::vector<names::Viewpoint> callers = {};
 
     /// Nothing if no function has the address. `file` and `line` choose among the inlined functions there.
-    /// Without a file it is the innermost one, as for a condition in gdb.
     [[nodiscard]] static std::optional<Scope> at(const CodePoint& point, Dwarf_Die unit,
                                                  const std::string& file, int line);
+    /// For a frame of gdb that shows `file` and `line`. It is the call that is inlined at `callLine`, or else
+    /// the function itself.
+    [[nodiscard]] static std::optional<Scope> ofFrame(const CodePoint& point, Dwarf_Die unit, int callLine,
+                                                      const std::string& file, int line);
     /// For a breakpoint's condition, which has gdb's meaning. Throws Unsupported.
     [[nodiscard]] static Scope ofCondition(debuginfo::ProcessImage& image, std::uint64_t address);
-    /// These throw Unsupported if only gdb can tell which variable is meant.
-    [[nodiscard]] std::optional<Dwarf_Die> findLocal(std::string_view name) const;
-    [[nodiscard]] std::optional<Dwarf_Die> findGlobal(std::string_view name) const;
+    /// Nothing if the name is no variable. Throws Unsupported if it is ambiguous, or only gdb can read it.
+    [[nodiscard]] std::optional<Object> variable(const std::string& name) const;
+    /// The program has given the name of a function such as `sum` a meaning of its own.
+    [[nodiscard]] bool hidesIntrinsic(const std::string& name) const;
 };
 
 } // namespace stopline::expression

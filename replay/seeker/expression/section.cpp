@@ -1,21 +1,16 @@
 #include "replay/seeker/expression/section.h"
 
+#include "replay/seeker/expression/page_cache.h"
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 
 #include <bit>
 #include <cstring>
 #include <dwarf.h>
-#include <unordered_map>
 
 namespace stopline::expression {
 
 namespace {
-
-/// The evaluators of a section get no other kind of view.
-struct CountingView : ThreadView {
-    std::vector<std::int64_t> counters = {};
-};
 
 bool mentions(const Syntax& syntax, const std::string& name) {
     return (syntax.kind == Syntax::Kind::Name && syntax.text == name) ||
@@ -62,26 +57,13 @@ class Section::Reader {
     static constexpr std::uint64_t kAtOnce = 1 << 14; ///< elements
 
     std::string readCached(std::uint64_t address, std::uint64_t size) {
-        constexpr std::uint64_t kPage = 4096;
-        constexpr std::size_t kMostPages = 4096;
         m_readHash = m_readHash * 0x1'0000'01b3 + address;
-        const std::uint64_t offset = address % kPage;
-        if (offset + size > kPage) {
-            return m_thread.read(address, size);
-        }
-        if (m_pages.size() == kMostPages) {
-            m_pages.clear();
-        }
-        const auto [page, added] = m_pages.try_emplace(address - offset);
-        if (added) {
-            page->second = m_thread.read(address - offset, kPage);
-        }
-        return page->second.substr(std::min<std::uint64_t>(offset, page->second.size()), size);
+        return m_pages.read(address, size);
     }
 
-    [[nodiscard]] std::int64_t bound(const Evaluator& evaluator) const {
+    [[nodiscard]] std::int64_t bound(const Term& term) const {
         constexpr std::int64_t kLargest = std::int64_t{1} << 40;
-        const Number number = evaluator(m_view);
+        const Number number = term(m_view);
         return number.type.isReal() ? throw NoValue("a bound is no integer")
                : number.integer > kLargest || number.integer < -kLargest
                    ? throw NoValue("a bound is far too large")
@@ -122,7 +104,7 @@ class Section::Reader {
         const auto locate = [&](std::uint64_t index) {
             setInner(first, step, index);
             m_readHash = 0;
-            const std::uint64_t address = m_section.m_locate(m_view).address.value_or(0);
+            const std::uint64_t address = m_section.m_address(m_view).bits();
             return std::pair(address, m_readHash);
         };
         const auto [start, reads] = locate(0);
@@ -184,26 +166,18 @@ class Section::Reader {
 
     /// Returns its address, or 0.
     std::uint64_t readElement() {
-        if (m_section.m_computed) {
-            const Number number = m_section.m_computed(m_view);
-            m_type = number.type;
-            m_words.push_back(wordOfNumber(number));
-            return 0;
+        for (const Term& part : m_section.m_values) {
+            m_words.push_back(wordOfNumber(part(m_view)));
         }
-        const Place place = m_section.m_locate(m_view);
-        for (unsigned part = 0; part < m_section.m_parts; ++part) {
-            m_words.push_back(
-                wordOfNumber(place.plus(std::int64_t{part} * m_type.bytes).load(m_view, m_type)));
-        }
-        return place.address.value_or(0);
+        return m_section.m_address(m_view).bits();
     }
 
     const Section& m_section;
     const ThreadView& m_thread;
     const Visitor& m_visitor;
-    CountingView m_view; ///< reads through the cache
+    ThreadView m_view; ///< reads through the cache
     NumberType m_type;
-    std::unordered_map<std::uint64_t, std::string> m_pages;
+    PageCache m_pages{m_thread};
     std::uint64_t m_readHash = 0; ///< of the addresses that were read
     std::vector<std::uint64_t> m_words;
 };
@@ -220,14 +194,13 @@ Section::Section(const std::string& text, const Scope& scope)
             const SectionLoop& loop = m_syntax.loops[i];
             m_loops.push_back(
                 {compile(loop.first, inner), compile(loop.end, inner), compile(loop.step, inner)});
-            inner.given[loop.counter] = [i](const ThreadView& thread) {
-                return Number::ofInteger(static_cast<const CountingView&>(thread).counters[i]);
-            };
+            inner.given[loop.counter] = {Term::leaf(Term::Kind::Counter, i)};
         }
         object = compileObject(m_syntax.element, inner);
     } while (object && object->dimensions() > 0);
     if (!object) {
-        m_computed = compile(m_syntax.element, inner);
+        m_values = {compile(m_syntax.element, inner)};
+        m_type = m_values[0]->type;
         return;
     }
     if (object->isPointer()) {
@@ -241,7 +214,10 @@ Section::Section(const std::string& text, const Scope& scope)
         constantOf(object->type, DW_AT_encoding) == DW_ATE_complex_float && bytes <= 2 * sizeof(double);
     m_parts = complex ? 2 : 1;
     m_type = complex ? NumberType{NumberType::Kind::Real, bytes / 2} : numberTypeOf(object->type);
-    m_locate = object->locate;
+    for (std::int64_t part = 0; part < m_parts; ++part) {
+        m_values.push_back(object->storage.plus(Term::word(part * m_type.bytes)).load(m_type));
+    }
+    m_address = object->storage.pieces.empty() ? object->storage.address : m_address;
     m_mayBeRegular = !m_loops.empty() &&
                      isLinearIn(parse(m_syntax.element, m_fortran), m_syntax.loops.back().counter, true);
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/seeker/expression/objects.h"
+#include "replay/seeker/expression/compiler.h"
 #include "replay/seeker/expression/section_syntax.h"
 
 #include <span>
@@ -36,16 +36,16 @@ class Section {
   private:
     class Reader;
     struct Loop {
-        Evaluator first;
-        Evaluator end;
-        Evaluator step;
+        Term first;
+        Term end;
+        Term step;
     };
 
     SectionSyntax m_syntax;
     bool m_fortran;
     std::vector<Loop> m_loops;
-    Evaluator m_computed; ///< if the element is no variable
-    Locator m_locate;     ///< otherwise, with the next ones
+    std::vector<Term> m_values;     ///< of an element's parts
+    Term m_address = Term::word(0); ///< 0 if the element is not in memory
     NumberType m_type;
     unsigned m_parts = 1;
     bool m_mayBeRegular = false; ///< its subscripts have only sums and products

@@ -134,12 +134,36 @@ class Parser {
                     if (result.operands.size() > 1) {
                         expect(",");
                     }
-                    result.operands.push_back(binary(0));
+                    result.operands.push_back(m_fortran ? subscript() : binary(0));
                 }
             } else {
                 return result;
             }
         }
+    }
+
+    Syntax subscript() {
+        const auto part = [this] {
+            return rest().find_first_of(":,)") == 0 ? Syntax{Syntax::Kind::Omitted} : binary(0);
+        };
+        Syntax first = rest().starts_with(':') ? part() : binary(0);
+        if (!accept(":")) {
+            return first;
+        }
+        Syntax range = node(Syntax::Kind::Range, ":", std::move(first));
+        range.operands.push_back(part());
+        range.operands.push_back(accept(":") ? binary(0) : Syntax{Syntax::Kind::Omitted});
+        return range;
+    }
+
+    std::string qualifiedName() {
+        std::string text = !m_fortran && accept("::") ? "::" : "";
+        text += name();
+        while (rest().starts_with("::") && rest().size() > 2 && !isDigit(rest()[2])) { // not a(i::2)
+            expect("::");
+            text += "::" + name();
+        }
+        return text;
     }
 
     std::string name() {
@@ -169,10 +193,7 @@ class Parser {
         if (!text.empty() && (isDigit(text[0]) || (text.size() > 1 && text[0] == '.' && isDigit(text[1])))) {
             return number();
         }
-        if (!m_fortran) {
-            accept("std::");
-        }
-        return {Syntax::Kind::Name, name()};
+        return {Syntax::Kind::Name, qualifiedName()};
     }
 
     Syntax number() {

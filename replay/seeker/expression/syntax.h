@@ -17,12 +17,14 @@ struct Syntax {
     enum class Kind : std::uint8_t {
         Integer,
         Real,
-        Name,
+        Name,  ///< with its scopes, as in a::b
         Unary, ///< `text` is the operator in its C spelling, as for the next one
         Binary,
-        Member, ///< `text` of the only operand, which may be a pointer
-        Index,  ///< a[i]
-        Call,   ///< f(x, y), or an element of a Fortran array; the first operand is f
+        Member,  ///< `text` of the only operand, which may be a pointer
+        Index,   ///< a[i]
+        Call,    ///< f(x, y), or an element of a Fortran array; the first operand is f
+        Range,   ///< FROM:TO:STEP among Fortran's subscripts
+        Omitted, ///< one of those three
     };
     Kind kind = Kind::Name;
     std::string text = {};

@@ -10,16 +10,55 @@ namespace {
 constexpr NumberType kTruthType{NumberType::Kind::Signed, 4};
 constexpr NumberType kAddressType{NumberType::Kind::Unsigned, 8};
 
+/// Empty if the node itself can be written as machine code.
+std::string whyNoMachineCode(const Term::Node& node) {
+    using enum Term::Kind;
+    constexpr std::size_t kLargest = 1500;
+    if (node.kind == Failure) {
+        return node.text == "optimised out" ? "a value is optimised out" : node.text;
+    }
+    if (node.kind == Reduction || node.kind == Root) {
+        return "it calls " + node.text + "()";
+    }
+    if (node.kind > Failure) {
+        return "a variable has a complicated location";
+    }
+    if (node.kind == Convert && !node.type.isReal()) {
+        return "it converts a real number to an integer";
+    }
+    if (node.kind == Binary &&
+        (node.text == "**" || (node.text == "%" && node.type.isReal()) ||
+         ((node.text == "<<" || node.text == ">>") &&
+          std::uint64_t(node.operands[1].integer().value_or(-1)) >= 8UL * node.type.bytes))) {
+        return "only gdb can apply " + node.text + " to these operands";
+    }
+    return node.size > kLargest ? "the expression is too long" : "";
+}
+
 } // namespace
 
 Term::Term(Node node) {
-    constexpr std::size_t kLargest = 1500;
+    constexpr std::size_t kLargest = 10'000'000;
+    const bool isLazy = node.kind == Kind::Logical || node.kind == Kind::Select;
+    const auto needed = isLazy ? node.operands.begin() + 1 : node.operands.end();
+    if (const auto found = std::ranges::find_if(node.operands, &Term::isMissing);
+        found != node.operands.end()) {
+        m_node = found->m_node;
+        return;
+    }
+    if (const auto found = std::ranges::find_if(node.operands.begin(), needed, &Term::alwaysFails);
+        found != needed) {
+        m_node = found->m_node;
+        return;
+    }
+    node.varies = node.kind == Kind::Position;
     for (const Term& operand : node.operands) {
-        if (operand.isMissing()) {
-            m_node = operand.m_node;
-            return;
-        }
         node.size += operand->size;
+        node.varies = node.varies || (operand->varies && node.kind != Kind::Reduction);
+    }
+    node.whyInterpreted = whyNoMachineCode(node);
+    for (std::size_t i = 0; i < node.operands.size() && node.whyInterpreted.empty(); ++i) {
+        node.whyInterpreted = node.operands[i]->whyInterpreted;
     }
     m_node = std::make_shared<const Node>(node.size <= kLargest ? std::move(node)
                                                                 : Node{.text = "the expression is too long"});
@@ -34,15 +73,20 @@ Term Term::missing(std::string why) {
     return Term({.text = std::move(why)});
 }
 
-Term Term::constant(const Number& value) {
-    const auto bits = !value.type.isReal()    ? static_cast<std::uint64_t>(value.integer)
-                      : value.type.bytes == 4 ? std::bit_cast<std::uint32_t>(static_cast<float>(value.real))
-                                              : std::bit_cast<std::uint64_t>(value.real);
-    return Term({.kind = Kind::Constant, .type = value.type, .bits = bits});
+Term Term::failure(std::string why) {
+    return leaf(Kind::Failure, 0, std::move(why));
 }
 
-Term Term::inRegister(unsigned number) {
-    return Term({.kind = Kind::Register, .bits = number});
+Term Term::constant(const Number& value) {
+    return Term({.kind = Kind::Constant, .type = value.type, .bits = value.bits()});
+}
+
+Term Term::leaf(Kind kind, std::uint64_t bits, std::string text) {
+    return Term({.kind = kind, .text = std::move(text), .bits = bits});
+}
+
+Term Term::forMachineCode() const {
+    return (*this)->whyInterpreted.empty() ? *this : missing((*this)->whyInterpreted);
 }
 
 std::optional<std::int64_t> Term::integer() const {
@@ -68,8 +112,8 @@ Term Term::convertedTo(NumberType type) const {
     if (const auto value = integer()) {
         return constant(Number::ofInteger(*value, own).convertedTo(type));
     }
-    if (!type.isReal()) {
-        return own.isReal() ? missing("it converts a real number to an integer") : bitsAs(type);
+    if (!type.isReal() && !own.isReal()) {
+        return bitsAs(type);
     }
     if (own.isReal()) {
         return Term({Kind::Convert, type, {*this}});
@@ -79,7 +123,7 @@ Term Term::convertedTo(NumberType type) const {
     const Term fits = wide.apply("+", word(own.kind == NumberType::Kind::Signed ? 1LL << 53 : 0))
                           .bitsAs(kAddressType)
                           .apply("<", word(own.kind == NumberType::Kind::Signed ? 1LL << 54 : 1LL << 53));
-    return Term({Kind::Convert, type, {own.bytes < 8 ? wide : wide.provided(fits)}});
+    return Term({Kind::Convert, type, {own.bytes < 8 ? wide : guardedBy(fits)}});
 }
 
 Term Term::truth() const {
@@ -89,8 +133,17 @@ Term Term::truth() const {
     return isTruth ? *this : apply("!=", constant(Number::ofInteger(0, kTruthType)));
 }
 
+Term Term::negated() const {
+    const NumberType type = (*this)->type;
+    return type.isReal() ? bitsAs({}).apply("^", word(type.bytes == 4 ? INT32_MIN : INT64_MIN)).bitsAs(type)
+                         : constant(Number::ofInteger(0, kTruthType)).apply("-", *this);
+}
+
 Term Term::absolute() const {
     const NumberType type = (*this)->type;
+    if (type.kind == NumberType::Kind::Unsigned) {
+        return *this;
+    }
     if (type.isReal()) {
         return bitsAs({}).apply("&", word(type.bytes == 4 ? INT32_MAX : INT64_MAX)).bitsAs(type);
     }
@@ -99,8 +152,41 @@ Term Term::absolute() const {
     return wide.apply("^", sign).apply("-", sign).convertedTo(type);
 }
 
-Term Term::provided(const Term& condition) const {
-    return Term({Kind::Checked, (*this)->type, {condition.truth(), *this}});
+Term Term::root() const {
+    return Term({Kind::Root, {NumberType::Kind::Real}, {*this}, "sqrt"});
+}
+
+Term Term::atEntry() const {
+    return Term({Kind::AtEntry, (*this)->type, {*this}});
+}
+
+Term Term::provided(const Term& condition, std::string otherwise) const {
+    if (condition.integer() && !isMissing()) {
+        return condition.integer() != 0 ? *this : failure(std::move(otherwise));
+    }
+    return Term({Kind::Checked, (*this)->type, {condition.truth(), *this}, std::move(otherwise)});
+}
+
+Term Term::guardedBy(const Term& condition) const {
+    return Term({Kind::Guarded, (*this)->type, {condition.truth(), *this}});
+}
+
+Term Term::orElse(const Term& fallback) const {
+    if (alwaysFails() || integer()) {
+        return alwaysFails() ? fallback : *this;
+    }
+    return Term({Kind::Fallback, (*this)->type, {*this, fallback.convertedTo((*this)->type)}});
+}
+
+Term Term::select(const Term& ifTrue, const Term& ifFalse) const {
+    const NumberType type = (ifTrue.alwaysFails() ? ifFalse : ifTrue)->type;
+    return Term({Kind::Select, type, {truth(), ifTrue, ifFalse.convertedTo(type)}});
+}
+
+Term Term::reduced(const std::string& intrinsic, const std::vector<Term>& extents) const {
+    std::vector<Term> operands{intrinsic == "any" ? truth() : *this};
+    operands.insert(operands.end(), extents.begin(), extents.end());
+    return Term({Kind::Reduction, operands[0]->type, operands, intrinsic});
 }
 
 Term Term::apply(std::string_view operation, const Term& right) const {
@@ -116,21 +202,16 @@ Term Term::apply(std::string_view operation, const Term& right) const {
     const bool shifts = operation == "<<" || operation == ">>";
     const NumberType type = shifts ? (*this)->type : commonType((*this)->type, right->type);
     const bool compares = operation == "<" || operation.ends_with('=');
-    const bool known =
-        shifts ? !type.isReal() && std::uint64_t(right.integer().value_or(-1)) < 8UL * type.bytes
-               : compares || (operation.size() == 1 &&
-                              std::string_view(type.isReal() ? "+-*/" : "+-*/%&|^").find(operation) !=
-                                  std::string_view::npos);
-    if (!known) {
+    if (type.isReal() && (shifts || operation.find_first_of("&|^") == 0)) {
         return missing("only gdb can apply " + std::string(operation) + " to these operands");
     }
     Term one = convertedTo(type);
     Term other = right.convertedTo(type);
     if (!type.isReal() && (operation == "/" || operation == "%") && other.integer().value_or(0) <= 0) {
         // The processor faults at 0, and at -1 if the quotient overflows.
-        other = other.provided(other.convertedTo(kAddressType).apply("+", word(1)).apply(">", word(1)));
+        other = other.guardedBy(other.convertedTo(kAddressType).apply("+", word(1)).apply(">", word(1)));
     }
-    if (one.integer() && other.integer() && !shifts) {
+    if (one.integer() && other.integer() && !shifts && operation != "**") {
         return constant(expression::apply(operation, Number::ofInteger(*one.integer(), type),
                                           Number::ofInteger(*other.integer(), type)));
     }
@@ -139,24 +220,6 @@ Term Term::apply(std::string_view operation, const Term& right) const {
         return one;
     }
     return Term({Kind::Binary, compares ? kTruthType : type, {one, other}, std::string(operation)});
-}
-
-PlaceTerm PlaceTerm::plus(const Term& offset) const {
-    PlaceTerm moved{address.apply("+", offset)};
-    const auto distance = offset.integer();
-    if (!pieces.empty() && !distance) {
-        return {Term::missing("an array is kept in registers")};
-    }
-    for (const Piece& piece : pieces) {
-        moved.pieces.push_back({piece.offset - distance.value_or(0), piece.bytes, piece.value});
-    }
-    return moved;
-}
-
-Term PlaceTerm::load(NumberType type) const {
-    const auto first = std::ranges::find(pieces, 0, &Piece::offset);
-    return first != pieces.end() && first->bytes >= type.bytes ? first->value.bitsAs(type)
-                                                               : address.load(type);
 }
 
 } // namespace stopline::expression

@@ -20,6 +20,7 @@ struct ThreadView {
     /// Shorter where the memory ends.
     std::function<std::string(std::uint64_t address, std::uint64_t size)> read;
     const ThreadView* entry = nullptr; ///< the registers when its function was entered, if they are known
+    std::vector<std::int64_t> counters = {}; ///< of the array section that is being read
 };
 
 } // namespace stopline::expression

@@ -3,6 +3,7 @@
 
 #include "gdbmi/debuginfo/dies.h"
 #include "replay/seeker/expression/number.h"
+#include "replay/seeker/names/entries.h"
 
 namespace stopline::expression {
 
@@ -12,6 +13,7 @@ using debuginfo::constantOf;
 using debuginfo::nameOf;
 using debuginfo::referenceOf;
 using debuginfo::tagOf;
+using names::textOf;
 
 /// The entry's type without typedefs and qualifiers.
 [[nodiscard]] Dwarf_Die typeOf(Dwarf_Die die);

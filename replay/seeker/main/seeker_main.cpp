@@ -1,8 +1,7 @@
 // stopline-seeker DESCRIPTOR GDB [log]: searches the past of one rank for its agent, which is its parent.
 // DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
 // process of its own, because the agent would collect the ptrace stops of its children.
-// stopline-seeker --describe FILE BUILD-ID TEXT ADDRESS [NAME OWNER]: prints debug information for gdb's
-// helpers.
+// stopline-seeker --describe ..., --reduce ...: answers gdb's helpers; see description/questions.h.
 // stopline-seeker --condition PID ...: prints the code for a breakpoint's condition; see compileCondition().
 // stopline-seeker --pieces PID FILE LINE ADDRESS...: prints "ENTRY... / ROW..." for each of findLinePieces().
 // stopline-seeker --statements FILE c|fortran: prints SourceFile::listing().
@@ -14,11 +13,11 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "gdbmi/debuginfo/code_description.h"
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/condition/condition_compiler.h"
+#include "replay/seeker/description/questions.h"
 #include "replay/seeker/expression/line_code.h"
 #include "replay/seeker/memory/memory_search.h"
 #include "replay/seeker/path/path_search.h"
@@ -168,18 +167,6 @@ void serve(trace::DataControl& control, const char* gdb) {
     }
 }
 
-int describe(std::span<char*> words) {
-    const debuginfo::LoadedCode code{words[0], words[1], std::strtoull(words[2], nullptr, 10),
-                                     std::strtoull(words[3], nullptr, 10)};
-    std::puts((words.size() == 4 ? debuginfo::describeFrame(code)
-               : words.size() == 7
-                   ? debuginfo::describeStepTargets(code, std::strtoull(words[5], nullptr, 10),
-                                                    static_cast<int>(std::strtol(words[6], nullptr, 10)))
-                   : debuginfo::describeFunctions(code, words[4], words[5]))
-                  .c_str());
-    return 0;
-}
-
 int printPieces(std::span<char*> words) {
     const auto number = [](const char* word) { return std::strtoull(word, nullptr, 10); };
     debuginfo::ProcessImage image;
@@ -224,8 +211,13 @@ int servePeek() {
 } // namespace
 
 int main(int argc, char** argv) {
-    if ((argc == 6 || argc == 8 || argc == 9) && std::string_view(argv[1]) == "--describe") {
-        return describe({argv + 2, argv + argc});
+    if (argc >= 7 && std::string_view(argv[1]) == "--describe") {
+        std::puts(description::answerQuestion({argv + 2, argv + argc}).c_str());
+        return 0;
+    }
+    if (argc >= 3 && std::string_view(argv[1]) == "--reduce") {
+        std::puts(description::reduceArrays({argv + 2, argv + argc}, stdin).c_str());
+        return 0;
     }
     if (argc >= 6 && std::string_view(argv[1]) == "--pieces") {
         return printPieces({argv + 2, argv + argc});
@@ -242,7 +234,7 @@ int main(int argc, char** argv) {
     if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {
         return servePeek();
     }
-    if (argc >= 8 && std::string_view(argv[1]) == "--condition") {
+    if (argc >= 7 && std::string_view(argv[1]) == "--condition") {
         std::fputs(condition::compileCondition({argv + 2, argv + argc}).c_str(), stdout);
         return 0;
     }

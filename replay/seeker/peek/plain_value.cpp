@@ -30,7 +30,10 @@ std::optional<expression::Scope> scopeOfFrame(debuginfo::ProcessImage& image, co
         dwfl_module_getdwarf(point.module, &point.bias) == nullptr) {
         return std::nullopt;
     }
-    const auto scope = expression::Scope::at(point, unit, frame.shown.file, frame.shown.line);
+    auto scope = expression::Scope::at(point, unit, frame.shown.file, frame.shown.line);
+    if (scope) {
+        scope->files = image.files();
+    }
     return scope && frame.shown.function.ends_with(debuginfo::nameOf(scope->blocks.back())) ? scope
                                                                                             : std::nullopt;
 }
@@ -68,9 +71,8 @@ std::string objectText(const expression::Object& object, const expression::Threa
     const Number value = object.value()(thread);
     switch (debuginfo::constantOf(object.type, DW_AT_encoding).value_or(0)) {
     case DW_ATE_float:
-        return realText(
-            std::uint64_t(object.locate(thread).load(thread, {Kind::Unsigned, value.type.bytes}).integer),
-            value.type.bytes == sizeof(float));
+        return realText(object.storage.load({Kind::Unsigned, value.type.bytes})(thread).bits(),
+                        value.type.bytes == sizeof(float));
     case DW_ATE_boolean:
         return value.integer == 0   ? (fortran ? ".FALSE." : "false")
                : value.integer == 1 ? (fortran ? ".TRUE." : "true")
@@ -94,7 +96,7 @@ std::string plainValue(debuginfo::ProcessImage& image, const seek::ProcessMemory
     const auto scope = scopeOfFrame(image, frame);
     const auto object = scope ? expression::compileObject(text, *scope) : std::nullopt;
     if (!scope || !object || debuginfo::tagOf(object->type) != DW_TAG_base_type ||
-        !isCertain(object->value().term, image, frame)) {
+        !isCertain(object->value().forMachineCode(), image, frame)) {
         return {};
     }
     const expression::ThreadView thread{

@@ -160,7 +160,7 @@ void Walk::planCounting(Resumption& how) const {
     }
     FilteredHits hits{hot.address, std::min(most, kMostFiltered)};
     const auto filter = m_observed.filters.find(hot.address);
-    const bool filters = filter != m_observed.filters.end() && !filter->second.isMissing();
+    const bool filters = filter != m_observed.filters.end() && !filter->second.forMachineCode().isMissing();
     if (filters) {
         hits.stops = filter->second;
         hits.allThreads = how.othersCode == hot.address;

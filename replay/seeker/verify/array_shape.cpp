@@ -11,8 +11,11 @@ namespace {
 std::optional<std::int64_t> boundOf(Dwarf_Die range, unsigned attribute, std::uint64_t address,
                                     const Surroundings& around) {
     try {
-        const expression::Property property = expression::propertyOf(range, attribute, around.point);
-        return property ? std::optional(property(around.thread, address)) : std::nullopt;
+        using expression::Term;
+        const auto property =
+            expression::propertyOf(range, attribute, around.point,
+                                   address != 0 ? Term::word(std::int64_t(address)) : Term::optimisedOut());
+        return property ? std::optional((*property)(around.thread).integer) : std::nullopt;
     } catch (const std::runtime_error&) { // it is optimised out, or not supported
         return std::nullopt;
     }

@@ -44,7 +44,7 @@ expression::ThreadView viewOf(ProcessView& process, const FrameState& frame) {
 }
 
 /// Lets DWARF's expressions read a variable outside memory at `key`. The bounds of a Fortran array need that.
-void placeAt(Address key, const expression::Place& place, expression::ThreadView& thread) {
+void placeAt(Address key, const expression::Storage& place, expression::ThreadView& thread) {
     thread.read = [key, bytes = place.bytes, read = thread.read](Address address, std::uint64_t size) {
         if (address < key) {
             return read(address, size);
@@ -132,9 +132,9 @@ class FramePair {
         if (!type || debuginfo::nameOf(variable).empty()) {
             return;
         }
-        const expression::Locator locate = expression::locatorOf(variable, m_around.point);
-        const expression::Place live = locate(m_around.thread);
-        const expression::Place replayed = locate(m_replayedThread);
+        const expression::StorageTerm locate = expression::storageOf(variable, m_around.point);
+        const expression::Storage live = locate(m_around.thread);
+        const expression::Storage replayed = locate(m_replayedThread);
         const bool isAlone = &m_frame == &m_replayedFrame;
         Root root{Root::Kind::Variable};
         root.size = bytesOf(*type, live.address.value_or(0), m_around);

@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
+#include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/python_lines.h"
@@ -53,20 +54,20 @@ QString gdbCondition(const InsertRequest& request, const MpiEntry& entry = {}) {
 void insertAtLocation(mi::GdbSession* gdb, const InsertRequest& request, const QString& location,
                       const ResultHandler<Insertion>& done) {
     const int ignore = needsHelper(request) ? 0 : request.spec.ignore;
-    gdb->insertBreakpoint(location, gdbCondition(request), false,
-                          [gdb, id = request.id, ignore, done](const Result<mi::Breakpoint>& made) {
-                              if (!made) {
-                                  done(made.error());
-                                  return;
-                              }
-                              if (ignore > 0) {
-                                  gdb->setBreakpointIgnore(made.value().number, ignore, {});
-                                  mi::callHelper(*gdb, {}, "breakpoints.follow_ignore_count",
-                                                 {id, made.value().number, ignore},
-                                                 [](const Result<QJsonValue>&) {});
-                              }
-                              done(Insertion{{made.value().number}, made.value(), {}});
-                          });
+    mi::insertWithCondition(*gdb, location, gdbCondition(request),
+                            [gdb, id = request.id, ignore, done](const Result<mi::Breakpoint>& made) {
+                                if (!made) {
+                                    done(made.error());
+                                    return;
+                                }
+                                if (ignore > 0) {
+                                    gdb->setBreakpointIgnore(made.value().number, ignore, {});
+                                    mi::callHelper(*gdb, {}, "breakpoints.follow_ignore_count",
+                                                   {id, made.value().number, ignore},
+                                                   [](const Result<QJsonValue>&) {});
+                                }
+                                done(Insertion{{made.value().number}, made.value(), {}});
+                            });
 }
 
 void insertAtLine(mi::GdbSession* gdb, const InsertRequest& request, const QString& line,
@@ -289,7 +290,7 @@ void insertInAnyLanguage(RankProcess* process, const InsertRequest& request,
 /// A line that gdb does not know yet has no copies.
 void insertWithCopies(RankProcess* process, const InsertRequest& request,
                       const ResultHandler<Insertion>& done) {
-    mi::callHelper(*process->gdb(), {}, "copies.missed", {request.spec.location},
+    mi::callHelper(*process->gdb(), {}, "copies.missed", {request.spec.location, request.spec.condition},
                    [process, request, done](const Result<QJsonValue>& found) {
                        InsertRequest whole = request;
                        const QJsonValue places = found ? found.value() : QJsonValue();

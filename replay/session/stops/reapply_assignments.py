@@ -9,6 +9,9 @@ from typing import Any, Callable, Dict, Iterator, List
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.evaluation import evaluate
+from stopline_gdb.values.edits import breakpoints_off
+
 NEVER = 2**63 - 1
 MOST_FRAMES = 256  # the debugger counts no further
 
@@ -54,9 +57,9 @@ class Assignment:
                 stop["depth"] and stop["depth"] != depth()):
             return
         try:
-            if stop["condition"] and not gdb.parse_and_eval(stop["condition"]):
+            if stop["condition"] and not evaluate(stop["condition"]):
                 return
-        except gdb.error:
+        except (gdb.error, ValueError):
             pass  # gdb also stops when a condition fails
         stop["count"] -= 1
         if stop["count"] <= 0:
@@ -68,8 +71,6 @@ class Assignment:
             with_lines = [frame for frame in frames() if frame.find_sal().line > 0]
             if with_lines:
                 with_lines[min(self.frame, len(with_lines) - 1)].select()
-            from stopline_gdb.values.edits import breakpoints_off
-
             with breakpoints_off() if "(" in self.expression else nullcontext():
                 gdb.parse_and_eval(self.expression)
             gdb.selected_inferior().write_memory(self.flag, b"\1")

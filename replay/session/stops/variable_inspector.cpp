@@ -2,10 +2,12 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/language/python_console.h"
+#include "replay/language/value_doubt.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/assignment_log.h"
 #include "replay/session/stops/peeker.h"
@@ -42,6 +44,20 @@ template <typename T>
 void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, const QString& why) {
     QMetaObject::invokeMethod(
         context, [handler, error = Error{code, why}] { handler(error); }, Qt::QueuedConnection);
+}
+
+/// The reasons to doubt the values of some expressions, or of all variables. They arrive before the answer to
+/// gdb's next request.
+std::shared_ptr<QJsonObject> askForDoubts(const Language& language, FrameContext in,
+                                          const QJsonArray& expressions) {
+    auto doubts = std::make_shared<QJsonObject>();
+    if (&language != &pythonLanguage()) {
+        mi::callHelper(in.gdb, in.scope, "statement_order.doubts", expressions,
+                       [doubts](const Result<QJsonValue>& found) {
+                           *doubts = found ? found.value().toObject() : QJsonObject();
+                       });
+    }
+    return doubts;
 }
 
 /// Appends the changes of each language to `found`. Only the first one, which is gdb itself, can fail the
@@ -138,7 +154,14 @@ void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame
 void VariableInspector::variables(RankId rank, FrameId frame,
                                   const ResultHandler<QVector<mi::Variable>>& handler) {
     inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
-        language.variables(in, handler);
+        language.variables(
+            in, [handler, doubts = askForDoubts(language, in, {})](Result<QVector<mi::Variable>> rows) {
+                for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
+                    mi::Variable& row = rows.value()[i];
+                    row.value = withDoubt(row.value, doubts->value(row.name).toString());
+                }
+                handler(rows);
+            });
     });
 }
 
@@ -151,9 +174,14 @@ void VariableInspector::modules(RankId rank, FrameId frame,
 void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression,
                                  const ResultHandler<QString>& handler) {
     inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
+        const ResultHandler<QString> marked = [=, doubts = askForDoubts(language, in, {expression})](
+                                                  const Result<QString>& value) {
+            handler(value ? Result<QString>(withDoubt(value.value(), doubts->value(expression).toString()))
+                          : value);
+        };
         language.qualify(in, expression, [=, this, &language](const Result<QString>& text) {
             text ? language.evaluate(in, text.value(),
-                                     loggingAssignment(process, language, in.scope, text.value(), handler))
+                                     loggingAssignment(process, language, in.scope, text.value(), marked))
                  : handler(text);
         });
     });
@@ -243,19 +271,26 @@ void VariableInspector::console(RankId rank, const QString& command, const Resul
     inFrame(rank, {}, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
         const mi::Scope scope = language.gdbScope(in.scope);
         in.gdb.loadCxxLibrary();
-        const auto run = [=, this, &gdb = in.gdb](const ResultHandler<QString>& done) {
+        const auto run = [=, this, &gdb = in.gdb](const QString& qualified,
+                                                  const ResultHandler<QString>& done) {
             const bool isCall = AssignmentLog::isCall(command);
             const ResultHandler<QString> logging = loggingAssignment(
-                process, cLanguage(), scope, AssignmentLog::expressionOf(command), done, isCall);
+                process, cLanguage(), scope, AssignmentLog::expressionOf(qualified), done, isCall);
             if (!isCall) {
-                mi::runConsole(gdb, scope, command, logging);
+                mi::runConsole(gdb, scope, qualified, logging);
                 return;
             }
-            mi::callHelper(gdb, scope, "edits.call", {command}, [logging](const Result<QJsonValue>& text) {
+            mi::callHelper(gdb, scope, "edits.call", {qualified}, [logging](const Result<QJsonValue>& text) {
                 logging(text ? Result<QString>(text.value().toString()) : text.error());
             });
         };
-        &language == &pythonLanguage() ? consoleInPython(in, command, run, handler) : run(handler);
+        if (&language == &pythonLanguage()) {
+            consoleInPython(in, command, std::bind_front(run, command), handler);
+            return;
+        }
+        mi::qualifyCommand(in.gdb, scope, command, [=](const Result<QString>& text) {
+            text ? run(text.value(), handler) : handler(text);
+        });
     });
 }
 

@@ -14,7 +14,7 @@ seek::FilterStub writeFilterStub(const Site& site, const seek::FilterRequest& re
     const MemoryOperand passed = limit.plus(offsetof(FilterSlot::Count, passed));
     const MemoryOperand flags = slot.plus(sizeof(FilterSlot));
     const MemoryOperand frame = flags.plus(16);
-    const expression::Term stops = request.term.truth();
+    const expression::Term stops = request.term.truth().forMachineCode();
     const Address origin = request.origin;
     if (stops.isMissing() ||
         frame.displacement + StubFrame::kTemporaries + TermWriter::temporaryBytes(stops) >

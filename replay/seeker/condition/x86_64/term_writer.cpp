@@ -75,7 +75,7 @@ void TermWriter::maskExceptions() {
 
 void TermWriter::write(const Term& term, std::int64_t temporary) {
     using enum Term::Kind;
-    STOPLINE_ASSERT(!term.isMissing(), "only complete terms are written");
+    STOPLINE_ASSERT(!term.forMachineCode().isMissing(), "only complete terms are written");
     const std::vector<Term>& operands = term->operands;
     if (!operands.empty()) {
         write(operands[0], temporary);
@@ -100,11 +100,11 @@ void TermWriter::write(const Term& term, std::int64_t temporary) {
         }
         const NumberType type = operands[0]->type;
         type.isReal() ? combineReals(term->text, type) : combineIntegers(term->text, type);
-    } else {
+    } else if (term->kind != Fallback) {
         m_out.withRegisters({0x85}, Rax, Rax); // test
         const std::uint64_t skip = m_out.jump({0x0f, term->text == "||" ? kJumpIfNotZero : kJumpIfZero});
         write(operands[1], temporary);
-        term->kind == Checked ? m_failures.push_back(skip) : m_out.aim(skip, m_out.here());
+        term->kind != Logical ? m_failures.push_back(skip) : m_out.aim(skip, m_out.here());
     }
 }
 

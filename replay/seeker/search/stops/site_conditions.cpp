@@ -30,13 +30,13 @@ SiteConditions::SiteConditions(ProgramImage& image, const std::vector<const Site
     }
     try {
         for (const Site* site : sites) {
-            const expression::Evaluator evaluator =
+            const expression::Term evaluator =
                 expression::isArgumentFilter(site->condition)
                     ? expression::compileArgumentFilter(site->condition)
                     : expression::compile(site->condition,
                                           expression::Scope::ofCondition(image.files(), site->address));
-            if (evaluator.term.isMissing()) {
-                throw expression::Unsupported(evaluator.term->text);
+            if (const auto written = evaluator.forMachineCode(); written.isMissing()) {
+                throw expression::Unsupported(written->text);
             }
             m_evaluators.emplace(site->address, evaluator);
         }
@@ -45,7 +45,7 @@ SiteConditions::SiteConditions(ProgramImage& image, const std::vector<const Site
         m_evaluators.clear();
     }
     for (const auto& [address, evaluator] : m_evaluators) {
-        m_filters[address] = evaluator.term.apply("||", m_filters[address]);
+        m_filters[address] = evaluator.apply("||", m_filters[address]);
     }
 }
 

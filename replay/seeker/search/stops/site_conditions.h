@@ -21,7 +21,7 @@ class SiteConditions {
     [[nodiscard]] bool replacesGdb() const;
 
   private:
-    std::multimap<Address, expression::Evaluator> m_evaluators; ///< of all sites, or empty
+    std::multimap<Address, expression::Term> m_evaluators; ///< of all sites, or empty
     std::map<Address, expression::Term> m_filters;
     std::uint64_t m_hits = 0;
 };

@@ -178,9 +178,10 @@ std::optional<HeldValue> FrameRecorder::read(std::size_t part, LocationRange::Po
             return held.cells.emplace_back(Cell{address, probe.memory().read(address, size)}).bytes;
         },
         m_entry ? &*m_entry : nullptr};
-    expression::Place place;
+    expression::Storage place;
     try {
-        place = m_code.locatorAt(m_variables[part], point)(thread).plus(std::int64_t(wanted.offset));
+        place = m_code.storageAt(m_variables[part], point)
+                    .plus(expression::Term::word(std::int64_t(wanted.offset)))(thread);
     } catch (const expression::NoValue&) {
         return std::nullopt;
     } catch (const expression::Unsupported&) {

@@ -15,7 +15,7 @@ namespace stopline::seek {
 
 namespace {
 
-VisitValue evaluateAt(const expression::Evaluator& evaluator, const expression::ThreadView& view) {
+VisitValue evaluateAt(const expression::Term& evaluator, const expression::ThreadView& view) {
     using Kind = VisitValue::Kind;
     try {
         const expression::Number number = evaluator(view);
@@ -50,7 +50,7 @@ class ExchangeFile {
     int m_file = ::memfd_create("stopline-visits", MFD_CLOEXEC);
 };
 
-/// The reply of stopline_visits.py.
+/// The reply of searches/visits.py.
 struct GdbValues {
     struct Entry {
         Address thread = 0;
@@ -79,9 +79,9 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
     observed.othersCode = allThreads ? addresses.front() : 0;
     observed.onlyPatches = !allThreads && m_code.besideLoop;
     for (const Address address : addresses) {
-        if (const expression::Evaluator& evaluator = m_code.evaluators.at(address);
-            evaluator && m_request.untilTrue) {
-            observed.filters[address] = evaluator.term;
+        if (const expression::Term& evaluator = m_code.evaluators.at(address);
+            !evaluator.isMissing() && m_request.untilTrue) {
+            observed.filters[address] = evaluator;
         }
     }
     for (Walk walk(*probe, window.from, window.to, observed);;) {
@@ -107,7 +107,8 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
             found.visit.value = {VisitValue::Kind::Signed, 0};
         } else if (m_section != nullptr) {
             found.visit.value = m_section->valueAt(found.visit.pc, viewOfHit(*hit, *probe), m_inquiry.tick);
-        } else if (const expression::Evaluator& evaluator = m_code.evaluators.at(hit->trigger.address)) {
+        } else if (const expression::Term& evaluator = m_code.evaluators.at(hit->trigger.address);
+                   !evaluator.isMissing()) {
             found.visit.value = evaluateAt(evaluator, viewOfHit(*hit, *probe));
         }
         if (!visitor(std::move(found))) {

@@ -270,7 +270,8 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
         [&search](Address at) {
             const Function* function = search.image().functionAt(at);
             return function == nullptr ? 0 : at == function->begin ? function->body : at;
-        }};
+        },
+        search.image().files().files()};
     const bool ofSection = request.section.form != SectionRequest::Form::None; // which is compiled later
     auto code =
         expression::findLine(program, request.file, request.line, ofSection ? "0" : request.expression);
@@ -307,6 +308,9 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
         summary.startsLate = true;
         inquiry.doubts.insert("has no history before event " + std::to_string(roots.front().info.event) +
                               historyAdvice(inquiry.control));
+    }
+    if (!code->doubt.empty()) {
+        inquiry.doubts.insert("may give wrong values for " + request.expression + ", because " + code->doubt);
     }
     if (code->optimised) {
         inquiry.doubts.insert(

@@ -5,29 +5,18 @@ from typing import Any, Iterator, List
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.modules import modules
+from stopline_gdb.expressions import reductions
+from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, respelled, with_fetched_pieces
 from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import assigns, closing, masked, tokens
 
-# Strings and dotted operators, or a name that is neither a component nor qualified.
-_TOKEN = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|(?<![\w%$])(?<!::)([A-Za-z]\w*)\b(?!::)""")
-_SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])([A-Za-z][\w%]*)\s*\(""")
-# gdb's parser takes these for its own words, even where the program has a variable of that name.
-_RESERVED = {"abs", "allocated", "associated", "ceiling", "cmplx", "double", "floor", "kind", "lbound", "loc", "mod",
-             "modulo", "precision", "rank", "shape", "single", "size", "sizeof", "ubound"}
+_SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
+_DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
+_SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*\w+)")
 _unwinders: List[bool] = []  # empty until they have been loaded
 _remembered: List[List[Any]] = []
-
-
-def _qualified(match: Any) -> str:
-    name = (match[1] or "").lower()
-    if not name or gdb.lookup_symbol(name)[0] is not None:
-        return str(match[0])
-    choices = [f"{module}::{name}" for module, names in modules().items() if name in names]
-    if len(choices) > 1:
-        raise ValueError(f"{name} is ambiguous. Write {' or '.join(choices)}.")
-    return choices[0] if choices else str(match[0])
 
 
 def _check_subscripted(match: Any) -> str:
@@ -79,13 +68,13 @@ def remembering() -> Iterator[None]:
 
 
 def _is_hidden_variable(name: str) -> bool:
-    symbol = gdb.lookup_symbol(name)[0] if name in _RESERVED else None
+    symbol = gdb.lookup_symbol(name)[0] if name in RESERVED else None
     return symbol is not None and not symbol.is_function
 
 
 def _recovered(text: str, own: Any) -> str:
     """Replaces the names that need `own` by $_stopline_local(). $pc binds a variable object of gdb to its frame."""
-    for match in _TOKEN.finditer(text):
+    for match in FORTRAN_NAME.finditer(text):
         name, rest = (match[1] or "").lower(), text[match.end():].lstrip()
         start = f"{text[:match.start()]}$_stopline_local('{name}', $pc"
         subscripts = masked(rest[1:closing(rest, 0)]).replace("::", "") if rest.startswith("(") else ""
@@ -93,7 +82,8 @@ def _recovered(text: str, own: Any) -> str:
         is_array = bool(name) and (own.array(name) if is_hidden else own.replaced_array(name)) is not None
         if is_array and subscripts and ":" not in subscripts:
             return f"{start}, {_recovered(rest[1:], own)}"
-        if is_array or (is_hidden and not subscripts) or (name and own.scalar(name) is not None):
+        is_hidden = is_hidden and (not subscripts or gdb.lookup_symbol(name)[0].type.code == gdb.TYPE_CODE_ARRAY)
+        if is_array or is_hidden or (name and own.scalar(name) is not None):
             return f"{start}{', .true.' if is_array and subscripts else ''}){_recovered(rest, own)}"
     return text
 
@@ -131,16 +121,47 @@ def local(name: Any, _frame: Any, *subscripts: Any) -> Any:
     return array.shape().element([int(_followed(one)) for one in subscripts])
 
 
+def reduce(call: Any, _frame: Any) -> Any:
+    """$_stopline_reduce(CALL, $pc)."""
+    view = Viewpoint.of_frame()
+    if view is None:
+        raise ValueError("This frame has no debug information.")
+    with remembering():
+        return reductions.reduce(READER, view, call.format_string(max_elements=0, repeat_threshold=0).strip("'"))
+
+
+def _through_classes(text: str) -> str:
+    """gfortran keeps a polymorphic object in the component _data of a container."""
+    match = _DESIGNATOR.search(text)
+    while match is not None:
+        start, end = match.span()
+        more = _SELECTOR.match(masked(text[end:])) if match[1] else None
+        while more is not None:
+            with contextlib.suppress(gdb.error):
+                if "%_" not in more[0] and "__class_" in str(gdb.parse_and_eval(text[start:end]).type):
+                    text, end = f"{text[:end]}%_data{text[end:]}", end + len("%_data")
+            if more[1]:
+                inner = _through_classes(text[end + more.start(1):end + more.end(1)])
+                text = text[:end + more.start(1)] + inner + text[end + more.end(1):]
+                end += len(inner) - len(more[1])
+            end += more.end()
+            more = _SELECTOR.match(masked(text[end:]))
+        match = _DESIGNATOR.search(text, end)
+    return text
+
+
 def qualify(expression: str) -> str:
     """The expression as gdb can evaluate it in the selected frame, in any language."""
-    if not in_fortran():
+    view, fortran = Viewpoint.of_frame(), in_fortran()
+    view = view if view is not None and view.fortran == fortran else None
+    if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
-        return _recovered_in_c(expand(expression))
-    qualified = _TOKEN.sub(_qualified, expression)
+        return _recovered_in_c(with_fetched_pieces(view, expand(respelled(view, expression))))
+    qualified = respelled(view, reductions.with_reductions(view, expression) if view else expression)
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
-    return qualified
+    return _through_classes(qualified) if "%" in qualified else qualified
 
 
 def refuse_assignment(text: str) -> None:

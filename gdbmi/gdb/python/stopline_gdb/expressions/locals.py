@@ -10,27 +10,29 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.shapes import REFERENCES, ArrayVariable, element_type, value_at
 from stopline_gdb.expressions.slices import Reader
-from stopline_gdb.frames.activations import ENTRY_VALUE, Activation, Lost, load
+from stopline_gdb.frames.activations import Activation, load
 from stopline_gdb.frames.dwarf import Description, frame_at
 from stopline_gdb.frames.language import in_fortran
-from stopline_gdb.frames.procedures import argument_in_caller, block_of, function_block
+from stopline_gdb.frames.procedures import argument_in_caller, block_of
+from stopline_gdb.frames.terms import Lost, parts_of
+from stopline_gdb.frames.viewpoint import function_block, is_optimised
 
 
 def _needs_help(block: Any) -> bool:
     function = function_block(block)
     if function is None:
         return False
-    producer = function.function.symtab.producer or ""
-    is_optimised = re.findall(r" -O(\S*)", producer)[-1:] not in ([], ["0"])
-    return producer.startswith("GNU") and (is_optimised or "._omp_fn." in function.function.name)
+    symtab = function.function.symtab
+    return (symtab.producer or "").startswith("GNU") and (is_optimised(symtab) or "._omp_fn." in function.function.name)
 
 
 def _depends_on_entry(variable: Description) -> bool:
-    return any(code == ENTRY_VALUE for code, _ in variable["location"] or ())
+    terms = [variable["location"]["address"], *(term for _, _, term in variable["location"]["pieces"])]
+    return any(part["kind"] == "entry" for term in terms for part in parts_of(term))
 
 
 def _is_passed_by_reference(variable: Description) -> bool:
-    return [code for code, _ in variable["location"] or ()] == [ENTRY_VALUE]
+    return bool(variable["location"]["address"]["kind"] == "entry")
 
 
 def _is_local(symbol: Any) -> bool:
@@ -95,9 +97,9 @@ class Locals:
             yield self._call, own[0], symbol
             return
         for host, entry in self._shared():
-            symbol = gdb.lookup_symbol(name, gdb.block_for_pc(host.code))[0] if entry["name"] == name else None
-            if symbol is not None:
-                yield host, entry, symbol
+            shared = gdb.lookup_symbol(name, gdb.block_for_pc(host.code))[0] if entry["name"] == name else None
+            if shared is not None and (symbol is None or symbol.line == shared.line):
+                yield host, entry, shared
 
     def array(self, name: str) -> Optional[ArrayVariable]:
         for owner, entry, symbol in self._find(name):
@@ -121,7 +123,7 @@ class Locals:
             if entry["array"] or (owner is self._call and not is_reference and not _depends_on_entry(entry)):
                 return None
             with contextlib.suppress(Lost):
-                place, kind = owner.place(entry["location"]), symbol.type
+                place, kind = owner.storage(entry["location"]), symbol.type
                 value = value_at(place.address, kind) if place.address else gdb.Value(load(place, kind.sizeof), kind)
                 return value.referenced_value() if kind.strip_typedefs().code in REFERENCES else value
             # Only an argument that is passed by reference is the same as the actual one.

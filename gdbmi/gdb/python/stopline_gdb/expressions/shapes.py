@@ -8,9 +8,10 @@ from typing import Any, List, NamedTuple, Optional, Set, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.slices import Reader, fortran_slice
-from stopline_gdb.frames.activations import VARIABLE_VALUE, Activation, Lost, Place, load
+from stopline_gdb.frames.activations import Activation, Storage, load
 from stopline_gdb.frames.dwarf import Description
 from stopline_gdb.frames.procedures import argument_in_caller, may_see_caller, procedure_of
+from stopline_gdb.frames.terms import Lost, parts_of, variable_in
 
 REFERENCES = (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF)
 _REMEDY = "Look at it in the caller, or compile with -O0."
@@ -67,7 +68,7 @@ class Shape(NamedTuple):
             return value_at(self.address, kind)
         if math.prod(map(len, offsets)) > _MOST_COPIED:
             raise ValueError(f"{self.name} is too large to be shown here. Name an element, or use `array`.")
-        places = (Place(self.address + sum(one)) for one in itertools.product(*reversed(offsets)))
+        places = (Storage(self.address + sum(one)) for one in itertools.product(*reversed(offsets)))
         return gdb.Value(b"".join(load(one, self.kind.sizeof) for one in places), kind)
 
 
@@ -81,18 +82,18 @@ class ArrayVariable:
     def type_text(self) -> str:
         return f"{self.kind} ({','.join(':' * len(self._array['dimensions']))})"
 
-    def _memory(self) -> Tuple[Place, int]:
+    def _memory(self) -> Tuple[Storage, int]:
         """The array or its descriptor, and the address of its data."""
-        whole = self._owner.place(self._entry["location"])
+        whole = self._owner.storage(self._entry["location"])
         for _ in range(self._array["pointers"]):
-            whole = Place(int.from_bytes(load(whole, 8), "little"))
+            whole = Storage(int.from_bytes(load(whole, 8), "little"))
         data = self._array["data"]
         address = self._owner.number(data, whole) if data and whole.address != 0 else whole.address
         if address is None:
             raise Lost()
         return whole, address
 
-    def _is_complete(self, whole: Place) -> bool:
+    def _is_complete(self, whole: Storage) -> bool:
         """The compiler omits the stores to those fields of a descriptor that no code reads. No code reads these two."""
         return not (self._optimised and self._array["data"] and whole.address) or (
             int.from_bytes(load(whole, 8, _ELEMENT_BYTES), "little") == self.kind.sizeof
@@ -112,23 +113,24 @@ class ArrayVariable:
         finally:
             _seeking.remove(self._entry["id"])
 
-    def _bound(self, whole: Optional[Place], number: int, side: int) -> Optional[int]:
-        program = self._array["dimensions"][number][("lower", "upper")[side]]
-        if program is None and side == 0:
+    def _bound(self, whole: Optional[Storage], number: int, side: int) -> Optional[int]:
+        term = self._array["dimensions"][number][("lower", "upper")[side]]
+        if term is None and side == 0:
             return 1
         with contextlib.suppress(Lost):
-            return self._owner.number(program, whole)
+            return self._owner.number(term, whole)
         with contextlib.suppress(Lost):
             # Other procedures can set the bounds of a pointer, and of an allocatable that they are given.
             is_own = not self._entry["argument"] and (whole is None or whole.address is None)
             if not self._array["pointer"] and (is_own or not self._array["allocatable"]):
                 bound = self._declared(number, side)
-                if program and len(program) == 1 and program[0][0] == VARIABLE_VALUE:
-                    self._owner.known[program[0][1]] = bound
+                variable = variable_in(term)
+                if variable is not None:
+                    self._owner.known[variable] = bound
                 return bound
         return None
 
-    def _dimensions(self, whole: Optional[Place]) -> List[Dimension]:
+    def _dimensions(self, whole: Optional[Storage]) -> List[Dimension]:
         dimensions, packed = [], self.kind.sizeof
         for number, entry in enumerate(self._array["dimensions"]):
             lower, upper, stride = self._bound(whole, number, 0), self._bound(whole, number, 1), packed
@@ -197,8 +199,8 @@ class ArrayVariable:
 
     def value(self, for_section: bool) -> Any:
         """gdb reads a sound descriptor itself, which keeps the functions allocated() and associated()."""
-        programs = [program for one in self._array["dimensions"] for program in one.values() if program]
-        needs_frame = any(code == VARIABLE_VALUE for program in programs for code, _ in program)
+        terms = [term for one in self._array["dimensions"] for term in one.values() if term]
+        needs_frame = any(variable_in(part) for term in terms for part in parts_of(term))
         with contextlib.suppress(Lost):
             whole, address = self._memory()
             if self._array["data"] and not self._array["pointers"] and whole.address and not needs_frame:

@@ -4,6 +4,8 @@ from typing import Any, Callable, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.scopes import respelled
+from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import masked
 
 
@@ -11,6 +13,10 @@ class Reader(NamedTuple):
     """Reads the selected frame. Bounds and subscripts are expressions, so the evaluation passes itself to its parts."""
     evaluate: Callable[[str], Any]
     frame_locals: Callable[[], Any]
+
+
+class NoArray(ValueError):
+    """The value is something else."""
 
 
 class Axis(NamedTuple):
@@ -65,6 +71,13 @@ def address_of(value: Any) -> int:
     return int(value.address)
 
 
+def member_of(kind: Any, name: str) -> Tuple[int, Any]:
+    for field in kind.fields():
+        if field.name == name and not field.bitsize:
+            return field.bitpos // 8, field.type.strip_typedefs()
+    raise ValueError(f"{kind} has no member {name}.")
+
+
 def _local_shape(reader: Reader, array: Any, group: Optional[str]) -> Shape:
     subscripts = [":"] * len(array.dimensions) if group is None else split(group, ",")
     if len(subscripts) != len(array.dimensions):
@@ -77,15 +90,16 @@ def _local_shape(reader: Reader, array: Any, group: Optional[str]) -> Shape:
 
 def fortran_slice(reader: Reader, text: str) -> Shape:
     base, group = last_group(text, "()")
-    own = reader.frame_locals().replaced_array(base.lower())
+    own = reader.frame_locals().replaced_array(respelled(Viewpoint.of_frame(), base).lower())
     if own is not None:
         return _local_shape(reader, own.shape(), group)
     value = reader.evaluate(base)
     if value.type.code == gdb.TYPE_CODE_PTR:
         value = value.dereference()
-    kind, address = value.type.strip_typedefs(), address_of(value)
+    kind = value.type.strip_typedefs()
     if kind.code != gdb.TYPE_CODE_ARRAY:
-        raise ValueError(f"{base} is not an array.")
+        raise NoArray(f"{base} is not an array.")
+    address = address_of(value)
     if address == 0:
         raise ValueError(f"{base} is not allocated.")
     declared = str(kind).rsplit("(", 1)[1].split(",")

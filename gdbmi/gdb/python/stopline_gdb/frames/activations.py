@@ -1,50 +1,26 @@
-"""Evaluates DWARF expressions in a frame. Unlike gdb, it finds the arguments of an OpenMP region at its start, and the
+"""Evaluates locations in a frame. Unlike gdb, it finds the arguments of an OpenMP region at its start, and the
 array bounds that belong to the procedure around it."""
 import contextlib
-import operator
 import re
 from typing import Any, Dict, Iterator, List, NamedTuple, Optional
 
 import gdb  # type: ignore
 
 from stopline_gdb.frames.dwarf import Description, code_of, frame_at
+from stopline_gdb.frames.terms import Lost, Term, interpret, variable_in
 from stopline_gdb.machine.processor import DWARF_ARGUMENTS, DWARF_REGISTERS
 
-Program = List[List[int]]  # the code and the operand of each operation
-
-(_ADDR, _DEREF, _CONST1U, _CONSTS, _DUP, _DROP, _OVER, _PICK, _SWAP, _ROT, _PLUS_UCONST, _BRA, _SKIP, _LIT0, _REG0,
- _BREG0, _FBREG, _PIECE, _DEREF_SIZE, _OBJECT, _CFA, _STACK_VALUE, ENTRY_VALUE, VARIABLE_VALUE) = (
-    0x03, 0x06, 0x08, 0x11, 0x12, 0x13, 0x14, 0x15, 0x16, 0x17, 0x23, 0x28, 0x2f, 0x30, 0x50,
-    0x70, 0x91, 0x93, 0x94, 0x97, 0x9c, 0x9f, 0xa3, 0xfd)
 _WORD = 1 << 64
-_UNARY: Dict[int, Any] = {0x19: abs, 0x1f: operator.neg, 0x20: operator.invert}
-_BINARY: Dict[int, Any] = {
-    0x1a: operator.and_, 0x1c: operator.sub, 0x1e: operator.mul, 0x21: operator.or_, 0x22: operator.add,
-    0x24: lambda a, b: a << b % 64, 0x25: lambda a, b: a % _WORD >> b % 64, 0x26: lambda a, b: a >> b % 64,
-    0x27: operator.xor, 0x29: operator.eq, 0x2a: operator.ge, 0x2b: operator.gt, 0x2c: operator.le, 0x2d: operator.lt,
-    0x2e: operator.ne}
 _IN_PIECES = -1 << 62  # stands for the address of an object that has none
-_MOST_STEPS, _MOST_FRAMES = 1000, 64
+_MOST_FRAMES = 64
 
 
-class Lost(ValueError):
-    """The compiler has kept no trace of a value here."""
-
-
-class Place(NamedTuple):
+class Storage(NamedTuple):
     address: Optional[int]
     pieces: List[Optional[int]] = []  # the bytes of an object that is not in memory; None where one is lost
 
 
-def _signed(number: int) -> int:
-    return (number + _WORD // 2) % _WORD - _WORD // 2
-
-
-def _bytes_of(number: int) -> List[Optional[int]]:
-    return list((number % _WORD).to_bytes(8, "little"))
-
-
-def load(place: Place, size: int, offset: int = 0) -> bytes:
+def load(place: Storage, size: int, offset: int = 0) -> bytes:
     if place.address is not None:
         try:
             return bytes(gdb.selected_inferior().read_memory((place.address + offset) % _WORD, size))
@@ -90,7 +66,7 @@ class Activation:
     @property
     def description(self) -> Description:
         found = frame_at(self.code) if self._is_real else None
-        return found or {"symbol": "", "entry": 0, "base": None, "variables": [], "call": None}
+        return found or {"symbol": "", "entry": 0, "variables": [], "call": None}
 
     @property
     def is_region(self) -> bool:
@@ -131,7 +107,7 @@ class Activation:
     def _argument(self, register: int) -> int:
         """Of the call that is under way."""
         for location, value in self.description["call"]["arguments"] if self.description["call"] else ():
-            if location == [[_REG0 + register, 0]]:
+            if [(term["kind"], term["bits"]) for _, _, term in location["pieces"]] == [("register", register)]:
                 return self.number(value)
         raise Lost()
 
@@ -182,80 +158,39 @@ class Activation:
             if host is None:
                 raise Lost()
             return host._variable_value(identity)
-        if variable["constant"]:
-            return self.number(variable["constant"])
-        return int.from_bytes(load(self.place(variable["location"]), variable["bytes"] or 8), "little", signed=True)
+        return int.from_bytes(load(self.storage(variable["location"]), variable["bytes"] or 8), "little", signed=True)
 
-    def _pushed(self, code: int, operand: int, whole: Optional[Place]) -> int:
-        """The result of an operation that takes nothing from the stack."""
-        if code == _ADDR or _CONST1U <= code <= _CONSTS:
-            return operand
-        if _LIT0 <= code < _REG0:
-            return code - _LIT0
-        if _BREG0 <= code < _BREG0 + 32:
-            return self._register(code - _BREG0) + operand
-        if code == _FBREG:
-            return self.number(self.description["base"]) + operand
-        if code == _CFA and self._cfa is not None:
+    def _read(self, term: Term, whole: Optional[Storage]) -> int:
+        kind, operands, variable = term["kind"], term["operands"], variable_in(term)
+        if kind == "register":
+            return self._register(term["bits"])
+        if kind == "load":
+            address = self.number(operands[0], whole)
+            if whole is not None and 0 <= address - _IN_PIECES < len(whole.pieces):
+                return int.from_bytes(load(whole, term["bytes"], address - _IN_PIECES), "little")
+            return int.from_bytes(load(Storage(address), term["bytes"]), "little")
+        if kind == "entry" and operands[0]["kind"] == "register":
+            return self._entry_value(operands[0]["bits"])
+        if variable is not None:
+            return self._variable_value(variable)
+        if (kind, term["text"]) == ("input", "frame") and self._cfa is not None:
             return self._cfa
-        if code == _OBJECT and whole is not None:
+        if (kind, term["text"]) == ("input", "object") and whole is not None:
             return _IN_PIECES if whole.address is None else whole.address
-        if code == ENTRY_VALUE:
-            return self._entry_value(operand)
-        if code == VARIABLE_VALUE:
-            return self._variable_value(operand)
         raise Lost()
 
-    def _piece(self, program: Program, whole: Optional[Place]) -> Place:
-        stack: List[int] = []
-        position = 0
-        for _ in range(_MOST_STEPS):
-            if position >= len(program):
-                return Place(stack[-1] % _WORD)
-            code, operand = program[position]
-            position += 1
-            if _REG0 <= code < _BREG0 or code == _STACK_VALUE:
-                return Place(None, _bytes_of(stack[-1] if code == _STACK_VALUE else self._register(code - _REG0)))
-            if code in (_DEREF, _DEREF_SIZE):
-                size, offset = operand if code == _DEREF_SIZE else 8, stack[-1] - _IN_PIECES
-                is_piece = whole is not None and 0 <= offset < len(whole.pieces)
-                data = load(whole, size, offset) if whole and is_piece else load(Place(stack[-1]), size)
-                stack[-1] = int.from_bytes(data, "little")
-            elif code in _BINARY:
-                stack[-2:] = [int(_BINARY[code](stack[-2], stack[-1]))]
-            elif code in _UNARY or code == _PLUS_UCONST:
-                stack[-1] = _UNARY[code](stack[-1]) if code in _UNARY else stack[-1] + operand
-            elif code in (_DUP, _OVER, _PICK):
-                stack.append(stack[-1 - {_DUP: 0, _OVER: 1, _PICK: operand}[code]])
-            elif code in (_SWAP, _ROT):
-                stack.insert(-1 if code == _SWAP else -2, stack.pop())
-            elif code in (_DROP, _BRA, _SKIP):
-                position = operand if code == _SKIP or (stack.pop() != 0 and code == _BRA) else position
-            else:
-                stack.append(self._pushed(code, operand, whole))
-            stack[-1:] = map(_signed, stack[-1:])
-        raise Lost()
-
-    def place(self, program: Optional[Program], whole: Optional[Place] = None) -> Place:
-        """`whole` is the object whose type has the expression."""
-        if not program:
+    def number(self, term: Optional[Term], whole: Optional[Storage] = None) -> int:
+        """`whole` is the object whose type has the term."""
+        if term is None:
             raise Lost()
-        ends = [position for position, (code, _) in enumerate(program) if code == _PIECE]
-        if not ends:
-            try:
-                return self._piece(program, whole)
-            except IndexError as error:
-                raise Lost() from error
-        pieces: List[Optional[int]] = []
-        for before, end in zip([-1, *ends], ends):
-            own = [[code, operand - before - 1 if code in (_BRA, _SKIP) else operand]
-                   for code, operand in program[before + 1:end]]
-            try:
-                pieces += load(self.place(own, whole), program[end][1])
-            except Lost:
-                pieces += [None] * program[end][1]
-        return Place(None, pieces)
+        return interpret(term, lambda part: self._read(part, whole))
 
-    def number(self, program: Optional[Program], whole: Optional[Place] = None) -> int:
-        result = self.place(program, whole)
-        return _signed(int.from_bytes(load(result, 8), "little") if result.address is None else result.address)
+    def storage(self, location: Description) -> Storage:
+        if not location["pieces"]:
+            return Storage(self.number(location["address"]) % _WORD)
+        known: List[Optional[int]] = []
+        for offset, size, term in location["pieces"]:
+            known += [None] * (offset + size - len(known))
+            with contextlib.suppress(Lost):
+                known[offset:] = (self.number(term) % _WORD).to_bytes(8, "little")[:size]
+        return Storage(None, known)

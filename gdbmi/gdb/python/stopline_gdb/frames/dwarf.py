@@ -1,8 +1,8 @@
-"""Debug information that gdb hides from Python. The seeker reads it; see gdbmi/debuginfo/code_description.h."""
+"""Debug information that gdb hides from Python. The seeker reads it; see replay/seeker/description."""
 import functools
 import json
 import re
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, List, Optional, Tuple
 
 import gdb  # type: ignore
 
@@ -48,11 +48,16 @@ gdb.events.clear_objfiles.connect(_forget)
 
 
 def frame_at(address: int) -> Optional[Description]:
-    return _ask(address)  # type: ignore
+    return _ask(address, "frame")  # type: ignore
 
 
 def functions_named(address: int, name: str, owner: str) -> List[Description]:
-    return _ask(address, name, owner) or []
+    return _ask(address, "functions", name, owner) or []
+
+
+def about_line(question: str, line: Tuple[int, str, int, int], *words: str) -> Any:
+    """`line` has an address, and then SOURCE, CALL-LINE and LINE of description/questions.h."""
+    return _ask(line[0], question, *map(str, line[1:]), *words)
 
 
 def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:

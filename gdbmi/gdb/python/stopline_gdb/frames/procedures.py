@@ -6,15 +6,11 @@ from typing import Any, Iterator, Optional
 
 import gdb  # type: ignore
 
-from stopline_gdb.frames.activations import Activation, Lost
+from stopline_gdb.frames.activations import Activation
+from stopline_gdb.frames.terms import Lost
+from stopline_gdb.frames.viewpoint import function_block
 from stopline_gdb.source.declarations import Procedure, actual_argument
 from stopline_gdb.source.files import source_file
-
-
-def function_block(block: Any) -> Any:
-    while block is not None and block.function is None:
-        block = block.superblock
-    return block
 
 
 def block_of(frame: Any) -> Any:

@@ -9,6 +9,7 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.evaluation import qualify
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, is_plain_store, register, thread_pointer
+from stopline_gdb.searches.libraries import load_described_libraries
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
 from stopline_gdb.stops import breakpoints
@@ -155,6 +156,7 @@ def last_hit(totals: List[List[int]], *entries: Any) -> int:
         library = gdb.solib_name(address)
         if size or library:  # the program's frame may lie beyond any library
             gdb.execute("sharedlibrary", to_string=True)
+    load_described_libraries()
     for command in ("handle SIGSYS nostop noprint pass", "handle SIGSTOP nostop noprint nopass", "set language c"):
         gdb.execute(command, to_string=True)
     for (address, size), own in rules.items():

@@ -7,13 +7,14 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions import evaluation
 from stopline_gdb.machine.processor import thread_pointer
+from stopline_gdb.searches.libraries import load_described_libraries
 
 # The numbers of seek::VisitValue::Kind.
 _MISSING, _SIGNED, _UNSIGNED, _FLOAT, _DOUBLE, _TEXT = range(6)
 _INTEGERS = (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_ENUM, gdb.TYPE_CODE_PTR)
 # These are faults of the expression, not of one visit.
-_FATAL = re.compile(r"No symbol|syntax error|no member|Cannot evaluate function|Couldn't find method|Invalid|"
-                    r"Could not find operator|unknown return type|not a number|[Ww]rong number")
+_FATAL = re.compile(r"No symbol|ambiguous|syntax error|no member|Cannot evaluate function|Couldn't find method|"
+                    r"Invalid|Could not find operator|unknown return type|not a number|[Ww]rong number")
 _LONGEST_TEXT = 200
 
 
@@ -76,6 +77,7 @@ def evaluate(path: str, total: int, until_true: bool, *addresses: int) -> int:
         visits = _Visits(file.read(), total, until_true)
     if any(gdb.solib_name(address) for address in addresses):
         gdb.execute("sharedlibrary", to_string=True)
+    load_described_libraries()
     for command in ("handle SIGSYS nostop noprint pass", "handle SIGSTOP nostop noprint nopass",
                     "set unwindonsignal on", "set language c"):
         gdb.execute(command, to_string=True)

@@ -5,7 +5,8 @@ from typing import Any, Dict, List, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
+from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment
+from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.machine.processor import RED_ZONE, argument, place_of_argument
 
 # An element of the array viewer, in any language.
@@ -118,7 +119,8 @@ def _field(match: Any) -> str:
     if match[1] is None:
         return str(match[0][0])
     try:
-        return str(evaluate(match[1]))
+        doubt = doubts(match[1]).get(match[1])
+        return str(evaluate(match[1])) + (f" <{doubt}>" if doubt else "")
     except (gdb.error, ValueError) as error:
         return f"<{error}>"
 
@@ -190,4 +192,4 @@ def locate(expression: str) -> Dict[str, Any]:
     caller = frame.older()
     local = caller and int(frame.read_register("sp")) - RED_ZONE <= address < int(caller.read_register("sp"))
     return {"memory": f"*({name or 'unsigned char'}*){address:#x}" + (f"@{count}" if count > 1 else ""),
-            "bytes": kind.sizeof, "address": address, "local": bool(local) and expression.isidentifier()}
+            "bytes": kind.sizeof, "address": address, "local": bool(local) and qualify(expression).isidentifier()}

@@ -10,6 +10,8 @@ from typing import Any, Dict, Iterator, List, Tuple
 
 import gdb  # type: ignore
 from stopline_gdb.frames.dwarf import pieces_in_do_loops
+from stopline_gdb.frames.statement_order import doubt_at, stops_for
+from stopline_gdb.frames.viewpoint import is_optimised
 from stopline_gdb.machine.processor import may_leave, target_of_branch
 from stopline_gdb.source.files import source_file
 
@@ -17,6 +19,7 @@ _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
 _DO_STATEMENT = re.compile(r"[\s\d]*(\w+\s*:\s*)?do(\s+\w|\d+\s|$)")
 _LONGEST_LOOP = 4096  # bytes
+_MOST_EXAMINED = 4  # copies of a line
 
 
 def _rows(file: str, line: int) -> Dict[int, bool]:
@@ -122,7 +125,21 @@ def _doubt(places: List[Any], in_loop: bool) -> List[str]:
     return []
 
 
-def missed(location: str) -> Dict[str, Any]:
+def _after_calls(places: List[Any], addresses: List[int]) -> List[int]:
+    if not places or not _OPTIMISED_FORTRAN.match(places[0].symtab.producer or ""):
+        return addresses
+    return list(dict.fromkeys(stop for one in addresses for stop in stops_for(one, places[0].symtab, places[0].line)))
+
+
+def _doubt_about(condition: str, places: List[Any], stops: List[int]) -> List[str]:
+    for address in stops[:_MOST_EXAMINED] if condition and places and is_optimised(places[0].symtab) else ():
+        doubt = doubt_at(address, places[0].symtab, places[0].line, condition)
+        if doubt:
+            return [doubt, "Test other variables, choose a later line, or compile the file with -O0."]
+    return []
+
+
+def missed(location: str, condition: str = "") -> Dict[str, Any]:
     """An address in each further loop that executes a line. `instead`: they replace gdb's own places."""
     name, _, number = location.rpartition(":")
     line = int(number)
@@ -142,6 +159,7 @@ def missed(location: str) -> Dict[str, Any]:
             known.append(row)
     inside = [entry for entries, rows in pieces if not set(known) & set(rows) for entry in entries]
     kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
-    instead = kept != known
-    return {"addresses": (kept if instead else known[len(places):]) + inside, "instead": instead,
-            "doubt": _doubt(places, bool(pieces))}
+    stops = _after_calls(places, kept + inside)
+    instead = stops[:len(known)] != known
+    return {"addresses": stops if instead else stops[len(places):], "instead": instead,
+            "doubt": _doubt(places, bool(pieces)) or _doubt_about(condition, places, stops)}

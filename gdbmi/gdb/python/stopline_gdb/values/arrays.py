@@ -6,7 +6,7 @@ from typing import Any, Dict, List, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
-from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, select, split
+from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, member_of, select, split
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.source.statements import masked
 
@@ -135,13 +135,6 @@ def _element(kind: Any) -> str:
     raise ValueError(f"Elements of type {kind} cannot be shown. Of a structure, select a member: p[0:n].x or p(:)%x.")
 
 
-def _member(kind: Any, name: str) -> Tuple[int, Any]:
-    for field in kind.fields():
-        if field.name == name and not field.bitsize:
-            return field.bitpos // 8, field.type.strip_typedefs()
-    raise ValueError(f"{kind} has no member {name}.")
-
-
 def local_process() -> Dict[str, Any]:
     """Lets a debugger in the same pid namespace read the memory directly."""
     if "native" not in gdb.execute("maintenance print target-stack", to_string=True):
@@ -159,7 +152,7 @@ def describe(text: str) -> Dict[str, Any]:
     if not axes:
         raise ValueError(f"{text} is not an array.")
     for name in re.findall(r"\w+", member[2]) if member else ():
-        offset, kind = _member(kind, name.lower() if fortran else name)
+        offset, kind = member_of(kind, name.lower() if fortran else name)
         blocks = [block + offset for block in blocks]
     if not fortran:
         axes.reverse()

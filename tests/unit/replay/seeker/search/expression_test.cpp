@@ -30,7 +30,8 @@ TEST(ExpressionSyntax, FollowsThePrecedenceOfC) {
     EXPECT_EQ(prefixForm(parse("a - b - c * -d % 2", false)), "(- (- a b) (% (* c (- d)) 2))");
     EXPECT_EQ(prefixForm(parse("!a == b < c || d && e", false)), "(|| (== (! a) (< b c)) (&& d e))");
     EXPECT_EQ(prefixForm(parse("*p->next[i+1].X", false)), "(* (.X ([] (.next p) (+ i 1))))");
-    EXPECT_EQ(prefixForm(parse("std::abs(v.at(2))>.5e1", false)), "(> (call abs (call (.at v) 2)) 5.000000)");
+    EXPECT_EQ(prefixForm(parse("std::abs(v.at(2))>.5e1", false)),
+              "(> (call std::abs (call (.at v) 2)) 5.000000)");
 }
 
 TEST(ExpressionSyntax, FollowsThePrecedenceOfFortran) {
@@ -39,9 +40,14 @@ TEST(ExpressionSyntax, FollowsThePrecedenceOfFortran) {
               "(&& (! (!= (call (.u p) i 1) 1.000000)) (== 1 n))");
 }
 
+TEST(ExpressionSyntax, ReadsScopesAndRanges) {
+    EXPECT_EQ(prefixForm(parse("::a::b + c", false)), "(+ ::a::b c)");
+    EXPECT_EQ(prefixForm(parse("M::u(1:m::n:3, i::2)", true)), "(call m::u (: 1 m::n 3) (: i  2))");
+}
+
 TEST(ExpressionSyntax, LeavesOtherSyntaxToGdb) {
     for (const char* text : {"", "a = 1", "a++", "--a", "a << 2", "a & 1", "(double) a", "010", "0x10",
-                             "1.5f", "a::b", "a ? b : c", "f(a b)", "a[1", "99999999999999999999", "$rax"}) {
+                             "1.5f", "a::", "a ? b : c", "f(a b)", "a[1", "99999999999999999999", "$rax"}) {
         EXPECT_THROW(std::ignore = parse(text, false), Unsupported) << text;
     }
 }

@@ -1,0 +1,40 @@
+"""The effects of an optimiser on the stop at a line. See replay/seeker/expression/statement_order.h."""
+import re
+from typing import Any, Dict, List
+
+import gdb  # type: ignore
+
+from stopline_gdb.frames.dwarf import about_line
+from stopline_gdb.frames.viewpoint import Viewpoint
+from stopline_gdb.source.statements import assigns
+
+_READS_NO_ELEMENT = re.compile(r"^\s*(?:&|(?:sizeof|[lu]bound)\b)|\._M_|\.size\(\)$")
+
+
+def _code_file(symtab: Any) -> str:
+    return str((symtab.objfile.owner or symtab.objfile).filename)
+
+
+def stops_for(address: int, symtab: Any, line: int) -> List[int]:
+    """Moves an address of a line after the calls of the preceding statements."""
+    return about_line("stops", (address, symtab.filename, 0, line), _code_file(symtab)) or [address]
+
+
+def doubt_at(address: int, symtab: Any, line: int, condition: str) -> str:
+    """Why a breakpoint's condition may read a wrong value. Usually it is empty."""
+    return "".join(about_line("stores", (address, symtab.filename, 0, line), _code_file(symtab), condition) or [])
+
+
+def _variables(block: Any) -> List[str]:
+    return [one.name for one in block] + ([] if block.function else _variables(block.superblock))
+
+
+def doubts(*expressions: str) -> Dict[str, str]:
+    """Why some of them may not have their values in the selected frame. The default is all of its variables."""
+    view = Viewpoint.of_frame()
+    if view is None or not view.may_be_optimised or view.key[0] != gdb.selected_frame().pc():
+        return {}
+    asked = [one for one in expressions or _variables(view.block)
+             if not _READS_NO_ELEMENT.search(one) and not assigns(one, view.fortran)]
+    found = about_line("stores", view.key, _code_file(view.symtab), *asked) if asked else None
+    return {text: doubt for text, doubt in zip(asked, found or []) if doubt}

@@ -1,0 +1,53 @@
+"""The line from which names are looked up."""
+import contextlib
+import re
+from typing import Any, Optional
+
+import gdb  # type: ignore
+
+from stopline_gdb.frames.dwarf import code_of
+
+
+def function_block(block: Any) -> Any:
+    while block is not None and block.function is None:
+        block = block.superblock
+    return block
+
+
+def is_optimised(symtab: Any) -> bool:
+    """Only GCC records its options."""
+    return re.findall(r" -O(\S*)", symtab.producer or "")[-1:] not in ([], ["0"])
+
+
+class Viewpoint:
+    def __init__(self, address: int, block: Any, position: Any) -> None:
+        function, line = function_block(block).function, position.line
+        self.block, self.line, self.function_line, self.symtab = block, line, function.line, function.symtab
+        # gdb gives an inlined function the line of its call, and an OpenMP region none.
+        self.key = (address, position.symtab.filename if position.symtab else "", function.line or -1, line)
+        self.may_be_optimised = is_optimised(self.symtab) or not (self.symtab.producer or "").startswith("GNU")
+        self.fortran = bool(re.search(r"(?i)fortran|flang", self.symtab.producer or "")
+                            or re.search(r"(?i)\.f(or|\d\d)?$", self.symtab.filename))
+
+    def __hash__(self) -> int:
+        return hash(self.key)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Viewpoint) and self.key == other.key
+
+    @staticmethod
+    def of_frame() -> Optional["Viewpoint"]:
+        """None without a frame, or without debug information."""
+        with contextlib.suppress(RuntimeError):
+            frame = gdb.selected_frame()
+            if function_block(frame.block()) is not None:
+                return Viewpoint(code_of(frame), frame.block(), frame.find_sal())
+        return None
+
+    @staticmethod
+    def of_address(address: int) -> Optional["Viewpoint"]:
+        with contextlib.suppress(RuntimeError):
+            block = gdb.block_for_pc(address)
+            if function_block(block) is not None:
+                return Viewpoint(address, block, gdb.find_pc_line(address))
+        return None

@@ -1,0 +1,48 @@
+#include "gdbmi/gdb/user_expressions.h"
+
+#include "gdbmi/gdb/resume_gate.h"
+
+#include <QPointer>
+#include <QRegularExpression>
+
+namespace stopline::mi {
+
+void rewriteText(GdbSession& gdb, Scope scope, const char* helper, const QStringList& arguments,
+                 const GdbSession::Handler<QString>& handler) {
+    const QPointer gate(&ResumeGate::of(gdb));
+    gate->hold();
+    callHelper(gdb, scope, helper, QJsonArray::fromStringList(arguments),
+               [=](const Result<QJsonValue>& found) {
+                   if (found) {
+                       handler(found.value().toString());
+                   } else {
+                       const ErrorCode code = found.error().code;
+                       const bool isUnasked =
+                           gate && (code == ErrorCode::Unavailable || code == ErrorCode::NotStopped);
+                       handler(isUnasked ? Result<QString>(arguments.last()) : found.error());
+                   }
+                   if (gate) {
+                       gate->release();
+                   }
+               });
+}
+
+void insertWithCondition(GdbSession& gdb, const QString& location, const QString& condition,
+                         const GdbSession::Handler<Breakpoint>& handler) {
+    const auto insert = [=, &gdb](const Result<QString>& text) {
+        text ? gdb.insertBreakpoint(location, text.value(), false, handler) : handler(text.error());
+    };
+    condition.isEmpty() || condition.startsWith(u"$_stopline_")
+        ? insert(condition)
+        : rewriteText(gdb, {}, "rewriting.prepare", {location, condition}, insert);
+}
+
+void qualifyCommand(GdbSession& gdb, Scope scope, const QString& command,
+                    const GdbSession::Handler<QString>& handler) {
+    static const QRegularExpression evaluates(
+        QStringLiteral(R"(^\s*(p|print|printf|output|x|call|set|whatis|ptype|thread)\b)"));
+    command.contains(evaluates) ? rewriteText(gdb, scope, "commands.qualified", {command}, handler)
+                                : handler(command);
+}
+
+} // namespace stopline::mi

@@ -1,0 +1,25 @@
+// The command lines with which gdb's helpers ask the seeker. The answers are JSON.
+#pragma once
+
+#include <cstdio>
+#include <string>
+#include <vector>
+
+namespace stopline::description {
+
+/// The words are FILE BUILD-ID TEXT ADDRESS as in LoadedCode, and then one of these:
+///   frame
+///   functions NAME OWNER
+///   steps DEPTH LINE
+///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
+///   stops SOURCE CALL-LINE LINE CODE-FILE
+///   stores SOURCE CALL-LINE LINE CODE-FILE EXPRESSION...
+/// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().
+[[nodiscard]] std::string answerQuestion(const std::vector<std::string>& words);
+
+/// Computes a Fortran expression such as maxval(abs(a0 - a1)), for which gdb has no functions. The first word
+/// is the expression. Each further one describes an operand in `memory`: NAME IS-REAL BYTES OFFSET, and
+/// EXTENT STRIDE for each dimension.
+[[nodiscard]] std::string reduceArrays(const std::vector<std::string>& words, std::FILE* memory);
+
+} // namespace stopline::description

@@ -1,0 +1,21 @@
+// The variables that a statement's text names and assigns to.
+#pragma once
+
+#include "gdbmi/source/source_file.h"
+
+#include <set>
+
+namespace stopline::expression {
+
+struct AssignedName {
+    std::string variable = {}; ///< p in p->cells[i].mass
+    std::string part = {};     ///< mass there, or else the variable
+    bool indirect = false;     ///< through a subscript or a pointer
+    bool declares = false;     ///< it is the initialisation of a new variable
+};
+
+/// Without the counters of loops. Fortran's names are in lower case, as for the next function.
+[[nodiscard]] std::vector<AssignedName> assignedBy(const source::Statement& statement);
+[[nodiscard]] std::set<std::string> namesIn(const source::Statement& statement);
+
+} // namespace stopline::expression

@@ -1,0 +1,122 @@
+"""Names that gdb's own lookup gets wrong, Fortran's reductions, and stops at optimised lines."""
+import json
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import MPI, NO_RERUN, Case, job  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+LINES = {mark: f"{path.name}:{number}" for path in SOURCES.iterdir()
+         for number, line in enumerate(path.read_text().splitlines(), 1)
+         for mark in re.findall(r"[*!] ([A-Z]+)(?: \*/)?$", line)}
+
+
+def answer(reply):
+    """The values of rank 0, or the error."""
+    data = reply["data"]
+    found = data.get("visits", [{}])[0].get("values") or data.get("values") or data.get("answers")
+    if found:
+        return " ".join(one.get("value", one.get("error")).strip() for one in found)
+    return reply["error"]["message"] if "error" in reply else "\n".join(reply["text"])
+
+
+class Tests(Case):
+    maxDiff = None
+
+    def build(self, compiler, words):
+        shutil.copytree(SOURCES, self.folder, dirs_exist_ok=True)
+        subprocess.run([shutil.which(f"{compiler}.{MPI}") or compiler, "-g", *words.split()], cwd=self.folder,
+                       check=True, timeout=120)
+
+    def check(self, *steps, ranks=1):
+        """A step is some verbs, or a verb with its answer. @MARK is a line."""
+        verbs = "; ".join(step if isinstance(step, str) else f"-{step[0]}" for step in steps)
+        output = self.script(re.sub(r"@([A-Z]+)", lambda mark: LINES[mark[1]], verbs), "--json", *NO_RERUN,
+                             *job("./a.out", ranks=ranks))
+        replies = zip(verbs.split("; "), map(json.loads, re.findall("^{.*", output, re.M)))
+        self.assertEqual([(verb[1:], answer(reply)) for verb, reply in replies if verb[0] == "-"],
+                         [step for step in steps if not isinstance(step, str)])
+        return output
+
+    def check_modules(self):
+        self.check("break @ADVANCE if step == 2; run; wait",
+                   ("print step", "2"), (r'printf "%d %d\n", step, n', "2 100"), ("whatis dt", "type = real(kind=8)"),
+                   ("across n", "100"), ("print timers::n", "11"),
+                   ("print twice", "twice is ambiguous. Write state::twice or timers::twice."),
+                   "condition 1 dt > 0; continue; wait", ("print step", "3"),
+                   "condition 1 n == 100 .and. step == 1; reverse-continue", ("print step", "1"),
+                   "present; delete all; set var n = 5", ("print state::n", "5"), ("print timers::n", "13"))
+
+    def test_modules(self):
+        self.build("mpifort", "state.f90 solver.f90")
+        self.check_modules()
+
+    def test_module_in_a_library(self):
+        self.build("mpifort", "-shared -fPIC state.f90 -o libstate.so")
+        self.build("mpifort", f"solver.f90 {self.folder}/libstate.so")
+        self.check_modules()
+        self.check("run; wait exited", ("values n + step at @ADVANCE", "101 102 103"))
+
+    def test_private_name_without_its_source(self):
+        self.build("mpifort", "state.f90 solver.f90")
+        self.check("run; wait exited", ("values n at @ADVANCE", "100 100 100"))
+        (self.folder / "solver.f90").unlink()
+        self.check("break @ADVANCE; run; wait", ("print step", "1"),
+                   ("print n", "n is ambiguous. Write state::n or timers::n."))
+
+    def test_function_in_a_condition(self):
+        self.build("mpifort", "state.f90 solver.f90")
+        output = self.script(f"start; wait; -break {LINES['ADVANCE']} if time > 2", *job("./a.out", ranks=1))
+        self.assertIn('No symbol "time" is a variable at this line. Only a function has that name.', output)
+
+    def test_reductions(self):
+        self.build("mpifort", "state.f90 solver.f90")
+        results = {"sum(u)": "-15", "maxval(abs(u))": "20", "minval(u(:,1))": "1", "sum(u(0:2:2,step) * dt)": "-9.5",
+                   "sum(cells%mass)": "4.25", "maxval(cells(1:2)%id) + 1": "3", "sum(u(:,1) - u(:,2))": "21",
+                   "maxval(u - minval(u))": "21", "sum(u(2:1,1))": "0"}
+        self.check("break @ADVANCE if any(u < -15); run; wait",
+                   *((f"print {text}", result) for text, result in results.items()),
+                   ("print any(isnan(u))", ".FALSE."), ("whatis sum(cells%mass)", "type = real*4"),
+                   ("print sum(never)", "never is not allocated."),
+                   ("print sum(n)", "sum(n) cannot be computed: sum() takes one array."),
+                   ("print sum(u(:,1) + u(0,:))",
+                    "sum(u(:,1) + u(0,:)) cannot be computed: the arrays differ in shape."),
+                   "delete all; continue; wait exited",
+                   *((f"values step == 2 .and. {text} == {result} at @ADVANCE", "0 1 0")
+                     for text, result in results.items()),
+                   ("values sum(u(0:step,1)) at @ADVANCE", "2 3 subscript out of bounds"))
+
+    def test_later_declaration(self):
+        self.build("mpicxx", "-DOMPI_SKIP_MPICXX hidden.cpp")
+        self.check("break @BEFORE if count == 100 && round == 2; run; wait",
+                   ("print count", "100"), ("whatis count", "type = int"), "expect not locals contains count",
+                   "expect thread apply 1 print count contains 100",
+                   "delete all; continue; wait exited",
+                   ("values count at @BEFORE", "100 100 100"), ("values count + ::count at @AFTER", "112 117 122"))
+
+    def test_pending_store(self):
+        """The structure is in registers, where gdb 13 aborts at a comparison of a member."""
+        self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX hidden.cpp")
+        doubt = "the assignment at line 24 may still be pending"
+        output = self.check("break @BEFORE if pair.second == 10; run; wait", ("across round", "2"),
+                            "delete all; break @LOOP if count > 0; continue; wait",
+                            ("across count", f"100 <{doubt}>"), ("across rounds", "3"),
+                            (r'printf "%d\n", count', f"100 <{doubt}>"), f"expect print count contains {doubt}",
+                            f"delete all; continue; wait exited; expect values count at @LOOP contains {doubt}")
+        self.assertIn(f"can miss stops: {doubt}", output)
+
+    def test_stop_after_calls(self):
+        self.build("mpifort", "-O2 stencil.f90")
+        first = "abs(total - 133.33) < 0.01"
+        self.check("break @REPORT; run; wait; focus 0", (f"across {first}", ".TRUE."),
+                   "focus all; delete all; continue; wait exited; focus 0",
+                   (f"values {first} at @REPORT", "1" + " 0" * 59), ranks=2)
+
+
+if __name__ == "__main__":
+    unittest.main()

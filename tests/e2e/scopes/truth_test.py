@@ -1,0 +1,63 @@
+"""Every command gives the values that a random program logs. SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds."""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from agreement import Agreement
+from random_c import RandomC, RandomCxx
+from random_fortran import RandomFortran
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import MPI, NO_RERUN, Case, job  # noqa: E402
+
+GENERATORS = [RandomFortran, RandomCxx, RandomFortran, RandomC]
+
+
+class Tests(Case):
+    maxDiff = None
+
+    def build(self, program, name, level, for_mpi):
+        compiler = program.COMPILERS[for_mpi]
+        compiler = shutil.which(f"{compiler}.{MPI}") or compiler
+        files = program.write(self.folder / name, for_mpi)
+        subprocess.run([compiler, "-g", level, "-w", "-fopenmp", *files, "-o", "app"],
+                       cwd=self.folder / name, check=True, timeout=120)
+        return self.folder / name / "app"
+
+    def check(self, seed, *levels):
+        self.environment.update(STOPLINE_GDB_RANKS="0", OMP_WAIT_POLICY="passive")
+        program = GENERATORS[seed % len(GENERATORS)](seed)
+        log = subprocess.check_output([self.build(program, str(seed), "-O0", False)], env=self.environment, timeout=60)
+        truth = {(int(site), program.sites[int(site)].expressions[int(index)], int(turn)): float(value)
+                 for site, index, turn, value in map(bytes.split, log.splitlines()) if int(site) >= 0}
+        for level in levels:
+            with self.subTest(seed=seed, level=level):
+                agreement = Agreement(program, truth, seed)
+                output = self.script("; ".join(step[0] for step in agreement.steps), "--json", *NO_RERUN,
+                                     *job(self.build(program, f"{seed}{level}", level, True)))
+                agreement.judge([json.loads(line) for line in re.findall("^{.*", output, re.M)])
+                print(f"seed {seed} {level}: {len(agreement.wrong)} wrong, {len(agreement.refused)} refused, "
+                      f"right {dict(agreement.right)}", flush=True)
+                faults = agreement.wrong + (agreement.refused if level == "-O0" else [])
+                self.assertEqual(len(faults), 0, "\n".join(["", *faults]))
+                self.assertGreater(agreement.right.total(), len(agreement.refused) / 2)
+
+    def test_fortran(self):
+        self.check(0, "-O0")
+
+    def test_cxx(self):
+        self.check(1, "-O2")
+
+    def test_seeds(self):
+        first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-39").split("-"))
+        for seed in range(first, last + 1):
+            self.check(seed, "-O0", "-O2")
+
+
+if __name__ == "__main__":
+    unittest.main()
