@@ -97,7 +97,7 @@ int runDap(char** argv) {
     int one = 1;
     const QCoreApplication application(one, argv);
     const Error diagram =
-        app::failure(QStringLiteral("This build of Stopline cannot draw the diagram. Build it with -DSTOPLINE_DIAGRAM=ON."));
+        stopline::failure(QStringLiteral("This build of Stopline cannot draw the diagram. Build it with -DSTOPLINE_DIAGRAM=ON."));
 #endif
     QCoreApplication::setApplicationName(QStringLiteral("stopline"));
     replay::Session owner;

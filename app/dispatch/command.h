@@ -1,7 +1,7 @@
 // The declaration of a command.
 #pragma once
 
-#include "app/dispatch/task.h"
+#include "replay/job/task.h"
 
 #include <QStringList>
 

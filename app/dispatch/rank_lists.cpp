@@ -1,8 +1,8 @@
 #include "app/dispatch/rank_lists.h"
 
-#include "app/dispatch/task.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/text.h"
+#include "replay/job/task.h"
 
 namespace stopline::app {
 

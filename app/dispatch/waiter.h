@@ -1,6 +1,6 @@
 #pragma once
 
-#include "app/dispatch/task.h"
+#include "replay/job/task.h"
 
 #include <QDeadlineTimer>
 #include <QTimer>

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/agent/protocol/wire.h"
+#include "replay/analysis/loop_finder.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
 #include "replay/session/core/core.h"
@@ -22,17 +23,17 @@ bool isGrowth(const memory::Problem& problem) {
 
 MemorySearch::MemorySearch(Core& core, RecordSystem& record, SearchOperation& search,
                            ExecutionEvidence& evidence, FindingMonitor& findings)
-    : m_ranks(core.ranks), m_recording(record.recording), m_follower(record.follower), m_search(search),
-      m_evidence(evidence), m_findings(findings) {
-    connect(&m_slice, &QTimer::timeout, this, &MemorySearch::findLoops);
+    : m_ranks(core.ranks), m_recording(record.recording), m_search(search), m_evidence(evidence),
+      m_findings(findings) {
     connect(&search, &SearchOperation::finished, this, [this] {
         if (m_searching) {
             publish();
         }
     });
     connect(&core.events, &SessionEvents::timelineReplaced, this, [this] {
-        m_searching = false;
-        m_slice.stop();
+        if (std::exchange(m_searching, false)) {
+            m_search.abort(tr("the recording has changed; search again"));
+        }
         m_results.clear();
     });
     // The findings stay true for a replay of the job, but only this job's seekers can find their accesses.
@@ -48,10 +49,10 @@ Status MemorySearch::start() {
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Replay, [this] { searchAll(); });
+    return m_search.begin(Verb::Replay, searchAll());
 }
 
-void MemorySearch::searchAll() {
+Task<Destinations> MemorySearch::searchAll() {
     m_searching = true;
     m_results.clear();
     m_asksReceivers = false;
@@ -60,52 +61,65 @@ void MemorySearch::searchAll() {
         m_results.push_back({all.emplace_back(i)});
     }
     m_findings.setMemoryFindings({});
-    askRanks(all);
+    co_await askRanks(all);
+    const std::vector<RankId> receivers = findReceivers();
+    if (!receivers.empty()) {
+        m_asksReceivers = true;
+        co_await askRanks(receivers);
+    }
+    co_await findLoops();
+    publish();
+    if (std::ranges::none_of(m_results,
+                             [](const RankMemory& rank) { return rank.summary || !rank.problems.empty(); })) {
+        co_return failure(rankSentence(RankId(0), m_results.front().error.toStdString()));
+    }
+    co_return Destinations();
 }
 
 /// Unset bytes in a message matter only if its receiver uses them.
-void MemorySearch::askReceivers() {
+std::vector<RankId> MemorySearch::findReceivers() {
     std::vector<RankId> receivers;
-    if (!std::exchange(m_asksReceivers, true)) {
-        for (const RankMemory& sender : m_results) {
-            for (const memory::Carried& sent :
-                 sender.summary ? sender.summary->sent : std::vector<memory::Carried>()) {
-                for (CarriedMessage& message : receiptsOf(m_recording.timeline(), sender.rank, sent)) {
-                    m_results.at(std::size_t(message.receiver.value()))
-                        .received.push_back(std::move(message));
-                }
-            }
-        }
-        for (RankMemory& result : m_results) {
-            std::ranges::stable_sort(result.received, {},
-                                     [](const CarriedMessage& one) { return one.bytes.event; });
-            const bool damagesHeap = std::ranges::any_of(result.problems, &memory::Problem::writes);
-            if (result.summary && !result.received.empty() && !damagesHeap) {
-                receivers.push_back(result.rank);
+    for (const RankMemory& sender : m_results) {
+        for (const memory::Carried& sent :
+             sender.summary ? sender.summary->sent : std::vector<memory::Carried>()) {
+            for (CarriedMessage& message : receiptsOf(m_recording.timeline(), sender.rank, sent)) {
+                m_results.at(std::size_t(message.receiver.value())).received.push_back(std::move(message));
             }
         }
     }
-    receivers.empty() ? m_slice.start(0) : askRanks(receivers);
+    for (RankMemory& result : m_results) {
+        std::ranges::stable_sort(result.received, {},
+                                 [](const CarriedMessage& one) { return one.bytes.event; });
+        const bool damagesHeap = std::ranges::any_of(result.problems, &memory::Problem::writes);
+        if (result.summary && !result.received.empty() && !damagesHeap) {
+            receivers.push_back(result.rank);
+        }
+    }
+    return receivers;
 }
 
-void MemorySearch::askRanks(const std::vector<RankId>& ranks) {
-    m_hosts.clear();
+Task<> MemorySearch::askRanks(const std::vector<RankId>& ranks) {
+    std::map<QString, std::vector<RankId>> hosts;
     m_answered = 0;
     m_asked = ranks.size();
     const auto viewOf = [this](RankId rank) {
         return m_ranks.live(rank) != nullptr ? m_ranks.live(rank)->view() : RankView();
     };
     for (auto rank = ranks.rbegin(); rank != ranks.rend(); ++rank) {
-        m_hosts[viewOf(*rank).host].waiting.push_back(*rank);
+        hosts[viewOf(*rank).host].push_back(*rank);
     }
     showProgress();
-    for (auto& [name, host] : m_hosts) {
+    std::vector<Task<>> searches;
+    for (const auto& host : hosts) {
+        const auto queue = std::make_shared<std::vector<RankId>>(host.second);
         // A failed rank goes first, so that a cancelled search has the most likely cause.
-        std::ranges::stable_sort(host.waiting, {},
-                                 [&](RankId rank) { return stoppedByFailure(viewOf(rank)); });
-        host.places = ranksAtOnce(host.waiting);
-        askWaitingRanks(name);
+        std::ranges::stable_sort(*queue, {}, [&](RankId rank) { return stoppedByFailure(viewOf(rank)); });
+        for (std::size_t left = ranksAtOnce(*queue); left > 0; --left) {
+            searches.push_back(askInTurn(queue));
+        }
     }
+    co_await runAll(searches);
+    co_return co_await m_search.refreshTrace();
 }
 
 /// `ranks` are those of one host. A remote host is taken to have a processor for each of them.
@@ -134,11 +148,10 @@ std::size_t MemorySearch::ranksAtOnce(const std::vector<RankId>& ranks) const {
         1, std::min(processors, std::size_t(double(budget) / kReplaySize / double(largest))));
 }
 
-void MemorySearch::askWaitingRanks(const QString& host) {
-    for (Host& queue = m_hosts.at(host); queue.places > 0 && !queue.waiting.empty();) {
-        const RankId rank = queue.waiting.back();
-        queue.waiting.pop_back();
-        --queue.places;
+Task<> MemorySearch::askInTurn(std::shared_ptr<std::vector<RankId>> queue) {
+    while (!queue->empty()) {
+        const RankId rank = queue->back();
+        queue->pop_back();
         const RankProcess* live = m_ranks.live(rank);
         memory::Request request;
         request.endsByItself = live == nullptr || live->ended() || stoppedByFailure(live->view()) ||
@@ -147,20 +160,15 @@ void MemorySearch::askWaitingRanks(const QString& host) {
                                std::back_inserter(request.received), &CarriedMessage::bytes);
         seek::Query query{seek::Query::Kind::Memory};
         query.text = wire::encode(request);
-        m_search.ask(rank, query, [this, rank, host](const seek::Answer& answer) {
-            if (!m_searching) {
-                return;
-            }
+        const SeekClient::Handler take = [this, rank](const seek::Answer& answer) {
             onAnswer(m_results.at(std::size_t(rank.value())), answer);
-            if (!answer.partial) {
-                ++m_hosts.at(host).places;
-                const bool last = ++m_answered == m_asked;
-                last ? m_follower.refresh(m_search.whileSearching([this] { askReceivers(); }))
-                     : askWaitingRanks(host);
-            }
             showProgress();
-        });
+        };
+        const seek::Answer last = co_await m_search.ask(rank, query, take);
+        ++m_answered;
+        take(last);
     }
+    co_return Unit{};
 }
 
 void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) const {
@@ -215,44 +223,29 @@ void MemorySearch::showProgress() {
 }
 
 /// Growth is told per iteration.
-void MemorySearch::findLoops() {
+Task<> MemorySearch::findLoops() {
     const Timeline& timeline = m_recording.timeline();
-    const Deadline deadline = Deadline::slice();
-    for (; m_loopRank < m_results.size(); ++m_loopRank) {
-        RankMemory& result = m_results[m_loopRank];
+    for (RankMemory& result : m_results) {
         if (std::ranges::none_of(result.problems, isGrowth)) {
             continue;
         }
-        if (!m_loops) {
-            m_loops.emplace(timeline, result.rank);
+        LoopFinder finder(timeline, result.rank);
+        for (bool complete = false; !complete; complete = finder.advance(Deadline::slice())) {
+            co_await nextTurn();
         }
-        if (deadline.passed() || !m_loops->advance(deadline)) {
-            return;
-        }
-        if (const std::vector<Loop> loops = m_loops->loops(); !loops.empty()) {
+        if (const std::vector<Loop> loops = finder.loops(); !loops.empty()) {
             const auto eventOf = [&](std::uint32_t call) {
                 return timeline.call({result.rank, CallIndex(call)}).begin.value();
             };
             result.loop = {eventOf(loops.front().firstCall), eventOf(loops.front().lastCall),
                            loops.front().iterations};
         }
-        m_loops.reset();
     }
-    conclude();
-}
-
-void MemorySearch::conclude() {
-    const bool hasResults = std::ranges::any_of(
-        m_results, [](const RankMemory& rank) { return rank.summary || !rank.problems.empty(); });
-    publish();
-    m_search.end(hasResults ? QString() : rankSentence(RankId(0), m_results.front().error.toStdString()));
+    co_return Unit{};
 }
 
 void MemorySearch::publish() {
     m_searching = false;
-    m_slice.stop();
-    m_loops.reset();
-    m_loopRank = 0;
     m_findings.setMemoryFindings(memoryFindings(m_evidence.collect(), m_results));
 }
 
@@ -262,15 +255,12 @@ Status MemorySearch::goTo(const FindingSide& side) {
     }
     seek::Query query{seek::Query::Kind::MemoryPlace};
     query.text = side.sighting;
-    return m_search.begin(Verb::Go, [this, query, rank = side.ranks.first()] {
-        m_search.ask(rank, query, [this, rank](const seek::Answer& answer) {
-            if (answer.error.empty()) {
-                m_search.moveTo({{rank, m_search.targetOf(answer.spot, StopWhy::Step)}});
-            } else {
-                m_search.end(rankSentence(rank, answer.error));
-            }
-        });
-    });
+    return m_search.begin(Verb::Go, findAccess(side.ranks.first(), query));
+}
+
+Task<Destinations> MemorySearch::findAccess(RankId rank, seek::Query query) const {
+    const seek::Answer answer = co_await m_search.require(rank, query);
+    co_return Destinations{{rank, m_search.targetOf(answer.spot, StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

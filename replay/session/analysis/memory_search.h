@@ -1,13 +1,7 @@
 #pragma once
 
-#include "replay/analysis/loop_finder.h"
 #include "replay/session/api/memory_api.h"
-
-#include <QTimer>
-
-namespace stopline::seek {
-struct Answer;
-}
+#include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
 
@@ -17,8 +11,6 @@ class ExecutionEvidence;
 class FindingMonitor;
 class RankTable;
 class RecordSystem;
-class SearchOperation;
-class TraceFollower;
 
 /// Has each rank's seeker search for memory errors, a few ranks per host at a time, and hands the findings to
 /// the monitor.
@@ -34,38 +26,30 @@ class MemorySearch final : public QObject, public MemoryApi {
     Status goTo(const FindingSide& side) override;
 
   private:
-    struct Host {
-        std::vector<RankId> waiting; ///< the next one last
-        std::size_t places = 1;      ///< for further ranks at the same time
-    };
-
-    void searchAll();
-    void askRanks(const std::vector<RankId>& ranks);
-    void askReceivers();
+    Task<Destinations> searchAll();
+    Task<Destinations> findAccess(RankId rank, seek::Query query) const;
+    Task<> askRanks(const std::vector<RankId>& ranks);
+    /// Gives the ranks the unset bytes that they have received, and returns those to ask again.
+    std::vector<RankId> findReceivers();
     [[nodiscard]] std::size_t ranksAtOnce(const std::vector<RankId>& ranks) const;
-    void askWaitingRanks(const QString& host);
+    /// Takes one rank after the other from the end of the queue.
+    Task<> askInTurn(std::shared_ptr<std::vector<RankId>> queue);
     void onAnswer(RankMemory& result, const seek::Answer& answer) const;
     void showProgress();
-    void findLoops();
-    void conclude();
+    Task<> findLoops();
     void publish();
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
-    TraceFollower& m_follower;
     SearchOperation& m_search;
     ExecutionEvidence& m_evidence;
     FindingMonitor& m_findings;
 
     std::vector<RankMemory> m_results;
     bool m_searching = false;
-    std::map<QString, Host> m_hosts;
     std::size_t m_answered = 0; ///< in this round, as the next one
     std::size_t m_asked = 0;
     bool m_asksReceivers = false; ///< the second round
-    QTimer m_slice;
-    std::size_t m_loopRank = 0; ///< whose main loop is looked for
-    std::optional<LoopFinder> m_loops;
 };
 
 } // namespace stopline::replay

@@ -2,6 +2,7 @@
 
 #include "replay/job/rank_table.h"
 #include "replay/reverse/seek_client.h"
+#include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
 
@@ -10,56 +11,44 @@
 
 namespace stopline::replay {
 
-void CallEvaluator::evaluate(RankId rank, const QString& expression, const Error& plain,
-                             const ResultHandler<Value>& handler) const {
+Task<CallEvaluator::Value> CallEvaluator::evaluate(RankId rank, QString expression, Error plain) const {
     const RankProcess* process = m_ranks.current(rank);
     const Language& language =
         languageOf(process != nullptr ? currentFrame(m_inspector, process->view()) : FrameId());
     if (!language.calls(expression) || language.assigns(expression) || m_ranks.isExternal()) {
-        handler(plain);
-        return;
+        co_return plain;
     }
-    m_inspector.callHelper(rank, {}, "calls.place", {}, [=, this](const Result<QJsonValue>& frame) {
-        frame ? evaluateInReplay(rank, {expression, frame.value()}, plain, handler) : handler(plain);
-    });
+    const Result<QJsonValue> frame = co_await askGdb(m_inspector, rank, FrameId(), "calls.place");
+    if (!frame) {
+        co_return plain;
+    }
+    const QJsonArray arguments{expression, frame.value()};
+    co_return co_await evaluateInReplay(rank, arguments, plain);
 }
 
-void CallEvaluator::evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain,
-                                     const ResultHandler<Value>& handler) const {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        handler(plain);
-        return;
+Task<CallEvaluator::Value> CallEvaluator::evaluateInReplay(RankId rank, const QJsonArray& arguments,
+                                                           const Error& plain) const {
+    const Result<Mark> mark = co_await attempt(m_search.currentMark(rank));
+    if (!mark || m_ranks.live(rank) == nullptr) {
+        co_return plain;
     }
-    m_search.markOf(process, [=, this](const Result<seek::Mark>& mark) {
-        if (!mark || m_ranks.live(rank) == nullptr) {
-            handler(plain);
-            return;
-        }
-        seek::Query query{seek::Query::Kind::Evaluate, {}, mark.value()};
-        query.text = QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString();
-        askSeeker(rank, query, handler);
-    });
-}
-
-void CallEvaluator::askSeeker(RankId rank, const seek::Query& query,
-                              const ResultHandler<Value>& handler) const {
-    SeekClient::of(*m_ranks.live(rank)).ask(query, [rank, handler](const seek::Answer& answer) {
-        const QJsonValue reply =
-            QJsonDocument::fromJson(QByteArray::fromStdString(answer.data)).array().at(0);
-        if (!answer.error.empty() || !reply[u"value"].isString()) {
-            handler(Error{ErrorCode::GdbError, answer.error.empty()
-                                                   ? reply[u"error"].toString()
-                                                   : QObject::tr("calls are made in a replay, but %1")
-                                                         .arg(rankSentence(rank, answer.error))});
-            return;
-        }
-        const QString noCell = reply[u"noCell"].toString();
-        handler(Value{reply[u"value"].toString(),
-                      noCell.isEmpty() ? Result<Scalar>(Scalar::fromJson(reply))
-                                       : Error{ErrorCode::GdbError, noCell},
-                      answer.spot.moment});
-    });
+    seek::Query query{seek::Query::Kind::Evaluate, {}, mark.value()};
+    query.text = QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString();
+    const seek::Answer answer = co_await m_search.ask(rank, query);
+    if (!answer.error.empty()) {
+        co_return Error{
+            ErrorCode::GdbError,
+            QObject::tr("calls are made in a replay, but %1").arg(rankSentence(rank, answer.error))};
+    }
+    const QJsonValue reply = QJsonDocument::fromJson(QByteArray::fromStdString(answer.data)).array().at(0);
+    if (!reply[u"value"].isString()) {
+        co_return Error{ErrorCode::GdbError, reply[u"error"].toString()};
+    }
+    const QString noCell = reply[u"noCell"].toString();
+    co_return Value{reply[u"value"].toString(),
+                    noCell.isEmpty() ? Result<Scalar>(Scalar::fromJson(reply))
+                                     : Error{ErrorCode::GdbError, noCell},
+                    answer.spot.moment};
 }
 
 } // namespace stopline::replay

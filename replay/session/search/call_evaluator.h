@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task_group.h"
 #include "replay/reverse/origin_chain.h"
 #include "replay/session/api/session_types.h"
 
@@ -26,15 +27,11 @@ class CallEvaluator {
 
     /// In the rank's selected frame. The error `plain` of an evaluation without a copy stands if no copy is
     /// tried.
-    void evaluate(RankId rank, const QString& expression, const Error& plain,
-                  const ResultHandler<Value>& handler) const;
+    Task<Value> evaluate(RankId rank, QString expression, Error plain) const;
     /// `arguments` are those of stopline_calls.evaluate.
-    void evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain,
-                          const ResultHandler<Value>& handler) const;
+    Task<Value> evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain) const;
 
   private:
-    void askSeeker(RankId rank, const seek::Query& query, const ResultHandler<Value>& handler) const;
-
     const RankTable& m_ranks;
     const SearchOperation& m_search;
     VariableInspector& m_inspector;

@@ -84,24 +84,26 @@ void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource)
     m_links = std::make_unique<parting::LinkComparison>(ask, read, good);
 }
 
-void ChainComparison::compare(const OriginChain& bad, const OriginChain& good, const Handler& handler) {
-    run([this, bad, good] { return m_links->compare(bad, good); }, handler);
+Future<OriginChain> ChainComparison::compare(const OriginChain& bad, const OriginChain& good) {
+    return run([this, bad, good] { return m_links->compare(bad, good); });
 }
 
-void ChainComparison::compareStop(const OriginChain& bad, const seek::Mark& stop, EventIndex call,
-                                  EventIndex goodCall, const Handler& handler) {
-    run([=, this] { return m_links->compareStop(bad, stop, {call.value(), goodCall.value()}); }, handler);
+Future<OriginChain> ChainComparison::compareStop(const OriginChain& bad, const seek::Mark& stop,
+                                                 EventIndex call, EventIndex goodCall) {
+    return run([=, this] { return m_links->compareStop(bad, stop, {call.value(), goodCall.value()}); });
 }
 
-void ChainComparison::run(const std::function<OriginChain()>& work, const Handler& handler) {
+Future<OriginChain> ChainComparison::run(const std::function<OriginChain()>& work) {
     cancel();
     m_calls = std::make_shared<MainThreadCalls>(*this);
-    m_worker = std::thread([this, work, handler, calls = m_calls] {
+    Future<OriginChain> result;
+    m_worker = std::thread([this, work, handler = result.handler(), calls = m_calls] {
         const OriginChain compared = work();
         QMetaObject::invokeMethod(
             this, [this, calls, compared, handler] { calls == m_calls ? handler(compared) : void(); },
             Qt::QueuedConnection);
     });
+    return result;
 }
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task_group.h"
 #include "replay/session/search/good_chain.h"
 
 #include <thread>
@@ -17,22 +18,21 @@ class RankTable;
 class ChainComparison : public QObject {
   public:
     using SourceFinder = std::function<QString(const QString&)>;
-    using Handler = std::function<void(const OriginChain&)>;
 
     ChainComparison(const RankTable& ranks, GoodChain& good);
     ~ChainComparison() override;
 
     /// For a new chain.
     void begin(const GoodRun& good, const SourceFinder& findSource);
-    void compare(const OriginChain& bad, const OriginChain& good, const Handler& handler);
+    Future<OriginChain> compare(const OriginChain& bad, const OriginChain& good);
     /// See parting::LinkComparison::compareStop().
-    void compareStop(const OriginChain& bad, const seek::Mark& stop, EventIndex call, EventIndex goodCall,
-                     const Handler& handler);
-    /// The handler is not called.
+    Future<OriginChain> compareStop(const OriginChain& bad, const seek::Mark& stop, EventIndex call,
+                                    EventIndex goodCall);
+    /// The result does not come.
     void cancel();
 
   private:
-    void run(const std::function<OriginChain()>& work, const Handler& handler);
+    Future<OriginChain> run(const std::function<OriginChain()>& work);
 
     const RankTable& m_ranks;
     GoodChain& m_good;

@@ -1,11 +1,8 @@
 #include "replay/session/search/chain_search.h"
 
 #include "replay/describe/words.h"
-#include "replay/job/countdown.h"
 #include "replay/reverse/window_route.h"
 #include "replay/session/record/current_recording.h"
-#include "replay/session/record/record_system.h"
-#include "replay/session/record/trace_follower.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
@@ -23,211 +20,211 @@ seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scal
 
 } // namespace
 
-ChainSearch::ChainSearch(RecordSystem& record, SearchOperation& search)
-    : m_recording(record.recording), m_follower(record.follower), m_search(search) {}
+struct ChainSearch::Draft {
+    OriginChain chain;
+    bool startsAtResult =
+        false; ///< the value can be that of a reduction, which its contribution need not have
+    Scalar scalar = {};
+    std::optional<LastQuery> last = {};
+
+    [[nodiscard]] RankId rank() const { return last->choice.rank; }
+
+    void addNote(const QString& note) {
+        if (!chain.notes.contains(note)) {
+            chain.notes << note;
+        }
+    }
+    void addDoubts(RankId of, std::vector<std::string> doubts) {
+        std::ranges::stable_partition(doubts,
+                                      [](const std::string& one) { return one == seek::kSeveralThreads; });
+        for (const std::string& doubt : doubts) {
+            chain.addDoubt(of, doubt);
+        }
+    }
+    Outcome finish() {
+        chain.kind = scalar.kind;
+        return {chain, last};
+    }
+};
+
+std::optional<qsizetype> ChainSearch::Outcome::destination() const {
+    // The first link is where the rank stands already, unless it is all that there is.
+    const qsizetype first = chain.links.size() == 1 ? 0 : std::max<qsizetype>(chain.newest, 1);
+    for (qsizetype i = chain.links.size() - 1; i >= first; --i) {
+        if (chain.links[i].target) {
+            return i;
+        }
+    }
+    return std::nullopt;
+}
 
 OriginChoice ChainSearch::choiceOf(const Sender& sender, const Scalar& scalar) {
     return {sender.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, sender, scalar)};
 }
 
-void ChainSearch::extend(const OriginChain& chain, const OriginChoice& choice) {
-    m_startsAtResult = chain.compares && chain.newest == 0;
-    m_draft = chain;
-    search(choice);
+Task<ChainSearch::Outcome> ChainSearch::extend(const OriginChain& chain, const OriginChoice& choice) const {
+    return follow({chain, chain.compares && chain.newest == 0}, choice);
 }
 
-void ChainSearch::repeatLast(const OriginChain& chain, quint64 term) {
-    m_draft = chain;
-    m_startsAtResult = true; // it has been compared before
-    m_draft->links.resize(m_lastSearch.second);
-    OriginChoice again = m_lastSearch.first;
-    again.query.term = term;
-    search(again);
+Task<ChainSearch::Outcome> ChainSearch::repeat(OriginChain chain, LastQuery last, quint64 term) const {
+    chain.links.resize(last.linksBefore);
+    last.choice.query.term = term;
+    return follow({chain, true}, last.choice); // its value has been compared before
 }
 
-void ChainSearch::offer(const OriginChain& chain, const Scalar& scalar, const std::vector<Sender>& senders,
-                        const GoodRun& good) {
-    m_draft = chain;
-    m_scalar = scalar;
-    m_lastAnswer = {};
-    listContributions(senders, good);
+Task<ChainSearch::Outcome> ChainSearch::offer(OriginChain chain, Scalar scalar, std::vector<Sender> senders,
+                                              GoodRun good) const {
+    Draft draft{std::move(chain), false, std::move(scalar)};
+    co_await listContributions(draft, senders);
+    for (std::size_t i = 0; i < std::min(senders.size(), good.senders.size()); ++i) {
+        draft.chain.choices[qsizetype(i)].goodSender = good.senders[i];
+    }
+    if (good.allDiffer) {
+        draft.chain.summary = tr("these contributions differ from those of the good run");
+        draft.chain.compared = true;
+        draft.chain.differing = 0;
+    }
+    co_return draft.finish();
 }
 
-std::optional<ChainSearch::Outcome> ChainSearch::take() {
-    const auto draft = std::exchange(m_draft, std::nullopt);
-    const auto destination = std::exchange(m_destination, std::nullopt);
-    return draft ? std::optional(Outcome{*draft, destination, m_lastAnswer}) : std::nullopt;
+Task<ChainSearch::Outcome> ChainSearch::follow(Draft draft, OriginChoice choice) const {
+    co_await search(draft, choice);
+    const seek::Answer& answer = draft.chain.answer;
+    for (bool goesOn = true; goesOn && answer.links.back().kind == LinkKind::Received;) {
+        draft.scalar.cell.bytes = answer.links.back().value;
+        Task<bool> step = answer.window.window != 0 ? followWindow(draft) : followMessage(draft);
+        goesOn = co_await step;
+    }
+    co_return draft.finish();
 }
 
-void ChainSearch::search(OriginChoice choice) {
-    choice.query.compares = m_draft->compares;
-    m_scalar = choice.scalar;
-    m_lastSearch = {choice, m_draft->links.size()};
-    m_draft->term = choice.query.term;
-    m_draft->partialSums.clear();
-    m_draft->choices.clear();
-    m_draft->summary.clear();
-    m_draft->listsAll = true;
-    m_draft->compared = false;
-    m_draft->differing.reset();
-    m_draft->verdict.reset();
+Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
+    draft.scalar = choice.scalar;
+    draft.last = {choice, draft.chain.links.size()};
+    seek::Query& query = draft.last->choice.query;
+    query.compares = draft.chain.compares;
+    draft.chain.term = choice.query.term;
+    draft.chain.partialSums.clear();
+    draft.chain.choices.clear();
+    draft.chain.summary.clear();
+    draft.chain.listsAll = true;
+    draft.chain.compared = false;
+    draft.chain.differing.reset();
+    draft.chain.verdict.reset();
     // A sender that still runs may be ahead of the timeline.
-    m_follower.refresh(m_search.whileSearching([this, choice] {
-        m_search.ask(choice.rank, choice.query, std::bind_front(&ChainSearch::onAnswer, this, choice.rank));
-    }));
+    co_await m_search.refreshTrace();
+    const seek::Answer answer = co_await m_search.ask(choice.rank, query);
+    addLinks(draft, answer);
+    co_return Unit{};
 }
 
-void ChainSearch::addNote(const QString& note) {
-    if (!m_draft->notes.contains(note)) {
-        m_draft->notes << note;
-    }
-}
-
-void ChainSearch::addDoubts(RankId rank, const seek::Answer& answer) {
-    std::vector<std::string> doubts = answer.doubts;
-    std::ranges::stable_partition(doubts,
-                                  [](const std::string& one) { return one == seek::kSeveralThreads; });
-    for (const std::string& doubt : doubts) {
-        m_draft->addDoubt(rank, doubt);
-    }
-}
-
-void ChainSearch::onAnswer(RankId rank, const seek::Answer& answer) {
-    m_lastAnswer = answer;
-    std::vector<seek::Link>& links = m_lastAnswer.links;
-    if (links.empty() && m_draft->compares && answer.error == SearchOperation::kNoProcess) {
-        m_draft->choices = {m_lastSearch.first};
+void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
+    const RankId rank = draft.rank();
+    draft.chain.answer = answer;
+    std::vector<seek::Link>& links = draft.chain.answer.links;
+    if (links.empty() && draft.chain.compares && answer.error == SearchOperation::kNoProcess) {
+        draft.chain.choices = {draft.last->choice};
     }
     if (links.empty()) {
-        links.push_back({LinkKind::Unknown, {}, m_scalar.cell.bytes, answer.error});
+        links.push_back({LinkKind::Unknown, {}, draft.scalar.cell.bytes, answer.error});
     }
-    addDoubts(rank, answer);
+    draft.addDoubts(rank, answer.doubts);
     if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
-        addNote(
+        draft.addNote(
             tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
-                .arg(m_draft->links.size() + 1));
-    } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes &&
-               !std::exchange(m_startsAtResult, false)) {
-        m_draft->addMismatch(
+                .arg(draft.chain.links.size() + 1));
+    } else if (links.front().kind == LinkKind::Sent && links.front().value != draft.scalar.cell.bytes &&
+               !std::exchange(draft.startsAtResult, false)) {
+        draft.chain.addMismatch(
             tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
                "changed during a nonblocking send")
-                .arg(m_draft->links.size() + 1));
+                .arg(draft.chain.links.size() + 1));
     }
     for (const seek::Link& link : links) {
-        OriginLink shown = OriginLink::from(rank, link, m_scalar);
+        OriginLink shown = OriginLink::from(rank, link, draft.scalar);
         if (link.kind < LinkKind::Initial) {
             shown.target = m_search.targetOf(link.spot, StopWhy::Step);
         }
-        m_draft->links << shown;
-    }
-    if (links.back().kind != LinkKind::Received) {
-        conclude();
-        return;
-    }
-    m_scalar.cell.bytes = links.back().value;
-    if (answer.window.window != 0) {
-        followWindow(rank, links.back(), answer.window);
-        return;
-    }
-    const auto senders =
-        sendersOf(m_recording.timeline(), rank, EventIndex(links.back().spot.event), answer.received);
-    if (!senders) {
-        addNote(senders.error().text);
-        conclude();
-    } else if (reduces(answer.received.movement)) {
-        m_draft->links.last().what = tr("reduced by %1").arg(QString::fromStdString(links.back().by));
-        listContributions(senders.value());
-    } else {
-        const Sender& sender = senders.value().front();
-        search(choiceOf(sender, m_scalar));
+        draft.chain.links << shown;
     }
 }
 
-void ChainSearch::followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element) {
-    m_draft->links.last().what =
+Task<bool> ChainSearch::followMessage(Draft& draft) const {
+    const seek::Answer& answer = draft.chain.answer;
+    const seek::Link& link = answer.links.back();
+    const auto senders =
+        sendersOf(m_recording.timeline(), draft.rank(), EventIndex(link.spot.event), answer.received);
+    if (!senders) {
+        draft.addNote(senders.error().text);
+        co_return false;
+    }
+    if (reduces(answer.received.movement)) {
+        draft.chain.links.last().what = tr("reduced by %1").arg(QString::fromStdString(link.by));
+        co_await listContributions(draft, senders.value());
+        co_return false;
+    }
+    const OriginChoice sent = choiceOf(senders.value().front(), draft.scalar);
+    co_await search(draft, sent);
+    co_return true;
+}
+
+Task<bool> ChainSearch::followWindow(Draft& draft) const {
+    const RankId rank = draft.rank();
+    const seek::Link& link = draft.chain.answer.links.back();
+    const seek::WindowElement& element = draft.chain.answer.window;
+    draft.chain.links.last().what =
         (element.way == seek::WindowElement::Way::Fetched ? tr("fetched by %1")
                                                           : tr("found in the window after %1"))
             .arg(QString::fromStdString(link.by));
     // Matching by value can lead in a circle if ranks pass an unchanged value back and forth.
     const auto isHere = [&](const OriginLink& one) {
         return one.rank == rank && one.event.value() == link.spot.event &&
-               one.what == m_draft->links.last().what;
+               one.what == draft.chain.links.last().what;
     };
-    const bool circles = std::ranges::count_if(m_draft->links, isHere) > 1;
-    trySources(circles ? QVector<OriginChoice>()
-                       : windowSources(m_recording.timeline(), rank, EventIndex(link.spot.event), element,
-                                       m_scalar));
-}
-
-void ChainSearch::trySources(QVector<OriginChoice> sources) {
-    if (sources.isEmpty()) {
-        addNote(tr("the write that left this value in the window was not found"));
-        conclude();
-        return;
-    }
-    const OriginChoice source = sources.takeFirst();
-    m_lastSearch = {source, m_draft->links.size()};
-    m_search.ask(source.rank, source.query, [this, source, sources](const seek::Answer& answer) {
-        if (answer.links.empty()) {
-            if (!answer.error.empty()) {
-                addNote(rankSentence(source.rank, answer.error));
+    const bool circles = std::ranges::count_if(draft.chain.links, isHere) > 1;
+    const QVector<OriginChoice> sources =
+        circles
+            ? QVector<OriginChoice>()
+            : windowSources(m_recording.timeline(), rank, EventIndex(link.spot.event), element, draft.scalar);
+    for (const OriginChoice& source : sources) {
+        draft.last = {source, draft.chain.links.size()};
+        const seek::Answer answer = co_await m_search.ask(source.rank, source.query);
+        if (!answer.links.empty()) {
+            if (source.query.kind == seek::Query::Kind::WindowOrigin) {
+                draft.addNote(
+                    tr("link %1 was matched by its time and value").arg(draft.chain.links.size() + 1));
             }
-            trySources(sources);
-            return;
+            addLinks(draft, answer);
+            co_return true;
         }
-        if (source.query.kind == seek::Query::Kind::WindowOrigin) {
-            addNote(tr("link %1 was matched by its time and value").arg(m_draft->links.size() + 1));
+        if (!answer.error.empty()) {
+            draft.addNote(rankSentence(source.rank, answer.error));
         }
-        onAnswer(source.rank, answer);
-    });
+    }
+    draft.addNote(tr("the write that left this value in the window was not found"));
+    co_return false;
 }
 
-void ChainSearch::listContributions(const std::vector<Sender>& senders, const GoodRun& good) {
-    if (good.allDiffer) {
-        m_draft->summary = tr("these contributions differ from those of the good run");
-        m_draft->compared = true;
-        m_draft->differing = 0;
-    }
-    const Countdown read([this] { conclude(); });
+Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& senders) const {
+    std::vector<Future<seek::Answer>> values;
+    values.reserve(senders.size());
     for (const Sender& sender : senders) {
-        const qsizetype index = m_draft->choices.size();
-        m_draft->choices.append(
-            {sender.rank,
-             {tr("contribution of rank %1").arg(rankText(sender.rank)), m_scalar.kind, {}},
-             senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
-        if (std::size_t(index) < good.senders.size()) {
-            m_draft->choices.last().goodSender = good.senders[std::size_t(index)];
-        }
-        read.begin();
-        m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, m_scalar),
-                     [this, index, read](const seek::Answer& answer) {
-                         OriginChoice& choice = m_draft->choices[index];
-                         if (answer.links.empty()) {
-                             addNote(rankSentence(choice.rank, answer.error));
-                         } else {
-                             choice.scalar.cell.bytes = answer.links.front().value;
-                         }
-                         addDoubts(choice.rank, answer);
-                         read();
-                     });
+        values.push_back(
+            m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, draft.scalar)));
     }
-    read();
-}
-
-void ChainSearch::conclude() {
-    m_draft->answer = m_lastAnswer;
-    m_draft->kind = m_scalar.kind;
-    m_startsAtResult = false;
-    // The first link is where the rank stands already, unless it is all that there is.
-    const qsizetype first = m_draft->links.size() == 1 ? 0 : std::max<qsizetype>(m_draft->newest, 1);
-    for (qsizetype i = m_draft->links.size() - 1; i >= first; --i) {
-        if (const OriginLink link = m_draft->links[i]; link.target) {
-            m_destination = i;
-            m_search.moveTo({{link.rank, *link.target}});
-            return;
+    for (std::size_t i = 0; i < senders.size(); ++i) {
+        const seek::Answer answer = co_await values[i];
+        OriginChoice choice = choiceOf(senders[i], draft.scalar);
+        choice.scalar = {tr("contribution of rank %1").arg(rankText(choice.rank)), draft.scalar.kind, {}};
+        if (answer.links.empty()) {
+            draft.addNote(rankSentence(choice.rank, answer.error));
+        } else {
+            choice.scalar.cell.bytes = answer.links.front().value;
         }
+        draft.addDoubts(choice.rank, answer.doubts);
+        draft.chain.choices << choice;
     }
-    m_search.end({});
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task.h"
 #include "replay/reverse/origin_chain.h"
 
 #include <QCoreApplication>
@@ -7,54 +8,49 @@
 namespace stopline::replay {
 
 class CurrentRecording;
-class RecordSystem;
 class SearchOperation;
-class TraceFollower;
 
-/// Extends a copy of a chain from rank to rank, until its value was computed. It works inside a search
-/// operation, which it ends with the move to the last link.
+/// Extends copies of a chain from rank to rank, until their value was computed.
 class ChainSearch {
     Q_DECLARE_TR_FUNCTIONS(ChainSearch)
 
   public:
+    struct LastQuery {
+        OriginChoice choice;
+        qsizetype linksBefore;
+    };
     struct Outcome {
-        OriginChain chain;
-        std::optional<qsizetype> destination; ///< the link that a rank has gone to
-        seek::Answer answer;                  ///< the last one, whose operands have no names yet
+        OriginChain chain; ///< the operands of its answer have no names yet
+        std::optional<LastQuery> lastQuery = {};
+
+        /// The last of the new links that has an exact place.
+        [[nodiscard]] std::optional<qsizetype> destination() const;
     };
 
-    ChainSearch(RecordSystem& record, SearchOperation& search);
+    ChainSearch(const CurrentRecording& recording, const SearchOperation& search)
+        : m_recording(recording), m_search(search) {}
 
     [[nodiscard]] static OriginChoice choiceOf(const Sender& sender, const Scalar& scalar);
-    void extend(const OriginChain& chain, const OriginChoice& choice);
+    Task<Outcome> extend(const OriginChain& chain, const OriginChoice& choice) const;
     /// Asks the last query again, for one term of its sum.
-    void repeatLast(const OriginChain& chain, quint64 term);
+    Task<Outcome> repeat(OriginChain chain, LastQuery last, quint64 term) const;
     /// Makes the contributions to a reduction the chain's choices.
-    void offer(const OriginChain& chain, const Scalar& scalar, const std::vector<Sender>& senders,
-               const GoodRun& good);
-    /// When an operation has ended. Nothing if it was not one of these.
-    [[nodiscard]] std::optional<Outcome> take();
+    Task<Outcome> offer(OriginChain chain, Scalar scalar, std::vector<Sender> senders, GoodRun good) const;
 
   private:
-    void search(OriginChoice choice);
-    void onAnswer(RankId rank, const seek::Answer& answer);
-    void followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element);
-    void trySources(QVector<OriginChoice> sources);
-    void listContributions(const std::vector<Sender>& senders, const GoodRun& good = {});
-    void addNote(const QString& note);
-    void addDoubts(RankId rank, const seek::Answer& answer);
-    void conclude();
+    struct Draft;
+
+    Task<Outcome> follow(Draft draft, OriginChoice choice) const;
+    /// Adds the links in one rank.
+    Task<> search(Draft& draft, const OriginChoice& choice) const;
+    void addLinks(Draft& draft, const seek::Answer& answer) const;
+    /// These two add the links in the rank that the last link's value came from. False if the chain ends.
+    Task<bool> followMessage(Draft& draft) const;
+    Task<bool> followWindow(Draft& draft) const;
+    Task<> listContributions(Draft& draft, const std::vector<Sender>& senders) const;
 
     const CurrentRecording& m_recording;
-    TraceFollower& m_follower;
-    SearchOperation& m_search;
-    std::optional<OriginChain> m_draft;
-    std::optional<qsizetype> m_destination;
-    Scalar m_scalar;
-    bool m_startsAtResult =
-        false; ///< the value can be that of a reduction, which its contribution need not have
-    std::pair<OriginChoice, qsizetype> m_lastSearch; ///< the last query, and the number of links before it
-    seek::Answer m_lastAnswer;
+    const SearchOperation& m_search;
 };
 
 } // namespace stopline::replay

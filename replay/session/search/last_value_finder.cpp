@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
 
@@ -17,7 +18,6 @@ struct LastValueFinder::Job {
     QString expression;
     bool follows;
     Progress progress;
-    ResultHandler<Found> handler;
     seek::RegisterRequest request = {};
     Found found = {};
     bool replays = false;
@@ -46,7 +46,6 @@ struct LastValueFinder::Job {
         for (LastValue& value : found.variables.last) {
             value.remark = cancelled ? u"the search was cancelled"_s : why;
         }
-        handler(found);
     }
 };
 
@@ -80,14 +79,16 @@ void completeLastValue(LastValue& value, const seek::LastValue& found, const QJs
 
 void LastValueFinder::find(RankId rank, FrameId frame, const QString& expression, const Progress& progress,
                            const ResultHandler<OptimisedVariables>& handler) {
-    begin(std::make_shared<Job>(
-        Job{rank, frame, expression, false, progress, [handler](const Result<Found>& found) {
-                handler(found ? Result<OptimisedVariables>(found.value().variables) : found.error());
-            }}));
+    const auto job = std::make_shared<Job>(Job{rank, frame, expression, false, progress});
+    std::erase_if(m_jobs, [](const std::weak_ptr<Job>& one) { return one.expired(); });
+    m_jobs.push_back(job);
+    m_tasks.start(search(job), [handler](const Result<Found>& found) {
+        handler(found ? Result<OptimisedVariables>(found.value().variables) : found.error());
+    });
 }
 
-void LastValueFinder::findStart(RankId rank, const QString& expression, const ResultHandler<Found>& handler) {
-    begin(std::make_shared<Job>(Job{rank, {}, expression, true, {}, handler}));
+Task<LastValueFinder::Found> LastValueFinder::findStart(RankId rank, const QString& expression) {
+    return search(std::make_shared<Job>(Job{rank, {}, expression, true, {}}));
 }
 
 void LastValueFinder::cancel(RankId rank) {
@@ -104,64 +105,55 @@ void LastValueFinder::cancel(RankId rank) {
     }
 }
 
-void LastValueFinder::begin(const std::shared_ptr<Job>& job) {
-    std::erase_if(m_jobs, [](const std::weak_ptr<Job>& one) { return one.expired(); });
-    m_jobs.push_back(job);
-    const auto named = [this, job](const Result<QJsonValue>& reply) {
-        if (!reply) {
-            job->handler(reply.error());
-            return;
-        }
-        job->read(reply.value());
-        RankProcess* process = m_ranks.current(job->rank);
-        const QString why = process == nullptr || !process->stopped()
-                                ? rankSentence(job->rank, "is not stopped")
-                            : job->follows ? QString()
-                                           : m_search.whyNot();
-        if (job->request.parts.empty() || !why.isEmpty()) {
-            job->fail(why);
-            return;
-        }
-        m_search.markOf(process, [this, job](const Result<seek::Mark>& mark) {
-            mark ? askSeeker(job, mark.value()) : job->fail(mark.error().text);
-        });
-    };
-    const RankProcess* process = m_ranks.current(job->rank);
-    if (job->frame.level < 0 && process != nullptr) {
+Task<LastValueFinder::Found> LastValueFinder::search(std::shared_ptr<Job> job) {
+    if (const RankProcess* process = m_ranks.current(job->rank); job->frame.level < 0 && process != nullptr) {
         job->frame = currentFrame(m_inspector, process->view());
     }
-    job->frame.interpreted() ? named(QJsonValue())
-                             : m_inspector.callHelper(job->rank, job->frame, "optimised.variables",
-                                                      {job->expression, job->follows}, named);
+    if (job->frame.interpreted()) {
+        co_return job->found;
+    }
+    const Result<QJsonValue> reply = co_await askGdb(m_inspector, job->rank, job->frame,
+                                                     "optimised.variables", job->expression, job->follows);
+    job->read(co_await reply);
+    if (!job->request.parts.empty()) {
+        const Status recovered = co_await attempt(recover(*job));
+        if (!recovered) {
+            job->fail(recovered.error().text);
+        }
+    }
+    co_return job->found;
 }
 
-void LastValueFinder::askSeeker(const std::shared_ptr<Job>& job, const seek::Mark& mark) {
-    RankProcess* live = m_ranks.live(job->rank);
-    if (live == nullptr || job->cancelled) {
-        job->fail(rankSentence(job->rank, "has no process; replay the whole job to search it"));
-        return;
+Task<std::vector<seek::LastValue>> LastValueFinder::askSeeker(Job& job, const seek::Mark& mark) {
+    RankProcess* live = m_ranks.live(job.rank);
+    if (live == nullptr || job.cancelled) {
+        co_return failure(rankSentence(job.rank, SearchOperation::kNoProcess));
     }
     seek::Query query{seek::Query::Kind::LastValues, {}, mark};
-    query.text = wire::encode(job->request);
-    SeekClient& seeker = SeekClient::of(*live);
-    const auto reports = job->progress
-                             ? QObject::connect(&seeker, &SeekClient::progressed, &seeker, job->progress)
-                             : QMetaObject::Connection();
-    job->replays = true;
-    seeker.ask(query, [this, job, reports](const seek::Answer& answer) {
-        QObject::disconnect(reports);
-        job->replays = false;
-        for (const std::string& doubt : answer.doubts) {
-            job->found.variables.notes << u"this may not be exact: "_s + rankSentence(job->rank, doubt);
-        }
-        const auto values = wire::decode<std::vector<seek::LastValue>>(answer.data);
-        answer.error.empty() && values && values->size() == job->request.parts.size()
-            ? describe(job, *values)
-            : job->fail(rankSentence(job->rank, answer.error));
-    });
+    query.text = wire::encode(job.request);
+    const QObject listener;
+    if (job.progress) {
+        QObject::connect(&SeekClient::of(*live), &SeekClient::progressed, &listener, job.progress);
+    }
+    job.replays = true;
+    const seek::Answer answer = co_await m_search.ask(job.rank, query);
+    job.replays = false;
+    for (const std::string& doubt : answer.doubts) {
+        job.found.variables.notes << u"this may not be exact: "_s + rankSentence(job.rank, doubt);
+    }
+    const auto values = wire::decode<std::vector<seek::LastValue>>(answer.data);
+    if (!answer.error.empty() || !values || values->size() != job.request.parts.size()) {
+        co_return failure(rankSentence(job.rank, answer.error));
+    }
+    co_return *values;
 }
 
-void LastValueFinder::describe(const std::shared_ptr<Job>& job, const std::vector<seek::LastValue>& values) {
+Task<> LastValueFinder::recover(Job& job) {
+    if (!job.follows) {
+        co_await failureIfAny(m_search.whyNot());
+    }
+    const Mark mark = co_await m_search.currentMark(job.rank);
+    const std::vector<seek::LastValue> values = co_await askSeeker(job, mark);
     QJsonArray list;
     for (const seek::LastValue& value : values) {
         QJsonArray since;
@@ -172,21 +164,16 @@ void LastValueFinder::describe(const std::shared_ptr<Job>& job, const std::vecto
         list << (value.whyNone.empty() ? QJsonValue(QJsonArray{bytes, value.held.inMemory, since})
                                        : QJsonValue());
     }
-    m_inspector.callHelper(job->rank, job->frame, "optimised.describe", {job->expression, job->follows, list},
-                           [job, values](const Result<QJsonValue>& reply) {
-                               if (!reply) {
-                                   job->fail(reply.error().text);
-                                   return;
-                               }
-                               for (std::size_t i = 0; i < values.size(); ++i) {
-                                   const QJsonValue described = reply.value()[qsizetype(i)];
-                                   completeLastValue(job->found.variables.last[qsizetype(i)], values[i],
-                                                     described);
-                                   job->found.starts[i].held = values[i].held;
-                                   job->found.starts[i].current = described[u"current"].toBool();
-                               }
-                               job->handler(job->found);
-                           });
+    const Result<QJsonValue> reply = co_await askGdb(m_inspector, job.rank, job.frame, "optimised.describe",
+                                                     job.expression, job.follows, list);
+    const QJsonValue descriptions = co_await reply;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        const QJsonValue described = descriptions[qsizetype(i)];
+        completeLastValue(job.found.variables.last[qsizetype(i)], values[i], described);
+        job.found.starts[i].held = values[i].held;
+        job.found.starts[i].current = described[u"current"].toBool();
+    }
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

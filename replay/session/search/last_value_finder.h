@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/register_protocol.h"
+#include "replay/job/task_group.h"
 #include "replay/session/api/last_value_api.h"
 
 namespace stopline::replay {
@@ -30,18 +31,19 @@ class LastValueFinder final : public LastValueApi {
               const ResultHandler<OptimisedVariables>& handler) override;
     void cancel(RankId rank) override;
     /// During a search. It finds nothing unless the expression is a variable or member outside memory.
-    void findStart(RankId rank, const QString& expression, const ResultHandler<Found>& handler);
+    Task<Found> findStart(RankId rank, const QString& expression);
 
   private:
     struct Job;
-    void begin(const std::shared_ptr<Job>& job);
-    void askSeeker(const std::shared_ptr<Job>& job, const seek::Mark& mark);
-    void describe(const std::shared_ptr<Job>& job, const std::vector<seek::LastValue>& values);
+    Task<Found> search(std::shared_ptr<Job> job);
+    Task<> recover(Job& job);
+    Task<std::vector<seek::LastValue>> askSeeker(Job& job, const seek::Mark& mark);
 
     const RankTable& m_ranks;
     const SearchOperation& m_search;
     VariableInspector& m_inspector;
-    std::vector<std::weak_ptr<Job>> m_jobs;
+    std::vector<std::weak_ptr<Job>> m_jobs; ///< of find()
+    TaskGroup m_tasks;
 };
 
 } // namespace stopline::replay

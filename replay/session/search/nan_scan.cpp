@@ -1,7 +1,6 @@
 #include "replay/session/search/nan_scan.h"
 
 #include "replay/describe/words.h"
-#include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/search_operation.h"
@@ -19,7 +18,8 @@ void NanScan::markVisited(qsizetype operation) {
     m_list.current = operation;
 }
 
-void NanScan::run(NanList::Request request, const ResultHandler<qsizetype>& done) {
+Task<qsizetype> NanScan::run(NanList::Request request) {
+    co_await m_search.refreshTrace();
     if (request != NanList::Request::Next || m_list.operations.isEmpty()) {
         clear();
         m_trustsFlags = request != NanList::Request::All;
@@ -27,35 +27,32 @@ void NanScan::run(NanList::Request request, const ResultHandler<qsizetype>& done
             m_unfinished[live->rank()] = {0, m_trustsFlags, !m_trustsFlags};
         }
     }
-    const Countdown answered([this, done] { done(conclude()); });
-    for (const auto& [rank, range] : std::map(m_unfinished)) {
-        const auto awaitsVisit = [rank = rank](const NanOperation& one) {
+    std::vector<Task<>> scans;
+    for (const auto& unfinished : m_unfinished) {
+        const RankId rank = unfinished.first;
+        const auto awaitsVisit = [rank](const NanOperation& one) {
             return one.link.rank == rank && !one.visited;
         };
         if (std::ranges::none_of(m_list.operations, awaitsVisit)) {
-            answered.begin();
-            ask(rank, answered);
+            scans.push_back(ask(rank));
         }
     }
-    answered();
+    co_await runAll(scans);
+    co_return conclude();
 }
 
-void NanScan::ask(RankId rank, const std::function<void()>& done) {
-    const auto send = [this, rank, done](const Result<seek::Mark>& present) {
-        seek::Query query{seek::Query::Kind::Nans, {}, present ? present.value() : seek::Mark()};
-        query.nans = m_unfinished.at(rank);
-        m_search.ask(rank, query, [this, rank, done](const seek::Answer& answer) {
-            add(rank, answer);
-            done();
-        });
-    };
+Task<> NanScan::ask(RankId rank) {
+    seek::Query query{seek::Query::Kind::Nans};
+    query.nans = m_unfinished.at(rank);
     // A replay would run on beyond a stop between two calls.
-    if (RankProcess* live = m_ranks.live(rank);
-        live != nullptr && live == m_ranks.current(rank) && live->stopped()) {
-        m_search.markOf(live, m_search.whileSearching(send));
-    } else {
-        send(seek::Mark());
+    RankProcess* live = m_ranks.live(rank);
+    if (live != nullptr && live == m_ranks.current(rank) && live->stopped()) {
+        const Result<Mark> present = co_await m_search.markOf(live);
+        query.mark = present ? present.value() : seek::Mark();
     }
+    const seek::Answer answer = co_await m_search.ask(rank, query);
+    add(rank, answer);
+    co_return Unit{};
 }
 
 void NanScan::add(RankId rank, const seek::Answer& answer) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task.h"
 #include "replay/reverse/nan_list.h"
 #include "replay/session/api/session_types.h"
 
@@ -12,25 +13,25 @@ class SearchOperation;
 /// Asks the ranks' seekers for the operations that make NaNs and infinities, and keeps their list.
 class NanScan {
   public:
-    NanScan(const RankTable& ranks, const CurrentRecording& recording, SearchOperation& search)
+    NanScan(const RankTable& ranks, const CurrentRecording& recording, const SearchOperation& search)
         : m_ranks(ranks), m_recording(recording), m_search(search) {}
 
     [[nodiscard]] const NanList& list() const { return m_list; }
     void clear();
-    /// During a search. It goes on until each rank has an operation that was not visited, or has no more.
-    /// `done` gets the first of those, or the reason why there is none.
-    void run(NanList::Request request, const ResultHandler<qsizetype>& done);
+    /// It goes on until each rank has an operation that was not visited, or has no more.
+    /// It returns the first of those, and fails if there is none.
+    Task<qsizetype> run(NanList::Request request);
     void markVisited(qsizetype operation);
 
   private:
-    void ask(RankId rank, const std::function<void()>& done);
+    Task<> ask(RankId rank);
     void add(RankId rank, const seek::Answer& answer);
     [[nodiscard]] quint64 depthOf(RankId rank, EventIndex event) const;
     [[nodiscard]] Result<qsizetype> conclude();
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
-    SearchOperation& m_search;
+    const SearchOperation& m_search;
     NanList m_list;
     std::map<RankId, seek::NanRange> m_unfinished;
     std::map<std::string, QVector<RankId>> m_doubts;

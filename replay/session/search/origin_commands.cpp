@@ -8,23 +8,21 @@
 #include "replay/reverse/seek_client.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/record_system.h"
-#include "replay/session/record/trace_follower.h"
 #include "replay/session/search/pointer_search.h"
 #include "replay/session/stops/rank_targets.h"
 #include "replay/session/stops/stop_system.h"
 #include "replay/session/stops/variable_inspector.h"
 
 #include <QJsonArray>
-#include <QTimer>
 
 namespace stopline::replay {
 
 OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
                                GoodChain::SessionFactory sessions)
-    : m_ranks(core.ranks), m_targets(stops.targets), m_follower(record.follower),
-      m_inspector(stops.inspector), m_search(search), m_extension(record, search),
-      m_calls(core.ranks, search, stops.inspector), m_registers(core.ranks, search, stops.inspector),
-      m_nans(core.ranks, record.recording, search), m_goodChain(std::move(sessions)) {
+    : m_ranks(core.ranks), m_targets(stops.targets), m_inspector(stops.inspector), m_search(search),
+      m_extension(record.recording, search), m_calls(core.ranks, search, stops.inspector),
+      m_locator(core.ranks, search, stops.inspector), m_nans(core.ranks, record.recording, search),
+      m_goodChain(std::move(sessions)) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
     connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
 }
@@ -33,7 +31,8 @@ void OriginCommands::clear() {
     m_chain = {};
     m_nans.clear();
     m_current.reset();
-    m_reading.reset();
+    m_lastQuery.reset();
+    m_reading.cancel();
     m_comparison.cancel();
     m_goodChain.close();
     setRepeats(false);
@@ -41,7 +40,20 @@ void OriginCommands::clear() {
 }
 
 Status OriginCommands::findTarget(RankId rank, const QString& expression, const TargetHandler& handler) {
-    return findPointerTarget(m_ranks, m_search, m_inspector, rank, expression, handler);
+    const RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
+    }
+    if (currentFrame(m_inspector, process->view()).interpreted()) {
+        return failure(tr("Python has no pointers; select a frame of C, C++ or Fortran"));
+    }
+    return m_search.begin(Verb::Origin, reportTarget(rank, expression, handler));
+}
+
+Task<Destinations> OriginCommands::reportTarget(RankId rank, QString expression, TargetHandler handler) {
+    const PointerTarget target = co_await findPointerTarget(m_search, m_inspector, rank, expression);
+    handler(target);
+    co_return Destinations();
 }
 
 Status OriginCommands::start(RankId rank, const QString& expression) {
@@ -50,65 +62,27 @@ Status OriginCommands::start(RankId rank, const QString& expression) {
     if (process == nullptr || (!process->stopped() && !exited)) {
         return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
     }
-    const auto work = [this, rank, expression] { locate(rank, expression); };
-    return m_search.begin(Verb::Origin,
-                          [this, rank, exited, work] { exited ? m_search.leaveExit({rank}, work) : work(); });
+    return m_search.begin(Verb::Origin, followExpression(rank, expression));
 }
 
-void OriginCommands::locate(RankId rank, const QString& expression) {
-    const auto inRegister = [this](const RegisterStart::Start& start) {
-        startAtValue(start.choice, start.what, start.notes);
-    };
-    if (expression.isEmpty()) {
-        m_registers.atCrash(rank, inRegister);
-        return;
+Task<Destinations> OriginCommands::followExpression(RankId rank, QString expression) {
+    if (m_ranks.current(rank)->ended()) {
+        const QVector<RankId> exited{rank};
+        const Destinations end = co_await m_search.lastLines(exited);
+        co_await m_search.moveFirst(end);
     }
-    const auto inCopy = m_search.whileSearching([this, rank](const Result<CallEvaluator::Value>& value) {
-        if (!value || !value.value().scalar) {
-            m_search.end((value ? value.value().scalar.error() : value.error()).text);
-            return;
-        }
-        const Scalar& scalar = value.value().scalar.value();
-        startAtValue({rank, scalar, {seek::Query::Kind::Operand, {}, value.value().moment, {}, scalar.cell}});
-    });
-    const auto inRank = [this, rank, expression, inCopy, inRegister](const Result<QJsonValue>& found) {
-        if (!found) {
-            m_registers.atVariable(rank, expression, inRegister,
-                                   [=, this] { m_calls.evaluate(rank, expression, found.error(), inCopy); });
-            return;
-        }
-        const Scalar scalar = Scalar::fromJson(found.value());
-        // Python's objects can lie elsewhere in a replay, so the expression is evaluated there again.
-        if (const QJsonValue again = found.value()[u"inReplay"]; again.isArray()) {
-            m_calls.evaluateInReplay(
-                rank, again.toArray(), {ErrorCode::Unavailable, rankSentence(rank, "has no past here")},
-                [scalar, inCopy](const Result<CallEvaluator::Value>& value) {
-                    const bool differs = value && value.value().scalar &&
-                                         value.value().scalar.value().cell.bytes != scalar.cell.bytes;
-                    inCopy(differs ? Error{ErrorCode::Unavailable, tr("%1 has another value in a replay. It "
-                                                                      "is uninitialised, or comes from a "
-                                                                      "receive that has not returned.")
-                                                                       .arg(scalar.expression)}
-                                   : value);
-                });
-            return;
-        }
-        m_search.markOf(m_ranks.current(rank), m_search.whileSearching([this, rank, scalar](
-                                                                           const Result<seek::Mark>& mark) {
-            mark
-                ? startAtValue({rank, scalar, {seek::Query::Kind::Origin, {}, mark.value(), {}, scalar.cell}})
-                : m_search.end(mark.error().text);
-        }));
-    };
-    m_inspector.callHelper(rank, {}, "origin.locate", {expression}, m_search.whileSearching(inRank));
+    const ValueLocator::Start start = co_await m_locator.locate(rank, expression);
+    setRepeats(false);
+    Task<Destinations> search = extend(chainFor(start), start.choice);
+    co_return co_await search;
 }
 
-void OriginCommands::startAtValue(const OriginChoice& value, const QString& what, const QStringList& notes) {
+OriginChain OriginCommands::chainFor(const ValueLocator::Start& start) const {
+    const auto& [value, what, notes] = start;
     const RankView view = m_ranks.current(value.rank)->view();
     const Target& here = m_targets.all().at(std::size_t(value.rank.value()));
     const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
                          m_chain.links.last().target.value_or(Target()).stop == here.stop;
-    setRepeats(false);
     OriginChain chain = extends ? m_chain : OriginChain();
     chain.newest = chain.links.size();
     if (!extends) {
@@ -116,7 +90,7 @@ void OriginCommands::startAtValue(const OriginChoice& value, const QString& what
                             what.isEmpty() ? tr("value of %1").arg(value.scalar.expression) : what, here});
     }
     chain.notes += notes;
-    extend(chain, value);
+    return chain;
 }
 
 Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
@@ -124,28 +98,31 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     if (senders.empty()) {
         return Error{ErrorCode::Unavailable, tr("no rank has sent that value")};
     }
-    return m_search.begin(Verb::Origin, [this, senders, scalar, good] {
-        setRepeats(false);
-        adoptGoodRun(good);
-        const Sender& first = senders.front();
-        const EventIndex call(first.element.event);
-        OriginChain chain;
-        chain.compares = !good.senders.empty();
-        chain.links.append({first.rank,
-                            call,
-                            {},
-                            scalar.text(),
-                            tr("value of %1").arg(scalar.expression),
-                            Target{{call, false}, {}}});
-        if (senders.size() > 1) {
-            m_goodChain.stop();
-            m_extension.offer(chain, scalar, senders, good);
-            return;
-        }
-        OriginChoice sent = ChainSearch::choiceOf(first, scalar);
-        sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
-        extend(chain, sent);
-    });
+    return m_search.begin(Verb::Origin, followSent(senders, scalar, good));
+}
+
+Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good) {
+    setRepeats(false);
+    adoptGoodRun(good);
+    const Sender& first = senders.front();
+    const EventIndex call(first.element.event);
+    OriginChain chain;
+    chain.compares = !good.senders.empty();
+    chain.links.append({first.rank,
+                        call,
+                        {},
+                        scalar.text(),
+                        tr("value of %1").arg(scalar.expression),
+                        Target{{call, false}, {}}});
+    if (senders.size() > 1) {
+        m_goodChain.stop();
+        Task<Destinations> listing = adopt(m_extension.offer(chain, scalar, senders, good));
+        co_return co_await listing;
+    }
+    OriginChoice sent = ChainSearch::choiceOf(first, scalar);
+    sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
+    Task<Destinations> search = extend(chain, sent);
+    co_return co_await search;
 }
 
 Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
@@ -163,65 +140,69 @@ void OriginCommands::adoptGoodRun(const GoodRun& good) {
 }
 
 Status OriginCommands::startWith(const OriginChoice& choice) {
-    return m_search.begin(Verb::Origin, [this, choice] {
-        setRepeats(false);
-        OriginChain chain;
-        chain.compares = choice.query.compares;
-        extend(chain, choice);
-    });
+    return m_search.begin(Verb::Origin, followAfresh(choice));
+}
+
+Task<Destinations> OriginCommands::followAfresh(OriginChoice choice) {
+    setRepeats(false);
+    OriginChain chain;
+    chain.compares = choice.query.compares;
+    Task<Destinations> search = extend(chain, choice);
+    co_return co_await search;
 }
 
 Status OriginCommands::startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs,
                                             const GoodRun& good) {
-    return m_search.begin(Verb::Origin, [=, this] {
-        setRepeats(false);
-        m_reading.reset();
-        adoptGoodRun(good);
-        m_goodChain.start(good.recording, theirs);
-        OriginChain chain;
-        chain.compares = true;
-        m_extension.extend(chain, choice);
-    });
+    return m_search.begin(Verb::Origin, followBoth(choice, theirs, good));
+}
+
+Task<Destinations> OriginCommands::followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good) {
+    setRepeats(false);
+    m_reading.cancel();
+    adoptGoodRun(good);
+    m_goodChain.start(good.recording, theirs);
+    OriginChain chain;
+    chain.compares = true;
+    co_return co_await adopt(m_extension.extend(chain, choice));
 }
 
 Status OriginCommands::startAtStop(RankId rank, EventIndex call, EventIndex goodCall, const GoodRun& good) {
-    const auto found = [=, this](const Result<seek::Mark>& stop) {
-        if (!stop) {
-            m_search.end(stop.error().text);
-            return;
-        }
-        const RankView view = m_ranks.live(rank)->view();
-        const bool isShown = m_ranks.current(rank) == m_ranks.live(rank);
-        m_chain = {};
-        m_chain.compares = true;
-        m_chain.links.append(
-            {rank, view.place.event, view.location, QStringLiteral("-"),
-             !stoppedByFailure(view) ? tr("paused")
-             : view.detail.isEmpty() ? tr("failed")
-                                     : tr("failed: %1").arg(view.detail),
-             isShown ? std::optional(m_targets.all().at(std::size_t(rank.value()))) : std::nullopt});
-        m_current.reset();
-        compareStop(stop.value(), call, goodCall);
-        m_search.end({});
-        emit changed();
-    };
-    return m_search.begin(Verb::Origin, [=, this] {
-        setRepeats(false);
-        m_reading.reset();
-        adoptGoodRun(good);
-        m_search.markOf(m_ranks.live(rank), m_search.whileSearching(found));
-    });
+    return m_search.begin(Verb::Origin, followStop(rank, call, goodCall, good));
+}
+
+Task<Destinations> OriginCommands::followStop(RankId rank, EventIndex call, EventIndex goodCall,
+                                              GoodRun good) {
+    setRepeats(false);
+    m_reading.cancel();
+    adoptGoodRun(good);
+    const Result<Mark> found = co_await m_search.markOf(m_ranks.live(rank));
+    const Mark stop = co_await found;
+    const RankView view = m_ranks.live(rank)->view();
+    const bool isShown = m_ranks.current(rank) == m_ranks.live(rank);
+    m_chain = {};
+    m_chain.compares = true;
+    m_chain.links.append(
+        {rank, view.place.event, view.location, QStringLiteral("-"),
+         !stoppedByFailure(view) ? tr("paused")
+         : view.detail.isEmpty() ? tr("failed")
+                                 : tr("failed: %1").arg(view.detail),
+         isShown ? std::optional(m_targets.all().at(std::size_t(rank.value()))) : std::nullopt});
+    m_current.reset();
+    m_lastQuery.reset();
+    read(compareStop(stop, call, goodCall));
+    emit changed();
+    co_return Destinations();
 }
 
 Status OriginCommands::findNan(NanList::Request request) {
-    const auto scan = [this, request] {
-        m_nans.run(request, [this](const Result<qsizetype>& next) {
-            emit changed();
-            next ? startAtNan(next.value()) : m_search.end(next.error().text);
-        });
-    };
-    return m_search.begin(Verb::FirstNan,
-                          [this, scan] { m_follower.refresh(m_search.whileSearching(scan)); });
+    return m_search.begin(Verb::FirstNan, followNextNan(request));
+}
+
+Task<Destinations> OriginCommands::followNextNan(NanList::Request request) {
+    const Result<qsizetype> found = co_await attempt(m_nans.run(request));
+    emit changed();
+    const qsizetype next = co_await found;
+    co_return co_await followNan(next);
 }
 
 Status OriginCommands::visitNan(qsizetype operation) {
@@ -229,24 +210,25 @@ Status OriginCommands::visitNan(qsizetype operation) {
         return Error{ErrorCode::Unavailable, tr("the list has no operation %1").arg(operation + 1)};
     }
     const QString why = m_search.whyNot();
-    return why.isEmpty() ? m_search.begin(Verb::FirstNan, [this, operation] { startAtNan(operation); })
+    return why.isEmpty() ? m_search.begin(Verb::FirstNan, followNan(operation))
                          : Error{ErrorCode::Unavailable, why};
 }
 
-void OriginCommands::startAtNan(qsizetype operation) {
+Task<Destinations> OriginCommands::followNan(qsizetype operation) {
     m_nans.markVisited(operation);
     const NanOperation& chosen = nans().operations[operation];
-    setRepeats(false);
-    extend({}, {chosen.link.rank,
-                {{}, QStringLiteral("real"), {}},
-                {seek::Query::Kind::Operation, {}, chosen.moment}});
+    Task<Destinations> search = followAfresh({chosen.link.rank,
+                                              {{}, QStringLiteral("real"), {}},
+                                              {seek::Query::Kind::Operation, {}, chosen.moment}});
+    co_return co_await search;
 }
 
 void OriginCommands::evaluateCalls(RankId rank, const QString& expression, const Error& plain,
                                    const ResultHandler<QString>& handler) {
-    m_calls.evaluate(rank, expression, plain, [handler](const Result<CallEvaluator::Value>& value) {
-        handler(value ? Result<QString>(value.value().text) : value.error());
-    });
+    m_evaluations.start(m_calls.evaluate(rank, expression, plain),
+                        [handler](const Result<CallEvaluator::Value>& value) {
+                            handler(value ? Result<QString>(value.value().text) : value.error());
+                        });
 }
 
 Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
@@ -271,14 +253,14 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
     setRepeats(repeats);
     OriginChain chain = m_chain;
     chain.newest = chain.links.size();
-    return m_search.begin(Verb::Origin,
-                          [this, chain, chosen = m_chain.choices[*choice]] { extend(chain, chosen); });
+    return m_search.begin(Verb::Origin, extend(chain, m_chain.choices[*choice]));
 }
 
 Status OriginCommands::showTerm(quint64 term) {
     const std::size_t terms = m_chain.partialSums.size();
     // In a comparison, only the other run may have that term.
-    const bool mayLack = m_chain.compares && (term <= terms + 1 || term == seek::kLastUpdate) &&
+    const bool mayLack = m_lastQuery && m_chain.compares &&
+                         (term <= terms + 1 || term == seek::kLastUpdate) &&
                          (reading() || !m_goodChain.active());
     const QString why = mayLack && term > 0        ? m_search.whyNot()
                         : terms == 0               ? tr("the last link is no sum")
@@ -287,14 +269,20 @@ Status OriginCommands::showTerm(quint64 term) {
     if (!why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Origin, [this, term] {
-        m_reading.reset();
-        m_comparison.cancel();
-        if (m_goodChain.active()) {
-            m_goodChain.showTerm(term);
-        }
-        m_extension.repeatLast(m_chain, term);
-    });
+    return m_search.begin(Verb::Origin, followTerm(term));
+}
+
+Task<Destinations> OriginCommands::followTerm(quint64 term) {
+    if (!m_lastQuery) { // the chain was cleared meanwhile
+        co_return failure(tr("the last link is no sum"));
+    }
+    m_reading.cancel();
+    m_comparison.cancel();
+    if (m_goodChain.active()) {
+        m_goodChain.showTerm(term);
+    }
+    Task<Destinations> search = adopt(m_extension.repeat(m_chain, *m_lastQuery, term));
+    co_return co_await search;
 }
 
 Status OriginCommands::visit(qsizetype link) {
@@ -306,14 +294,16 @@ Status OriginCommands::visit(qsizetype link) {
     if (!why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Origin, [this, link, chosen] {
-        m_visited = link;
-        m_search.moveTo({{chosen.rank, *chosen.target}});
-    });
+    return m_search.begin(Verb::Origin, visitLink(link, chosen));
 }
 
-void OriginCommands::extend(const OriginChain& chain, const OriginChoice& choice) {
-    m_reading.reset();
+Task<Destinations> OriginCommands::visitLink(qsizetype number, OriginLink link) {
+    m_visited = number;
+    co_return Destinations{{link.rank, *link.target}};
+}
+
+Task<Destinations> OriginCommands::extend(OriginChain chain, OriginChoice choice) {
+    m_reading.cancel();
     m_comparison.cancel();
     if (OriginChoice theirs = choice; choice.goodSender) {
         theirs.rank = choice.goodSender->rank;
@@ -328,12 +318,22 @@ void OriginCommands::extend(const OriginChain& chain, const OriginChoice& choice
     } else {
         m_goodChain.stop();
     }
-    m_extension.extend(chain, choice);
+    co_return co_await adopt(m_extension.extend(chain, choice));
+}
+
+Task<Destinations> OriginCommands::adopt(Task<ChainSearch::Outcome> search) {
+    m_outcome = ChainSearch::Outcome{}; // onFinished() must also know of a search that fails
+    m_outcome = co_await search;
+    Destinations destinations;
+    if (const auto last = m_outcome->destination()) {
+        const OriginLink& link = m_outcome->chain.links[*last];
+        destinations[link.rank] = *link.target;
+    }
+    co_return destinations;
 }
 
 void OriginCommands::onFinished(bool ok) {
-    using Kind = seek::Link::Kind;
-    const auto outcome = m_extension.take();
+    const auto outcome = std::exchange(m_outcome, std::nullopt);
     const auto visited = std::exchange(m_visited, std::nullopt);
     if (!ok || !outcome) {
         setRepeats(false);
@@ -345,17 +345,11 @@ void OriginCommands::onFinished(bool ok) {
     if (!ok || (!outcome && !visited)) {
         return;
     }
-    m_current = outcome ? outcome->destination : visited;
+    m_current = outcome ? outcome->destination() : visited;
     if (outcome) {
         m_chain = outcome->chain;
-        m_reading.reset();
-        const seek::Link last = outcome->answer.links.empty() ? seek::Link() : outcome->answer.links.back();
-        if (last.kind >= Kind::Assigned && last.kind <= Kind::Computed && last.spot.pc != 0) {
-            nameOperands(*outcome);
-        } else {
-            last.kind == Kind::Called ? addOperands(m_chain, outcome->answer, {}, m_chain.kind) : void();
-            m_goodChain.active() ? compareWithGoodRun() : showChoices();
-        }
+        m_lastQuery = outcome->lastQuery;
+        read(completeLastLink());
     }
     emit changed();
 }
@@ -367,7 +361,7 @@ void OriginCommands::onCancelling() {
     if (compares) {
         m_comparison.cancel();
         m_goodChain.stop();
-        m_reading.reset();
+        m_reading.cancel();
         emit changed();
     }
     if (betweenSearches) {
@@ -381,136 +375,118 @@ void OriginCommands::setRepeats(bool repeats) {
                                        : QString());
 }
 
-void OriginCommands::showChoices() {
-    setRepeats(m_repeats && m_chain.likelyChoice() && !m_chain.verdict);
-    emit changed();
-    if (m_repeats) {
-        const auto token = std::make_shared<bool>();
-        m_reading = token;
-        QTimer::singleShot(0, this, [this, token] {
-            if (std::exchange(m_reading, {}).lock() == token && m_repeats && !follow({}, true)) {
-                setRepeats(false);
-            }
-        });
+void OriginCommands::read(Task<bool> task) {
+    m_reading.cancel();
+    m_reading.start(std::move(task), [this](const Result<bool>& complete) {
+        if (complete && !complete.value()) {
+            return;
+        }
+        setRepeats(complete && m_repeats && m_chain.likelyChoice() && !m_chain.verdict);
+        emit changed();
+        if (m_repeats) {
+            read(followLikelyChoice());
+        }
+    });
+}
+
+Task<bool> OriginCommands::followLikelyChoice() {
+    co_await nextTurn();
+    m_repeats = m_repeats && follow({}, true);
+    co_return !m_repeats;
+}
+
+Task<bool> OriginCommands::completeLastLink() {
+    using Kind = seek::Link::Kind;
+    const seek::Answer answer = m_chain.answer;
+    const seek::Link last = answer.links.empty() ? seek::Link() : answer.links.back();
+    if (last.kind >= Kind::Assigned && last.kind <= Kind::Computed && last.spot.pc != 0) {
+        co_await nameOperands(answer);
+    } else if (last.kind == Kind::Called) {
+        addOperands(m_chain, answer, {}, m_chain.kind);
     }
+    if (!m_goodChain.active()) {
+        co_return true;
+    }
+    co_return co_await compareWithGoodRun();
 }
 
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
-void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
+Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
     const QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
-                               cellsToName(outcome.answer)};
-    const auto token = std::make_shared<bool>();
-    m_reading = token;
+                               cellsToName(answer)};
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
-    m_inspector.callHelper(
-        link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(), "origin.explain", arguments,
-        [this, token, outcome](const Result<QJsonValue>& found) {
-            if (m_reading.lock() != token) {
-                return;
-            }
-            m_reading.reset();
-            const QJsonValue reply = found ? found.value() : QJsonValue();
-            if (!found) {
-                m_chain.notes << tr("the operands have no names: %1").arg(found.error().text);
-            }
-            OriginLink& end = m_chain.links.last();
-            if (const QString name =
-                    reply[u"names"][0][u"text"].toString(reply[u"names"][0][u"guess"].toString());
-                !name.isEmpty()) {
-                end.what = tr("assigned to %1").arg(name);
-            }
-            if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
-                end.what += QStringLiteral(": ") + statement;
-            }
-            addOperands(m_chain, outcome.answer, reply[u"names"].toArray(), m_chain.kind);
-            m_goodChain.active() ? compareWithGoodRun() : showChoices();
-        });
+    Future<Result<QJsonValue>> explanation;
+    m_inspector.callHelper(link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(), "origin.explain",
+                           arguments, explanation.handler());
+    const Result<QJsonValue> found = co_await explanation;
+    const QJsonValue reply = found ? found.value() : QJsonValue();
+    if (!found) {
+        m_chain.notes << tr("the operands have no names: %1").arg(found.error().text);
+    }
+    OriginLink& end = m_chain.links.last();
+    if (const QString name = reply[u"names"][0][u"text"].toString(reply[u"names"][0][u"guess"].toString());
+        !name.isEmpty()) {
+        end.what = tr("assigned to %1").arg(name);
+    }
+    if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
+        end.what += QStringLiteral(": ") + statement;
+    }
+    addOperands(m_chain, answer, reply[u"names"].toArray(), m_chain.kind);
+    co_return Unit{};
 }
 
-void OriginCommands::showTermSoon(quint64 term) {
-    const auto token = std::make_shared<bool>();
-    m_reading = token;
-    QTimer::singleShot(0, this, [this, token, term] {
-        if (m_reading.lock() == token && (!m_goodChain.active() || !showTerm(term))) {
-            m_reading.reset();
-            showChoices();
-        }
-    });
-}
-
-void OriginCommands::awaitGoodRun(const ResultHandler<OriginChain>& handler) {
-    const auto token = std::make_shared<bool>();
-    m_reading = token;
+Future<Result<OriginChain>> OriginCommands::awaitGoodRun() {
     m_search.setSeriesProgress(tr("%1: following the value in the good run").arg(verbName(Verb::Origin)));
-    m_goodChain.whenReady([this, token, handler](const Result<OriginChain>& good) {
-        if (m_reading.lock() == token) {
-            m_reading.reset();
-            handler(good);
-        }
-    });
+    Future<Result<OriginChain>> good;
+    m_goodChain.whenReady(good.handler());
+    return good;
 }
 
-ChainComparison::Handler OriginCommands::comparisonHandler() {
-    const auto token = std::make_shared<bool>();
-    m_reading = token;
-    return [this, token](const OriginChain& compared) {
-        if (m_reading.lock() == token) {
-            m_reading.reset();
-            m_chain = compared;
-            showChoices();
-        }
-    };
-}
-
-void OriginCommands::compareStop(const seek::Mark& stop, EventIndex call, EventIndex goodCall) {
+Task<bool> OriginCommands::compareStop(seek::Mark stop, EventIndex call, EventIndex goodCall) {
     m_goodChain.prepare(m_goodRun.recording, m_chain.links.last().rank);
-    awaitGoodRun([=, this](const Result<OriginChain>& good) {
-        if (good) {
-            m_comparison.compareStop(m_chain, stop, call, goodCall, comparisonHandler());
-        } else {
-            m_chain.notes << tr("the good run cannot be replayed: %1").arg(good.error().text);
-            showChoices();
-        }
-    });
+    const Result<OriginChain> good = co_await awaitGoodRun();
+    if (good) {
+        m_chain = co_await m_comparison.compareStop(m_chain, stop, call, goodCall);
+    } else {
+        m_chain.notes << tr("the good run cannot be replayed: %1").arg(good.error().text);
+    }
+    co_return true;
 }
 
-void OriginCommands::compareWithGoodRun() {
-    awaitGoodRun([this](const Result<OriginChain>& good) {
-        // Runs of different layouts copy a value at different places.
-        if (const auto copied = good && !m_goodRun.sameLayout ? good.value().copiedChoice() : std::nullopt) {
-            m_goodChain.follow(*copied);
-            compareWithGoodRun();
-            return;
-        }
-        // A series of updates ends at an MPI call, which one of the layouts may not need.
-        if (good && !m_goodRun.sameLayout && m_chain.term == 0 &&
-            m_chain.partialSums.empty() != good.value().partialSums.empty()) {
-            showTermSoon(seek::kLastUpdate);
-            return;
-        }
-        // The largest terms of two runs need not be the same ones.
-        const bool hasTerms =
-            good && !endInOtherFunctions(m_chain, good.value()) &&
-            (m_goodRun.sameLayout || (!m_chain.partialSums.empty() && !good.value().partialSums.empty()));
-        if (const quint64 term = hasTerms && m_chain.term == 0
-                                     ? firstDifferingTerm(m_chain, good.value(), m_goodRun.differs)
-                                     : 0;
-            term != 0) {
-            showTermSoon(term);
-            return;
-        }
-        if (good) {
-            m_comparison.compare(m_chain, good.value(), comparisonHandler());
-            return;
-        }
+Task<bool> OriginCommands::compareWithGoodRun() {
+    Result<OriginChain> good = co_await awaitGoodRun();
+    // Runs of different layouts copy a value at different places.
+    while (good && !m_goodRun.sameLayout && good.value().copiedChoice()) {
+        m_goodChain.follow(*good.value().copiedChoice());
+        good = co_await awaitGoodRun();
+    }
+    if (!good) {
         m_chain.notes << tr("the operands of link %1 are not compared with the good run: %2")
                              .arg(m_chain.links.size())
                              .arg(good.error().text);
         m_repeats = false;
-        showChoices();
-    });
+        co_return true;
+    }
+    const quint64 term = m_chain.term == 0 ? termToCompare(good.value()) : 0;
+    if (term != 0) {
+        co_await nextTurn();
+        co_return !m_goodChain.active() || !showTerm(term);
+    }
+    m_chain = co_await m_comparison.compare(m_chain, good.value());
+    co_return true;
+}
+
+quint64 OriginCommands::termToCompare(const OriginChain& good) const {
+    // A series of updates ends at an MPI call, which one of the layouts may not need.
+    if (!m_goodRun.sameLayout && m_chain.partialSums.empty() != good.partialSums.empty()) {
+        return seek::kLastUpdate;
+    }
+    // The largest terms of two runs need not be the same ones.
+    const bool hasTerms =
+        !endInOtherFunctions(m_chain, good) && (m_goodRun.sameLayout || !good.partialSums.empty());
+    return hasTerms ? firstDifferingTerm(m_chain, good, m_goodRun.differs) : 0;
 }
 
 } // namespace stopline::replay

@@ -7,8 +7,8 @@
 #include "replay/session/search/chain_comparison.h"
 #include "replay/session/search/chain_search.h"
 #include "replay/session/search/nan_scan.h"
-#include "replay/session/search/register_start.h"
 #include "replay/session/search/search_operation.h"
+#include "replay/session/search/value_locator.h"
 #endif
 
 namespace stopline::replay {
@@ -17,7 +17,6 @@ struct Core;
 class RankTargets;
 class RecordSystem;
 class StopSystem;
-class TraceFollower;
 class VariableInspector;
 
 /// Keeps the chain of a value and its operands. The commands fail at once, or begin a search operation.
@@ -47,7 +46,7 @@ class OriginCommands final : public QObject, public OriginApi {
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] std::optional<qsizetype> current() const override { return m_current; }
-    [[nodiscard]] bool reading() const override { return !m_reading.expired(); }
+    [[nodiscard]] bool reading() const override { return m_reading.active(); }
     void evaluateCalls(RankId rank, const QString& expression, const Error& plain,
                        const ResultHandler<QString>& handler) override;
     void setSourceFinder(std::function<QString(const QString&)> finder) override {
@@ -58,33 +57,46 @@ class OriginCommands final : public QObject, public OriginApi {
     void changed();
 
   private:
-    void locate(RankId rank, const QString& expression);
-    void startAtValue(const OriginChoice& value, const QString& what = {}, const QStringList& notes = {});
-    void startAtNan(qsizetype operation);
+    // The tasks of the operations.
+    Task<Destinations> followExpression(RankId rank, QString expression);
+    Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good);
+    Task<Destinations> followAfresh(OriginChoice choice);
+    Task<Destinations> followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good);
+    Task<Destinations> followStop(RankId rank, EventIndex call, EventIndex goodCall, GoodRun good);
+    Task<Destinations> followNextNan(NanList::Request request);
+    Task<Destinations> followNan(qsizetype operation);
+    Task<Destinations> followTerm(quint64 term);
+    Task<Destinations> visitLink(qsizetype number, OriginLink link);
+    Task<Destinations> reportTarget(RankId rank, QString expression, TargetHandler handler);
     /// Takes the chain of the good run the same way, if there is one.
-    void extend(const OriginChain& chain, const OriginChoice& choice);
+    Task<Destinations> extend(OriginChain chain, OriginChoice choice);
+    /// Keeps the outcome for onFinished(), and leads to its last link.
+    Task<Destinations> adopt(Task<ChainSearch::Outcome> search);
+    [[nodiscard]] OriginChain chainFor(const ValueLocator::Start& start) const;
+
+    // The work after an operation. These tasks return false if they have begun another one.
+    void read(Task<bool> task);
+    Task<bool> completeLastLink();
+    Task<bool> compareWithGoodRun();
+    Task<bool> compareStop(seek::Mark stop, EventIndex call, EventIndex goodCall);
+    Task<bool> followLikelyChoice();
+    Task<> nameOperands(const seek::Answer& answer);
+    Future<Result<OriginChain>> awaitGoodRun();
+    /// The term of a sum that both runs must show before they are compared, or 0.
+    [[nodiscard]] quint64 termToCompare(const OriginChain& good) const;
+
     void onFinished(bool ok);
     void onCancelling();
     void setRepeats(bool repeats);
-    void showChoices();
-    void nameOperands(const ChainSearch::Outcome& outcome);
-    void compareWithGoodRun();
-    void compareStop(const seek::Mark& stop, EventIndex call, EventIndex goodCall);
-    /// Calls the handler unless the reading is over by then.
-    void awaitGoodRun(const ResultHandler<OriginChain>& handler);
-    /// Begins a reading that ends with the compared chain.
-    [[nodiscard]] ChainComparison::Handler comparisonHandler();
-    void showTermSoon(quint64 term);
     void adoptGoodRun(const GoodRun& good);
 
     const RankTable& m_ranks;
     const RankTargets& m_targets;
-    TraceFollower& m_follower;
     VariableInspector& m_inspector;
     SearchOperation& m_search;
     ChainSearch m_extension;
     CallEvaluator m_calls;
-    RegisterStart m_registers;
+    ValueLocator m_locator;
     NanScan m_nans;
     GoodChain m_goodChain;
     ChainComparison m_comparison{m_ranks, m_goodChain};
@@ -92,9 +104,13 @@ class OriginCommands final : public QObject, public OriginApi {
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;
     std::optional<qsizetype> m_current;
-    std::weak_ptr<bool> m_reading;
-    bool m_repeats = false;             ///< a series of searches is under way
-    std::optional<qsizetype> m_visited; ///< the destination of the visit under way
+    std::optional<ChainSearch::LastQuery> m_lastQuery; ///< of `m_chain`
+    bool m_repeats = false;                            ///< a series of searches is under way
+    std::optional<qsizetype> m_visited;                ///< the destination of the visit under way
+    std::optional<ChainSearch::Outcome>
+        m_outcome;       ///< of the search under way; it counts once the rank has arrived
+    TaskGroup m_reading; ///< the work between two operations
+    TaskGroup m_evaluations;
 };
 
 } // namespace stopline::replay

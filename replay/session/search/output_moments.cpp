@@ -70,20 +70,16 @@ Status OutputMoments::goTo(qint64 number) {
         return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told "
                                                 "apart; choose a line that is unique")};
     }
-    const auto search = [this, query, rank = line->rank] {
-        m_search.ask(rank, query, [this, rank](const seek::Answer& answer) {
-            if (!answer.error.empty()) {
-                m_search.end(rankSentence(rank, answer.error));
-                return;
-            }
-            for (const std::string& doubt : answer.doubts) {
-                m_notices.say(Severity::Warning,
-                              tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
-            }
-            m_search.moveTo({{rank, m_search.targetOf(answer.spot, StopWhy::Step)}});
-        });
-    };
-    return m_search.begin(Verb::GoToOutput, search, line->rank);
+    return m_search.begin(Verb::GoToOutput, findStatement(line->rank, query), line->rank);
+}
+
+Task<Destinations> OutputMoments::findStatement(RankId rank, seek::Query query) {
+    const seek::Answer answer = co_await m_search.require(rank, query);
+    for (const std::string& doubt : answer.doubts) {
+        m_notices.say(Severity::Warning,
+                      tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
+    }
+    co_return Destinations{{rank, m_search.targetOf(answer.spot, StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

@@ -28,6 +28,7 @@ class OutputMoments : public QObject {
         QByteArray text;
     };
     void add(RankId rank, int stream, const QByteArray& bytes);
+    Task<Destinations> findStatement(RankId rank, seek::Query query);
 
     const RankTable& m_ranks;
     Notices& m_notices;

@@ -23,16 +23,14 @@ PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& s
 }
 
 Status PastValueSearch::start(const VisitQuery& query) {
-    return m_search.begin(query.untilTrue ? Verb::When : Verb::Values, [this, query] { searchAll(query); });
+    return m_search.begin(query.untilTrue ? Verb::When : Verb::Values, searchAll(query));
 }
 
-void PastValueSearch::searchAll(const VisitQuery& query) {
+Task<Destinations> PastValueSearch::searchAll(VisitQuery query) {
     m_searching = true;
-    m_collector.collect(
-        query, [this] { emit m_signals.pastValuesChanged(); }, [this] { conclude(); });
-}
-
-void PastValueSearch::conclude() {
+    m_values = {std::move(query)};
+    const std::function<void()> changed = [this] { emit m_signals.pastValuesChanged(); };
+    co_await m_collector.collectInto(m_values, changed);
     const auto failed =
         std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
     const bool hasResults = std::ranges::any_of(
@@ -51,15 +49,18 @@ void PastValueSearch::conclude() {
     }
     emit m_signals.pastValuesChanged();
     if (failed != m_values.ranks.end() && !hasResults) {
-        m_search.end(failed->error);
-    } else if (!m_values.query.untilTrue) {
-        m_search.end({});
-    } else if (const RankVisits* first = causallyFirst()) {
-        moveTo(first->rank, 0);
-    } else {
-        m_search.end(failed != m_values.ranks.end() ? failed->error
-                                                    : tr("the condition held at no past visit of that line"));
+        co_return failure(failed->error);
     }
+    if (!m_values.query.untilTrue) {
+        co_return Destinations();
+    }
+    const RankVisits* first = causallyFirst();
+    if (first == nullptr) {
+        co_return failure(failed != m_values.ranks.end()
+                              ? failed->error
+                              : tr("the condition held at no past visit of that line"));
+    }
+    co_return co_await chooseVisit(first->rank, 0);
 }
 
 /// The lowest rank whose visit no other rank's visit happened before.
@@ -91,13 +92,13 @@ Status PastValueSearch::goTo(RankId rank, std::size_t index) {
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Go, [this, rank, index] { moveTo(rank, index); });
+    return m_search.begin(Verb::Go, chooseVisit(rank, index));
 }
 
-void PastValueSearch::moveTo(RankId rank, std::size_t index) {
+Task<Destinations> PastValueSearch::chooseVisit(RankId rank, std::size_t index) {
     const seek::Visit& visit = std::ranges::find(m_values.ranks, rank, &RankVisits::rank)->visits[index];
     m_destination = {rank, index};
-    m_search.moveTo({{rank, m_search.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}});
+    co_return Destinations{{rank, m_search.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

@@ -18,17 +18,16 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     [[nodiscard]] LastValueApi& lastValues() override { return m_lastValues; }
 
   private:
-    void searchAll(const VisitQuery& query);
-    void conclude();
+    Task<Destinations> searchAll(VisitQuery query);
     [[nodiscard]] const RankVisits* causallyFirst() const;
-    void moveTo(RankId rank, std::size_t index);
+    Task<Destinations> chooseVisit(RankId rank, std::size_t index);
 
     SessionEvents& m_signals;
     const CurrentRecording& m_recording;
     SearchOperation& m_search;
     LastValueFinder m_lastValues;
     VisitCollector m_collector;
-    PastValues& m_values = m_collector.values();
+    PastValues m_values;
     bool m_searching = false;
     std::optional<std::pair<RankId, std::size_t>> m_destination;
 };

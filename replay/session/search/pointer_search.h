@@ -1,15 +1,15 @@
 #pragma once
 
-#include "replay/session/api/origin_api.h"
+#include "replay/job/task.h"
+#include "replay/reverse/pointer_target.h"
 
 namespace stopline::replay {
 
-class RankTable;
 class SearchOperation;
 class VariableInspector;
 
-/// As OriginApi::findTarget().
-Status findPointerTarget(const RankTable& ranks, SearchOperation& search, VariableInspector& inspector,
-                         RankId rank, const QString& expression, const OriginApi::TargetHandler& handler);
+/// Finds the block of memory that a pointer of a stopped rank points to.
+Task<PointerTarget> findPointerTarget(const SearchOperation& search, VariableInspector& inspector,
+                                      RankId rank, const QString& expression);
 
 } // namespace stopline::replay

@@ -179,23 +179,7 @@ Status ReferenceComparison::goTo(std::size_t index) {
     }
     if (difference.kind == compare::Difference::Kind::Data && difference.fields.size() == 1 &&
         difference.bytes == trace::sizeOf(difference.fields.front().type)) {
-        // The only value is the differing one. A replay tells what it is.
-        const compare::ValuePair value{0, difference.fields.front().type};
-        seek::Query query{seek::Query::Kind::SentValue};
-        query.sent = difference.senders.front().element;
-        query.cell.bytes.resize(difference.bytes);
-        return m_search.begin(Verb::Origin, [this, difference, value, query] {
-            m_search.ask(difference.call.rank, query, [this, difference, value](const seek::Answer& answer) {
-                if (answer.links.empty()) {
-                    m_search.end(rankSentence(difference.call.rank, answer.error));
-                    return;
-                }
-                compare::ValuePair sent = value;
-                sent.bad = answer.links.front().value;
-                m_afterSearch = [this, difference, sent] { std::ignore = follow(difference, sent); };
-                m_search.end({});
-            });
-        });
+        return m_search.begin(Verb::Origin, findOnlyValue(difference));
     }
     if (difference.kind != compare::Difference::Kind::End && difference.good.known() && m_report->sameRanks) {
         m_afterSearch = [this, difference] {
@@ -214,9 +198,23 @@ Status ReferenceComparison::goToCall(const compare::CallSpot& call) {
     if (!call.known()) {
         return Error{ErrorCode::Unavailable, tr("the rank has made no MPI call")};
     }
-    return m_search.begin(Verb::Go, [this, call] {
-        m_search.moveTo({{call.rank, targetsOf({{call.event, false}}).front()}});
-    });
+    return m_search.begin(Verb::Go,
+                          finishedTask(Destinations{{call.rank, targetsOf({{call.event, false}}).front()}}));
+}
+
+/// The only value of a message is the differing one. A replay tells what it is.
+Task<Destinations> ReferenceComparison::findOnlyValue(compare::Difference difference) {
+    seek::Query query{seek::Query::Kind::SentValue};
+    query.sent = difference.senders.front().element;
+    query.cell.bytes.resize(difference.bytes);
+    const seek::Answer answer = co_await m_search.ask(difference.call.rank, query);
+    if (answer.links.empty()) {
+        co_return failure(rankSentence(difference.call.rank, answer.error));
+    }
+    compare::ValuePair sent{0, difference.fields.front().type};
+    sent.bad = answer.links.front().value;
+    m_afterSearch = [this, difference, sent] { std::ignore = follow(difference, sent); };
+    co_return Destinations();
 }
 
 } // namespace stopline::replay

@@ -37,6 +37,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     [[nodiscard]] bool standsInOwnCode(RankId rank) const;
     Status followStop(RankId rank);
     Status goToCall(const compare::CallSpot& call);
+    Task<Destinations> findOnlyValue(compare::Difference difference);
     [[nodiscard]] GoodRun goodRunFor(const compare::Difference& difference) const;
     Status follow(const compare::Difference& difference, const compare::ValuePair& value);
 

@@ -224,64 +224,60 @@ void ReplayVerifier::advance() {
 }
 
 void ReplayVerifier::ask(RankId rank, quint64 segment, bool awaited) {
-    const quint64 serial = ++m_serial;
-    (*m_ranks)[rank].open = {serial, segment, awaited};
-    const auto sendWith = [this, rank, serial, segment,
-                           awaited](const Mark& mark, const std::string& noPresent,
-                                    const std::vector<std::uint64_t>& registers) {
-        seek::Query query{seek::Query::Kind::Verify, {}, mark};
-        query.text = wire::encode(verify::Request{segment, awaited, noPresent, registers});
-        send(rank, serial, query);
-    };
-    const auto without = [sendWith](const std::string& why) { sendWith(Mark{UINT64_MAX}, why, {}); };
+    const Question question{segment, awaited};
+    (*m_ranks)[rank].open = question;
+    question.task->start(
+        askSeeker(rank, {segment, awaited, {}, {}}), [this, rank](const Result<seek::Answer>& answer) {
+            seek::Answer lost;
+            lost.error = "lost its checkpoints when its job ended";
+            takeAnswer(rank,
+                       answer && answer.value().error != SearchOperation::kNoProcess ? answer.value() : lost);
+        });
+}
+
+Task<seek::Answer> ReplayVerifier::askSeeker(RankId rank, verify::Request request) const {
+    seek::Query query{seek::Query::Kind::Verify, {}, Mark{UINT64_MAX}};
+    const Status described = co_await attempt(describePresent(rank, query.mark, request.registers));
+    request.noPresent = described.error().text.toStdString();
+    query.text = wire::encode(request);
+    if (m_core.ranks.live(rank) == nullptr) {
+        co_await nextTurn(); // advance() must not get the answer while it asks
+    }
+    co_return co_await m_search.ask(rank, query);
+}
+
+Task<> ReplayVerifier::describePresent(RankId rank, Mark& mark, std::vector<std::uint64_t>& registers) const {
     const QPointer<RankProcess> live = m_core.ranks.live(rank);
     const Target* present = presentOf(rank);
     if (present == nullptr || present->mark.job != m_core.job.serial()) {
-        without(live == nullptr || live->ended()
-                    ? "has ended without a last checkpoint to compare with (it was killed, or needs more "
-                      "--checkpoint-memory)"
-                    : "has no stop of its live process to compare with (pause it, or step)");
-        return;
+        co_return failure(
+            live == nullptr || live->ended()
+                ? tr("has ended without a last checkpoint to compare with (it was killed, or needs more "
+                     "--checkpoint-memory)")
+                : tr("has no stop of its live process to compare with (pause it, or step)"));
     }
     if (std::ranges::any_of(present->mark.stops,
                             [](const seek::Stop& one) { return one.assignedStop != 0; })) {
-        without("got an assignment of yours in that interval, which a replay lacks");
-        return;
+        co_return failure(tr("got an assignment of yours in that interval, which a replay lacks"));
     }
-    m_search.markOf(live, [live, sendWith, without](const Result<Mark>& mark) {
-        if (!mark || live.isNull()) {
-            without("has a live process that gdb cannot read");
-            return;
-        }
-        mi::callHelper(*live->gdb(), {std::max(live->lastStop().threadId, 1), 0}, "reverse.registers", {},
-                       [mark, sendWith](const Result<QJsonValue>& state) {
-                           std::vector<std::uint64_t> registers;
-                           for (const QJsonValue word : state ? state.value().toArray() : QJsonArray()) {
-                               registers.push_back(word.toString().toULongLong(nullptr, 16));
-                           }
-                           sendWith(mark.value(), state ? "" : "has a live process that gdb cannot read",
-                                    registers);
-                       });
-    });
-}
-
-void ReplayVerifier::send(RankId rank, quint64 serial, const seek::Query& query) {
-    const auto isOpen = [this, rank, serial] {
-        const auto state = m_ranks->find(rank);
-        return state != m_ranks->end() && state->second.open && state->second.open->serial == serial;
-    };
-    const auto take = [this, rank, isOpen](const seek::Answer& answer) {
-        if (isOpen()) {
-            takeAnswer(rank, answer);
-        }
-    };
-    if (RankProcess* live = m_core.ranks.live(rank); live != nullptr && isOpen()) {
-        SeekClient::of(*live).ask(query, take);
-    } else if (live == nullptr) {
-        seek::Answer answer;
-        answer.error = "lost its checkpoints when its job ended";
-        QTimer::singleShot(0, this, [take, answer] { take(answer); });
+    const Error unreadable = failure(tr("has a live process that gdb cannot read"));
+    const Result<Mark> found = co_await m_search.markOf(live);
+    if (!found || live.isNull()) {
+        co_return unreadable;
     }
+    mark = found.value();
+    Future<Result<QJsonValue>> reply;
+    mi::callHelper(*live->gdb(), {std::max(live->lastStop().threadId, 1), 0}, "reverse.registers", {},
+                   reply.handler());
+    const Result<QJsonValue> state = co_await reply;
+    if (!state) {
+        co_return unreadable;
+    }
+    const QJsonArray words = state.value().toArray();
+    for (const QJsonValue word : words) {
+        registers.push_back(word.toString().toULongLong(nullptr, 16));
+    }
+    co_return Unit{};
 }
 
 void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task_group.h"
 #include "replay/job/verdicts.h"
 #include "replay/session/core/job_scope.h"
 
@@ -42,9 +43,9 @@ class ReplayVerifier : public QObject {
         Handler done;
     };
     struct Question {
-        quint64 serial = 0;
         quint64 segment = 0;
         bool awaited = false;
+        std::shared_ptr<TaskGroup> task = std::make_shared<TaskGroup>();
     };
     struct RankState {
         std::vector<Verdict> kept; ///< latest last
@@ -66,7 +67,9 @@ class ReplayVerifier : public QObject {
     void refresh(RankId rank);
     void advance();
     void ask(RankId rank, quint64 segment, bool awaited);
-    void send(RankId rank, quint64 serial, const seek::Query& query);
+    Task<seek::Answer> askSeeker(RankId rank, verify::Request request) const;
+    /// Adds the live process's stop. Its error completes "rank N ...".
+    Task<> describePresent(RankId rank, Mark& mark, std::vector<std::uint64_t>& registers) const;
     void takeAnswer(RankId rank, const seek::Answer& answer);
     void withdraw(RankId rank);
 
@@ -74,7 +77,6 @@ class ReplayVerifier : public QObject {
     const RankTargets& m_targets;
     const SearchOperation& m_search;
     QTimer m_idle;
-    quint64 m_serial = 0;
     PerJob<std::map<RankId, RankState>> m_ranks;
 };
 

@@ -1,7 +1,6 @@
 #include "replay/session/search/reverse_commands.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/job/countdown.h"
 #include "replay/session/control/control_system.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
@@ -13,6 +12,7 @@
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QJsonObject>
+#include <QMap>
 
 namespace stopline::replay {
 
@@ -50,11 +50,10 @@ QString ReverseCommands::whyNot(Verb verb) const {
 
 Status ReverseCommands::run(Verb verb) {
     const QString why = whyNot(verb);
-    return why.isEmpty() ? m_search.begin(verb, [this, verb] { searchAll(verb); })
-                         : Error{ErrorCode::Unavailable, why};
+    return why.isEmpty() ? m_search.begin(verb, searchAll(verb)) : Error{ErrorCode::Unavailable, why};
 }
 
-void ReverseCommands::searchAll(Verb verb) {
+Task<Destinations> ReverseCommands::searchAll(Verb verb) {
     QVector<RankId> exited;
     for (const RankProcess* process : m_focus.processes()) {
         if (process->ended()) {
@@ -62,129 +61,111 @@ void ReverseCommands::searchAll(Verb verb) {
         }
     }
     if (!exited.isEmpty() && std::ranges::none_of(m_focus.processes(), &RankProcess::stopped)) {
-        m_search.leaveExit(exited, verb == Verb::ReverseContinue ? [this, verb] { searchAll(verb); }
-                                                                 : std::function<void()>());
-        return;
+        const Destinations ends = co_await m_search.lastLines(exited);
+        if (verb != Verb::ReverseContinue) {
+            co_return ends;
+        }
+        co_await m_search.moveFirst(ends);
     }
-    m_found.clear();
-    m_problems.clear();
-    m_doubts.clear();
-    const Countdown answered([this] { finish(); });
+    QVector<RankId> ranks;
+    std::vector<Task<Found>> searches;
     for (RankProcess* process : m_focus.processes()) {
-        if (!process->stopped()) {
-            continue;
+        if (process->stopped()) {
+            ranks << process->rank();
+            searches.push_back(search(process, verb));
         }
-        answered.begin();
-        prepare(process, verb,
-                m_search.whileSearching(
-                    [this, rank = process->rank(), answered](const Result<seek::Query>& query) {
-                        if (!query) {
-                            m_problems[rank] = query.error().text;
-                            answered();
-                            return;
-                        }
-                        m_search.ask(rank, query.value(),
-                                     [this, rank, query, answered](const seek::Answer& answer) {
-                                         onAnswer(rank, query.value(), answer);
-                                         answered();
-                                     });
-                    }));
     }
-    answered();
+    const auto results = co_await allOf(searches);
+    co_return combine(ranks, results);
 }
 
-void ReverseCommands::prepare(RankProcess* rank, Verb verb, const ResultHandler<seek::Query>& handler) const {
+Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb verb) const {
     using Kind = seek::Query::Kind;
-    m_search.markOf(rank, [this, rank, verb, handler](const Result<seek::Mark>& mark) {
-        if (!mark) {
-            handler(mark.error());
-        } else if (verb == Verb::ReverseContinue) {
-            rank->awaitGdb([this, rank, mark, handler] {
-                addSites(rank, {Kind::Continue, {}, mark.value()}, handler);
-            });
-        } else {
-            handler(seek::Query{verb == Verb::ReverseStep   ? Kind::Step
-                                : verb == Verb::ReverseNext ? Kind::Next
-                                                            : Kind::Finish,
-                                {},
-                                mark.value()});
+    const RankId rank = process->rank();
+    const Result<Mark> mark = co_await m_search.markOf(process);
+    seek::Query query{verb == Verb::ReverseContinue ? Kind::Continue
+                      : verb == Verb::ReverseStep   ? Kind::Step
+                      : verb == Verb::ReverseNext   ? Kind::Next
+                                                    : Kind::Finish};
+    query.mark = co_await mark;
+    if (verb == Verb::ReverseContinue) {
+        query.sites = co_await sitesOf(process);
+        if (query.sites.empty()) {
+            co_return failure(rankSentence(rank, "has no breakpoint or watchpoint to go back to"));
         }
-    });
+    }
+    const seek::Answer answer = co_await m_search.require(rank, query);
+    const auto site = std::ranges::find(query.sites, answer.site, &seek::Site::id);
+    const StopWhy why = site == query.sites.end() ? StopWhy::Step
+                        : site->size == 0         ? StopWhy::Breakpoint
+                                                  : StopWhy::Watchpoint;
+    co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
 }
 
-void ReverseCommands::addSites(RankProcess* rank, const seek::Query& query,
-                               const ResultHandler<seek::Query>& handler) const {
-    const auto full = std::make_shared<Result<seek::Query>>(query);
-    const Countdown listed([full, handler, id = rank->rank()] {
-        handler(*full && full->value().sites.empty()
-                    ? Error{ErrorCode::Unavailable,
-                            rankSentence(id, "has no breakpoint or watchpoint to go back to")}
-                    : *full);
-    });
-    for (const BreakpointTable::Inserted& one : m_breakpoints.insertedIn(rank)) {
+Task<std::vector<seek::Site>> ReverseCommands::sitesOf(RankProcess* process) const {
+    Future<> attached;
+    process->awaitGdb(attached.handler());
+    co_await attached;
+    std::vector<seek::Site> sites;
+    std::vector<std::pair<BreakpointTable::Inserted, Future<Result<QJsonValue>>>> questions;
+    for (const BreakpointTable::Inserted& one : m_breakpoints.insertedIn(process)) {
         if (one.spent || one.spec.kind == BreakpointKind::Log) {
             continue;
         }
         if (one.spec.kind == BreakpointKind::Watch) {
-            full->value().sites.push_back({one.spec.id, one.memory.address, quint64(one.memory.bytes),
-                                           reverseRule(one.spec, QJsonArray{0, 0})});
+            sites.push_back({one.spec.id, one.memory.address, quint64(one.memory.bytes),
+                             reverseRule(one.spec, QJsonArray{0, 0})});
             continue;
         }
         for (const int number : one.numbers) {
-            listed.begin();
-            mi::callHelper(*rank->gdb(), {}, "reverse.sites", {number},
-                           [full, listed, spec = one.spec](const Result<QJsonValue>& found) {
-                               if (!found) {
-                                   *full = found.error();
-                               }
-                               for (const QJsonValue address :
-                                    *full ? found.value()[u"addresses"].toArray() : QJsonArray()) {
-                                   full->value().sites.push_back(
-                                       {spec.id, quint64(address.toInteger()), 0,
-                                        reverseRule(spec, found.value()[u"masks"]),
-                                        plainCondition(spec, found.value()[u"filter"])});
-                               }
-                               listed();
-                           });
+            const Future<Result<QJsonValue>> reply;
+            mi::callHelper(*process->gdb(), {}, "reverse.sites", {number}, reply.handler());
+            questions.emplace_back(one, reply);
         }
     }
-    listed();
+    for (auto& question : questions) {
+        const auto& spec = question.first.spec;
+        const Result<QJsonValue> reply = co_await question.second;
+        const QJsonValue found = co_await reply;
+        const QJsonArray addresses = found[u"addresses"].toArray();
+        for (const QJsonValue address : addresses) {
+            sites.push_back({spec.id, quint64(address.toInteger()), 0, reverseRule(spec, found[u"masks"]),
+                             plainCondition(spec, found[u"filter"])});
+        }
+    }
+    co_return sites;
 }
 
-void ReverseCommands::onAnswer(RankId rank, const seek::Query& query, const seek::Answer& answer) {
-    if (!answer.error.empty()) {
-        m_problems[rank] = rankSentence(rank, answer.error);
-        return;
+Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
+                                              const std::vector<Result<Found>>& results) {
+    Destinations found;
+    QMap<RankId, QString> problems;
+    std::map<std::string, QVector<RankId>> doubts;
+    for (std::size_t i = 0; i < results.size(); ++i) {
+        const RankId rank = ranks[qsizetype(i)];
+        if (!results[i]) {
+            problems[rank] = results[i].error().text;
+            continue;
+        }
+        found[rank] = results[i].value().target;
+        for (const std::string& doubt : results[i].value().doubts) {
+            doubts[doubt] << rank;
+        }
     }
-    const auto site = std::ranges::find(query.sites, answer.site, &seek::Site::id);
-    m_found[rank] = m_search.targetOf(answer.spot, site == query.sites.end() ? StopWhy::Step
-                                                   : site->size == 0         ? StopWhy::Breakpoint
-                                                                             : StopWhy::Watchpoint);
-    for (const std::string& doubt : answer.doubts) {
-        m_doubts[doubt] << rank;
+    for (auto& [doubt, affected] : doubts) {
+        std::ranges::sort(affected);
+        m_notices.say(Severity::Warning,
+                      QObject::tr("The place of %1 may not be exact: %2.")
+                          .arg(rankListText(affected), rankSentence(affected.first(), doubt)));
     }
-}
-
-void ReverseCommands::finish() {
-    for (auto& [doubt, ranks] : m_doubts) {
-        std::ranges::sort(ranks);
-        m_notices.say(Severity::Warning, QObject::tr("The place of %1 may not be exact: %2.")
-                                             .arg(rankListText(ranks), rankSentence(ranks.first(), doubt)));
+    if (found.empty()) {
+        return failure(problems.isEmpty() ? QObject::tr("no rank is stopped") : problems.first());
     }
-    if (m_found.empty()) {
-        m_search.end(m_problems.empty() ? QObject::tr("no rank is stopped") : m_problems.begin()->second);
-        return;
+    if (!problems.isEmpty()) {
+        m_notices.say(Severity::Warning,
+                      QObject::tr("Not moving %1: %2.").arg(rankListText(problems.keys()), problems.first()));
     }
-    QVector<RankId> staying;
-    for (const auto& problem : m_problems) {
-        staying << problem.first;
-    }
-    if (!staying.isEmpty()) {
-        m_notices.say(
-            Severity::Warning,
-            QObject::tr("Not moving %1: %2.").arg(rankListText(staying), m_problems.begin()->second));
-    }
-    m_search.moveTo(m_found);
+    return found;
 }
 
 } // namespace stopline::replay

@@ -21,22 +21,22 @@ class ReverseCommands {
     Status run(Verb verb);
 
   private:
-    void searchAll(Verb verb);
-    void prepare(RankProcess* rank, Verb verb, const ResultHandler<seek::Query>& handler) const;
-    void addSites(RankProcess* rank, const seek::Query& query,
-                  const ResultHandler<seek::Query>& handler) const;
-    void onAnswer(RankId rank, const seek::Query& query, const seek::Answer& answer);
-    void finish();
+    struct Found {
+        Target target;
+        std::vector<std::string> doubts;
+    };
+
+    Task<Destinations> searchAll(Verb verb);
+    Task<Found> search(RankProcess* process, Verb verb) const;
+    Task<std::vector<seek::Site>> sitesOf(RankProcess* process) const;
+    /// Warns of the doubts, and of the ranks without a result.
+    Result<Destinations> combine(const QVector<RankId>& ranks, const std::vector<Result<Found>>& results);
 
     Notices& m_notices;
     const RankFocus& m_focus;
     const BreakpointTable& m_breakpoints;
     const VerbRules& m_rules;
     SearchOperation& m_search;
-    // Of the search under way.
-    std::map<RankId, Target> m_found;
-    std::map<RankId, QString> m_problems;
-    std::map<std::string, QVector<RankId>> m_doubts;
 };
 
 } // namespace stopline::replay

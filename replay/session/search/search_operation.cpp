@@ -1,7 +1,6 @@
 #include "replay/session/search/search_operation.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
@@ -26,18 +25,20 @@ namespace stopline::replay {
 SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts),
       m_scope(core.job), m_targets(stops.targets), m_focus(core.focus), m_recording(record.recording),
-      m_planner(stops.planner), m_tracker(stops.tracker), m_rules(control.rules),
+      m_follower(record.follower), m_planner(stops.planner), m_tracker(stops.tracker), m_rules(control.rules),
       m_operation(control.operation), m_travel(control.travel) {
     connect(&core.events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&control.operation, &RewindOperation::cancelling, this, [this] {
         m_cancelled = true;
         emit cancelling();
     });
-    connect(&core.events, &SessionEvents::jobEnded, this, [this] {
-        if (m_stage == Stage::Searching) {
-            end(tr("the job has ended"));
-        }
-    });
+    connect(&core.events, &SessionEvents::jobEnded, this, [this] { abort(tr("the job has ended")); });
+}
+
+void SearchOperation::abort(const QString& problem) {
+    if (m_stage == Stage::Searching) {
+        end(problem);
+    }
 }
 
 QString SearchOperation::whyNot() const {
@@ -51,7 +52,7 @@ QString SearchOperation::whyNot() const {
     return why.isEmpty() ? why : tr("searching the past needs checkpoints, but %1").arg(why);
 }
 
-Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole) {
+Status SearchOperation::begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole) {
     const bool revives = !m_ranks.anyoneLives() && !m_pasts.whyUnusable().isEmpty() &&
                          m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
                          m_pasts.settings().mode != RewindMode::Rerun;
@@ -63,8 +64,13 @@ Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std:
     m_inHistory = false;
     m_cancelled = false;
     m_stage = Stage::Surveying;
-    ++m_serial;
+    m_tasks.cancel();
     cancelQueries();
+    const auto work = [this, waiting = std::make_shared<Task<Destinations>>(std::move(task))] {
+        m_tasks.start(std::move(*waiting), [this](const Result<Destinations>& found) {
+            found && !found.value().empty() ? moveTo(found.value()) : end(found.error().text);
+        });
+    };
     m_operation.survey([this, revives, work, whole] { revives ? revive(work, whole) : search(work); });
     return Unit{};
 }
@@ -99,33 +105,32 @@ void SearchOperation::revive(const std::function<void()>& work, std::optional<Ra
     moveAndSearch(to, work);
 }
 
-void SearchOperation::leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work) {
-    const auto found = std::make_shared<std::map<RankId, Target>>();
-    const Countdown answered([this, found, work] {
-        if (!work) {
-            moveTo(*found);
-            return;
-        }
-        m_rewind.cancelSurvey();
-        m_tracker.begin(m_verb);
-        m_inHistory = true;
-        moveAndSearch(presentWith(*found), work);
-    });
+Task<Destinations> SearchOperation::lastLines(const QVector<RankId>& ranks) const {
+    const seek::Query query{seek::Query::Kind::LastLine};
+    std::vector<Task<seek::Answer>> questions;
     for (const RankId rank : ranks) {
-        answered.begin();
-        ask(rank, {seek::Query::Kind::LastLine}, [this, rank, found, answered](const seek::Answer& answer) {
-            if (!answer.error.empty()) {
-                end(rankSentence(rank, answer.error));
-                return;
-            }
-            (*found)[rank] = targetOf(answer.spot, StopWhy::Step);
-            answered();
-        });
+        questions.push_back(require(rank, query));
     }
-    answered();
+    const auto answers = co_await allOf(questions);
+    Destinations found;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        const seek::Answer answer = co_await answers[i];
+        found[ranks[qsizetype(i)]] = targetOf(answer.spot, StopWhy::Step);
+    }
+    co_return found;
 }
 
-std::vector<Target> SearchOperation::presentWith(const std::map<RankId, Target>& targets) const {
+Future<> SearchOperation::moveFirst(const Destinations& targets) {
+    STOPLINE_ASSERT(m_stage == Stage::Searching, "only the task of an operation moves ranks");
+    m_rewind.cancelSurvey();
+    m_tracker.begin(m_verb);
+    m_inHistory = true;
+    Future<> arrived;
+    moveAndSearch(presentWith(targets), arrived.handler());
+    return arrived;
+}
+
+std::vector<Target> SearchOperation::presentWith(const Destinations& targets) const {
     std::vector<Target> to = m_planner.present();
     for (const auto& [rank, target] : targets) {
         (to.at(std::size_t(rank.value())) = target).alone = true;
@@ -147,6 +152,10 @@ void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::fu
 void SearchOperation::search(const std::function<void()>& work) {
     m_stage = Stage::Searching;
     m_survey = m_rewind.survey([] {});
+    for (RankProcess* live : m_ranks.liveProcesses()) {
+        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress,
+                Qt::UniqueConnection);
+    }
     showProgress(tr("searching"));
     work();
 }
@@ -163,7 +172,9 @@ void SearchOperation::setTitle(const QString& title) {
     }
 }
 
-void SearchOperation::markOf(RankProcess* process, const mi::GdbSession::Handler<Mark>& handler) const {
+Future<Result<Mark>> SearchOperation::markOf(RankProcess* process) const {
+    Future<Result<Mark>> found;
+    const auto handler = found.handler();
     const auto index = std::size_t(process->rank().value());
     const RankArrival* present = process->view().past ? nullptr : m_pasts.present(process->rank());
     const Mark mark = present != nullptr               ? present->target.mark
@@ -176,6 +187,22 @@ void SearchOperation::markOf(RankProcess* process, const mi::GdbSession::Handler
     } else {
         handler(Error{ErrorCode::Unavailable, rankSentence(process->rank(), "has not run yet")});
     }
+    return found;
+}
+
+Task<Mark> SearchOperation::currentMark(RankId rank) const {
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        co_return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
+    }
+    const Result<Mark> mark = co_await markOf(process);
+    co_return mark;
+}
+
+Future<> SearchOperation::refreshTrace() const {
+    Future<> refreshed;
+    m_follower.refresh(refreshed.handler());
+    return refreshed;
 }
 
 Target SearchOperation::targetOf(const seek::Spot& spot, StopWhy why) const {
@@ -189,16 +216,35 @@ Target SearchOperation::targetOf(const seek::Spot& spot, StopWhy why) const {
     return {{EventIndex(spot.event), false}, mark, why, newStopNumber()};
 }
 
-void SearchOperation::ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
+Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query) const {
+    return ask(rank, query, [](const seek::Answer&) {});
+}
+
+Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
+                                          const SeekClient::Handler& partial) const {
+    Future<seek::Answer> last;
     if (RankProcess* live = m_ranks.live(rank)) {
-        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress,
-                Qt::UniqueConnection);
-        SeekClient::of(*live).ask(query, whileSearching(handler));
+        SeekClient::of(*live).ask(query, [last, partial, done = last.handler()](const seek::Answer& answer) {
+            if (!answer.partial) {
+                done(answer);
+            } else if (last.isAwaited()) {
+                partial(answer);
+            }
+        });
     } else {
         seek::Answer answer;
         answer.error = kNoProcess;
-        handler(answer);
+        last.handler()(answer);
     }
+    return last;
+}
+
+Task<seek::Answer> SearchOperation::require(RankId rank, const seek::Query& query) const {
+    seek::Answer answer = co_await ask(rank, query);
+    if (!answer.error.empty()) {
+        co_return failure(rankSentence(rank, answer.error));
+    }
+    co_return std::move(answer);
 }
 
 void SearchOperation::cancelQueries() {
@@ -207,7 +253,7 @@ void SearchOperation::cancelQueries() {
     }
 }
 
-void SearchOperation::moveTo(const std::map<RankId, Target>& targets) {
+void SearchOperation::moveTo(const Destinations& targets) {
     if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
         end(why);
         return;
@@ -222,6 +268,7 @@ void SearchOperation::moveTo(const std::map<RankId, Target>& targets) {
 }
 
 void SearchOperation::end(const QString& problem) {
+    m_tasks.cancel();
     m_stage = Stage::Moving;
     m_rewind.cancelSurvey();
     emit m_events.verbsChanged();
@@ -242,6 +289,7 @@ void SearchOperation::onOperationFinished(bool ok, const QString& text) {
         return;
     }
     m_stage = Stage::Idle;
+    m_tasks.cancel();
     m_result = ok ? Status(Unit{}) : Error{ErrorCode::Unavailable, text};
     if (!ok) {
         cancelQueries();

@@ -1,6 +1,9 @@
 #pragma once
 
+#ifndef Q_MOC_RUN // moc cannot parse <concepts>
+#include "replay/job/task_group.h"
 #include "replay/reverse/seek_client.h"
+#endif
 
 namespace stopline::replay {
 
@@ -19,8 +22,12 @@ class RewindControl;
 class RewindOperation;
 class SessionEvents;
 class StopSystem;
+class TraceFollower;
 class TravelCommands;
 class VerbRules;
+
+/// Where a search leads. The other ranks stay where they are.
+using Destinations = std::map<RankId, Target>;
 
 /// A search of the past and the move to its result, as one operation that can be cancelled and undone. No
 /// rank moves during the search.
@@ -34,35 +41,35 @@ class SearchOperation : public QObject {
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
-    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended without checkpoints, it is
+    /// Runs the search, and moves to its destinations. If the job has ended without checkpoints, it is
     /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
     /// keep the job alive.
-    Status begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole = {});
+    Status begin(Verb verb, Task<Destinations> task, std::optional<RankId> whole = {});
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
+    /// Cancels the search under way, and fails the operation.
+    void abort(const QString& problem);
     /// Of the last operation.
     [[nodiscard]] const Status& result() const { return m_result; }
 
-    /// Wraps a handler so that it is dropped once this search is over.
-    template <typename Handler>
-    auto whileSearching(const Handler& handler) {
-        return [this, serial = m_serial, handler](const auto&... answer) {
-            if (serial == m_serial && m_stage == Stage::Searching) {
-                handler(answer...);
-            }
-        };
-    }
+    // The steps of searches.
     /// Of a stopped process, for a query. A live process can be asked while its rank is in the past.
-    void markOf(RankProcess* process, const mi::GdbSession::Handler<Mark>& handler) const;
+    Future<Result<Mark>> markOf(RankProcess* process) const;
+    /// The same for the process that the rank shows. An error ends the task.
+    Task<Mark> currentMark(RankId rank) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
     [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why) const;
-    void ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler);
-    /// During a search: takes ranks that have exited to the last line of their program, where gdb can look at
-    /// them. The search then goes on with `work`, or ends there if that is empty.
-    void leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work);
-    /// The other ranks stay where they are. One of these becomes the shown rank.
-    void moveTo(const std::map<RankId, Target>& targets);
-    /// Without a move. An empty `problem` means success.
-    void end(const QString& problem);
+    Future<seek::Answer> ask(RankId rank, const seek::Query& query) const;
+    /// `partial` gets the answers before the last one, for as long as that is awaited.
+    Future<seek::Answer> ask(RankId rank, const seek::Query& query, const SeekClient::Handler& partial) const;
+    /// As ask(), but the answer's error ends the task.
+    Task<seek::Answer> require(RankId rank, const seek::Query& query) const;
+    /// Brings the timeline up to date.
+    Future<> refreshTrace() const;
+    /// The last lines of ranks that have exited, where gdb can look at them.
+    Task<Destinations> lastLines(const QVector<RankId>& ranks) const;
+
+    /// For the task of begin(): moves ranks to where its search starts, in the same step of the history.
+    Future<> moveFirst(const Destinations& targets);
     /// During a search: replaces the verb's name in the progress.
     void setTitle(const QString& title);
     /// While the text is not empty, the searches and the pauses between them count as one operation.
@@ -79,7 +86,11 @@ class SearchOperation : public QObject {
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
     void revive(const std::function<void()>& work, std::optional<RankId> whole);
     void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);
-    [[nodiscard]] std::vector<Target> presentWith(const std::map<RankId, Target>& targets) const;
+    [[nodiscard]] std::vector<Target> presentWith(const Destinations& targets) const;
+    /// One of these becomes the shown rank.
+    void moveTo(const Destinations& targets);
+    /// Without a move. An empty `problem` means success.
+    void end(const QString& problem);
     void search(const std::function<void()>& work);
     void showProgress(const QString& text);
     void cancelQueries();
@@ -93,6 +104,7 @@ class SearchOperation : public QObject {
     const RankTargets& m_targets;
     RankFocus& m_focus;
     const CurrentRecording& m_recording;
+    TraceFollower& m_follower;
     const CutPlanner& m_planner;
     CommandTracker& m_tracker;
     const VerbRules& m_rules;
@@ -103,9 +115,9 @@ class SearchOperation : public QObject {
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
     QString m_title;
-    quint64 m_serial = 0;
     std::function<void()> m_survey; ///< keeps other commands out
     Status m_result = Unit{};
+    TaskGroup m_tasks;
 };
 
 } // namespace stopline::replay

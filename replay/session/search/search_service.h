@@ -18,9 +18,7 @@ class SearchService final : public SearchApi {
     QString whyNotSearch() const override { return m_search.whyNot(); }
     bool searching() const override { return m_search.active(); }
     const Status& searchResult() const override { return m_search.result(); }
-    Status revive() override {
-        return m_search.begin(Verb::Replay, [this] { m_search.end({}); });
-    }
+    Status revive() override { return m_search.begin(Verb::Replay, finishedTask(Destinations())); }
     QString whyNotReverse(Verb verb) const override { return m_reverse.whyNot(verb); }
     Status reverse(Verb verb) override { return m_reverse.run(verb); }
     QVector<qint64> findOutput(const QVector<RankId>& ranks, const QString& text) const override {

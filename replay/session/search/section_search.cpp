@@ -46,9 +46,7 @@ Status SectionSearch::start(const compare::SectionQuery& query) {
     if (m_options.reference.isEmpty()) {
         return Error{ErrorCode::Unavailable, tr("no recording of a good run has been chosen")};
     }
-    const Status begun = m_search.begin(Verb::Values, [this, query] {
-        m_record.follower.refresh(m_search.whileSearching([this, query] { launch(query); }));
-    });
+    const Status begun = m_search.begin(Verb::Values, search(query));
     if (begun && m_search.active()) {
         m_query = query;
         m_report.reset();
@@ -60,31 +58,38 @@ Status SectionSearch::start(const compare::SectionQuery& query) {
     return begun;
 }
 
-void SectionSearch::launch(const compare::SectionQuery& query) {
+Future<Result<compare::SectionReport>> SectionSearch::launch(const compare::SectionQuery& query) {
     m_worker.renew();
     const auto calls = m_worker.calls();
     const auto live = std::make_shared<LiveRun>(calls, m_record.recording, m_record.sources, m_ranks);
-    const auto work = [this, calls, live, query, options = m_options](const ComparisonWorker::Post& post) {
+    Future<Result<compare::SectionReport>> result;
+    const ResultHandler<compare::SectionReport> finish = result.handler();
+    const auto answer = [this, finish](const Ask& ask, const Jobs& jobs, const std::function<void()>& done) {
+        m_questions.start(ask(jobs),
+                          [finish, done](const Status& status) { status ? done() : finish(status.error()); });
+    };
+    const auto work = [this, calls, live, query, finish, answer,
+                       options = m_options](const ComparisonWorker::Post& post) {
         // After a cancel, the main thread may still hold the jobs.
-        const auto onMainThread =
-            [&calls](const std::function<void(const Jobs&, const std::function<void()>&)>& ask) {
-                return [&calls, ask](std::vector<compare::VisitJob>& jobs) {
-                    const auto shared = std::make_shared<std::vector<compare::VisitJob>>(std::move(jobs));
-                    calls->call([ask, shared](const auto& done) { ask(shared, done); });
-                    jobs = std::move(*shared);
-                };
+        const auto onMainThread = [&](const Ask& ask) {
+            return [&calls, &answer, ask](std::vector<compare::VisitJob>& jobs) {
+                const auto shared = std::make_shared<std::vector<compare::VisitJob>>(std::move(jobs));
+                calls->call(std::bind_front(answer, ask, shared));
+                jobs = std::move(*shared);
             };
+        };
         const std::function<void()> tick = [&calls, steps = 0U]() mutable {
             ++steps % 4096 == 0 ? calls->throwIfCancelled() : void();
         };
         compare::RecordedRun good(QFile::encodeName(options.reference).toStdString());
-        post([this,
+        post([finish,
               report = compare::compareSections(
                   {good, onMainThread(std::bind_front(&SectionSearch::askGoodRun, this, options.reference))},
                   {*live, onMainThread(std::bind_front(&SectionSearch::askBadRun, this))}, query, options,
-                  tick)] { conclude(report); });
+                  tick)] { finish(report); });
     };
-    m_worker.run(work, [this](const QString& text) { m_search.end(text); });
+    m_worker.run(work, [finish](const QString& text) { finish(failure(text)); });
+    return result;
 }
 
 VisitQuery SectionSearch::visitQueryOf(const Jobs& jobs, int line) const {
@@ -96,75 +101,71 @@ VisitQuery SectionSearch::visitQueryOf(const Jobs& jobs, int line) const {
     return query;
 }
 
-void SectionSearch::askBadRun(const Jobs& jobs, const std::function<void()>& done) {
+Task<> SectionSearch::askBadRun(Jobs jobs) {
     m_search.setTitle(u"diff-values"_s);
     for (compare::VisitJob& job : *jobs) {
         if (const RankProcess* live = m_ranks.live(job.rank); live != nullptr && !live->ended()) {
             job.reached = live->view().place.event.value();
         }
     }
-    m_bad.collect(
-        visitQueryOf(jobs, m_query.line), [] {},
-        [this, jobs, done] {
-            std::vector<RankVisits> answers = std::exchange(m_bad.values().ranks, {});
-            const auto failed =
-                std::ranges::find_if(answers, [](const RankVisits& one) { return !one.summary; });
-            if (failed != answers.end()) {
-                m_search.end(failed->error.isEmpty() ? rankSentence(failed->rank, "has not answered")
-                                                     : failed->error);
-                return;
-            }
-            answerVisitJobs(*jobs, std::move(answers));
-            done();
-        });
+    const VisitQuery query = visitQueryOf(jobs, m_query.line);
+    PastValues values = co_await m_bad.collect(query);
+    for (const RankVisits& one : values.ranks) {
+        if (!one.summary) {
+            co_return failure(one.error.isEmpty() ? rankSentence(one.rank, "has not answered") : one.error);
+        }
+    }
+    answerVisitJobs(*jobs, std::move(values.ranks));
+    co_return Unit{};
 }
 
-void SectionSearch::askGoodRun(const QString& recording, const Jobs& jobs,
-                               const std::function<void()>& done) {
+Task<> SectionSearch::askGoodRun(QString recording, Jobs jobs) {
+    Future<Result<std::vector<RankVisits>>> collected;
     m_good.collect(
         recording, visitQueryOf(jobs, m_query.goodLine != 0 ? m_query.goodLine : m_query.line),
         [this, jobs](qsizetype answered) {
             m_search.setTitle(
                 tr("diff-values, good run, %1 of %2 ranks done").arg(answered).arg(jobs->size()));
         },
-        [this, jobs, done](Result<std::vector<RankVisits>> answers) {
-            if (!answers) {
-                m_search.end(tr("in the good run, %1").arg(answers.error().text));
-                return;
-            }
-            m_search.setTitle(u"diff-values"_s);
-            answerVisitJobs(*jobs, std::move(answers.value()));
-            done();
-        });
+        collected.handler());
+    Result<std::vector<RankVisits>> answers = co_await collected;
+    if (!answers) {
+        co_return failure(tr("in the good run, %1").arg(answers.error().text));
+    }
+    m_search.setTitle(u"diff-values"_s);
+    answerVisitJobs(*jobs, std::move(answers.value()));
+    co_return Unit{};
 }
 
 Target SectionSearch::targetOf(const seek::Visit& visit) const {
     return m_search.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step);
 }
 
-void SectionSearch::conclude(compare::SectionReport report) {
-    m_report = std::move(report);
+Task<Destinations> SectionSearch::search(compare::SectionQuery query) {
+    co_await m_search.refreshTrace();
+    const Result<compare::SectionReport> report = co_await launch(query);
+    m_report = co_await report;
     m_stage = Stage::Moving;
     m_good.close();
     emit m_signals.comparisonChanged();
     if (!m_report->difference) {
-        m_search.end({});
-        return;
+        co_return Destinations();
     }
-    std::map<RankId, Target> targets;
+    Destinations targets;
     for (const auto& listed : m_report->elements()) {
         targets.try_emplace(listed.element.rank, targetOf(listed.element.visit));
     }
     for (const auto& [rank, visit] : m_report->difference->visits) {
         targets.try_emplace(rank, targetOf(visit));
     }
-    m_search.moveTo(targets);
+    co_return targets;
 }
 
 void SectionSearch::onFinished(bool ok) {
     const Stage stage = std::exchange(m_stage, Stage::Idle);
     if (stage == Stage::Comparing) {
         m_worker.cancel();
+        m_questions.cancel();
         m_good.close();
         m_error = m_search.result().error().text;
         emit m_signals.comparisonChanged();

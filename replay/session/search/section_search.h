@@ -30,13 +30,14 @@ class SectionSearch final : public QObject, public SectionApi {
   private:
     enum class Stage : std::uint8_t { Idle, Comparing, Moving };
     using Jobs = std::shared_ptr<std::vector<compare::VisitJob>>;
+    using Ask = std::function<Task<>(Jobs)>;
 
-    void launch(const compare::SectionQuery& query);
-    /// These two run on the main thread, while the worker waits for `done`.
-    void askBadRun(const Jobs& jobs, const std::function<void()>& done);
-    void askGoodRun(const QString& recording, const Jobs& jobs, const std::function<void()>& done);
+    Task<Destinations> search(compare::SectionQuery query);
+    Future<Result<compare::SectionReport>> launch(const compare::SectionQuery& query);
+    /// These two run on the main thread, while the worker waits.
+    Task<> askBadRun(Jobs jobs);
+    Task<> askGoodRun(QString recording, Jobs jobs);
     [[nodiscard]] VisitQuery visitQueryOf(const Jobs& jobs, int line) const;
-    void conclude(compare::SectionReport report);
     void onFinished(bool ok);
     [[nodiscard]] Target targetOf(const seek::Visit& visit) const;
 
@@ -53,6 +54,7 @@ class SectionSearch final : public QObject, public SectionApi {
     bool m_followedValue = false;
     VisitCollector m_bad;
     GoodVisits m_good;
+    TaskGroup m_questions; ///< of the worker
     ComparisonWorker m_worker{*this};
 };
 

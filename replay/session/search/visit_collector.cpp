@@ -2,7 +2,6 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 
 namespace stopline::replay {
@@ -29,40 +28,50 @@ void addVisitAnswer(RankVisits& rank, const seek::Answer& answer) {
 
 } // namespace
 
-void VisitCollector::collect(const VisitQuery& query, std::function<void()> changed,
-                             const std::function<void()>& done) {
-    m_values = {query};
-    m_changed = std::move(changed);
-    for (const RankId rank : query.ranks) {
-        m_values.ranks.push_back({rank});
-    }
-    m_changed();
-    const Countdown answered(m_search.whileSearching(done));
-    for (std::size_t index = 0; index < m_values.ranks.size(); ++index) {
-        answered.begin();
-        RankProcess* live = m_ranks.live(m_values.ranks[index].rank);
-        if (live == nullptr || live->ended()) {
-            ask(index, {}, answered);
-            continue;
-        }
-        m_search.markOf(live,
-                        m_search.whileSearching([this, index, answered](const Result<seek::Mark>& mark) {
-                            if (mark) {
-                                ask(index, mark.value(), answered);
-                            } else {
-                                m_values.ranks[index].error = mark.error().text;
-                                answered();
-                            }
-                        }));
-    }
-    answered();
+Task<PastValues> VisitCollector::collect(const VisitQuery& query) const {
+    PastValues values{query};
+    const std::function<void()> ignore = [] {};
+    co_await collectInto(values, ignore);
+    co_return std::move(values);
 }
 
-void VisitCollector::ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done) {
+Task<> VisitCollector::collectInto(PastValues& values, const std::function<void()>& changed) const {
+    for (const RankId rank : values.query.ranks) {
+        values.ranks.push_back({rank});
+    }
+    changed();
+    std::vector<Task<>> searches;
+    searches.reserve(values.ranks.size());
+    for (RankVisits& visits : values.ranks) {
+        searches.push_back(ask(values.query, visits, changed));
+    }
+    co_return co_await runAll(searches);
+}
+
+Task<> VisitCollector::ask(const VisitQuery& query, RankVisits& visits,
+                           const std::function<void()>& changed) const {
+    seek::Query question = questionFor(query, visits.rank);
+    RankProcess* live = m_ranks.live(visits.rank);
+    if (live != nullptr && !live->ended()) {
+        const Result<Mark> mark = co_await m_search.markOf(live);
+        if (!mark) {
+            visits.error = mark.error().text;
+            co_return Unit{};
+        }
+        question.mark = mark.value();
+    }
+    const SeekClient::Handler add = [&visits, changed](const seek::Answer& answer) {
+        addVisitAnswer(visits, answer);
+        changed();
+    };
+    const seek::Answer last = co_await m_search.ask(visits.rank, question, add);
+    add(last);
+    co_return Unit{};
+}
+
+seek::Query VisitCollector::questionFor(const VisitQuery& query, RankId rank) const {
     constexpr quint64 kMostVisits = 1'000'000;
     constexpr quint64 kLeastVisitsOfRank = 20'000;
-    const VisitQuery& query = m_values.query;
-    const RankId rank = m_values.ranks[index].rank;
     const RankProcess* live = m_ranks.live(rank);
     const auto sharesHost = [&](RankId other) {
         return live != nullptr && m_ranks.live(other) != nullptr &&
@@ -71,19 +80,13 @@ void VisitCollector::ask(std::size_t index, const seek::Mark& mark, const std::f
     const auto section = query.sections.find(rank);
     const auto sharers =
         quint64(m_ranks.alone() && section != query.sections.end() ? m_ranks.count() : query.ranks.size());
-    seek::Query question{seek::Query::Kind::Visits, {}, mark};
+    seek::Query question{seek::Query::Kind::Visits};
     question.text = wire::encode(seek::VisitRequest{
         query.expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
         live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
         std::max(kMostVisits / sharers, kLeastVisitsOfRank),
         section != query.sections.end() ? section->second : seek::SectionRequest()});
-    m_search.ask(rank, question, [this, index, done](const seek::Answer& answer) {
-        addVisitAnswer(m_values.ranks[index], answer);
-        m_changed();
-        if (!answer.partial) {
-            done();
-        }
-    });
+    return question;
 }
 
 } // namespace stopline::replay

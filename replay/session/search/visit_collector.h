@@ -5,22 +5,22 @@
 
 namespace stopline::replay {
 
-/// During a search: asks the seekers of the query's ranks for their visits.
+/// Asks the seekers of a query's ranks for their visits.
 class VisitCollector {
   public:
-    VisitCollector(const RankTable& ranks, SearchOperation& search) : m_ranks(ranks), m_search(search) {}
+    VisitCollector(const RankTable& ranks, const SearchOperation& search)
+        : m_ranks(ranks), m_search(search) {}
 
-    /// `changed` is called whenever values() has grown. Neither function is called once the search is over.
-    void collect(const VisitQuery& query, std::function<void()> changed, const std::function<void()>& done);
-    [[nodiscard]] PastValues& values() { return m_values; }
+    Task<PastValues> collect(const VisitQuery& query) const;
+    /// The same for `values.query`, with partial results. `changed` is called whenever `values` has grown.
+    Task<> collectInto(PastValues& values, const std::function<void()>& changed) const;
 
   private:
-    void ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done);
+    Task<> ask(const VisitQuery& query, RankVisits& visits, const std::function<void()>& changed) const;
+    [[nodiscard]] seek::Query questionFor(const VisitQuery& query, RankId rank) const;
 
     const RankTable& m_ranks;
-    SearchOperation& m_search;
-    PastValues m_values;
-    std::function<void()> m_changed;
+    const SearchOperation& m_search;
 };
 
 } // namespace stopline::replay

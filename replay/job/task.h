@@ -1,4 +1,4 @@
-// The coroutine type of command handlers and of the steps that they share.
+// The coroutine type of command handlers, of searches, and of the steps that they share.
 //
 // An error ends the whole command, however deeply it is nested. `co_return error` does that, and so does
 // `co_await result` if the Result holds an error. A cancelled command is not resumed either. In both cases
@@ -13,11 +13,14 @@
 #include <coroutine>
 #include <exception>
 
-namespace stopline::app {
+namespace stopline {
+
+class TaskRun;
 
 struct TaskLinks {
     std::coroutine_handle<> caller;          ///< null for the handler itself
     std::optional<Error>* failure = nullptr; ///< shared by all tasks of a command
+    TaskRun* run = nullptr;                  ///< null outside a TaskGroup
 };
 
 template <typename T = Unit>
@@ -58,7 +61,8 @@ class [[nodiscard]] Task {
     }
 
     /// Runs a handler up to its first wait.
-    void start(std::optional<Error>& failure) {
+    void start(std::optional<Error>& failure, TaskRun* run = nullptr) {
+        m_handle.promise().run = run;
         m_handle.promise().failure = &failure;
         m_handle.resume();
     }
@@ -69,6 +73,7 @@ class [[nodiscard]] Task {
     std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> caller) {
         m_handle.promise().caller = caller;
         m_handle.promise().failure = caller.promise().failure;
+        m_handle.promise().run = caller.promise().run;
         return m_handle;
     }
     T await_resume() { return std::move(*m_handle.promise().value); }
@@ -111,4 +116,4 @@ ResultAwaiter<T> operator co_await(const Result<T>& result) {
     return why.isEmpty() ? Status(Unit{}) : failure(why);
 }
 
-} // namespace stopline::app
+} // namespace stopline
