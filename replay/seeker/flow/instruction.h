@@ -20,10 +20,16 @@ struct Argument {
     std::uint64_t scale = 1;
     bool threadLocal = false;
     bool broadcast = false; ///< one element of memory serves all lanes
+    // Neither is set for an address that is only computed or prefetched. Both are unreliable for vector
+    // registers.
+    bool reads = false;
+    bool writes = false;
 };
 
 struct Instruction {
     enum class Branch : std::uint8_t { None, Jump, Call, Return };
+    /// What becomes of the condition flags. Kept: some of them may survive.
+    enum class Flags : std::uint8_t { Kept, Read, Replaced };
 
     std::uint64_t address = 0;
     std::uint64_t next = 0;
@@ -32,6 +38,7 @@ struct Instruction {
     std::vector<Argument> implicitReads;
     std::vector<Argument> implicitWrites;
     Branch branch = Branch::None;
+    Flags flags = Flags::Read;
     bool fallsThrough = true; ///< `next` can follow it
     bool repeated = false;    ///< it is a loop by itself
     Location mask = 0;        ///< the register that selects lanes

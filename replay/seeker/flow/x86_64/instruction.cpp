@@ -1,4 +1,5 @@
 #include "replay/seeker/flow/x86_64/flow_builder.h"
+#include "replay/seeker/flow/x86_64/table_errata.h"
 
 #include <capstone.h>
 
@@ -79,6 +80,28 @@ Instruction::Branch branchOf(const std::string& name) {
                                                                : None;
 }
 
+Instruction::Flags flagsOf(csh handle, const cs_insn& decoded) {
+    using enum Instruction::Flags;
+    constexpr std::uint64_t kTests = X86_EFLAGS_TEST_CF | X86_EFLAGS_TEST_PF | X86_EFLAGS_TEST_ZF |
+                                     X86_EFLAGS_TEST_SF | X86_EFLAGS_TEST_OF;
+    constexpr std::uint64_t kChanges[] = {
+        X86_EFLAGS_MODIFY_CF | X86_EFLAGS_RESET_CF | X86_EFLAGS_UNDEFINED_CF,
+        X86_EFLAGS_MODIFY_PF | X86_EFLAGS_RESET_PF | X86_EFLAGS_UNDEFINED_PF,
+        X86_EFLAGS_MODIFY_AF | X86_EFLAGS_RESET_AF | X86_EFLAGS_UNDEFINED_AF,
+        X86_EFLAGS_MODIFY_ZF | X86_EFLAGS_RESET_ZF | X86_EFLAGS_UNDEFINED_ZF,
+        X86_EFLAGS_MODIFY_SF | X86_EFLAGS_RESET_SF | X86_EFLAGS_UNDEFINED_SF,
+        X86_EFLAGS_MODIFY_OF | X86_EFLAGS_RESET_OF | X86_EFLAGS_UNDEFINED_OF,
+    };
+    const std::uint64_t effects =
+        decoded.mnemonic[0] != 'f' ? decoded.detail->x86.eflags : 0; // or those of the x87 unit
+    if (cs_reg_read(handle, &decoded, X86_REG_EFLAGS) || (effects & kTests) != 0) {
+        return Read;
+    }
+    const bool changesAll =
+        std::ranges::all_of(kChanges, [effects](std::uint64_t one) { return (effects & one) != 0; });
+    return changesAll && cs_reg_write(handle, &decoded, X86_REG_EFLAGS) ? Replaced : Kept;
+}
+
 } // namespace
 
 std::uint64_t Instruction::target() const {
@@ -119,6 +142,8 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     const bool masked = operands.find("{k") != std::string_view::npos;
     for (std::size_t i = 0; i < detail.x86.op_count; ++i) {
         Argument argument = argumentOf(detail.x86.operands[i], result.next);
+        argument.reads = (detail.x86.operands[i].access & CS_AC_READ) != 0;
+        argument.writes = (detail.x86.operands[i].access & CS_AC_WRITE) != 0;
         argument.broadcast =
             operands.find("{1to") != std::string_view::npos; // Capstone 5 leaves avx_bcast unset
         if (masked && i == 1) {
@@ -131,6 +156,8 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
                    std::back_inserter(result.implicitReads), registerArgument);
     std::transform(detail.regs_write, detail.regs_write + detail.regs_write_count,
                    std::back_inserter(result.implicitWrites), registerArgument);
+    result.flags = flagsOf(m_handle, *decoded);
+    correctTableErrors(result);
     return result;
 }
 

@@ -98,9 +98,6 @@ bool addUnknownResults(FlowBuilder& b) {
 }
 
 std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
-    const bool overwrites = b.startsWith({"set"}) || b.count() > 2 ||
-                            b.is({"popcnt", "lzcnt", "tzcnt", "bsf", "bsr", "rorx", "movbe"}) ||
-                            (b.is({"imul"}) && b.immediate());
     if (b.is({"xor", "sub"}) && b.hasEqualInputs()) {
         return {};
     }
@@ -109,7 +106,8 @@ std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
                 {b.part(1).index, b.part(1).index != 0 ? 8U : 0U}};
     }
     std::vector<Part> sources;
-    for (std::size_t i = hasDestination && overwrites ? 1 : 0; i < b.count(); ++i) {
+    for (std::size_t i = hasDestination && !b.instruction().arguments.front().reads ? 1 : 0; i < b.count();
+         ++i) {
         sources.push_back(b.is({"sbb"}) && b.hasEqualInputs() ? Part() : b.part(i));
     }
     for (const Argument& one : b.instruction().implicitReads) {
@@ -119,8 +117,7 @@ std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
 }
 
 void addIntegerArithmetic(FlowBuilder& b) {
-    const bool hasDestination = !b.is({"cmp", "test", "bt", "mul", "div", "idiv"}) &&
-                                !b.startsWith({"cmps", "scas"}) && !(b.is({"imul"}) && b.count() == 1);
+    const bool hasDestination = b.count() > 0 && b.instruction().arguments.front().writes;
     const std::vector<Part> sources = arithmeticSources(b, hasDestination);
     if (hasDestination) {
         const Operation operation = b.is({"add"})                       ? Operation::Add

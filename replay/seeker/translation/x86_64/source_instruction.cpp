@@ -19,10 +19,6 @@ constexpr int kVex3 = 0xc4;
 constexpr int kEvex = 0x62;
 constexpr int kTwoByteMap = 0x100;
 
-bool isOneOf(std::string_view name, Names names) {
-    return std::ranges::find(names, name) != names.end();
-}
-
 bool startsWithAny(std::string_view name, Names prefixes) {
     return std::ranges::any_of(prefixes, [name](std::string_view one) { return name.starts_with(one); });
 }
@@ -158,26 +154,12 @@ void findFlow(SourceInstruction& one) {
     }
 }
 
-SourceInstruction::Flags flagsOf(std::string_view name) {
-    using enum SourceInstruction::Flags;
-    return isOneOf(name, {"add", "sub", "cmp", "test", "and", "or", "xor", "neg", "comisd", "comiss",
-                          "ucomisd", "ucomiss", "vcomisd", "vcomiss", "vucomisd", "vucomiss", "call", "ret"})
-               ? Replaced
-           : startsWithAny(name, {"j", "set", "cmov", "fcmov", "adc", "adox", "sbb", "rcl", "rcr", "pushf",
-                                  "lahf", "cmc", "loop", "int", "syscall"})
-               ? Read
-               : Kept;
-}
-
-/// Capstone gives some scalar instructions the size of their register. `name` is without its "v".
-std::uint64_t mostBytesOf(std::string_view name) {
-    if (name == "fnstsw") {
-        return 2;
-    }
-    const bool packed = name.starts_with('p') || name.starts_with("cvt");
-    return startsWithAny(name, {"cvtsd2", "cvttsd2"}) || (name.ends_with("sd") && !packed)   ? 8
-           : startsWithAny(name, {"cvtss2", "cvttss2"}) || (name.ends_with("ss") && !packed) ? 4
-                                                                                             : 64;
+/// The target of a jump may read the flags, but they do not pass from one function to another.
+SourceInstruction::Flags flagsOf(const flow::Instruction& decoded) {
+    using Branch = flow::Instruction::Branch;
+    return decoded.branch == Branch::None   ? decoded.flags
+           : decoded.branch == Branch::Jump ? SourceInstruction::Flags::Read
+                                            : SourceInstruction::Flags::Replaced;
 }
 
 void findAccess(SourceInstruction& one, const flow::Instruction& decoded, const EncodingReader& encoding) {
@@ -185,27 +167,21 @@ void findAccess(SourceInstruction& one, const flow::Instruction& decoded, const 
         std::ranges::find(decoded.arguments, flow::Argument::Kind::Memory, &flow::Argument::kind);
     const std::string_view name =
         std::string_view(decoded.name).substr(decoded.name.starts_with('v') ? 1 : 0);
-    if (operand == decoded.arguments.end() || !one.memory || one.memory->segment != 0 ||
-        encoding.isIrregular() || one.memory->relative || one.memory->displacement > INT32_MAX - 64 ||
-        name.find("gather") != std::string_view::npos || name.find("scatter") != std::string_view::npos ||
-        name.find("maskmov") != std::string_view::npos ||
-        startsWithAny(name, {"lea", "nop", "prefetch", "clflush", "clwb", "xsave", "xrstor", "fxsave",
-                             "fxrstor", "bt", "bnd", "pop", "compress", "pcompress", "expand", "pexpand"})) {
+    if (operand == decoded.arguments.end() || !(operand->reads || operand->writes) || name == "pop" ||
+        !one.memory || one.memory->segment != 0 || encoding.isIrregular() || one.memory->relative ||
+        one.memory->displacement > INT32_MAX - 64 || name.find("gather") != std::string_view::npos ||
+        name.find("scatter") != std::string_view::npos || name.find("maskmov") != std::string_view::npos ||
+        startsWithAny(name, {"xsave", "xrstor", "fxsave", "fxrstor", "bt", "compress", "pcompress", "expand",
+                             "pexpand"})) {
         return;
     }
+    const bool isOneElement = encoding.broadcasts() || startsWithAny(name, {"cvtsi2", "cvtusi2"});
     const std::uint64_t bytes =
-        encoding.broadcasts() ? (one.wide ? 8 : 4) : std::min(operand->size, mostBytesOf(name));
+        isOneElement ? (one.wide ? 8 : 4) : std::min<std::uint64_t>(operand->size, 64);
     one.memory->displacement *= encoding.scalesDisplacement() ? std::int64_t(bytes) : 1;
     one.accessBytes = std::bit_floor(bytes);
-    const bool isFirst = operand == decoded.arguments.begin();
-    const bool onlyStores =
-        isFirst && startsWithAny(name, {"mov", "set", "fst", "fist", "fnst", "fbst", "pextr", "extract",
-                                        "stmxcsr", "cvtps2ph", "pmov", "kmov"});
-    one.writes =
-        onlyStores ||
-        (isFirst && !name.starts_with('f') &&
-         !isOneOf(name, {"cmp", "test", "push", "call", "jmp", "mul", "imul", "div", "idiv", "ldmxcsr"}));
-    one.reads = !onlyStores;
+    one.reads = operand->reads;
+    one.writes = operand->writes;
     one.assumesNoAlignment = startsWithAny(name, {"movup", "movdqu"});
 }
 
@@ -249,7 +225,7 @@ SourceInstruction SourceInstruction::decode(const flow::Decoder& decoder, std::s
     }
     std::optional<flow::Instruction> decoded = decoder.decode(one.bytes, address);
     if (decoded && decoded->next == one.next()) {
-        one.flags = flagsOf(decoded->name);
+        one.flags = flagsOf(*decoded);
         findAccess(one, *decoded, encoding);
     } else {
         decoded.reset();

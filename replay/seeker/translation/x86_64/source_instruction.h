@@ -23,7 +23,7 @@ struct SourceInstruction {
         Halt,
         Unknown,
     };
-    enum class Flags : std::uint8_t { Kept, Read, Replaced };
+    using Flags = flow::Instruction::Flags;
 
     std::uint64_t address = 0;
     std::string bytes;
