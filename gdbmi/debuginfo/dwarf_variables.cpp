@@ -183,6 +183,25 @@ std::optional<ProgramVariable> localPointer(Dwarf_Die die, const trace::BufferPl
     return dummyArgument ? describeTarget(die, std::nullopt, place) : std::nullopt;
 }
 
+/// The line at which a scope calls the inlined function with this code; 0 if there is none.
+std::uint64_t inlinedCallLine(Dwarf_Die scope, std::uint64_t code) {
+    for (Dwarf_Die child : childrenOf(scope)) {
+        const int tag = tagOf(child);
+        if ((tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) &&
+            dwarf_haspc(&child, code) > 0) {
+            return tag == DW_TAG_lexical_block ? inlinedCallLine(child, code)
+                                               : constantOf(child, DW_AT_call_line).value_or(0);
+        }
+    }
+    return 0;
+}
+
+/// Until a variable of C or C++ is declared, the compiler can lend its memory to inlined calls.
+bool isDeclaredLater(Dwarf_Die variable, Dwarf_Die scope, std::uint64_t code) {
+    const std::uint64_t line = inlinedCallLine(scope, code);
+    return line != 0 && constantOf(variable, DW_AT_decl_line).value_or(0) > line;
+}
+
 void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64_t frameBase, int depth,
                    std::vector<ProgramVariable>& found) {
     forEachChild(scope, [&](Dwarf_Die child) {
@@ -201,7 +220,8 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
             const bool byReference = tag == DW_TAG_formal_parameter && (depth > 0 || at->atom != DW_OP_fbreg);
             const auto variable =
                 address != 0 && !byReference ? describeVariable(child, address) : std::nullopt;
-            if (variable && place.address - variable->address < variable->bytes) {
+            if (variable && place.address - variable->address < variable->bytes &&
+                (variable->fortran || !isDeclaredLater(child, scope, place.code))) {
                 found.push_back(*variable);
             }
         }

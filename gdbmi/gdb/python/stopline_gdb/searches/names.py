@@ -135,6 +135,12 @@ def _by_position(candidate: _Candidate, cell: Cell) -> Optional[Name]:
     return None
 
 
+def _is_declared_later(candidate: _Candidate, caller: Any) -> bool:
+    """Until then, the compiler can use a variable's memory for something else."""
+    symbol = gdb.lookup_symbol(re.findall(r"\w+|$", candidate.text)[0], caller.block())[0]
+    return not in_fortran() and symbol is not None and symbol.needs_frame and symbol.line > caller.find_sal().line
+
+
 def _valid_names(candidates: List[_Candidate], cell: Cell, frames: List[Any],
                  read: Callable[[str], Any]) -> Iterator[Optional[Name]]:
     """The best one first: a certain name of the first frame, then one of a caller, and then a guess."""
@@ -146,7 +152,8 @@ def _valid_names(candidates: List[_Candidate], cell: Cell, frames: List[Any],
         caller.select()
         for one in candidates:
             name = _confirmed(one, cell, read) if not one.is_guess and one.function in caller.name() else None
-            yield name._replace(text=f"{name.text} in {_plain_name(caller)}") if name else None
+            if name and name.kind is not None and not _is_declared_later(one, caller):
+                yield name._replace(text=f"{name.text} in {_plain_name(caller)}")
     frames[0].select()
     yield from (_confirmed(one, cell, read) or _by_position(one, cell) for one in candidates)
 
