@@ -11,9 +11,11 @@ from typing import Any, Callable, Dict, Iterator, List, NamedTuple, Optional, Se
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import READER, evaluate, frame_locals, in_region, remembering
+from stopline_gdb.expressions.scopes import meanings, names_in
 from stopline_gdb.expressions.slices import fortran_slice
 from stopline_gdb.frames.dwarf import code_of
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.machine.processor import DWARF_REGISTERS, register
 from stopline_gdb.seeker import run_seeker
 
@@ -39,6 +41,10 @@ class _Candidate(NamedTuple):
     qualifier: str
     text: str
 
+    @property
+    def variable(self) -> str:
+        return str(re.findall(r"[\w:]+|$", self.text)[0])
+
 
 def _user_frames() -> Iterator[Any]:
     frame = gdb.selected_frame()
@@ -50,6 +56,17 @@ def _user_frames() -> Iterator[Any]:
             frame = frame.older()
             if frame is None:
                 break
+
+
+def _words(frame: Any, statement: str) -> Set[str]:
+    """Its names, without members. Resolving them together saves a process for each."""
+    frame.select()
+    view = Viewpoint.of_frame()
+    if view is None:
+        return set()
+    words = {name for name, _ in names_in(view, statement)}
+    meanings(view, list(words))
+    return words
 
 
 def _located(name: str) -> List[int]:
@@ -100,6 +117,12 @@ def _propose(cells: List[Cell], facts: List[List[Any]], is_thorough: bool) -> Di
     return found
 
 
+def _as_written(candidate: _Candidate, words: Set[str]) -> _Candidate:
+    """With its namespace if the statement has that, even if the name alone would do."""
+    is_qualified = candidate.qualifier + candidate.variable in words
+    return candidate._replace(qualifier="", text=candidate.qualifier + candidate.text) if is_qualified else candidate
+
+
 def _name_in(text: str, value: Any, cell: Cell) -> Optional[Tuple[str, Any]]:
     """The text and the type for the cell, if it lies in a scalar."""
     kind, offset = value.type.strip_typedefs(), cell.address - int(value.address)
@@ -137,7 +160,7 @@ def _by_position(candidate: _Candidate, cell: Cell) -> Optional[Name]:
 
 def _is_declared_later(candidate: _Candidate, caller: Any) -> bool:
     """Until then, the compiler can use a variable's memory for something else."""
-    symbol = gdb.lookup_symbol(re.findall(r"\w+|$", candidate.text)[0], caller.block())[0]
+    symbol = gdb.lookup_symbol(candidate.variable, caller.block())[0]
     return not in_fortran() and symbol is not None and symbol.needs_frame and symbol.line > caller.find_sal().line
 
 
@@ -163,16 +186,18 @@ def _plain_name(frame: Any) -> str:
 
 
 @remembering()
-def names_of(cells: List[Cell], words: Set[str], read: Callable[[str], Any]) -> Dict[Cell, Name]:
-    """`words` are the names in the statement. `read` evaluates as the user's commands do."""
+def names_of(cells: List[Cell], statement: str, read: Callable[[str], Any]) -> Dict[Cell, Name]:
+    """`read` evaluates as the user's commands do."""
     names: Dict[Cell, Name] = {}
     selected = gdb.selected_frame()
     frames = list(_user_frames()) or [selected]
     try:
-        facts = [["words", *words], *_variables(frames[0], words)]
+        words = _words(frames[0], statement)
+        facts = [["words", *words, *(word.split("::")[-1] for word in words)], *_variables(frames[0], words)]
         for is_thorough in (False, True):
             for cell, candidates in _propose(cells, facts, is_thorough).items():
                 if cell not in names or names[cell].is_guess:
+                    candidates = [_as_written(one, words) for one in candidates]
                     best = next(filter(None, _valid_names(candidates, cell, frames, read)), None)
                     names.update({cell: best} if best else {})
             if is_thorough or all(cell in names and not names[cell].is_guess for cell in cells if cell.is_needed):

@@ -107,8 +107,7 @@ def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str,
     name is needed."""
     source = source_file(path, in_fortran())
     code = " ".join(one.code for one in source.at(line)) if source else ""
-    words = set(re.findall(r"(?<![\w.])(?<!->)[A-Za-z_]\w*" if not in_fortran() else r"(?<![\w%])[a-z]\w*", code))
     asked = [names.Cell(cell[0], cell[1], bool(cell[2])) if cell else None for cell in cells]
-    found = names.names_of(list(filter(None, dict.fromkeys(asked))), words, read)
+    found = names.names_of(list(filter(None, dict.fromkeys(asked))), code, read)
     return {"statement": source.text_at(line) if source else "",
             "names": [_described(found[cell]) if cell and cell in found else {} for cell in asked]}
