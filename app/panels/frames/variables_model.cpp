@@ -2,6 +2,7 @@
 
 #include "app/widgets/theme.h"
 #include "replay/session/api/last_value_api.h"
+#include "replay/language/value_doubt.h"
 
 #include <QRegularExpression>
 #include <QFont>
@@ -21,8 +22,9 @@ QString withoutReference(const QString& value) {
     return value.startsWith(u"@0x") && value.contains(u' ') ? value.section(u' ', 1) : value;
 }
 
-QString editableText(const QString& value) {
+QString editableText(QString value) {
     static const QRegularExpression glyph(QStringLiteral("(?<=\\d) '.+'$"));
+    replay::takeDoubt(value);
     return withoutReference(value).remove(glyph);
 }
 

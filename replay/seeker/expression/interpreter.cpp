@@ -23,12 +23,11 @@ class Accumulator {
                                                             : "|") {}
 
     void add(const Number& element) {
-        if (!m_result || (isExtreme() && std::isnan(m_result->real))) { // NaN counts only if all are
-            m_result = element;
-        } else if (!isExtreme()) {
+        if (m_result && !isExtreme()) {
             m_result = apply(m_operation, *m_result, element).convertedTo(m_type);
-        } else if (apply(m_operation, element, *m_result).isTrue()) {
-            m_result = element;
+        } else if (!m_result || std::isnan(m_result->real) ||
+                   apply(m_operation, element, *m_result).isTrue()) {
+            m_result = element; // NaN stays only if all elements are NaN
         }
     }
 

@@ -7,7 +7,7 @@ from random_program import ROUNDS
 
 # Stopline's ways to say that it has no value, or no certain one.
 REFUSAL = re.compile(r"optimi[sz]ed out|pending|already be done|No symbol|No frame|synthetic pointer|"
-                     r"not (located )?in memory|Location address is not set|Cannot access memory")
+                     r"not (located )?in memory|Location address is not set|Cannot access memory|unreadable memory")
 
 
 class Agreement:
@@ -83,7 +83,8 @@ class Agreement:
         if number and float(number[1]) == wanted:
             self.right[verb] += 1
         else:
-            (self.refused if may_refuse else self.wrong).append(
+            is_aggregate = isinstance(shown, str) and shown.startswith(("{", "("))  # so it is another variable
+            (self.refused if may_refuse and not is_aggregate else self.wrong).append(
                 f"{verb}: {text} at {self.program.sites[site].location} gives {shown}, not {wanted}")
 
     def _logs(self, reply):

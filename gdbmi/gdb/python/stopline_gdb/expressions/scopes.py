@@ -6,7 +6,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.frames import dwarf
-from stopline_gdb.frames.viewpoint import Viewpoint, is_optimised
+from stopline_gdb.frames.viewpoint import Viewpoint, function_block, is_optimised
 
 # Strings and dotted operators, or a name that is neither a component nor qualified.
 FORTRAN_NAME = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|%\s*\w+|\b\d+\.[dDeE][-+]?\d+|\w+::[A-Za-z]\w*|"""
@@ -149,8 +149,14 @@ def named(name: Any, _frame: Any) -> Any:
     frame = gdb.selected_frame()
     if meaning.kind == "global" or not symbol.needs_frame:
         return symbol.value(frame)
-    # With a block, gdb finds the frame of a host.
-    value = symbol.value(frame) if meaning.displaced else frame.read_var(text, _in_function(view, text, meaning)[1])
+    # Only by a name and a block does gdb find the frame of a host. But it can merge blocks that repeat the name.
+    block = _in_function(view, text, meaning)[1]
+    if meaning.displaced or _is_same(function_block(block).function, function_block(view.block).function):
+        value = symbol.value(frame)
+    elif _is_same(gdb.lookup_symbol(text, block)[0], symbol):
+        value = frame.read_var(text, block)
+    else:
+        raise ValueError(f"{text} is optimised out here.")
     if value.address is None:
         value.fetch_lazy()
     return value
