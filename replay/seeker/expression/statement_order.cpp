@@ -130,9 +130,11 @@ void StatementOrder::readRows(const Scope& scope) {
         int line = 0;
         dwarf_lineaddr(entry, &address);
         dwarf_lineno(entry, &line);
+        bool begins = false;
+        dwarf_linebeginstatement(entry, &begins);
         address += scope.point.bias;
         if (file != nullptr && m_steps.contains(address)) {
-            m_rows.emplace(address, Row{file, line});
+            m_rows.emplace(address, Row{file, line, begins});
             m_file = line == scope.line && (m_file.empty() || address <= scope.point.address) ? file : m_file;
         }
     }
@@ -290,6 +292,8 @@ StatementOrder::Surroundings StatementOrder::surroundingsOf(std::uint64_t addres
     for (const FlowGraph::Loop& loop : m_graph->loops()) {
         around.loop = loop.body.contains(address) ? loop.body : around.loop;
     }
+    around.isInStatement = std::none_of(m_rows.lower_bound(address), m_rows.upper_bound(address),
+                                        [](const auto& row) { return row.second.begins; });
     return around;
 }
 
@@ -319,10 +323,15 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
         (precedes && std::ranges::any_of(around.behind, hasRow) &&
          std::ranges::none_of(around.earlier, assigns)) ||
         (std::ranges::any_of(around.loop, hasRow) && std::ranges::none_of(around.loop, assigns));
+    const bool beginsAhead =
+        !m_fortran && around.isInStatement && file == m_file && precedes &&
+        std::ranges::any_of(m_rows, [&](const auto& row) {
+            return row.second.begins && isIn(row.second) && around.ahead.contains(row.first);
+        });
     const std::string where =
         file == m_file ? "line " : std::filesystem::path(file).filename().string() + ':';
     const std::string what = "the assignment at " + where + std::to_string(assignment.firstLine());
-    if ((inMemory && isUnstored) || std::ranges::any_of(around.ahead, [&](std::uint64_t one) {
+    if ((inMemory ? isUnstored : beginsAhead) || std::ranges::any_of(around.ahead, [&](std::uint64_t one) {
             return assigns(one) && isEarlier(one);
         })) {
         return what + " may still be pending";

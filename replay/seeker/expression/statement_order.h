@@ -25,6 +25,7 @@ class StatementOrder {
     struct Row {
         std::string_view file;
         int line = 0;
+        bool begins = false; ///< a statement
     };
     struct Step {
         Row row = {};
@@ -35,10 +36,11 @@ class StatementOrder {
     };
     /// The instructions around a stop, up to the nearest calls.
     struct Surroundings {
-        Addresses ahead;   ///< in this iteration
-        Addresses behind;  ///< likewise
-        Addresses earlier; ///< as `behind`, with the previous iteration
-        Addresses loop;    ///< all of the innermost one
+        Addresses ahead;            ///< in this iteration
+        Addresses behind;           ///< likewise
+        Addresses earlier;          ///< as `behind`, with the previous iteration
+        Addresses loop;             ///< all of the innermost one
+        bool isInStatement = false; ///< none begins at the stop
     };
 
     void readRows(const Scope& scope);

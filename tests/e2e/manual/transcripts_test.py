@@ -123,7 +123,10 @@ class Tests(Case):
                    "$ stopline --cli -n 3 $BUILT/reverse/openmpi/routes_c; > run; > wait exited")
 
     def test_variables(self) -> None:
-        self.check("variables.md", f"{DROPPED}; > break dropped.c:46; > run; > wait",
+        self.check("variables.md",
+                   "$ mpicxx -g -O2 -DOMPI_SKIP_MPICXX $E2E/scopes/programs/hidden.cpp; $ stopline --cli -n 1 ./a.out; "
+                   "> break hidden.cpp:25; > run; > wait",
+                   f"{DROPPED}; > break dropped.c:46; > run; > wait",
                    f"{DROPPED}; > break dropped.c:96; > run; > wait",
                    "$ stopline --cli -n 1 $BUILT/reverse/openmpi/blocks_cpp; > break blocks.cpp:91; > run; > wait")
 

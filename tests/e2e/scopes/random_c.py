@@ -128,6 +128,7 @@ class RandomCxx(RandomC):
             shared_lines, shared = self.variables(NAMES, 2, "[[gnu::used]] static inline ")
             lines = [f"struct Base{number} {{", *inherited_lines, "};",
                      f"struct Own{number} : Base{number} {{", *shared_lines, "void run(int);", "};"]
+            first.append("note(-1, 0, (long)this);")  # or else the caller need not store members that are never read
             scope, head, callee = scope | inherited | shared, f"Own{number}::run", f"{space}::Own{number}().run"
         for name in self.some(set(self.spaces["c"]) - {argument}, 1):
             first.append(f"using c::{name};")

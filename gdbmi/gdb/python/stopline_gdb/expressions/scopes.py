@@ -104,7 +104,7 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
         if (is_called and (taken is None or taken.is_function)) or (
                 meaning.kind == "global" and not view.fortran and (taken is None or taken.line == meaning.line)):
             return None
-        raise ValueError(f"{name} is optimised out: the compiler has left it out of the debug information.")
+        raise ValueError(f"{name} is optimised out: gdb finds no debug information for it here.")
     if view.fortran and meaning.kind == "global" and "::" in meant.name:
         is_intrinsic = is_called and name in RESERVED and meant.type.code != gdb.TYPE_CODE_ARRAY
         if re.fullmatch(r"[\w:]+", meant.name):
@@ -151,7 +151,7 @@ def named(name: Any, _frame: Any) -> Any:
         return symbol.value(frame)
     # Only by a name and a block does gdb find the frame of a host. But it can merge blocks that repeat the name.
     block = _in_function(view, text, meaning)[1]
-    if meaning.displaced or _is_same(function_block(block).function, function_block(view.block).function):
+    if meaning.displaced or _is_same(function_block(block).function, view.function):
         value = symbol.value(frame)
     elif _is_same(gdb.lookup_symbol(text, block)[0], symbol):
         value = frame.read_var(text, block)

@@ -26,6 +26,8 @@ def doubt_at(address: int, symtab: Any, line: int, condition: str) -> str:
 
 
 def _variables(block: Any) -> List[str]:
+    if block.is_static:
+        return []
     return [one.name for one in block] + ([] if block.function else _variables(block.superblock))
 
 

@@ -21,10 +21,12 @@ def is_optimised(symtab: Any) -> bool:
 
 class Viewpoint:
     def __init__(self, address: int, block: Any, position: Any) -> None:
-        function, line = function_block(block).function, position.line
-        self.block, self.line, self.function_line, self.symtab = block, line, function.line, function.symtab
+        # gdb loses an OpenMP region whose function is inlined everywhere, and then has only the file's block.
+        self.function = function_block(block).function if function_block(block) is not None else None
+        self.block, self.line, self.symtab = block, position.line, (self.function or position).symtab
         # gdb gives an inlined function the line of its call, and an OpenMP region none.
-        self.key = (address, position.symtab.filename if position.symtab else "", function.line or -1, line)
+        self.function_line = self.function.line if self.function else 0
+        self.key = (address, position.symtab.filename if position.symtab else "", self.function_line or -1, self.line)
         self.may_be_optimised = is_optimised(self.symtab) or not (self.symtab.producer or "").startswith("GNU")
         self.fortran = bool(re.search(r"(?i)fortran|flang", self.symtab.producer or "")
                             or re.search(r"(?i)\.f(or|\d\d)?$", self.symtab.filename))
@@ -40,14 +42,15 @@ class Viewpoint:
         """None without a frame, or without debug information."""
         with contextlib.suppress(RuntimeError):
             frame = gdb.selected_frame()
-            if function_block(frame.block()) is not None:
-                return Viewpoint(code_of(frame), frame.block(), frame.find_sal())
+            if frame.function() is None:
+                return Viewpoint.of_address(code_of(frame))
+            return Viewpoint(code_of(frame), frame.block(), frame.find_sal())
         return None
 
     @staticmethod
     def of_address(address: int) -> Optional["Viewpoint"]:
         with contextlib.suppress(RuntimeError):
             block = gdb.block_for_pc(address)
-            if function_block(block) is not None:
+            if block is not None and gdb.find_pc_line(address).symtab is not None:
                 return Viewpoint(address, block, gdb.find_pc_line(address))
         return None

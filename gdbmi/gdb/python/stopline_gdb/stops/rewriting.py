@@ -40,7 +40,7 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
         needs_python = "$_stopline_" in text or "%" in text or RESERVED & set(names) - {"abs", "mod"}
         return None if needs_python or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)
-    in_region = "._omp_fn." in function_block(view.block).function.name
+    in_region = view.function is not None and "._omp_fn." in view.function.name
     is_plain = text == condition and not may_expand(address, text) and not (in_region and may_recover(address, names))
     return text if is_plain else None
 
