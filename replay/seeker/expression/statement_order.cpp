@@ -323,15 +323,14 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
         (precedes && std::ranges::any_of(around.behind, hasRow) &&
          std::ranges::none_of(around.earlier, assigns)) ||
         (std::ranges::any_of(around.loop, hasRow) && std::ranges::none_of(around.loop, assigns));
-    const bool beginsAhead =
-        !m_fortran && around.isInStatement && file == m_file && precedes &&
-        std::ranges::any_of(m_rows, [&](const auto& row) {
-            return row.second.begins && isIn(row.second) && around.ahead.contains(row.first);
-        });
+    const bool endsAhead = !m_fortran && around.isInStatement && file == m_file && precedes &&
+                           std::ranges::any_of(m_rows, [&](const auto& row) {
+                               return isIn(row.second) && around.ahead.contains(row.first);
+                           });
     const std::string where =
         file == m_file ? "line " : std::filesystem::path(file).filename().string() + ':';
     const std::string what = "the assignment at " + where + std::to_string(assignment.firstLine());
-    if ((inMemory ? isUnstored : beginsAhead) || std::ranges::any_of(around.ahead, [&](std::uint64_t one) {
+    if ((inMemory && isUnstored) || endsAhead || std::ranges::any_of(around.ahead, [&](std::uint64_t one) {
             return assigns(one) && isEarlier(one);
         })) {
         return what + " may still be pending";

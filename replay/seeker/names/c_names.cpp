@@ -308,7 +308,14 @@ class CLookup {
 } // namespace
 
 Meaning resolveInC(const Viewpoint& from, std::string_view name) {
-    return CLookup(from, name).find();
+    const Meaning meaning = CLookup(from, name).find();
+    // GCC describes a static variable that only an OpenMP region changes as a constant.
+    const bool isFalseConstant =
+        meaning.kind == Meaning::Kind::Host && tagOf(meaning.entry) == DW_TAG_variable &&
+        nameOf(from.blocks.back()).find("._omp_fn.") != std::string_view::npos &&
+        attributeOf(meaning.entry, DW_AT_const_value) &&
+        tagOf(referenceOf(meaning.entry, DW_AT_type).value_or(meaning.entry)) != DW_TAG_const_type;
+    return isFalseConstant ? Meaning{Meaning::Kind::Dropped} : meaning;
 }
 
 } // namespace stopline::names

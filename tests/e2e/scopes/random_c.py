@@ -79,7 +79,8 @@ class RandomC(RandomProgram):
 
         outer_lines, outer = self.variables(set(NAMES) - {argument}, 2)
         opening, closing = self.random.choice(self.wrappers())
-        # GCC gives wrong locations to the statics that an OpenMP region declares.
+        # GCC gives wrong locations to the statics that an OpenMP region declares or alone uses.
+        outer_lines = [line.removeprefix("static " * ("omp" in opening[0])) for line in outer_lines]
         inner_lines, inner = self.variables(NAMES, 2, "" if "omp" in opening[0] else None)
         visible = [*filter(None, (scope | {argument: argument} | outer | inner).values()), *qualified]
         return [*outer_lines, *opening, *inner_lines, "{", *used(*self.variables(NAMES, 2)), "}",

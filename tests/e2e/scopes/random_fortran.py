@@ -81,8 +81,9 @@ class RandomFortran(RandomProgram):
             local |= {name: name for name in exported if not has_only and name not in local.values()}
             for new, old in local.items():
                 scope[new] = scope.get(new, set()) | exported[old]
-        # gfortran mishandles some names that two modules provide, even if they are never used.
-        return self.uses() if any(len(found) > 1 for found in scope.values()) else (lines, scope)
+        # gfortran mishandles some names for two variables, and some variables with two names.
+        is_plain = all(len(found) == 1 for found in scope.values()) and len(set().union(*scope.values())) == len(scope)
+        return (lines, scope) if is_plain else self.uses()
 
     def scope(self, most, allows_common):
         """The specification, the statements that set the variables, and the names."""
@@ -113,6 +114,7 @@ class RandomFortran(RandomProgram):
         lines, setups, own = self.scope(2, True)
         dummy = self.random.choice([name for name in NAMES if name not in own] or ["given"])
         lines.append(f"integer :: {dummy}({self.random.choice([':', '0:', '3', '*'])})")
+        setups.append(self.NOTE.format(-1, 0, f"{dummy}(2)"))  # or else the caller need not store it
         scope = host | own | {dummy: {(0, Kind("", "{0}(2)", ""))}}
         form = self.random.choice(["plain", "contained", "block", "parallel"])
         if form in ("contained", "block"):

@@ -157,6 +157,8 @@ def named(name: Any, _frame: Any) -> Any:
         value = frame.read_var(text, block)
     else:
         raise ValueError(f"{text} is optimised out here.")
+    if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
+        value = value.referenced_value()
     if value.address is None:
         value.fetch_lazy()
     return value
