@@ -14,7 +14,7 @@ struct Scope {
     int frame = -1;
 };
 
-/// Calls "module.function" of resources/gdb/stopline_module.py.
+/// Calls "module.function" of gdbmi/gdb/python; stopline_init.py lists the modules.
 void callHelper(GdbSession& gdb, Scope scope, const char* name, const QJsonArray& arguments,
                 GdbSession::Handler<QJsonValue> handler);
 /// Runs a console command and returns its output.

@@ -7,7 +7,7 @@
 
 namespace stopline::mi {
 
-/// Tells stopline_patches.py how the rank is resumed, and lets it remove its patches before anyone hears of a
+/// Tells patching/patches.py how the rank is resumed, and lets it remove its patches before anyone hears of a
 /// stop. A gdb without this object evaluates all conditions itself.
 class RankConditions : public QObject {
     Q_OBJECT

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// The cells for stopline_origin.explain: the link's own memory, and then the operands.
+/// The cells for origin.explain: the link's own memory, and then the operands.
 [[nodiscard]] QJsonArray cellsToName(const seek::Answer& answer);
 /// `names` has an entry for each of those cells, or is empty. `kind` is that of the link's value.
 void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArray& names,

@@ -14,7 +14,7 @@ struct Scalar {
     QString kind; ///< real, complex, signed, unsigned, pointer, or text for the outcome of a branch
     seek::Cell cell;
 
-    /// From the helpers of stopline_origin.py.
+    /// From the helpers of searches/origin.py.
     [[nodiscard]] static Scalar fromJson(const QJsonValue& json);
     /// Shows bytes as a value of this type.
     [[nodiscard]] QString format(const std::string& bytes) const;

@@ -27,7 +27,7 @@ struct Site {
     int id = 0;
     Address address = 0;
     std::uint64_t size = 0;     ///< 0: code
-    std::string rule;           ///< JSON for stopline_reverse.last_hit; empty: unconditional
+    std::string rule;           ///< JSON for reverse.last_hit; empty: unconditional
     std::string condition = {}; ///< if the rule is no more than that, and the seeker may evaluate it
     auto fields() { return std::tie(id, address, size, rule, condition); }
 };
@@ -108,7 +108,7 @@ struct Query {
         SentValue,    ///< only the first link of that
         Nans,         ///< links for the operations in `nans`, up to `mark` if that is a known stop
         Operation,    ///< the link and the operands of the one at `mark`
-        Evaluate,     ///< at `mark`; `text` has the JSON arguments of stopline_calls.evaluate
+        Evaluate,     ///< at `mark`; `text` has the JSON arguments of calls.evaluate
         WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
         Payload,      ///< of the call of `sent`
         Stack,        ///< of that call too

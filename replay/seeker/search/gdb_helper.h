@@ -4,7 +4,7 @@
 
 namespace stopline::seek {
 
-/// Hands a probe over to a new gdb, and calls a helper of resources/gdb that returns a number. `arguments` is
+/// Hands a probe over to a new gdb, and calls a helper in gdb that returns a number. `arguments` is
 /// a JSON array. The probe is of no use afterwards.
 std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
                             const std::string& arguments);

@@ -28,7 +28,7 @@ class CallEvaluator {
     /// In the rank's selected frame. The error `plain` of an evaluation without a copy stands if no copy is
     /// tried.
     Task<Value> evaluate(RankId rank, QString expression, Error plain) const;
-    /// `arguments` are those of stopline_calls.evaluate.
+    /// `arguments` are those of calls.evaluate.
     Task<Value> evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain) const;
 
   private:

@@ -51,7 +51,7 @@ struct LastValueFinder::Job {
 
 namespace {
 
-/// `described` is from stopline_optimised.describe.
+/// `described` is from optimised.describe.
 void completeLastValue(LastValue& value, const seek::LastValue& found, const QJsonValue& described) {
     if (!found.whyNone.empty()) {
         value.remark = QString::fromStdString(found.whyNone);

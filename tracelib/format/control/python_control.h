@@ -1,5 +1,5 @@
 // Memory through which a rank's Python code is debugged. The library (L) maps it at a fixed address. The
-// debugger (D) writes to it while the rank is stopped: either gdb, with stopline_python_control.py, or the
+// debugger (D) writes to it while the rank is stopped: either gdb, with python/control.py, or the
 // seeker.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Stops in Python code other than those at a line of a file. stopline_python_control.py repeats some numbers.
+// Stops in Python code other than those at a line of a file. python/control.py repeats some numbers.
 #pragma once
 
 #include <cstdint>

@@ -204,7 +204,7 @@ std::size_t findCycleReading(Code code) {
     return code.size();
 }
 
-/// stopline_detours.py finds the name and the address after it.
+/// stops/detours.py finds the name and the address after it.
 std::array<std::uint8_t, CycleDetour::kPadBytes> CycleDetour::padAt(std::intptr_t place) const {
     constexpr std::uint8_t kCode[] = {0x48, 0x8d, 0x64, 0x24, 0x80,    // lea -128(%rsp), %rsp
                                       0xff, 0x35, 13,   0,    0,    0, // push the word at 24

@@ -6,7 +6,7 @@
 
 namespace stopline::condition {
 
-/// Offsets in the memory of a stub that evaluates. stopline_stub_frame.py knows them too.
+/// Offsets in the memory of a stub that evaluates. stub_frame.py knows them too.
 struct StubFrame {
     static constexpr std::int64_t kGeneral = 0;  ///< rax, rcx and rdx
     static constexpr std::int64_t kControl = 24; ///< the program's mxcsr, and the stub's

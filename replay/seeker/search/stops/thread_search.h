@@ -24,7 +24,7 @@ class ThreadSearch {
     /// True if that result comes after the moment.
     [[nodiscard]] bool follows(const Found& hit, const Mark& moment) const;
     /// Has gdb evaluate conditions at the counted hits of a window. `sites` is the rest of the arguments of
-    /// stopline_reverse.last_hit.
+    /// reverse.last_hit.
     [[nodiscard]] std::optional<ThreadHit> lastThatHolds(const Window& window, const ThreadCounts& counts,
                                                          const std::string& sites) const;
     /// Nothing unless gdb finds that a condition holds at this hit.

@@ -1,4 +1,4 @@
-// The user's assignment to a Python variable, which stopline_python_assign.py makes in the rank itself.
+// The user's assignment to a Python variable, which python/assign.py makes in the rank itself.
 #pragma once
 
 #include <span>
