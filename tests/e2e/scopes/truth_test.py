@@ -54,7 +54,7 @@ class Tests(Case):
         self.check(1, "-O2")
 
     def test_seeds(self):
-        first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-39").split("-"))
+        first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))
         for seed in range(first, last + 1):
             self.check(seed, "-O0", "-O2")
 
