@@ -62,6 +62,9 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
     if (parser.isSet(serialThreads)) {
         launch.alsoNoted |= trace::kSerialThreads;
     }
+    if (parser.isSet(scheduleTasks)) {
+        launch.alsoNoted |= trace::kScheduleTasks;
+    }
     for (const QString& names : parser.values(values)) {
         for (const QString& name : names.split(u',')) {
             if (name != QLatin1StringView("getpid")) {

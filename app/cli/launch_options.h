@@ -57,10 +57,13 @@ struct LaunchOptions {
     QCommandLineOption serialThreads{QStringLiteral("serial-threads"),
                                      QStringLiteral("Run each rank's OpenMP threads one at a time, in a fixed order, so "
                                                     "that reductions and tasks repeat too.")};
+    QCommandLineOption scheduleTasks{QStringLiteral("schedule-tasks"),
+                                     QStringLiteral("Schedule OpenMP tasks in place of the program's runtime, so that "
+                                                    "they repeat from every checkpoint. This can change the run.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
         return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData, checks,
-                serialThreads};
+                serialThreads, scheduleTasks};
     }
 
     /// Fills in what is to be launched, with the parser's positional arguments as the program or the

@@ -62,6 +62,16 @@ bool hasCheckpoint(const RankProcess& live, const Target& target) {
     return target.stop != 0 && std::ranges::count(all, target.stop, &trace::CheckpointInfo::stop) != 0;
 }
 
+/// Such a checkpoint shows the stop, but a run from there would not repeat the OpenMP tasks.
+bool hasOnlyLastResort(const RankProcess& live, const Target& target) {
+    const auto& all = live.link()->rewindState().checkpoints;
+    const auto earlier = agent::nearestCheckpoint(all, target.place.event.value());
+    return earlier && !trace::isLastResort(all[*earlier]) &&
+           std::ranges::all_of(all, [&](const trace::CheckpointInfo& one) {
+               return one.stop != target.stop || (trace::isLastResort(one) && one.replayed == 0);
+           });
+}
+
 /// No process has stood there yet, so nothing else tells it from other visits of its address.
 bool needsItsCheckpoint(const Target& target) {
     return target.mark.isSought() && target.mark.stops.back().depth == 0;
@@ -305,8 +315,12 @@ void CheckpointRewinder::restore() {
 /// stops out, so the seeker restores those too.
 bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& target) const {
     const Mark& mark = target.mark;
-    if (mark.job != m_services.job() || hasCheckpoint(live, target)) {
+    if (mark.job != m_services.job()) {
         return false;
+    }
+    if (hasCheckpoint(live, target)) {
+        return mark.kind == Mark::Kind::Code && mark.isTraceable() &&
+               !mark.endsWith(seek::Trigger::Kind::End) && hasOnlyLastResort(live, target);
     }
     if (mark.endsInKnownWorker()) {
         return mark.stops.back().assignment == 0;

@@ -73,7 +73,7 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     constexpr std::size_t kMostAssigned = 16;
     constexpr std::size_t kFewest = 4; ///< below this, the oldest history goes instead of being thinned out
     constexpr std::uint64_t kAfterInit = 2;
-    std::vector<std::size_t> periodic, pinned, stops, replayed, filling, assigned, counted;
+    std::vector<std::size_t> periodic, pinned, stops, replayed, filling, assigned, lastResorts, counted;
     const auto destination =
         std::find_if(checkpoints.rbegin(), checkpoints.rend(), [&](const CheckpointInfo& one) {
             return limits.sparesDestination && one.kind == trace::CheckpointKind::AtStop && one.replayed != 0;
@@ -100,6 +100,8 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
             stops.push_back(i);
         } else if (!trace::isHistory(one)) {
             (one.replayed == trace::kFillsGap ? filling : replayed).push_back(i);
+        } else if (trace::isLastResort(one)) {
+            lastResorts.push_back(i);
         } else if (one.event >= kAfterInit) {
             (one.event < limits.pinnedEvent ? pinned : periodic).push_back(i);
         }
@@ -107,6 +109,9 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     const bool tooLarge = bytes > limits.memoryBytes || counted.size() > limits.processes;
     if (replayed.size() > (tooLarge ? 0 : limits.replayed)) {
         return replayed.front();
+    }
+    if (lastResorts.size() > (tooLarge ? 2 : 2 * kFewest)) {
+        return leastMissed(checkpoints, lastResorts);
     }
     if (!filling.empty() &&
         (tooLarge || filling.size() + periodic.size() + pinned.size() > limits.periodic)) {
@@ -147,7 +152,8 @@ std::uint64_t firstReachableEvent(const CheckpointInfo& checkpoint) {
 std::optional<std::size_t> nearestCheckpoint(std::span<const CheckpointInfo> checkpoints,
                                              std::uint64_t event) {
     const auto progress = [](const CheckpointInfo& one) {
-        return std::tuple(one.position.calls, one.assignments, one.inexact == 0, one.time);
+        return std::tuple(!trace::isLastResort(one), one.position.calls, one.assignments, one.inexact != 1,
+                          one.time);
     };
     std::optional<std::size_t> best;
     for (std::size_t i = 0; i < checkpoints.size(); ++i) {

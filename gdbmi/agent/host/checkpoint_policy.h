@@ -29,7 +29,7 @@ struct RetentionLimits {
 /// True if the places before the end of a log stay reachable.
 [[nodiscard]] bool keepsHistory(trace::DataLimit limit);
 
-/// The latest checkpoint from which a replay can hold at `event`.
+/// The latest checkpoint from which a replay can hold at `event`. It is a last resort only if all are.
 [[nodiscard]] std::optional<std::size_t> nearestCheckpoint(std::span<const trace::CheckpointInfo> checkpoints,
                                                            std::uint64_t event);
 /// The first event at which a replay from this checkpoint can hold.

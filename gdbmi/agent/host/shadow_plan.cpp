@@ -31,9 +31,10 @@ struct CheckpointGap {
 std::vector<CheckpointGap> gapsOf(const ShadowPlan::History& history) {
     // The steps back from the end need a checkpoint before it.
     const std::uint64_t end = history.lastEvent - std::min(history.lastEvent, ShadowPlan::kNearEvents);
+    const bool hasExactStart = !std::ranges::all_of(history.checkpoints, trace::isLastResort);
     std::map<std::uint64_t, TimeNs> times{{end, history.lastTime}};
     for (const trace::CheckpointInfo& one : history.checkpoints) {
-        if (one.event < end && isLasting(one)) {
+        if (one.event < end && isLasting(one) && !(hasExactStart && trace::isLastResort(one))) {
             times[one.event] = one.time;
         }
     }
@@ -68,7 +69,9 @@ void divideGaps(std::vector<CheckpointGap>& gaps, std::uint64_t checkpoints, Tim
 bool isFarFromCheckpoints(const ShadowPlan::History& history, const CheckpointGap& gap, std::uint64_t event) {
     std::uint64_t start = gap.first;
     for (const trace::CheckpointInfo& one : history.checkpoints) {
-        start = one.event <= event + 1 ? std::max(start, std::min(one.event, event)) : start;
+        start = one.event <= event + 1 && !trace::isLastResort(one)
+                    ? std::max(start, std::min(one.event, event))
+                    : start;
     }
     return double(gap.duration) * double(event - start) / double(gap.last - gap.first) >
            double(ShadowPlan::kLongGapNs) / 2;

@@ -2,6 +2,7 @@
 
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/probe/window_regions.h"
+#include "tracelib/format/control/running_tasks.h"
 
 #include <algorithm>
 #include <cstring>
@@ -191,12 +192,44 @@ class PointerWalk {
     std::optional<Address> m_otherContents;
 };
 
+std::vector<trace::RunningTask> runningTasksOf(const ProcessMemory& memory) {
+    constexpr std::size_t kMostTasks = 10'000; // the program can overwrite the links
+    trace::RunningTasks table{};
+    memory.read(trace::RunningTasks::kAddress, sizeof table)
+        .copy(reinterpret_cast<char*>(&table), sizeof table);
+    std::vector<trace::RunningTask> tasks;
+    for (const trace::RunningTasks::Thread& thread : table.threads) {
+        for (Address at = thread.innermost; at != 0 && tasks.size() < kMostTasks; at = tasks.back().outer) {
+            trace::RunningTask& task = tasks.emplace_back();
+            memory.read(at, sizeof task).copy(reinterpret_cast<char*>(&task), sizeof task);
+        }
+    }
+    return tasks;
+}
+
 } // namespace
+
+std::optional<Address> relocateInTask(const ProcessMemory& from, const ProcessMemory& to, Address address) {
+    for (const trace::RunningTask& here : runningTasksOf(from)) {
+        if (here.name == 0 || address - here.data >= here.bytes) {
+            continue;
+        }
+        for (const trace::RunningTask& there : runningTasksOf(to)) {
+            if (there.name == here.name) {
+                return there.data + (address - here.data);
+            }
+        }
+    }
+    return std::nullopt;
+}
 
 std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to, Address address,
                                 std::uint64_t equalBytes, Address sp) {
     if (const auto inWindow = relocateInWindow(from, to, address)) {
         return inWindow;
+    }
+    if (const auto inTask = relocateInTask(from, to, address)) {
+        return inTask;
     }
     return PointerWalk(from, to, address, equalBytes).run(sp);
 }

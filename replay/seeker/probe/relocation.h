@@ -14,6 +14,9 @@ namespace stopline::seek {
 /// dead.
 [[nodiscard]] std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to,
                                               Address address, std::uint64_t equalBytes, Address sp);
+/// The same for the private data of an OpenMP task that runs in both processes. It may lie on a stack.
+[[nodiscard]] std::optional<Address> relocateInTask(const ProcessMemory& from, const ProcessMemory& to,
+                                                    Address address);
 /// The usable size of an allocated block of glibc's malloc; 0 if `pointer` is not the start of one.
 [[nodiscard]] std::uint64_t usableSizeOf(const ProcessMemory& memory, Address pointer);
 

@@ -35,6 +35,27 @@ bool holdsStop(const trace::CheckpointSlot& slot, std::uint64_t stop) {
            slot.info.afterAssignment != 0;
 }
 
+/// Probes start before a region with OpenMP tasks if they can. The checkpoints that fill gaps serve only in
+/// place of the live ones inside it, and have the heap of the root from which they descend.
+std::vector<Root> withoutLastResorts(const std::vector<Root>& all, bool alone) {
+    std::vector<Root> roots;
+    bool hasLeftOut = false;
+    for (const Root& one : all) {
+        if (!alone && !trace::isHistory(one.info)) {
+            if (hasLeftOut) {
+                roots.push_back({one.slot, one.info, one.firstSegment, roots.back().lineage});
+            }
+            continue;
+        }
+        hasLeftOut =
+            trace::isLastResort(one.info) && !roots.empty() && !trace::isLastResort(roots.back().info);
+        if (!hasLeftOut) {
+            roots.push_back(one);
+        }
+    }
+    return roots;
+}
+
 } // namespace
 
 void Replays::refresh() {
@@ -43,7 +64,8 @@ void Replays::refresh() {
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         const trace::CheckpointInfo& info = slot.info;
         if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
-            info.kind != trace::CheckpointKind::AtStop && (alone || trace::isHistory(info))) {
+            info.kind != trace::CheckpointKind::AtStop &&
+            (alone || trace::isHistory(info) || (info.replayed == trace::kFillsGap && info.inexact == 0))) {
             const std::uint64_t first =
                 info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
             m_roots.push_back({&slot, info, first, alone ? 1 : first + 1});
@@ -51,6 +73,7 @@ void Replays::refresh() {
     }
     std::ranges::sort(
         m_roots, {}, [](const Root& root) { return std::pair(root.firstSegment, root.info.position.calls); });
+    m_roots = withoutLastResorts(m_roots, alone);
     if (m_roots.empty()) {
         throw SearchError("has no checkpoints (raise --log-size or --checkpoint-memory)");
     }

@@ -58,6 +58,12 @@ std::vector<seek::Root> liveCheckpoints(trace::DataControl& control) {
     }
     std::ranges::stable_sort(
         all, {}, [](const seek::Root& one) { return std::pair(one.firstSegment, one.info.position.calls); });
+    // A replay has to start before a region with OpenMP tasks, so the checkpoints inside it divide no
+    // interval. The newest one is the truth for a region that has not ended.
+    const auto isLastResort = [](const seek::Root& one) { return trace::isLastResort(one.info); };
+    if (const auto first = std::ranges::find_if_not(all, isLastResort); first != all.end()) {
+        all.erase(std::remove_if(first, all.end() - 1, isLastResort), all.end() - 1);
+    }
     return all;
 }
 
@@ -195,6 +201,8 @@ Verdict Verifier::run() {
         return verdict;
     }
     const seek::Root& start = *std::prev(next);
+    const bool startsEarlier =
+        trace::isLastResort(start.info) && next - all.begin() > 1 && !trace::isLastResort(next[-2].info);
     for (auto truth = next;; ++truth) {
         const bool isLive = truth == all.end();
         const bool isExit = !isLive && truth->slot == &m_inquiry.control.ends[trace::kAtExit];
@@ -208,8 +216,8 @@ Verdict Verifier::run() {
                    isLive ? 0 : truth->info.event,
                    isLive};
         try {
-            if (judge(start, isLive ? nullptr : &*truth, verdict) || isLive || isExit ||
-                truth - next + 1 == kMostTruths) {
+            if (judge(startsEarlier ? next[-2] : start, isLive ? nullptr : &*truth, verdict) || isLive ||
+                isExit || truth - next + 1 == kMostTruths) {
                 return verdict;
             }
         } catch (const Divergence& error) {
@@ -309,6 +317,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     debuginfo::ProcessImage image;
     image.map(view.pid);
     const bool rests = replayed.rests && live.rests &&
+                       (truth == nullptr || !trace::isLastResort(truth->info)) &&
                        (truth != nullptr || !replayed.probe->tracee().hasThreads() ||
                         (otherThreadsRest(view, m_inquiry.control) &&
                          !isInParallelRegion(view, view.threads.front(), image)));

@@ -46,6 +46,17 @@ struct CheckpointInfo {
     std::uint16_t inexact = 0;         ///< 1: taken by a past process that may differ from the live run
 };
 
+// Further values of CheckpointInfo::inexact.
+/// The checkpoint lies in a parallel region whose tasks the OpenMP runtime holds, or descends from such a
+/// one. Its replays cannot follow the logged tasks, but those from an earlier checkpoint can.
+inline constexpr std::uint16_t kLastResort = 2;
+/// It becomes a last resort if its region gets a task.
+inline constexpr std::uint16_t kBeforeTasks = 3;
+
+[[nodiscard]] constexpr bool isLastResort(const CheckpointInfo& info) {
+    return info.inexact == kLastResort;
+}
+
 /// The stop number of the checkpoint that follows an assignment, in the call with this serial number.
 [[nodiscard]] constexpr std::uint64_t assignmentStop(std::uint64_t call) {
     return std::uint64_t{1} << 62 | call;

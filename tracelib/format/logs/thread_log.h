@@ -14,6 +14,8 @@ inline constexpr std::size_t kThreadSlots = 256;
 
 /// A bit of MappingHeader::alsoNoted: the threads of OpenMP teams run one at a time.
 inline constexpr std::uint32_t kSerialThreads = 16;
+/// Another: the library schedules OpenMP tasks in place of the runtime.
+inline constexpr std::uint32_t kScheduleTasks = 128;
 
 /// CallRecord::arguments of these records.
 inline constexpr std::uint32_t kThreadInput = 1;
@@ -39,18 +41,26 @@ struct ThreadStep {
         Slept,
         Value, ///< of the kind `group`; the value and `number` bytes follow
         Input, ///< the position of its record in the call stream follows
+        // A replay must repeat these too.
+        Began,   ///< a turn at which the thread began an OpenMP task; its name and a stack address follow
+        Arrived, ///< at a barrier in which it may begin tasks
     };
     Kind kind = Kind::None;
     std::uint8_t group = 0;
     std::uint16_t site = 0; ///< the caller's offset in its page
     std::uint32_t number = 0;
 
+    [[nodiscard]] constexpr bool isLoose() const { return kind >= Kind::Calls && kind <= Kind::Input; }
+    /// True if `number` is one of the turns of `group`.
+    [[nodiscard]] constexpr bool isTurn() const {
+        return kind == Kind::Turn || kind == Kind::TimedOut || kind == Kind::Began;
+    }
     /// The words that follow.
     [[nodiscard]] constexpr std::uint64_t operands() const {
-        return kind == Kind::Value                          ? 1 + paddedTo8(number) / 8
-               : kind == Kind::Spawned                      ? 2
-               : kind == Kind::Calls || kind == Kind::Input ? 1
-                                                            : 0;
+        return kind == Kind::Value                            ? 1 + paddedTo8(number) / 8
+               : kind == Kind::Spawned || kind == Kind::Began ? 2
+               : kind == Kind::Calls || kind == Kind::Input   ? 1
+                                                              : 0;
     }
 };
 static_assert(sizeof(ThreadStep) == sizeof(std::uint64_t));
@@ -60,7 +70,7 @@ struct ThreadRing {
     static constexpr std::uint64_t kWords = 1022;
 
     std::atomic<std::uint64_t> length;
-    std::atomic<std::uint32_t> turns; ///< steps of the kinds Turn and TimedOut
+    std::atomic<std::uint32_t> turns; ///< steps that are turns
     std::atomic<std::uint64_t> words[kWords];
 };
 

@@ -17,7 +17,7 @@ class LibraryHeap {
 
     /// Has no effect under a memory checker, or if the program's malloc does not reach this library.
     void enable();
-    [[nodiscard]] bool serves() const { return thread.inLibrary && m_enabled; }
+    [[nodiscard]] bool serves() const { return (thread.inLibrary || thread.allocatesTasks) && m_enabled; }
     [[nodiscard]] bool owns(const void* pointer) const {
         const auto address = reinterpret_cast<std::uintptr_t>(pointer);
         return (address - kLiveBegin < kRangeBytes || address - kReplayBegin < kRangeBytes) && m_enabled;

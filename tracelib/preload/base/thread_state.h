@@ -22,8 +22,9 @@ struct ThreadState {
     bool hasTurn;       ///< see CallTurn, as the next two
     bool suspends;
     bool suspended;
-    bool inStep;        ///< see StepScope
-    bool signalPending; ///< a checkpoint waits for the end of its step or turn
+    bool inStep;         ///< see StepScope
+    bool signalPending;  ///< a checkpoint waits for the end of its step or turn
+    bool allocatesTasks; ///< see TaskScope
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 

@@ -33,6 +33,9 @@ bool handlesCheckpointSignal(pid_t thread) {
 } // namespace
 
 void CheckpointSet::update(const RetentionLimits& limits) {
+    for (std::size_t i = 0; i < m_infos.size(); ++i) { // see trace::kBeforeTasks
+        m_infos[i].inexact = m_control.slots[m_processes[i].slot].info.inexact;
+    }
     std::vector<std::size_t> added;
     for (std::size_t i = 0; i < std::size(m_control.slots); ++i) {
         if (m_control.slots[i].state.load() == CheckpointSlot::State::Ready &&
@@ -164,7 +167,10 @@ void CheckpointSet::startAt(ReplayProcess& process, const CheckpointInfo& checkp
 
 PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std::uint64_t stop) {
     const auto ofStop = [&] {
-        return stop != 0 ? std::ranges::find(m_infos, stop, &CheckpointInfo::stop) : m_infos.end();
+        const auto best = std::ranges::max_element(m_infos, {}, [stop](const CheckpointInfo& one) {
+            return std::pair(one.stop == stop, !trace::isLastResort(one));
+        });
+        return stop != 0 && best != m_infos.end() && best->stop == stop ? best : m_infos.end();
     };
     // At a worker's stop beside a call, the main thread stands at the call's entry.
     if (const auto beside = ofStop(); beside != m_infos.end() && beside->event < event) {
@@ -182,12 +188,13 @@ PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std:
         process.replay().holdEvent = event;
         // A polling loop has many checkpoints at one event, so they are told apart by their calls.
         const auto nearness = [call = inCall->second](const CheckpointInfo& one) {
-            return std::pair(one.position.calls < call ? one.position.calls + 1 : 0, one.assignments);
+            return std::tuple(one.position.calls < call, !trace::isLastResort(one), one.position.calls,
+                              one.assignments);
         };
         const auto nearest = std::ranges::max_element(m_infos, {}, nearness);
         const auto atEvent = nearestCheckpoint(m_infos, event);
         const bool isAtEvent = atEvent && m_infos[*atEvent].position.calls == inCall->second;
-        if (!isAtEvent && nearest != m_infos.end() && nearness(*nearest).first != 0 &&
+        if (!isAtEvent && nearest != m_infos.end() && nearest->position.calls < inCall->second &&
             start(process, static_cast<std::size_t>(nearest - m_infos.begin()))) {
             return PastWay::Call;
         }
@@ -198,7 +205,15 @@ PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std:
                                      start(process, static_cast<std::size_t>(exact - m_infos.begin()))) {
         return PastWay::Stop;
     }
-    startBefore(process, event);
+    // Where replays differ, the live rank's checkpoints are the only exact places.
+    const auto here = std::ranges::find_if(m_infos, [event](const CheckpointInfo& one) {
+        return trace::isLastResort(one) && one.replayed == 0 &&
+               one.kind == trace::CheckpointKind::BeforeCall && firstReachableEvent(one) == event;
+    });
+    if (m_control.unrepeatable == 0 || here == m_infos.end() ||
+        !start(process, static_cast<std::size_t>(here - m_infos.begin()))) {
+        startBefore(process, event);
+    }
     return PastWay::Event;
 }
 

@@ -311,7 +311,7 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
 std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,
                                       Address address, std::uint64_t equalBytes) {
     const ProcessMemory shown(inquiry.shown());
-    return image.isFixed(shown, address) ? address
+    return image.isFixed(shown, address) ? relocateInTask(shown, probe.memory(), address).value_or(address)
                                          : relocate(shown, probe.memory(), address, equalBytes,
                                                     probe.registers().sp() - processor::kRedZone);
 }

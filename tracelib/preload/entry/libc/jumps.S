@@ -10,5 +10,5 @@
     STOPLINE_BRANCHING_ENTRY syscall __NR_getrandom stoplineRawRandom stoplineNextSystemCall
     STOPLINE_VFORK stoplineBeforeVfork stoplineAfterVfork
 // A frame would show in the stack of every parallel region.
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks) STOPLINE_CHOOSING_ENTRY name stoplineChooseTeamFunction number
+#define STOPLINE_TEAM_FUNCTION(number, name, serial, inTeam, logged) STOPLINE_CHOOSING_ENTRY name stoplineChooseTeamFunction number
 #include "tracelib/preload/entry/libc/openmp_teams.def"

@@ -30,7 +30,7 @@ namespace {
 /// Unknown functions for tasks count too, because they may get a task of ours.
 bool needsTasksOfRuntime(std::string_view name) {
     constexpr std::string_view kKnown[] = {
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks) #name,
+#define STOPLINE_TEAM_FUNCTION(number, name, ...) #name,
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION
         "GOMP_taskyield", "GOMP_taskgroup_reduction_register", "GOMP_taskgroup_reduction_unregister"};
@@ -45,21 +45,38 @@ bool needsTasksOfRuntime(std::string_view name) {
            std::ranges::count(kKnown, name) == 0;
 }
 
+bool isRuntime(const DynamicModule& module) {
+    return module.find({"omp_get_level"}) != nullptr;
+}
+
+struct TaskImports {
+    bool makeTasks = false;
+    bool needRuntime = false;
+};
+
+TaskImports taskImportsOf(const DynamicModule& module) {
+    TaskImports found;
+    module.changeImports([&](const Symbol& symbol, Word address) {
+        const std::string_view name = symbol.st_shndx == SHN_UNDEF ? module.nameOf(symbol) : "";
+        found.needRuntime = found.needRuntime || needsTasksOfRuntime(name);
+        if (name == "GOMP_task" || name.starts_with("GOMP_taskloop") || name == "__kmpc_omp_task_alloc") {
+            found.makeTasks = found.makeTasks || kindOfCode(&symbol) == CodeKind::Program;
+        }
+        return address;
+    });
+    return found;
+}
+
 bool importsOnlyPlainTasks() {
     bool hasTasks = false;
     bool needsRuntime = &threadSanitizerInit != nullptr; // it learns the order of tasks from the runtime
     unsigned runtimes = 0;                               // two would answer for each other's teams
     forEachModule([&](const LoadedModule& module) {
         const DynamicModule dynamic(module);
-        runtimes += dynamic.find({"omp_get_level"}) != nullptr ? 1 : 0;
-        dynamic.changeImports([&](const Symbol& symbol, Word address) {
-            const std::string_view name = symbol.st_shndx == SHN_UNDEF ? dynamic.nameOf(symbol) : "";
-            needsRuntime = needsRuntime || needsTasksOfRuntime(name);
-            if (name == "GOMP_task" || name.starts_with("GOMP_taskloop") || name == "__kmpc_omp_task_alloc") {
-                hasTasks = hasTasks || kindOfCode(&symbol) == CodeKind::Program;
-            }
-            return address;
-        });
+        const TaskImports imports = taskImportsOf(dynamic);
+        runtimes += isRuntime(dynamic) ? 1 : 0;
+        hasTasks = hasTasks || imports.makeTasks;
+        needsRuntime = needsRuntime || imports.needRuntime;
         return 0;
     });
     return hasTasks && !needsRuntime && runtimes == 1;
@@ -73,7 +90,7 @@ unsigned countOfLoads() {
 
 } // namespace
 
-bool needsTaskTeam(const void* caller) {
+bool ordersTasks(const void* caller) {
     if (!threadLog.isOpen() || rank.logMode == LogMode::Off || !rank.owner ||
         !InputCall::logHas(LogRevision::Tasks) || kindOfCode(caller) != CodeKind::Program) {
         return false;
@@ -88,6 +105,38 @@ bool needsTaskTeam(const void* caller) {
     }
     return (entry & 1U) != 0 && STOPLINE_NEXT(omp_get_cancellation)() == 0 &&
            STOPLINE_NEXT(omp_get_max_task_priority)() == 0;
+}
+
+bool hasOnlyPlainTasks(const void* caller) {
+    // An entry has the first page of a segment, the number of its pages and the answer in one word, because
+    // several threads ask.
+    constexpr unsigned kPageShift = 28;
+    static constinit std::atomic<std::uint64_t> known[64] = {};
+    static constinit std::atomic<unsigned> count{0};
+    const std::uint64_t page = reinterpret_cast<std::uintptr_t>(caller) / machine::kPageBytes;
+    for (const std::atomic<std::uint64_t>& place : known) {
+        const std::uint64_t entry = place.load(std::memory_order_relaxed);
+        if (page - (entry >> kPageShift) < entry % (1U << kPageShift) / 2) {
+            return entry % 2 != 0;
+        }
+    }
+    const StepScope scope; // no checkpoint has the loader's lock
+    const LoadedModule module = moduleAt(toWord(caller));
+    const ElfW(Phdr)* const segment = module.segmentAt(toWord(caller));
+    if (segment == nullptr) {
+        return true;
+    }
+    const DynamicModule dynamic(module);
+    const bool isPlain = !isRuntime(dynamic) && !taskImportsOf(dynamic).needRuntime;
+    const AddressRange pages =
+        AddressRange{std::uint64_t(module.base) + segment->p_vaddr, segment->p_memsz}.wholePages();
+    known[count++ % std::size(known)] = (pages.begin / machine::kPageBytes) << kPageShift |
+                                        pages.bytes / machine::kPageBytes * 2 | (isPlain ? 1U : 0U);
+    return isPlain;
+}
+
+bool schedulesTasks() {
+    return TaskTeam::isWantedLive() || !InputCall::logHas(LogRevision::ObservedTasks);
 }
 
 TaskSettings TaskSettings::current() {
@@ -113,9 +162,35 @@ void TaskSettings::apply() const {
     }
 }
 
+// The children of a final task run at once, so the TaskLog has no steps of them.
+TaskContext contextInTask(bool includesChildren) {
+    return includesChildren && taskContext.member->team().mode() == TaskTeam::Mode::Follows ? TaskContext{}
+                                                                                            : taskContext;
+}
+
 int awaitChildTasks() {
-    TaskTeam::Member::current()->awaitChildren();
+    if (TaskMember& member = *taskContext.member; deferredChildren.take() || !member.team().isGuided()) {
+        member.awaitChildren();
+    }
     return 0;
+}
+
+TaskLoop::TaskLoop(Word firstIteration, bool mayDefer)
+    : m_name(m_context.member->follower().beginCreation()), m_firstIteration(firstIteration),
+      m_mayDefer(mayDefer) {}
+
+void TaskLoop::start(Task& task, Word iteration) const {
+    if (m_name) {
+        m_context.member->follower().add(task, TaskLog::nameInLoop(*m_name, iteration - m_firstIteration));
+    } else {
+        m_context.member->start(task, m_mayDefer);
+    }
+}
+
+void TaskLoop::endWithoutGroup() const {
+    if (m_name) {
+        m_context.member->follower().endCreation(m_mayDefer);
+    }
 }
 
 } // namespace stopline::preload

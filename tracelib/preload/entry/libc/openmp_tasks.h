@@ -3,12 +3,13 @@
 #pragma once
 
 #include "tracelib/preload/entry/libc/openmp_words.h"
+#include "tracelib/preload/features/threads/task_scope.h"
 #include "tracelib/preload/features/threads/task_team.h"
 
 using stopline::preload::Word;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks) extern "C" Word name(STOPLINE_WORDS);
+#define STOPLINE_TEAM_FUNCTION(number, name, ...) extern "C" Word name(STOPLINE_WORDS);
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
@@ -16,7 +17,11 @@ using stopline::preload::Word;
 namespace stopline::preload {
 
 /// True if the program has tasks, and uses nothing with them that only the runtime can do.
-bool needsTaskTeam(const void* caller);
+bool ordersTasks(const void* caller);
+/// The same for the caller's module alone, which may have been loaded inside the region.
+bool hasOnlyPlainTasks(const void* caller);
+/// With --schedule-tasks, and in replays of the logs that were always made in that way.
+bool schedulesTasks();
 
 /// The settings that a task inherits from its creator.
 struct TaskSettings {
@@ -30,22 +35,70 @@ struct TaskSettings {
     int chunk;
 };
 
-/// libomp's functions call each other through ours.
 template <typename... Arguments>
-Word callRuntime(Word (*function)(STOPLINE_WORDS), Arguments... arguments) {
-    const TaskTeam::Member::Scope outside(nullptr);
+Word callWith(Word (*function)(STOPLINE_WORDS), Arguments... arguments) {
     return fromWord<Word (*)(Arguments...)>(toWord(function))(arguments...);
 }
 
+/// For a call that allocates a task or a group, and begins no logged task.
+template <typename... Arguments>
+Word callRuntime(Word (*function)(STOPLINE_WORDS), Arguments... arguments) {
+    const TaskScope inRuntime(TaskPoint::Creation, true);
+    return callWith(function, arguments...);
+}
+
+/// The context for the code of a task that the thread's TaskTeam runs. `includesChildren`: it is final.
+TaskContext contextInTask(bool includesChildren);
 int awaitChildTasks();
+
+/// Hands the tasks of a `taskloop` to the thread's TaskTeam.
+class TaskLoop {
+  public:
+    TaskLoop(Word firstIteration, bool mayDefer);
+    [[nodiscard]] const TaskContext& context() const { return m_context; }
+    /// `iteration` is the task's first one.
+    void start(Task& task, Word iteration) const;
+    void endWithoutGroup() const;
+
+  private:
+    TaskContext m_context = taskContext;
+    std::optional<std::uint64_t> m_name;
+    Word m_firstIteration;
+    bool m_mayDefer;
+};
 
 namespace gnu {
 
 using Body = void (*)(void* data);
 using Copy = void (*)(void* to, void* from);
 
-void startTask(Body body, void* data, Copy copy, std::size_t bytes, std::size_t alignment, bool mayDefer,
-               unsigned flags, const std::uintptr_t* dependences);
+inline constexpr unsigned kFinal = 1U << 1U;
+inline constexpr unsigned kHasDependences = 1U << 3U;
+inline constexpr unsigned kLoopMayDefer = 1U << 10U;
+inline constexpr unsigned kLoopWithoutGroup = 1U << 11U;
+inline constexpr unsigned kLoopReduces = 1U << 12U;
+inline constexpr unsigned kDetached = 1U << 13U;
+
+/// What the program passes for a task.
+struct Pattern {
+    static Pattern of(Word body, Word data, Word copy, Word bytes, Word alignment, Word flags) {
+        return {fromWord<Body>(body),
+                fromWord<void*>(data),
+                fromWord<Copy>(copy),
+                static_cast<std::size_t>(bytes),
+                static_cast<std::size_t>(alignment),
+                static_cast<unsigned>(flags)};
+    }
+
+    Body body;
+    void* data;
+    Copy copy;
+    std::size_t bytes;
+    std::size_t alignment;
+    unsigned flags;
+};
+
+void startTask(const Pattern& pattern, bool mayDefer, const std::uintptr_t* dependences);
 void startLoop(STOPLINE_WORDS);
 void startUnsignedLoop(STOPLINE_WORDS);
 void awaitDependences(const std::uintptr_t* dependences);
@@ -59,6 +112,24 @@ namespace llvm {
 struct Thunk;
 struct Dependence;
 using Routine = int (*)(int threadId, Thunk* thunk);
+
+/// The start of a task as the program sees it. Its private variables follow.
+struct Thunk {
+    void* shared;
+    Routine routine;
+    int part;
+    Routine destructors;
+    Word priority;
+};
+
+inline constexpr unsigned kTied = 1;
+inline constexpr unsigned kFinal = 2;
+inline constexpr unsigned kHasDestructors = 8;
+
+/// True if nothing that such a task does concerns the scheduler.
+inline bool includesChildren(unsigned flags) {
+    return (flags & kFinal) != 0 && (flags & kTied) != 0;
+}
 
 Thunk* allocateTask(Word place, int threadId, unsigned flags, std::size_t bytes, std::size_t sharedBytes,
                     Routine routine);

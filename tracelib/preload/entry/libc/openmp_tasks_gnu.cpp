@@ -11,29 +11,11 @@ namespace stopline::preload::gnu {
 
 namespace {
 
-using Member = TaskTeam::Member;
-
-constexpr unsigned kFinal = 1U << 1U;
-constexpr unsigned kHasDependences = 1U << 3U;
-constexpr unsigned kLoopMayDefer = 1U << 10U;
-constexpr unsigned kLoopWithoutGroup = 1U << 11U;
-constexpr unsigned kLoopReduces = 1U << 12U;
-
 struct Payload {
-    Body body;
-    void* data;
+    TaskBody body;
     TaskSettings settings;
-    Member* runner;
-};
-
-/// What the program passes for a task.
-struct Pattern {
-    Body body;
-    void* data;
-    Copy copy;
-    std::size_t bytes;
-    std::size_t alignment;
-    unsigned flags;
+    TaskContext context;
+    TaskBegin begin;
 };
 
 Payload& payloadOf(Task& task) {
@@ -41,23 +23,25 @@ Payload& payloadOf(Task& task) {
 }
 
 void runBody(const Payload* payload) {
-    const Member::Scope inside(payload->runner);
+    const TaskScope inside(payload->context);
     payload->settings.apply();
-    payload->body(payload->data);
+    TaskLog::call(payload->begin, payload->body);
 }
 
-void run(Task& task) {
-    payloadOf(task).runner = Member::current();
+void run(Task& task, const TaskBegin& begin) {
+    payloadOf(task).context = contextInTask(task.isFinal);
+    payloadOf(task).begin = begin;
     callRuntime(STOPLINE_NEXT(GOMP_task), runBody, task.payload(), 0L, sizeof(Payload), alignof(Payload), 0L,
                 task.isFinal ? kFinal : 0, 0L, 0L, 0L);
 }
 
 Task& create(const Pattern& pattern) {
     std::size_t room = pattern.bytes + pattern.alignment;
-    Task& task = Member::current()->create(sizeof(Payload) + room, run, (pattern.flags & kFinal) != 0);
+    Task& task = taskContext.member->create(sizeof(Payload) + room, run, (pattern.flags & kFinal) != 0);
     void* data = &payloadOf(task) + 1;
     std::align(pattern.alignment, pattern.bytes, data, room);
-    payloadOf(task) = {pattern.body, data, TaskSettings::current(), nullptr};
+    payloadOf(task) = {
+        {data, pattern.bytes, toWord(pattern.body), {toWord(data)}}, TaskSettings::current(), {}, {}};
     if (pattern.copy != nullptr) {
         pattern.copy(data, pattern.data);
     } else if (pattern.bytes != 0) {
@@ -78,7 +62,7 @@ void addDependences(Task& task, const std::uintptr_t* list) {
     const std::size_t writers = isLong ? list[2] + list[3] : list[1];
     const std::size_t plain = isLong ? writers + list[4] : count;
     const std::uintptr_t* const items = list + (isLong ? 5 : 2);
-    const std::span<TaskAccess> accesses = Member::addAccesses(task, count);
+    const std::span<TaskAccess> accesses = TaskMember::addAccesses(task, count);
     for (std::size_t at = 0; at < count; ++at) {
         const auto* object = fromWord<const std::uintptr_t*>(toWord(items[at]));
         accesses[at].address = at < plain ? items[at] : object[0];
@@ -90,20 +74,20 @@ void addDependences(Task& task, const std::uintptr_t* list) {
 struct Chunk {
     Word bounds[2];
     const Pattern* pattern;
-    Member* member;
+    const TaskLoop* loop;
 };
 
 void startChunk(const Chunk* chunk) {
-    const Member::Scope inside(chunk->member);
+    const TaskScope inside(chunk->loop->context());
     Task& task = create(*chunk->pattern);
-    std::memcpy(payloadOf(task).data, chunk->bounds, sizeof chunk->bounds);
-    chunk->member->start(task, (chunk->pattern->flags & kLoopMayDefer) != 0);
+    std::memcpy(payloadOf(task).body.data, chunk->bounds, sizeof chunk->bounds);
+    chunk->loop->start(task, chunk->bounds[0]);
 }
 
 /// The runtime divides the loop. The arguments from `g` on describe its iterations.
 void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS) {
-    const Pattern pattern{fromWord<Body>(a),           fromWord<void*>(b),          fromWord<Copy>(c),
-                          static_cast<std::size_t>(d), static_cast<std::size_t>(e), static_cast<unsigned>(f)};
+    const Pattern pattern = Pattern::of(a, b, c, d, e, f);
+    const TaskLoop loop(i, (pattern.flags & kLoopMayDefer) != 0);
     const bool hasGroup = (pattern.flags & kLoopWithoutGroup) == 0;
     if (hasGroup) {
         openGroup();
@@ -111,24 +95,32 @@ void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS) {
     if ((pattern.flags & kLoopReduces) != 0) {
         callRuntime(STOPLINE_NEXT(GOMP_taskgroup_reduction_register), fromWord<const Word*>(b)[2]);
     }
-    Chunk chunk{{}, &pattern, Member::current()};
+    Chunk chunk{{}, &pattern, &loop};
     callRuntime(divide, startChunk, &chunk, 0L, sizeof chunk, alignof(Chunk),
                 (pattern.flags & ~(kFinal | kLoopMayDefer | kLoopReduces)) | kLoopWithoutGroup, g, h, i, j,
                 k);
     if (hasGroup) {
         closeGroup();
+    } else {
+        loop.endWithoutGroup();
     }
 }
 
 } // namespace
 
-void startTask(Body body, void* data, Copy copy, std::size_t bytes, std::size_t alignment, bool mayDefer,
-               unsigned flags, const std::uintptr_t* dependences) {
-    Task& task = create({body, data, copy, bytes, alignment, flags});
-    if ((flags & kHasDependences) != 0) {
+void startTask(const Pattern& pattern, bool mayDefer, const std::uintptr_t* dependences) {
+    TaskMember& member = *taskContext.member;
+    const std::optional<std::uint64_t> name = member.follower().beginCreation();
+    Task& task = create(pattern);
+    if ((pattern.flags & kHasDependences) != 0) {
         addDependences(task, dependences);
     }
-    Member::current()->start(task, mayDefer);
+    if (name) {
+        member.follower().add(task, *name);
+        member.follower().endCreation(mayDefer);
+    } else {
+        member.start(task, mayDefer);
+    }
 }
 
 void startLoop(STOPLINE_WORDS) {
@@ -140,19 +132,22 @@ void startUnsignedLoop(STOPLINE_WORDS) {
 }
 
 void awaitDependences(const std::uintptr_t* dependences) {
-    Task& wait = Member::current()->create(0, nullptr, false);
+    if (taskContext.member->follower().wait()) {
+        return;
+    }
+    Task& wait = taskContext.member->create(0, nullptr, false);
     addDependences(wait, dependences);
-    Member::current()->start(wait, false);
+    taskContext.member->start(wait, false);
 }
 
 /// The runtime's own group holds the reductions.
 void openGroup() {
     callRuntime(STOPLINE_NEXT(GOMP_taskgroup_start));
-    Member::current()->openGroup();
+    taskContext.member->openGroup();
 }
 
 void closeGroup() {
-    Member::current()->closeGroup();
+    taskContext.member->closeGroup();
     callRuntime(STOPLINE_NEXT(GOMP_taskgroup_end));
 }
 

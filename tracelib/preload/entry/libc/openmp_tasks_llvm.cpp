@@ -8,15 +8,6 @@ extern "C" int __kmpc_global_thread_num(Word place);
 
 namespace stopline::preload::llvm {
 
-/// The start of a task as the program sees it. Its private variables follow.
-struct Thunk {
-    void* shared;
-    Routine routine;
-    int part;
-    Routine destructors;
-    Word priority;
-};
-
 struct Dependence {
     std::uintptr_t address;
     std::size_t bytes;
@@ -25,12 +16,6 @@ struct Dependence {
 
 namespace {
 
-using Member = TaskTeam::Member;
-
-constexpr unsigned kTied = 1;
-constexpr unsigned kFinal = 2;
-constexpr unsigned kHasDestructors = 8;
-
 /// It lies between the Task and its Thunk.
 struct alignas(Task) Header {
     Word place;
@@ -38,7 +23,7 @@ struct alignas(Task) Header {
     std::size_t sharedBytes;
     unsigned flags;
     TaskSettings settings;
-    Word context = 0; ///< the runtime's undeferred task
+    Word context = 0; ///< the runtime's task for an undeferred one
     bool runsParts = false;
     bool hasNextPart = false;
 };
@@ -55,20 +40,23 @@ Thunk* thunkOf(Task& task) {
     return reinterpret_cast<Thunk*>(static_cast<Header*>(task.payload()) + 1);
 }
 
-void openContext(int threadId, Thunk* thunk) {
-    Header& header = headerOf(thunk);
-    header.context =
-        callRuntime(STOPLINE_NEXT(__kmpc_omp_task_alloc), header.place, threadId,
+Word openContext(int threadId, Thunk* thunk) {
+    const Word place = headerOf(thunk).place;
+    const Word context =
+        callRuntime(STOPLINE_NEXT(__kmpc_omp_task_alloc), place, threadId,
                     kTied | (taskOf(thunk).isFinal ? kFinal : 0), sizeof(Thunk), 0L, thunk->routine);
-    callRuntime(STOPLINE_NEXT(__kmpc_omp_task_begin_if0), header.place, threadId, header.context);
+    callRuntime(STOPLINE_NEXT(__kmpc_omp_task_begin_if0), place, threadId, context);
+    return context;
 }
 
-void closeContext(int threadId, Thunk* thunk) {
-    const Header& header = headerOf(thunk);
-    if ((header.flags & kHasDestructors) != 0) {
+void destroy(int threadId, Thunk* thunk) {
+    if ((headerOf(thunk).flags & kHasDestructors) != 0) {
         thunk->destructors(threadId, thunk);
     }
-    callRuntime(STOPLINE_NEXT(__kmpc_omp_task_complete_if0), header.place, threadId, header.context);
+}
+
+TaskBody bodyOf(int threadId, Thunk* thunk) {
+    return {thunk, headerOf(thunk).bytes, toWord(thunk->routine), {threadId, toWord(thunk)}};
 }
 
 /// An untied task starts itself again and returns, at each point where it may change threads.
@@ -82,20 +70,26 @@ void runParts(int threadId, Thunk* thunk) {
     }
 }
 
-void run(Task& task) {
+void run(Task& task, const TaskBegin& begin) {
     Thunk* const thunk = thunkOf(task);
-    const int threadId = STOPLINE_NEXT(__kmpc_global_thread_num)(headerOf(thunk).place);
-    openContext(threadId, thunk);
+    const Word place = headerOf(thunk).place;
+    const int threadId = STOPLINE_NEXT(__kmpc_global_thread_num)(place);
+    const Word context = openContext(threadId, thunk);
+    const TaskFollower& follower = taskContext.member->follower();
+    const TaskScope inside(contextInTask(includesChildren(headerOf(thunk).flags)));
     headerOf(thunk).settings.apply();
-    runParts(threadId, thunk);
-    closeContext(threadId, thunk);
+    TaskLog::call(begin, bodyOf(threadId, thunk));
+    if (!follower.hasResubmitted()) {
+        destroy(threadId, thunk);
+    }
+    callRuntime(STOPLINE_NEXT(__kmpc_omp_task_complete_if0), place, threadId, context);
 }
 
 void addDependences(Task& task, std::span<const Dependence> first, std::span<const Dependence> second) {
     constexpr std::uint8_t kReads = 1;
     constexpr std::uint8_t kKinds = 0xf;
     constexpr std::uint8_t kAllMemory = 0x80;
-    TaskAccess* access = Member::addAccesses(task, first.size() + second.size()).data();
+    TaskAccess* access = TaskMember::addAccesses(task, first.size() + second.size()).data();
     for (const std::span<const Dependence> list : {first, second}) {
         for (const Dependence& one : list) {
             const bool isAll = one.kind == kAllMemory || one.address == UINTPTR_MAX;
@@ -107,11 +101,10 @@ void addDependences(Task& task, std::span<const Dependence> first, std::span<con
 }
 
 struct Loop {
-    Member* member;
+    TaskLoop tasks;
     Thunk* pattern;
     Word boundOffsets[2];
     void (*duplicate)(Thunk* to, Thunk* from, int isLast);
-    bool mayDefer;
 };
 
 /// A task of the runtime that starts one of the program.
@@ -129,7 +122,7 @@ void noteLastChunk(Chunk* chunk, const Chunk*, int isLast) {
 int startChunk(int threadId, const Chunk* chunk) {
     const Loop& loop = *chunk->loop;
     const Header& header = headerOf(loop.pattern);
-    const Member::Scope inside(loop.member);
+    const TaskScope inside(loop.tasks.context());
     Thunk* const thunk = allocateTask(header.place, threadId, header.flags, header.bytes, header.sharedBytes,
                                       loop.pattern->routine);
     void* const shared = thunk->shared;
@@ -141,7 +134,7 @@ int startChunk(int threadId, const Chunk* chunk) {
     if (loop.duplicate != nullptr) {
         loop.duplicate(thunk, loop.pattern, chunk->isLast);
     }
-    loop.member->start(taskOf(thunk), loop.mayDefer);
+    loop.tasks.start(taskOf(thunk), chunk->bounds[0]);
     return 0;
 }
 
@@ -149,11 +142,10 @@ int startChunk(int threadId, const Chunk* chunk) {
 /// clause. `e` and `f` point to the bounds in the pattern, and `k` is the function that duplicates it.
 template <typename... Modifier>
 void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS, Modifier... modifier) {
-    const Loop loop{Member::current(),
+    const Loop loop{TaskLoop(*fromWord<Word*>(e), static_cast<int>(d) != 0),
                     fromWord<Thunk*>(c),
                     {e - c, f - c},
-                    fromWord<decltype(Loop::duplicate)>(k),
-                    static_cast<int>(d) != 0};
+                    fromWord<decltype(Loop::duplicate)>(k)};
     const bool hasGroup = static_cast<int>(h) == 0;
     if (hasGroup) {
         openGroup();
@@ -167,6 +159,8 @@ void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS, Modifier... modi
     leaveTask(a, static_cast<int>(b), loop.pattern);
     if (hasGroup) {
         closeGroup();
+    } else {
+        loop.tasks.endWithoutGroup();
     }
 }
 
@@ -175,7 +169,7 @@ void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS, Modifier... modi
 Thunk* allocateTask(Word place, int, unsigned flags, std::size_t bytes, std::size_t sharedBytes,
                     Routine routine) {
     bytes = (bytes + sizeof(Word) - 1) / sizeof(Word) * sizeof(Word);
-    Task& task = Member::current()->create(sizeof(Header) + bytes + sharedBytes, run, (flags & kFinal) != 0);
+    Task& task = taskContext.member->create(sizeof(Header) + bytes + sharedBytes, run, (flags & kFinal) != 0);
     task.isUntied = (flags & kTied) == 0;
     Thunk* const thunk = thunkOf(task);
     headerOf(thunk) = {place, bytes, sharedBytes, flags, TaskSettings::current()};
@@ -186,10 +180,16 @@ Thunk* allocateTask(Word place, int, unsigned flags, std::size_t bytes, std::siz
 }
 
 int startTask(Word, int threadId, Thunk* thunk) {
-    if (&taskOf(thunk) == &Member::current()->runningTask()) {
-        runParts(threadId, thunk);
+    TaskMember& member = *taskContext.member;
+    if (&taskOf(thunk) == &member.runningTask()) {
+        if (!member.follower().resubmit(bodyOf(threadId, thunk))) {
+            runParts(threadId, thunk);
+        }
+    } else if (const std::optional<std::uint64_t> name = member.follower().beginCreation()) {
+        member.follower().add(taskOf(thunk), *name);
+        member.follower().endCreation(true);
     } else {
-        Member::current()->start(taskOf(thunk), true);
+        member.start(taskOf(thunk), true);
     }
     return 0;
 }
@@ -202,19 +202,26 @@ int startDependentTask(Word place, int threadId, Thunk* thunk, unsigned count, c
 
 void awaitDependences(Word, int, unsigned count, const Dependence* dependences, unsigned moreCount,
                       const Dependence* more) {
-    Task& wait = Member::current()->create(0, nullptr, false);
+    if (taskContext.member->follower().wait()) {
+        return;
+    }
+    Task& wait = taskContext.member->create(0, nullptr, false);
     addDependences(wait, {dependences, count}, {more, moreCount});
-    Member::current()->start(wait, false);
+    taskContext.member->start(wait, false);
 }
 
 void enterTask(Word, int threadId, Thunk* thunk) {
-    Member::current()->enter(taskOf(thunk));
-    openContext(threadId, thunk);
+    taskContext.member->enter(taskOf(thunk));
+    deferredChildren.enterUndeferredTask();
+    headerOf(thunk).context = openContext(threadId, thunk);
 }
 
 void leaveTask(Word, int threadId, Thunk* thunk) {
-    closeContext(threadId, thunk);
-    Member::current()->leave();
+    destroy(threadId, thunk);
+    callRuntime(STOPLINE_NEXT(__kmpc_omp_task_complete_if0), headerOf(thunk).place, threadId,
+                headerOf(thunk).context);
+    deferredChildren.leaveUndeferredTask();
+    taskContext.member->leave();
 }
 
 void startLoop(STOPLINE_WORDS) {
@@ -227,15 +234,15 @@ void startLoopWithModifier(STOPLINE_WORDS, Word duplicate) {
 }
 
 void openGroup() {
-    Member::current()->openGroup();
+    taskContext.member->openGroup();
 }
 
 void closeGroup() {
-    Member::current()->closeGroup();
+    taskContext.member->closeGroup();
 }
 
 int yield() {
-    Member::current()->yield();
+    taskContext.member->yield();
     return 0;
 }
 

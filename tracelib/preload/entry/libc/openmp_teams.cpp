@@ -1,10 +1,14 @@
-// The parallel regions, barriers and tasks of libgomp and libomp. See SerialTeam and TaskTeam. Without
-// them, each of these functions jumps to the runtime's own and leaves no frame on the stack.
-#include "tracelib/preload/entry/libc/openmp_tasks.h"
+// The parallel regions, barriers and tasks of libgomp and libomp. See SerialTeam, TaskLog and TaskTeam.
+// Without them, each of these functions jumps to the runtime's own and leaves no frame on the stack.
+#include "tracelib/preload/entry/libc/openmp_observer.h"
+#include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/features/threads/runtime_regions.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/features/threads/thread_order.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <cstdarg>
 #include <utility>
@@ -13,6 +17,7 @@ using namespace stopline::preload;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern "C" int omp_get_level();
+extern "C" int omp_in_final();
 extern "C" int omp_get_thread_num();
 extern "C" int omp_get_num_threads();
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
@@ -23,7 +28,7 @@ using RuntimeFunction = Word (*)(STOPLINE_WORDS);
 
 RuntimeFunction runtimeFunction(unsigned number) {
     switch (number) {
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks)                                              \
+#define STOPLINE_TEAM_FUNCTION(number, name, ...)                                                            \
     case number:                                                                                             \
         return STOPLINE_NEXT(name);
 #include "tracelib/preload/entry/libc/openmp_teams.def"
@@ -50,23 +55,51 @@ class SerialRegion {
     SerialTeam m_team;
 };
 
+/// The live rank and a replay have the same frames here, so that the program's lie at the same addresses.
 class TaskRegion {
   public:
     explicit TaskRegion(const void*)
         : m_team(kindOfCode(reinterpret_cast<void*>(STOPLINE_NEXT(omp_get_level))) == CodeKind::OpenMp
                      ? TaskQueues::Rules::Llvm
-                     : TaskQueues::Rules::Gnu) {}
+                     : TaskQueues::Rules::Gnu,
+                 schedulesTasks() ? TaskTeam::Mode::Schedules : TaskTeam::Mode::Follows) {
+        const StepScope scope; // the process stays live or a replay
+        TaskLog::prepare();
+        m_isObserved = !schedulesTasks() && (!rank.replays() || threadOrder.isLost());
+        if (m_isObserved) {
+            runtimeRegions.enter();
+        }
+    }
+    ~TaskRegion() {
+        if (m_isObserved) {
+            runtimeRegions.leave();
+        }
+    }
+    TaskRegion(const TaskRegion&) = delete;
+    TaskRegion& operator=(const TaskRegion&) = delete;
+
     /// The tasks of a single thread repeat without our help.
     template <typename Work>
     void run(Work work) {
-        TaskTeam::Member member(m_team, placeInTeam(), STOPLINE_NEXT(omp_get_level)());
-        const TaskTeam::Member::Scope inside(member.teamSize() > 1 ? &member : nullptr);
+        const int level = STOPLINE_NEXT(omp_get_level)();
+        TaskMember member(m_team, placeInTeam(), level);
+        const bool isAlone = member.place().teamSize == 1;
+        const TaskScope inside(isAlone ? TaskContext{}
+                                       : TaskContext{m_isObserved ? nullptr : &member, level, {}});
+        const DeferredChildren outer = std::exchange(deferredChildren, {});
         work();
-        member.meet();
+        if (taskContext.member != nullptr) {
+            member.follower().arrive();
+            member.meet();
+        } else if (!isAlone) {
+            TaskLog::arrive();
+        }
+        deferredChildren = outer;
     }
 
   private:
     TaskTeam m_team;
+    bool m_isObserved;
 };
 
 /// `a` is the region's function, and `b` its data.
@@ -147,43 +180,119 @@ Word awaitOthers(STOPLINE_WORDS) {
 /// `f` is the if clause, and `g` has flags.
 template <unsigned kNumber>
 Word runTask(STOPLINE_WORDS) {
-    constexpr Word kDetached = 1 << 13;
-    f = (g & kDetached) != 0 ? f : 0;
+    f = (g & gnu::kDetached) != 0 ? f : 0;
     return runtimeFunction(kNumber)(STOPLINE_PASS);
 }
 
 template <unsigned kNumber>
 Word runTaskLoop(STOPLINE_WORDS) {
-    constexpr Word kIfClause = 1 << 10;
-    f &= ~kIfClause;
+    f &= ~Word{gnu::kLoopMayDefer};
     return runtimeFunction(kNumber)(STOPLINE_PASS);
+}
+
+template <unsigned kNumber>
+Word callAt(TaskPoint point, STOPLINE_WORDS) {
+    const TaskScope inRuntime(point);
+    return runtimeFunction(kNumber)(STOPLINE_PASS);
+}
+
+template <unsigned kNumber>
+Word observeBarrier(STOPLINE_WORDS) {
+    TaskLog::arrive();
+    return callAt<kNumber>(TaskPoint::Barrier, STOPLINE_PASS);
+}
+
+template <unsigned kNumber>
+Word observeWait(STOPLINE_WORDS) {
+    const Word result = callAt<kNumber>(TaskPoint::Wait, STOPLINE_PASS);
+    TaskLog::leaveWait();
+    return result;
+}
+
+template <unsigned kNumber>
+Word observeTaskWait(Word place, Word threadId) {
+    const bool isStep = deferredChildren.take();
+    const TaskScope inRuntime(TaskPoint::Wait);
+    const Word result = callWith(runtimeFunction(kNumber), place, threadId);
+    if (isStep) {
+        TaskLog::leaveWait();
+    }
+    return result;
+}
+
+/// `f` is the if clause, and `g` has flags. An undeferred task has no logged stack address, so it gets the
+/// same frames in a replay as live.
+void startGnuTask(STOPLINE_WORDS) {
+    TaskMember* const member = taskContext.member;
+    const bool mayDefer = static_cast<std::uint8_t>(f) != 0;
+    if ((g & gnu::kDetached) != 0) {
+        STOPLINE_NEXT(GOMP_task)(STOPLINE_PASS);
+    } else if (member != nullptr && (mayDefer || (g & gnu::kHasDependences) != 0 || schedulesTasks())) {
+        gnu::startTask(gnu::Pattern::of(a, b, c, d, e, g), mayDefer, fromWord<const std::uintptr_t*>(h));
+    } else {
+        if (member != nullptr) {
+            member->enter(member->create(0, nullptr, false));
+        }
+        observer::startGnuTask(STOPLINE_PASS);
+        if (taskContext.member != nullptr) {
+            taskContext.member->leave();
+        }
+    }
 }
 
 template <unsigned kNumber>
 Word finishTasks(STOPLINE_WORDS) {
-    TaskTeam::Member::current()->meet();
-    return callRuntime(runtimeFunction(kNumber), STOPLINE_PASS);
+    TaskMember& member = *taskContext.member;
+    member.follower().arrive();
+    member.meet();
+    const Word result = callAt<kNumber>(TaskPoint::Barrier, STOPLINE_PASS);
+    member.follower().runTasks(TaskPoint::Barrier);
+    return result;
 }
 
-/// libomp reduces the values of a large team inside a barrier, even with `nowait`.
+/// The other threads are in GOMP_single_copy_start. In older logs, the tasks ran only at the next barrier.
+template <unsigned kNumber>
+Word endSingleCopy(STOPLINE_WORDS) {
+    return InputCall::logHas(LogRevision::ObservedTasks) ? finishTasks<kNumber>(STOPLINE_PASS)
+                                                         : runtimeFunction(kNumber)(STOPLINE_PASS);
+}
+
+/// libomp reduces the values of a large team inside a barrier, even with `nowait`. Its settings can change
+/// that, and not all threads need to end a reduction, so a replay of its choices assumes no barrier.
 template <unsigned kNumber>
 Word reduceAfterTasks(STOPLINE_WORDS) {
     constexpr unsigned kBarrier = 20;
-    constexpr unsigned kBlockingReduction = 27;
+    constexpr unsigned kBlocking = 27;
+    constexpr unsigned kWithoutWait = 28;
     constexpr std::uint32_t kLargestSmallTeam = 4;
-    if (kNumber == kBlockingReduction || TaskTeam::Member::current()->teamSize() > kLargestSmallTeam) {
-        finishTasks<kBarrier>(STOPLINE_PASS);
+    TaskMember& member = *taskContext.member;
+    const bool isLarge = member.place().teamSize > kLargestSmallTeam;
+    if (schedulesTasks()) {
+        if (kNumber == kBlocking || (kNumber == kWithoutWait && isLarge)) {
+            finishTasks<kBarrier>(STOPLINE_PASS);
+        }
+    } else if (!(member.follower().arrive() && member.follower().runTasks(TaskPoint::Barrier))) {
+        if (kNumber != kWithoutWait) {
+            member.drain();
+        }
+    } else if (isLarge || kNumber != kWithoutWait) {
+        static constinit std::atomic<std::uint32_t> never{0};
+        const SegmentGate::Rest rest(never, 0);
+        return runtimeFunction(kNumber)(STOPLINE_PASS);
     }
     return runtimeFunction(kNumber)(STOPLINE_PASS);
 }
 
+enum class Handler : std::uint8_t { Runtime, SerialTeam, TaskTeam, TaskLog };
+
 /// 0 if there is none.
-Word replacementOf(unsigned number, bool isSerial) {
+Word replacementOf(unsigned number, Handler handler) {
     constexpr Word kOwn = 0;
     switch (number) {
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks)                                              \
+#define STOPLINE_TEAM_FUNCTION(number, name, serial, inTeam, logged)                                         \
     case number:                                                                                             \
-        return isSerial ? toWord(serial) : toWord(withTasks);
+        return std::array{kOwn, toWord(serial), toWord(inTeam),                                              \
+                          toWord(logged)}[static_cast<std::size_t>(handler)];
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION
     default:
@@ -191,31 +300,81 @@ Word replacementOf(unsigned number, bool isSerial) {
     }
 }
 
+constexpr unsigned kFork = 11;
+constexpr unsigned kLastBarrier = 23;
+constexpr unsigned kFirstOfTasks = 29;
+constexpr unsigned kFirstCreation = 100;
+
 /// A nested region may have begun without us.
-bool isInTaskTeam() {
-    const TaskTeam::Member* member = TaskTeam::Member::current();
-    return member != nullptr && member->level() == STOPLINE_NEXT(omp_get_level)();
+bool isInTaskRegion() {
+    return taskContext.level != 0 && taskContext.level == STOPLINE_NEXT(omp_get_level)();
+}
+
+Handler handlerOf(unsigned number, const void* caller) {
+    if (SerialTeam::isEnabled()) {
+        return Handler::SerialTeam;
+    }
+    if (number <= kFork) {
+        return ordersTasks(caller) ? Handler::TaskTeam : Handler::Runtime;
+    }
+    return !isInTaskRegion() || (number >= kFirstOfTasks && !hasOnlyPlainTasks(caller)) ? Handler::Runtime
+           : taskContext.member != nullptr                                              ? Handler::TaskTeam
+                                                                                        : Handler::TaskLog;
+}
+
+void noteUnloggedTask(const void* caller, Handler handler) {
+    if (!threadLog.isActive() || (threadOrder.hasUnorderedTasks() && !rank.replays()) ||
+        STOPLINE_NEXT(omp_in_final)() != 0 || STOPLINE_NEXT(omp_get_num_threads)() == 1) {
+        return;
+    }
+    threadOrder.noteUnorderedTasks();
+    if (rank.replays() && handler == Handler::Runtime && isOrdered(caller) &&
+        InputCall::logHas(LogRevision::ObservedTasks)) {
+        dataLog.replayer.noteDifference("uses a feature with which tasks are not logged; its OpenMP tasks "
+                                        "repeat only with --serial-threads");
+    }
 }
 
 } // namespace
 
 extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word second, const void* caller,
                                                                  unsigned number) {
-    constexpr unsigned kFork = 11;
-    constexpr unsigned kLastBarrier = 23;
-    constexpr unsigned kFirstOfTasks = 100;
     if (number <= kFork) {
         threadPhase.regions += STOPLINE_NEXT(omp_get_level)() == 0 ? 1 : 0;
     } else if (number <= kLastBarrier) {
         ++threadPhase.barriers;
     }
-    const bool isSerial = SerialTeam::isEnabled();
-    const bool hasTaskTeam = !isSerial && (number <= kFork ? needsTaskTeam(caller) : isInTaskTeam());
-    if (number >= kFirstOfTasks && !hasTaskTeam && !threadOrder.hasUnorderedTasks() &&
-        STOPLINE_NEXT(omp_get_num_threads)() > 1) {
-        threadOrder.noteUnorderedTasks();
+    const Handler handler = handlerOf(number, caller);
+    if (number >= kFirstCreation && handler <= Handler::SerialTeam) {
+        noteUnloggedTask(caller, handler);
     }
     const bool fits = number != kFork || static_cast<unsigned>(second) <= kMostSharedVariables;
-    const Word replacement = (isSerial || hasTaskTeam) && fits ? replacementOf(number, isSerial) : 0;
+    const Word replacement = handler != Handler::Runtime && fits ? replacementOf(number, handler) : 0;
     return replacement != 0 ? replacement : toWord(runtimeFunction(number));
+}
+
+/// It returns null in the first thread. For the others it is a barrier, in which they run that thread's
+/// tasks.
+STOPLINE_EXPORT Word GOMP_single_copy_start() { // NOLINT(readability-identifier-naming)
+    const void* const caller = __builtin_return_address(0);
+    const auto call = [] { return STOPLINE_NEXT(GOMP_single_copy_start)(); };
+    if (SerialTeam::isEnabled()) {
+        return SerialTeam::meetUnlessFirst(call);
+    }
+    if (!InputCall::logHas(LogRevision::ObservedTasks)) {
+        return isOrdered(caller) &&
+                       kindOfCode(reinterpret_cast<void*>(STOPLINE_NEXT(GOMP_single_copy_start))) !=
+                           CodeKind::OpenMp
+                   ? threadOrder.elect(caller, call)
+                   : call();
+    }
+    if (TaskMember* const member = taskContext.member; member != nullptr && isInTaskRegion()) {
+        member->follower().arrive();
+        if (!member->winsElection()) {
+            member->meet();
+        }
+    } else if (isInTaskRegion()) {
+        TaskLog::arrive();
+    }
+    return isOrdered(caller) ? threadOrder.elect(caller, call) : call();
 }

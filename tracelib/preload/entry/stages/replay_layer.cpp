@@ -13,6 +13,7 @@
 #include "tracelib/preload/features/python/python_rank.h"
 #include "tracelib/preload/features/sent/sent.h"
 #include "tracelib/preload/features/threads/local_calls.h"
+#include "tracelib/preload/features/threads/runtime_regions.h"
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
@@ -476,7 +477,7 @@ bool ReplayLayer::checkpointIsDue() {
         const TimeNs time = now();
         m_control->lastCallTime.store(time, std::memory_order_relaxed);
         return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None &&
-               isDue(time);
+               m_schedule.avoidTasks(isDue(time), runtimeRegions.spoilCheckpoint());
     }
     if (endsInCheckpoint()) {
         return dataLog.state.event + trace::kMostEventsOfCall >= m_replay->lastEvent;
@@ -548,6 +549,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     info.assignments = m_assignments.count();
     info.position = dataLog.state.position;
     info.time = now();
+    runtimeRegions.classify(info);
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
@@ -557,6 +559,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         becomePast(*past.header, *past.replay, info);
         return;
     }
+    runtimeRegions.checkpointTaken();
     if (endsInCheckpoint()) {
         dataLog.replayer.end(PastEnd::Present, "has taken its checkpoint");
     }

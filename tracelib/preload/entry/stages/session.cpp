@@ -13,6 +13,7 @@
 #include "tracelib/preload/features/python/python_rank.h"
 #include "tracelib/preload/features/python/script_start.h"
 #include "tracelib/preload/features/threads/serial_team.h"
+#include "tracelib/preload/features/threads/task_team.h"
 #include "tracelib/preload/logs/values/values.h"
 
 #include <cerrno>
@@ -338,6 +339,9 @@ static bool claimAt(bool inInit) {
     }
     if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kSerialThreads) != 0) {
         SerialTeam::enable();
+    }
+    if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kScheduleTasks) != 0) {
+        TaskTeam::wantLive();
     }
     rank.jitter = header.jitter.load(std::memory_order_relaxed);
     setState(RankState::Running);

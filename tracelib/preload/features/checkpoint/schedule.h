@@ -18,6 +18,13 @@ class CheckpointSchedule {
         }
         return now >= m_next && hasPaidOff(control, now);
     }
+    /// A checkpoint that is due among OpenMP tasks is put off until a call outside their region. If the next
+    /// ones become due first, those are taken.
+    bool avoidTasks(bool isDue, bool amongTasks) {
+        const bool wasOwed = m_isOwed;
+        m_isOwed = amongTasks && (isDue || wasOwed);
+        return amongTasks ? isDue && wasOwed : isDue || wasOwed;
+    }
     /// For a replay on its way to `goal`: each time the remaining distance has halved.
     [[nodiscard]] bool isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const;
     /// `cost` is the processor time of the fork, which lasted from `info.time` to `now`.
@@ -36,6 +43,7 @@ class CheckpointSchedule {
     TimeNs m_recurringWait = 0;
     TimeNs m_processorTime = 0;
     std::int64_t m_faults = 0;
+    bool m_isOwed = false;
 };
 
 } // namespace stopline::preload

@@ -8,6 +8,7 @@
 namespace stopline::preload {
 
 struct Task;
+struct TaskBegin;
 
 struct TaskLinks {
     Task* older;
@@ -48,12 +49,14 @@ struct TaskAccess {
 
 /// The data that the compiler has made for the task follow it in memory.
 struct alignas(64) Task {
+    using Function = void (*)(Task&, const TaskBegin&);
+
     [[nodiscard]] void* payload() { return this + 1; }
 
-    void (*run)(Task&) = nullptr; ///< null for a wait that only has dependences
-    Task* parent = nullptr;       ///< null once the task has finished
-    Task* suspended = nullptr;    ///< the task that its thread goes on with
-    TaskGroup* group = nullptr;   ///< also one that the running task has opened
+    Function run = nullptr;     ///< null for a wait that only has dependences
+    Task* parent = nullptr;     ///< null once the task has finished
+    Task* suspended = nullptr;  ///< the task that its thread goes on with
+    TaskGroup* group = nullptr; ///< also one that the running task has opened
     std::span<TaskAccess> accesses;
     bool isFinal = false;
     bool isUntied = false;    ///< it may yield to tasks that do not descend from it
@@ -62,12 +65,15 @@ struct alignas(64) Task {
 
     // The others belong to TaskQueues.
     bool isCounted = false; ///< as unfinished
-    bool isKept = false;    ///< for the thread that has created it
+    bool isKept = false;    ///< for one thread, so it enters no queue
     std::uint8_t queue = 0;
     std::uint32_t blockers = 0;   ///< accesses that are not granted
     std::uint32_t references = 1; ///< its own, and one for each shared child
     std::uint32_t unfinishedChildren = 0;
     TaskList<kInParent> readyChildren;
+    std::uint64_t name = 0; ///< in the TaskLog, until the task is taken
+    Task* nextNamed = nullptr;
+    const void* queues = nullptr; ///< those that have it under its name
     TaskLinks links[kTaskListKinds] = {};
 };
 

@@ -11,6 +11,18 @@ namespace {
 
 constinit TaskDependences taskDependences;
 
+constexpr unsigned kNameBits = 14;
+constinit Task* namedTasks[1U << kNameBits] = {};
+
+/// The link to the task of that name, or the end of its bucket.
+Task*& linkOfName(std::uint64_t name) {
+    Task** link = &namedTasks[name * 0xd6e8feb86659fd93ULL >> (64 - kNameBits)];
+    while (*link != nullptr && (*link)->name != name) {
+        link = &(*link)->nextNamed;
+    }
+    return *link;
+}
+
 bool descendsFrom(const Task* task, const Task* ancestor) {
     while (task != nullptr && task != ancestor) {
         task = task->parent;
@@ -36,7 +48,7 @@ bool TaskQueues::isFull(const Task& task, Thread by) const {
 
 bool TaskQueues::add(Task& task, Thread by, bool mayDefer) {
     taskDependences.add(task);
-    task.isKept = !mayDefer || isFull(task, by);
+    task.isKept = !mayDefer || (task.name == 0 && isFull(task, by));
     if (task.isKept && task.accesses.empty()) {
         return false;
     }
@@ -57,6 +69,31 @@ bool TaskQueues::add(Task& task, Thread by, bool mayDefer) {
         makeReady(task, by);
     }
     return true;
+}
+
+void TaskQueues::setName(Task& task, std::uint64_t name) const {
+    task.name = name;
+    task.queues = this;
+    task.nextNamed = std::exchange(linkOfName(name), &task);
+}
+
+void TaskQueues::addNamed(Task& task, Thread by, std::uint64_t name) {
+    setName(task, name);
+    add(task, by, true);
+}
+
+void TaskQueues::putBack(Task& task, Thread by, std::uint64_t name) {
+    setName(task, name);
+    --m_running;
+    task.isKept = false;
+    if (task.blockers == 0) {
+        makeReady(task, by);
+    }
+}
+
+Task* TaskQueues::named(std::uint64_t name) const {
+    Task* const task = linkOfName(name);
+    return task != nullptr && task->queues == this ? task : nullptr;
 }
 
 void TaskQueues::makeReady(Task& task, Thread by) {
@@ -97,8 +134,16 @@ void TaskQueues::finish(Task& task, Thread by) {
 }
 
 Task* TaskQueues::take(Task* task) {
-    if (task != nullptr) {
-        ++m_running;
+    if (task == nullptr) {
+        return nullptr;
+    }
+    ++m_running;
+    if (task->name != 0) {
+        linkOfName(task->name) = task->nextNamed;
+        task->name = 0;
+    }
+    task->isKept = task->blockers != 0;
+    if (!task->isKept) {
         m_queues[task->queue].remove(*task);
         task->parent->readyChildren.remove(*task);
         if (task->group != nullptr) {

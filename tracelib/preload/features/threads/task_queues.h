@@ -26,6 +26,15 @@ class TaskQueues {
     /// For a shared task. It may be freed.
     void finish(Task& task, Thread by);
 
+    // For a replay whose log chooses the tasks.
+    void addNamed(Task& task, Thread by, std::uint64_t name);
+    /// For a running task, whose next part any thread may take.
+    void putBack(Task& task, Thread by, std::uint64_t name);
+    /// Null unless that task waits here.
+    [[nodiscard]] Task* named(std::uint64_t name) const;
+    /// It may have blockers, because the runtime orders fewer tasks than TaskDependences does.
+    Task* takeNamed(std::uint64_t name) { return take(named(name)); }
+
     // These return null if no such task is ready.
     Task* takeAny(Thread by);
     Task* takeDescendant(const Task& waiting, Thread by);
@@ -44,6 +53,7 @@ class TaskQueues {
         return static_cast<std::uint8_t>(m_rules == Rules::Gnu ? 0 : by.number % kQueues);
     }
     [[nodiscard]] bool isFull(const Task& task, Thread by) const;
+    void setName(Task& task, std::uint64_t name) const;
     void makeReady(Task& task, Thread by);
     /// Any task fits if `ancestor` is null.
     [[nodiscard]] Task* findInQueues(const Task* ancestor, Thread by) const;

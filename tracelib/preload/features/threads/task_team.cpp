@@ -11,9 +11,19 @@
 
 namespace stopline::preload {
 
-__thread TaskTeam::Member* TaskTeam::Member::active __attribute__((tls_model("initial-exec")));
+bool TaskTeam::isGuided() const {
+    return m_mode == Mode::Follows && !m_hasLeftLog && !threadOrder.isLost();
+}
+
+void TaskTeam::leaveLog() {
+    m_hasLeftLog = true;
+    announce();
+}
 
 void TaskTeam::announce() {
+    if (rank.replays()) {
+        threadOrder.announceTasks();
+    }
     ++m_news;
     if (m_hasSleepers.load() && m_hasSleepers.exchange(false)) {
         futexWake(m_news);
@@ -39,7 +49,7 @@ void TaskTeam::await(Call<> reached) {
     }
 }
 
-TaskTeam::Member::Member(TaskTeam& team, TaskQueues::Thread self, int level)
+TaskMember::TaskMember(TaskTeam& team, TaskQueues::Thread self, int level)
     : m_team(team), m_self(self), m_level(level) {
     m_implicit.isShared = true;
     if (level == 1) {
@@ -47,14 +57,17 @@ TaskTeam::Member::Member(TaskTeam& team, TaskQueues::Thread self, int level)
     }
 }
 
-bool TaskTeam::Member::attempt(Step step, Call<> change) {
+bool TaskMember::attempt(Step step, Call<> change) {
     const KeepErrno keep;
     bool hasNews = false;
-    const bool done = threadOrder.changeTasks(static_cast<std::uint16_t>(step), [&] {
+    const auto changeAndLook = [&] {
         const long result = change();
         hasNews = m_team.m_queues.takeNews();
         return result;
-    });
+    };
+    const bool done = m_team.isGuided()
+                          ? threadOrder.lockTasks(changeAndLook)
+                          : threadOrder.changeTasks(static_cast<std::uint16_t>(step), changeAndLook);
     if (hasNews) {
         m_team.announce();
     }
@@ -62,7 +75,7 @@ bool TaskTeam::Member::attempt(Step step, Call<> change) {
 }
 
 template <typename Done, typename Take>
-void TaskTeam::Member::workUntil(Step step, Done isDone, Take take) {
+void TaskMember::workUntil(Step step, Done isDone, Take take) {
     for (;;) {
         Task* next = nullptr;
         m_team.await([&] { return attempt(step, [&] { return isDone() || (next = take()) != nullptr; }); });
@@ -73,30 +86,36 @@ void TaskTeam::Member::workUntil(Step step, Done isDone, Take take) {
     }
 }
 
-Task& TaskTeam::Member::create(std::size_t payloadBytes, void (*run)(Task&), bool isFinal) const {
+Task& TaskMember::create(std::size_t payloadBytes, Task::Function function, bool isFinal) const {
     Task& task = *new (TaskMemory::ofThread().take(sizeof(Task) + payloadBytes)) Task;
-    task.run = run;
+    task.run = function;
     task.parent = m_task;
     task.isFinal = isFinal || m_task->isFinal;
     return task;
 }
 
 /// A further one reads all memory, and so waits for a task with `omp_all_memory`.
-std::span<TaskAccess> TaskTeam::Member::addAccesses(Task& task, std::size_t count) {
+std::span<TaskAccess> TaskMember::addAccesses(Task& task, std::size_t count) {
     task.accesses = {static_cast<TaskAccess*>(TaskMemory::ofThread().take((count + 1) * sizeof(TaskAccess))),
                      count + 1};
     std::ranges::uninitialized_default_construct(task.accesses);
     return task.accesses.first(count);
 }
 
-void TaskTeam::Member::start(Task& task, bool mayDefer) {
-    bool isDeferred = mayDefer && !m_task->isFinal;
-    bool isBlocked = false;
-    task.group = m_task->group;
-    if (isDeferred && m_team.m_barrierWithTasks.load() != m_barrier &&
+void TaskMember::noteDeferredTask() {
+    if (m_team.m_barrierWithTasks.load() != m_barrier &&
         m_team.m_barrierWithTasks.exchange(m_barrier) != m_barrier) {
         segmentGate.addTaskThreads(m_level == 1 ? static_cast<int>(m_self.teamSize) : 0);
         m_team.announce();
+    }
+}
+
+void TaskMember::start(Task& task, bool mayDefer) {
+    bool isDeferred = mayDefer && !m_task->isFinal;
+    bool isBlocked = false;
+    task.group = m_task->group;
+    if (isDeferred) {
+        noteDeferredTask();
     }
     if (isDeferred || !task.accesses.empty()) {
         attempt(Step::Add, [&] {
@@ -116,20 +135,28 @@ void TaskTeam::Member::start(Task& task, bool mayDefer) {
     }
 }
 
-void TaskTeam::Member::execute(Task& task) {
+void TaskMember::execute(Task& task) {
     task.suspended = std::exchange(m_task, &task);
     if (task.run != nullptr) {
-        task.run(task);
+        task.run(task, {});
     }
     leave();
 }
 
-void TaskTeam::Member::enter(Task& task) {
+// Another thread may take the next part of an untied task, and free it, before this part has returned.
+void TaskMember::run(Task& task, const TaskBegin& begin) {
+    Task* const outer = std::exchange(m_task, &task);
+    task.suspended = outer != &task ? outer : task.suspended;
+    task.run(task, begin);
+    m_task = outer;
+}
+
+void TaskMember::enter(Task& task) {
     task.group = m_task->group;
     task.suspended = std::exchange(m_task, &task);
 }
 
-void TaskTeam::Member::leave() {
+void TaskMember::leave() {
     Task& task = *std::exchange(m_task, m_task->suspended);
     if (!task.isShared) {
         TaskMemory::ofThread().give(&task);
@@ -141,27 +168,44 @@ void TaskTeam::Member::leave() {
     });
 }
 
-void TaskTeam::Member::openGroup() {
+void TaskMember::openGroup() {
     auto* const group = new (TaskMemory::ofThread().take(sizeof(TaskGroup))) TaskGroup;
     group->outer = std::exchange(m_task->group, group);
 }
 
-void TaskTeam::Member::closeGroup() {
-    workUntil(
-        Step::Group, [this] { return m_task->group->unfinished == 0; },
-        [this] { return m_team.m_queues.takeForGroup(*m_task, m_self); });
+bool TaskMember::winsElection() {
+    if (rank.replays() && threadLog.servesProgram()) {
+        threadOrder.awaitTasks([this] {
+            return m_team.m_barrierWithWinner == m_barrier || ThreadOrder::winsNext() ||
+                   threadOrder.isPastEnd();
+        });
+    }
+    const bool wins = m_team.m_barrierWithWinner.exchange(m_barrier) != m_barrier;
+    m_team.announce();
+    return wins;
+}
+
+void TaskMember::closeGroup() {
+    if (!m_follower.wait()) {
+        workUntil(
+            Step::Group, [this] { return m_task->group->unfinished == 0; },
+            [this] { return m_team.m_queues.takeForGroup(*m_task, m_self); });
+    }
     TaskMemory::ofThread().give(std::exchange(m_task->group, m_task->group->outer));
 }
 
-void TaskTeam::Member::awaitChildren() {
-    if (std::exchange(m_task->hasChildren, false)) {
+void TaskMember::awaitChildren() {
+    if (!m_follower.wait() && std::exchange(m_task->hasChildren, false)) {
         workUntil(
             Step::Children, [this] { return m_task->unfinishedChildren == 0; },
             [this] { return m_team.m_queues.takeDescendant(*m_task, m_self); });
     }
 }
 
-void TaskTeam::Member::yield() {
+void TaskMember::yield() {
+    if (m_follower.yield()) {
+        return;
+    }
     const Task* tied = m_task;
     while (tied->isUntied) {
         tied = tied->suspended;
@@ -177,8 +221,14 @@ void TaskTeam::Member::yield() {
     }
 }
 
+void TaskMember::drain() {
+    workUntil(
+        Step::Barrier, [this] { return m_team.m_queues.isEmpty(); },
+        [this] { return m_team.m_queues.takeAny(m_self); });
+}
+
 // A barrier without tasks needs no steps.
-void TaskTeam::Member::meet() {
+void TaskMember::meet() {
     const std::uint64_t all = m_barrier * m_self.teamSize;
     const auto hasTasks = [this] { return m_team.m_barrierWithTasks.load() == m_barrier; };
     if (++m_team.m_arrivals == all) {
@@ -193,9 +243,9 @@ void TaskTeam::Member::meet() {
         });
         m_team.announce();
         m_meets = true;
-        workUntil(
-            Step::Barrier, [this] { return m_team.m_idle == m_allIdle && m_team.m_queues.isEmpty(); },
-            [this] { return m_team.m_queues.takeAny(m_self); });
+        const auto isComplete = [this] { return m_team.m_idle == m_allIdle && m_team.m_queues.isEmpty(); };
+        m_follower.workInBarrier(isComplete);
+        workUntil(Step::Barrier, isComplete, [this] { return m_team.m_queues.takeAny(m_self); });
         m_meets = false;
         segmentGate.addTaskThreads(m_level == 1 ? -1 : 0);
     }

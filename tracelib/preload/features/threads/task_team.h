@@ -1,8 +1,8 @@
 // Holds the deferred tasks of a parallel region in place of the OpenMP runtime, which hands them out inside
-// its barriers, where a replay has no say. Each change of the queues is a logged step.
+// its barriers, where a replay has no say. The live rank has one only with --schedule-tasks.
 #pragma once
 
-#include "tracelib/preload/base/function_ref.h"
+#include "tracelib/preload/features/threads/task_follower.h"
 #include "tracelib/preload/features/threads/task_queues.h"
 
 #include <atomic>
@@ -12,68 +12,85 @@ namespace stopline::preload {
 /// It lies on the stack of the thread that starts the region.
 class TaskTeam {
   public:
-    class Member;
+    enum class Mode : std::uint8_t {
+        Schedules, ///< it chooses the tasks, and each change of its queues is a step
+        Follows,   ///< it replays the choices of the runtime; see TaskLog
+    };
 
-    explicit TaskTeam(TaskQueues::Rules rules) : m_queues(rules) {}
+    /// For --schedule-tasks, before the program's first parallel region.
+    static void wantLive() { wantedLive = true; }
+    [[nodiscard]] static bool isWantedLive() { return wantedLive; }
+
+    TaskTeam(TaskQueues::Rules rules, Mode mode) : m_queues(rules), m_mode(mode) {}
+
+    [[nodiscard]] Mode mode() const { return m_mode; }
+    /// True while the log chooses the tasks.
+    [[nodiscard]] bool isGuided() const;
+    void leaveLog();
+    /// They need the lock of the tasks.
+    [[nodiscard]] TaskQueues& queues() { return m_queues; }
+    /// Wakes the threads that wait for a change of the queues.
+    void announce();
 
   private:
-    void announce();
+    friend class TaskMember;
+    static inline constinit bool wantedLive = false;
+
     /// Calls `reached` after each announcement.
     void await(Call<> reached);
 
     TaskQueues m_queues;
+    Mode m_mode;
     std::uint32_t m_idle = 0; ///< threads that have come to a barrier with tasks, summed over those barriers
     alignas(64) std::atomic<std::uint32_t> m_news{0};
     std::atomic<bool> m_hasSleepers{false};
-    std::atomic<std::uint64_t> m_arrivals{0};         ///< summed over all barriers
-    std::atomic<std::uint64_t> m_barrierWithTasks{0}; ///< the number of the latest one
+    std::atomic<bool> m_hasLeftLog{false};
+    std::atomic<std::uint64_t> m_arrivals{0};          ///< summed over all barriers
+    std::atomic<std::uint64_t> m_barrierWithTasks{0};  ///< the number of the latest one
+    std::atomic<std::uint64_t> m_barrierWithWinner{0}; ///< the same; see winsElection()
 };
 
 /// One thread of the team.
-class TaskTeam::Member {
+class TaskMember {
   public:
-    /// While it exists, the thread's OpenMP calls go to this member, or for null to the runtime.
-    class Scope {
-      public:
-        explicit Scope(Member* member) : m_before(std::exchange(active, member)) {}
-        ~Scope() { active = m_before; }
-        Scope(const Scope&) = delete;
-        Scope& operator=(const Scope&) = delete;
-
-      private:
-        Member* m_before;
-    };
-
     /// `level` is the number of regions around the thread.
-    Member(TaskTeam& team, TaskQueues::Thread self, int level);
-    Member(const Member&) = delete;
-    Member& operator=(const Member&) = delete;
+    TaskMember(TaskTeam& team, TaskQueues::Thread self, int level);
+    TaskMember(const TaskMember&) = delete;
+    TaskMember& operator=(const TaskMember&) = delete;
 
-    [[nodiscard]] static Member* current() { return active; }
-    [[nodiscard]] int level() const { return m_level; }
-    [[nodiscard]] std::uint32_t teamSize() const { return m_self.teamSize; }
-    [[nodiscard]] const Task& runningTask() const { return *m_task; }
+    [[nodiscard]] TaskTeam& team() const { return m_team; }
+    [[nodiscard]] TaskQueues::Thread place() const { return m_self; }
+    [[nodiscard]] Task& runningTask() const { return *m_task; }
+    [[nodiscard]] TaskFollower& follower() { return m_follower; }
 
-    /// A child of the running task. start() must follow, or enter() and leave().
-    [[nodiscard]] Task& create(std::size_t payloadBytes, void (*run)(Task&), bool isFinal) const;
+    /// A child of the running task. start() or TaskFollower::add() must follow, or enter() and leave().
+    [[nodiscard]] Task& create(std::size_t payloadBytes, Task::Function function, bool isFinal) const;
     /// The caller fills them in.
     static std::span<TaskAccess> addAccesses(Task& task, std::size_t count);
     void start(Task& task, bool mayDefer);
     void enter(Task& task);
     void leave();
 
+    // For TaskFollower.
+    void noteDeferredTask();
+    /// It does not finish the task.
+    void run(Task& task, const TaskBegin& begin);
+
     void openGroup();
+    /// True in the one thread that runs a `single` with `copyprivate`. The others go to its barrier.
+    bool winsElection();
     // These run other tasks meanwhile.
     void closeGroup();
     void awaitChildren();
     void yield();
+    /// Returns when the team has no tasks, whatever its other threads do.
+    void drain();
     /// Returns when all threads have come and all tasks have finished. A barrier of the runtime must follow.
     void meet();
 
   private:
     /// Stored logs have these numbers as the sites of steps.
     enum class Step : std::uint8_t { Add = 1, Finish, Children, Group, Blockers, Yield, Arrive, Barrier };
-    static __thread Member* active __attribute__((tls_model("initial-exec")));
 
     bool attempt(Step step, Call<> change);
     void execute(Task& task);
@@ -82,6 +99,7 @@ class TaskTeam::Member {
 
     Task m_implicit;
     TaskTeam& m_team;
+    TaskFollower m_follower{*this};
     TaskQueues::Thread m_self;
     int m_level;
     bool m_meets = false;

@@ -46,7 +46,7 @@ void ThreadLog::put(ThreadStep step) {
         put(std::bit_cast<std::uint64_t>(ThreadStep{ThreadStep::Kind::Calls}));
         put(calls);
     }
-    if (step.kind == ThreadStep::Kind::Turn || step.kind == ThreadStep::Kind::TimedOut) {
+    if (step.isTurn()) {
         std::atomic<std::uint32_t>& turns = m_control->threads[thread.slot - 1].turns;
         turns.store(turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
     }

@@ -2,6 +2,8 @@
 
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/keep_errno.h"
+#include "tracelib/preload/features/threads/runtime_regions.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
@@ -35,7 +37,7 @@ __thread const void* expectingCode __attribute__((tls_model("initial-exec")));
 /// Passes over the steps that a replay may leave out.
 std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
     std::optional<ThreadStep> step;
-    while ((step = threadLog.next(cursor)) && step->kind >= Kind::Slept) {
+    while ((step = threadLog.next(cursor)) && step->isLoose()) {
         cursor.word += step->operands();
     }
     return step;
@@ -44,9 +46,16 @@ std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
 constexpr const char* kCannotFollow = "has threads that cannot follow their order of the live run";
 constexpr const char* kOtherLocks = "has a thread that takes other locks or work than it did live";
 
+constexpr std::uint16_t kWon = machine::kPageBytes; ///< in ThreadStep::site of an election
+
+/// The others are mistaken for each other after a race, which a replay survives.
+bool needsItsKind(Kind kind) {
+    return kind == Kind::Spawned || kind == Kind::Began || kind == Kind::Arrived;
+}
+
 bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
     return step.site % machine::kPageBytes == siteOf(caller) && step.kind != Kind::None &&
-           (step.kind == Kind::Spawned) == (kind == Kind::Spawned);
+           (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
 }
 
 /// Idle workers wait without a step for long, and must stay away from the lock.
@@ -142,16 +151,14 @@ int ThreadOrder::awaitCondition(pthread_mutex_t* mutex, const void* caller, Call
 }
 
 long ThreadOrder::share(const void* caller, Call<> call) {
-    constexpr std::uint32_t kPatienceMs = 200;
     if (!rank.replays()) {
-        const bool locked = m_sharing.lock(kPatienceMs);
+        while (!m_sharing.lock(UINT16_MAX)) { // only the debugger can keep its holder
+        }
         const StepScope scope;
         const bool live = !rank.replays();
         const long result = live ? call() : 0;
         const std::uint32_t turn = live ? m_groups[kSharing].turns++ : 0;
-        if (locked) {
-            m_sharing.unlock();
-        }
+        m_sharing.unlock();
         if (live) {
             threadLog.put({Kind::Turn, kSharing, siteOf(caller), turn});
             return result;
@@ -164,6 +171,14 @@ long ThreadOrder::share(const void* caller, Call<> call) {
         pass(step->group);
     }
     return result;
+}
+
+long ThreadOrder::shareWaiting(const void* caller, Call<> call) {
+    if (rank.replays()) {
+        return share(caller, call);
+    }
+    const long result = call();
+    return share(caller, [result] { return result; });
 }
 
 bool ThreadOrder::changeTasksNow(Call<> change, std::uint32_t* turn) {
@@ -202,10 +217,64 @@ bool ThreadOrder::changeTasks(std::uint16_t site, Call<> change) {
     return changed;
 }
 
+bool ThreadOrder::lockTasks(Call<> change) {
+    const StepScope scope;
+    return changeTasksNow(change, nullptr);
+}
+
+std::optional<std::uint32_t> ThreadOrder::taskStep(Kind kind, std::uint16_t site,
+                                                   std::span<const std::uint64_t> operands, Call<> change) {
+    if (!threadLog.servesProgram()) {
+        return std::nullopt;
+    }
+    const KeepErrno keep;
+    ThreadStep own{kind, kSharing, site, 0};
+    if (const StepScope scope; !rank.replays()) {
+        own.number = own.isTurn() ? m_groups[kSharing].turns++ : 0;
+        threadLog.put(own);
+        threadLog.put(std::as_bytes(operands));
+        return own.number;
+    }
+    if (own.isTurn()) {
+        m_hasLoggedTasks.store(true, std::memory_order_relaxed);
+    }
+    const std::optional<ThreadStep> step = expect(kind, fromWord<const void*>(site));
+    if (!step) {
+        return std::nullopt;
+    }
+    StepCursor first = stepCursor;
+    stepCursor.word += step->operands();
+    if (step->kind != kind || step->group != kSharing ||
+        (!operands.empty() && threadLog.read(first) != operands.front()) ||
+        (own.isTurn() && !(awaitNumber(*step) && lockTasks(change)))) {
+        lose(kOtherLocks);
+        return std::nullopt;
+    }
+    if (own.isTurn()) {
+        pass(kSharing);
+    }
+    return step->number;
+}
+
+std::optional<ThreadStep> ThreadOrder::peek(StepCursor& cursor, bool waits) {
+    std::optional<ThreadStep> step;
+    await(kCalls, [&] {
+        cursor = stepCursor;
+        step = nextStrictStep(cursor);
+        return step || !waits || isPastEnd() || mainThreadCallsNext(callLock);
+    });
+    return step;
+}
+
+bool ThreadOrder::winsNext() {
+    StepCursor cursor = stepCursor;
+    const std::optional<ThreadStep> step = nextStrictStep(cursor);
+    return step && step->kind == Kind::Turn && step->group == kElection && (step->site & kWon) != 0;
+}
+
 // The first thread logs its turn before it lets the others go on. A barrier follows, so their turns precede
 // the next election.
 long ThreadOrder::elect(const void* caller, Call<> call) {
-    constexpr std::uint16_t kWon = machine::kPageBytes; // in ThreadStep::site
     const bool wasLive = !rank.replays();
     long result = wasLive ? call() : 0;
     if (const StepScope scope; !rank.replays()) {
@@ -249,7 +318,7 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std
         }
         // Optimised code has copies of a call, and a race may decide between them.
         const bool fits = isStepOf(*step, kind, caller) ||
-                          (group != kCalls && step->kind != Kind::Spawned && step->group == group);
+                          (group != kCalls && !needsItsKind(step->kind) && step->group == group);
         const bool isLeftOut = !fits && followsAfterLocks(kind, caller);
         if (!fits && !((isLeftOut || mayBeExtra) && tolerateOtherLock())) {
             lose(kOtherLocks);
@@ -296,6 +365,9 @@ bool ThreadOrder::tolerateOtherLock() {
 void ThreadOrder::mark(const char* cause) const {
     constexpr const char* kTasks = "; its OpenMP tasks repeat only with --serial-threads";
     constexpr const char* kRaces = "; its threads probably share a variable without a lock";
+    constexpr const char* kAmongTasks =
+        "; from this checkpoint, its OpenMP tasks repeat only with --schedule-tasks";
+    constexpr const char* kRacesOrTasks = "; its threads race, or its OpenMP tasks need --schedule-tasks";
     if (!threadLog.hasOtherThreads()) {
         return;
     }
@@ -307,7 +379,10 @@ void ThreadOrder::mark(const char* cause) const {
                       static_cast<unsigned long>(toWord(expectingCode) - module.base));
     }
     dataLog.replayer.noteDifference("%s%s%s", cause, place,
-                                    hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks : kRaces);
+                                    hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks
+                                    : hasLostTasks()                                ? kAmongTasks
+                                    : m_hasLoggedTasks                              ? kRacesOrTasks
+                                                                                    : kRaces);
 }
 
 bool ThreadOrder::awaitNumber(const ThreadStep& step) {
@@ -341,7 +416,7 @@ bool ThreadOrder::followCalls(std::uint64_t calls) {
     return true;
 }
 
-void ThreadOrder::pass(std::uint8_t group) {
+void ThreadOrder::pass(unsigned group) {
     ++m_groups[group].turns;
     if (m_groups[group].sleepers.load() != 0) {
         futexWake(m_groups[group].turns);
@@ -356,7 +431,7 @@ void ThreadOrder::callsHaveReached(std::uint64_t calls) {
     }
 }
 
-bool ThreadOrder::pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs) {
+bool ThreadOrder::pause(unsigned group, std::uint32_t seen, std::int64_t timeoutNs) {
     ++m_groups[group].sleepers;
     sleepWhile(m_groups[group].turns, seen, timeoutNs);
     --m_groups[group].sleepers;
@@ -384,7 +459,7 @@ bool ThreadOrder::poll(Call<> succeeds) {
     return done;
 }
 
-bool ThreadOrder::await(std::uint8_t group, Call<> reached) {
+bool ThreadOrder::await(unsigned group, Call<> reached) {
     constexpr int kSpins = 100;
     for (int spin = 0; spin < kSpins; ++spin) {
         if (reached() != 0) {
@@ -404,7 +479,7 @@ bool ThreadOrder::await(std::uint8_t group, Call<> reached) {
 
 std::uint32_t ThreadOrder::turns() const {
     std::uint32_t sum = 0;
-    for (const Group& group : std::span(m_groups).subspan(kCalls + 1)) {
+    for (const Group& group : std::span(m_groups).first(kTaskNews).subspan(kCalls + 1)) {
         sum += group.turns.load();
     }
     return sum;
@@ -420,6 +495,7 @@ void ThreadOrder::lose(const char* cause) {
     if (m_lost.exchange(true)) {
         return;
     }
+    m_hasLostTasks = runtimeRegions.holdTasks();
     mark(cause);
     m_stalls.reset();
     for (Group& group : m_groups) {

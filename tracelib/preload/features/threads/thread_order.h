@@ -24,14 +24,31 @@ class ThreadOrder {
     int acquire(const Acquisition& call);
     /// `wait` is the program's wait for a condition variable.
     int awaitCondition(pthread_mutex_t* mutex, const void* caller, Call<> wait);
-    /// For a call of the OpenMP runtime that hands out work. Such calls are made one at a time.
+    /// For a call of the OpenMP runtime that hands out work. Such calls are made one at a time, so it must
+    /// not wait for another thread.
     long share(const void* caller, Call<> call);
+    /// For a call that may wait. Its turn is drawn afterwards, and so may be too late.
+    long shareWaiting(const void* caller, Call<> call);
     /// For a call that returns 0 in the first thread, and makes the others wait for that thread.
     long elect(const void* caller, Call<> call);
+    /// In a replay: true if the thread's next step is an election that it has won.
+    [[nodiscard]] static bool winsNext();
 
     /// Calls `change` under the lock of the tasks, in any thread. If it returns 0, it has changed nothing and
     /// is no step. A replay waits for the attempt that has succeeded.
     bool changeTasks(std::uint16_t site, Call<> change);
+    /// The same without a step.
+    bool lockTasks(Call<> change);
+    /// Logs a step of TaskLog, or repeats it with `change`. The first operand must repeat. Returns its turn.
+    std::optional<std::uint32_t> taskStep(ThreadStep::Kind kind, std::uint16_t site,
+                                          std::span<const std::uint64_t> operands, Call<> change);
+    /// In a replay: waits until `reached`, which is called after each announcement, or the order is lost.
+    void awaitTasks(Call<> reached) { await(kTaskNews, reached); }
+    void announceTasks() { pass(kTaskNews); }
+    /// In a replay: the next step that must be repeated. With `waits`, the thread cannot go on without one.
+    std::optional<ThreadStep> peek(StepCursor& cursor, bool waits);
+    /// The log has nothing more for this thread, and all threads have had their logged turns.
+    [[nodiscard]] bool isPastEnd() const;
 
     /// In a replay: repeats an attempt that the live thread has won. False if the order is lost first.
     bool poll(Call<> succeeds);
@@ -58,11 +75,14 @@ class ThreadOrder {
     /// A thread has polled or slept more often than the log has.
     void noteExtraPoll() { ++m_extraPolls; }
 
-    /// Tasks outside a TaskTeam change threads, so calls are then told by their site and arguments.
+    /// Tasks that are not logged change threads, so calls are then told by their site and arguments.
     void noteUnorderedTasks() { m_hasUnorderedTasks.store(true, std::memory_order_relaxed); }
     [[nodiscard]] bool hasUnorderedTasks() const {
         return m_hasUnorderedTasks.load(std::memory_order_relaxed);
     }
+
+    /// The order was lost because the replay has started among tasks that the runtime holds.
+    [[nodiscard]] bool hasLostTasks() const { return m_hasLostTasks.load(); }
 
     /// From now on, the threads of this replay run freely. The text completes "rank N ...".
     void lose(const char* cause);
@@ -75,6 +95,7 @@ class ThreadOrder {
     static constexpr std::uint8_t kSharing = 1;
     static constexpr std::uint8_t kElection = 2;
     static constexpr std::uint8_t kFirstHashed = 3;
+    static constexpr unsigned kTaskNews = 256; ///< only for waits; no step has this group
 
     struct alignas(64) Group {
         std::atomic<std::uint32_t> turns;
@@ -94,15 +115,13 @@ class ThreadOrder {
     /// Marks the rank. False if that has happened too often.
     bool tolerateOtherLock();
     void mark(const char* cause) const;
-    void pass(std::uint8_t group);
-    bool pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs);
+    void pass(unsigned group);
+    bool pause(unsigned group, std::uint32_t seen, std::int64_t timeoutNs);
     /// False if the order is lost first.
-    bool await(std::uint8_t group, Call<> reached);
+    bool await(unsigned group, Call<> reached);
     [[nodiscard]] std::uint32_t turns() const;
-    /// The log has nothing more for this thread, and all threads have had their logged turns.
-    [[nodiscard]] bool isPastEnd() const;
 
-    Group m_groups[256] = {};
+    Group m_groups[kTaskNews + 1] = {};
     PatientLock m_sharing;
     std::atomic<bool> m_taskLock{false};
     StallWatch m_stalls;
@@ -110,6 +129,8 @@ class ThreadOrder {
     std::atomic<std::uint32_t> m_otherLocks{0};
     std::atomic<bool> m_lost{false};
     std::atomic<bool> m_hasUnorderedTasks{false};
+    std::atomic<bool> m_hasLoggedTasks{false};
+    std::atomic<bool> m_hasLostTasks{false};
 };
 extern ThreadOrder threadOrder;
 

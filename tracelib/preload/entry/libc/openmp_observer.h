@@ -1,0 +1,24 @@
+// The task functions of libgomp and libomp, for a region whose tasks the runtime schedules. Each task gets a
+// label and a wrapper around its function, which logs its begin and its end. See TaskLog.
+#pragma once
+
+#include "tracelib/preload/entry/libc/openmp_tasks.h"
+
+namespace stopline::preload::observer {
+
+[[gnu::noinline]] void startGnuTask(STOPLINE_WORDS);
+void startGnuLoop(STOPLINE_WORDS);
+void startUnsignedGnuLoop(STOPLINE_WORDS);
+void openGnuGroup();
+
+llvm::Thunk* allocateTask(Word place, int threadId, unsigned flags, std::size_t bytes,
+                          std::size_t sharedBytes, llvm::Routine routine);
+Word startTask(Word place, int threadId, llvm::Thunk* thunk);
+Word startDependentTask(STOPLINE_WORDS);
+void enterTask(Word place, int threadId, llvm::Thunk* thunk);
+void leaveTask(Word place, int threadId, llvm::Thunk* thunk);
+void startLoop(STOPLINE_WORDS);
+void startLoopWithModifier(STOPLINE_WORDS, Word duplicate);
+Word yield(Word place, int threadId, int endsPart);
+
+} // namespace stopline::preload::observer

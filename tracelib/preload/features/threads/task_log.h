@@ -1,0 +1,84 @@
+// The steps that tell which thread began which OpenMP task. The live rank logs them around the runtime's own
+// scheduler, and a TaskTeam follows them in a replay.
+#pragma once
+
+#include "tracelib/preload/base/function_ref.h"
+#include "tracelib/preload/base/kernel.h"
+
+#include <optional>
+
+namespace stopline::preload {
+
+/// The kinds of calls in which a runtime begins tasks. Stored logs have these numbers as the sites of steps.
+enum class TaskPoint : std::uint8_t {
+    Barrier,  ///< its tasks follow TaskLog::arrive()
+    Creation, ///< its tasks follow TaskLog::create()
+    Wait,     ///< its tasks precede TaskLog::leaveWait()
+    Yield,    ///< its tasks follow TaskLog::yield()
+};
+
+/// The operands of ThreadStep::Kind::Began.
+struct TaskBegin {
+    std::uint64_t name = 0;
+    Word stack = 0; ///< the task's frames lie at a fixed distance below this address
+};
+
+/// The program's code and private data of a task.
+struct TaskBody {
+    void* data;
+    std::size_t bytes;
+    Word function;
+    Word arguments[2];
+};
+
+/// The live rank logs each step. A replay waits for it, and then calls `change` under the lock of the tasks.
+/// The result is false or empty if the log has no such step.
+class TaskLog {
+  public:
+    /// Precedes the creation of a task or of a loop's tasks, and returns their name.
+    static std::optional<std::uint64_t> create(Call<> change = kNoChange);
+    static bool begin(TaskPoint point, const TaskBegin& task, Call<> change = kNoChange);
+    static bool end(Call<> change = kNoChange);
+    static bool leaveWait();
+    /// Precedes a barrier, or a reduction that may be one.
+    static bool arrive();
+    /// A polling loop may make more or fewer of these steps in a replay.
+    static void yield();
+
+    /// In a replay: the task that the thread begins next, if it does so in its present call.
+    static std::optional<TaskBegin> next(TaskPoint point);
+    /// `offset` is the distance of the task's first iteration from that of the loop.
+    static std::uint64_t nameInLoop(std::uint64_t loop, Word offset) {
+        return loop + static_cast<std::uint64_t>(offset) * 0x9e3779b97f4a7c15ULL;
+    }
+
+    /// For a task that the runtime begins. It leaves room for the frames that a TaskTeam needs instead.
+    static Word chooseStack(TaskPoint point);
+    static void call(const TaskBegin& task, const TaskBody& body);
+    /// Maps the table of running tasks.
+    static void prepare();
+
+  private:
+    static constexpr auto kNoChange = [] { return 1; };
+};
+
+/// Tells whether the running task of a thread may have deferred children. A `taskwait` without any needs no
+/// step, and recursive programs make millions of those below their cutoff.
+class DeferredChildren {
+  public:
+    void enterUndeferredTask() { m_none = m_none << 1U | 1U; }
+    void leaveUndeferredTask() { m_none >>= 1U; }
+    void add() { m_none &= ~std::uint64_t{1}; }
+    /// For a `taskwait`. False if it has nothing to wait for.
+    bool take() {
+        const bool some = (m_none & 1U) == 0;
+        m_none |= 1U;
+        return some;
+    }
+
+  private:
+    std::uint64_t m_none; ///< a bit for each nested task; the lowest is the running one's
+};
+extern __thread DeferredChildren deferredChildren __attribute__((tls_model("initial-exec")));
+
+} // namespace stopline::preload

@@ -1,0 +1,43 @@
+// Where the OpenMP calls of a thread go.
+#pragma once
+
+#include "tracelib/preload/base/thread_state.h"
+#include "tracelib/preload/features/threads/task_log.h"
+
+#include <utility>
+
+namespace stopline::preload {
+
+class TaskMember;
+
+struct TaskContext {
+    TaskMember* member; ///< null: the runtime has the tasks, and they are logged
+    int level;          ///< of the region; 0: the calls go straight to the runtime
+    TaskPoint point;    ///< of the tasks that the runtime begins now
+};
+inline constinit thread_local TaskContext taskContext __attribute__((tls_model("initial-exec"))){};
+
+class TaskScope {
+  public:
+    /// For the program's code.
+    explicit TaskScope(const TaskContext& context) : TaskScope(context, false) {}
+    /// For a call of the runtime, because libomp's functions call each other through ours. With `allocates`,
+    /// its blocks come from the LibraryHeap: a replay lacks them, and they would move the program's.
+    explicit TaskScope(TaskPoint point, bool allocates = false) : TaskScope({nullptr, 0, point}, allocates) {}
+    ~TaskScope() {
+        taskContext = m_before;
+        thread.allocatesTasks = m_allocatedBefore;
+    }
+    TaskScope(const TaskScope&) = delete;
+    TaskScope& operator=(const TaskScope&) = delete;
+
+  private:
+    TaskScope(const TaskContext& context, bool allocates)
+        : m_before(std::exchange(taskContext, context)),
+          m_allocatedBefore(std::exchange(thread.allocatesTasks, allocates)) {}
+
+    TaskContext m_before;
+    bool m_allocatedBefore;
+};
+
+} // namespace stopline::preload
