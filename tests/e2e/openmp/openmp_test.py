@@ -1,0 +1,178 @@
+"""The live job of an OpenMP program behaves as a plain run does, and its replays repeat it.
+
+OPENMP_SEEDS=FIRST-LAST chooses other seeds for the test `more_random_programs`.
+"""
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from random_program import Program
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import MPI, NO_RERUN, Case, job, values  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+GCC, CLANG, GCC_ON_LIBOMP = ["gcc"], ["clang"], ["gcc", "-l:libomp.so.5", "-Wl,--as-needed"]
+RECORD = ("record", "--data=all", "-o", "run.stopline")
+OFTEN = ("--checkpoint-interval", "6events")
+VERIFIED = "[0] is verified between event 0 and the exit\n"
+
+
+def line(marker):
+    lines = (SOURCES / "long_region.c").read_text().splitlines()
+    return f"long_region.c:{next(i for i, text in enumerate(lines, 1) if f'/* {marker} */' in text)}"
+
+
+class Tests(Case):
+    def setUp(self):
+        super().setUp()
+        self.environment["STOPLINE_REPORT_TIMEOUTS"] = "1"
+
+    def build(self, source, toolchain, *options, output="program"):
+        compiler, *libraries = toolchain
+        subprocess.run([f"mpicc.{MPI}", "-gdwarf-4", "-O2", "-fopenmp", "-I", SOURCES, SOURCES / source, *options,
+                        *libraries, "-o", self.folder / output],
+                       env=dict(os.environ, OMPI_CC=compiler, MPICH_CC=compiler), check=True, timeout=120)
+        return job(self.folder / output, ranks=1)
+
+    def expect(self, expected, output):
+        self.assertIn(expected, output)
+        self.assertNotRegex(output, "stopline: time-out|differ")
+        return output
+
+    def plain(self, command):
+        return subprocess.run(list(map(str, command)), env=self.environment, check=True, timeout=120, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE).stdout
+
+    def alone(self, code=0):
+        return self.stopline("replay", "run.stopline", "--rank", 0, code=code)
+
+    def debug(self, verbs, *arguments):
+        return self.script(f"run; wait exited; expect state 0 exited; output; {verbs}", *NO_RERUN, *arguments)
+
+    def expect_in_every_mode(self, expected, command, *options):
+        self.expect(expected, self.plain(command))
+        self.expect(expected, self.stopline("record", "--last", "1s", "-o", "last.stopline", *options, *command))
+        self.expect(expected, self.stopline(*RECORD, *options, *command))
+        self.expect(expected, self.alone())
+        self.expect(VERIFIED, self.expect(expected, self.debug("verify all 0", *options, *command)))
+
+    def test_copyprivate(self):
+        self.expect_in_every_mode("sums 36 36 36 36; threads in the taskloop: 4\n",
+                                  self.build("copyprivate_tasks.c", GCC))
+
+    def test_copyprivate_with_our_scheduler(self):
+        for toolchain in GCC, CLANG, GCC_ON_LIBOMP:
+            self.expect_in_every_mode("sums 36 36 36 36; threads in the taskloop: 4\n",
+                                      self.build("copyprivate_tasks.c", toolchain), "--schedule-tasks")
+
+    def test_untied_polling(self):
+        self.expect_in_every_mode("rounds 3\n", self.build("untied_polling.c", CLANG))
+
+    def test_yield_to_untied(self):
+        self.expect_in_every_mode("received 10\n", self.build("yield_to_untied.c", CLANG))
+
+    def test_throttling_off(self):
+        self.environment["KMP_ENABLE_TASK_THROTTLING"] = "0"
+        self.expect_in_every_mode("last 399\n", self.build("throttling_off.c", CLANG))
+
+    def test_tasks_in_a_reduction(self):
+        self.environment["KMP_DETERMINISTIC_REDUCTION"] = "true"
+        self.expect_in_every_mode("4 of 4 threads ran tasks\n", self.build("reduction_tasks.c", CLANG))
+
+    def test_loops_without_wait(self):
+        for toolchain in CLANG, GCC_ON_LIBOMP:
+            self.expect_in_every_mode("cell 1890\n", self.build("nowait_loops.c", toolchain))
+
+    def test_ordered_on_libomp(self):
+        self.expect_in_every_mode("10 hits\n", self.build("ordered_on_libomp.c", GCC_ON_LIBOMP))
+        self.expect("[0] is verified at MPI_Finalize\n", self.stopline("verify", "run.stopline"))
+
+    def test_late_plugin(self):
+        for toolchain in GCC, CLANG:
+            self.build("late_plugin_tasks.c", toolchain, "-shared", "-fPIC", "-DLIBRARY", output="plugin.so")
+            command = (*self.build("late_plugin_tasks.c", toolchain), self.folder / "plugin.so")
+            for options in (), ("--schedule-tasks",):
+                self.expect("total 5050\n", self.stopline(*RECORD, *options, *command))
+                alone = self.alone()
+                self.assertIn("total 5050\n", alone)
+                self.assertIn("its OpenMP tasks repeat only with --serial-threads", alone)
+                self.expect("total 5050\n", self.debug("ranks", *options, *command))
+
+    def expect_stops_in_tasks(self, toolchain):
+        """A live stop is found again at the same address of the stack, however its task was begun."""
+        command = self.build("long_region.c", toolchain, "-O0")
+        for kind in range(1, 6):
+            show = f"expect where 0 {line('STORE')}; expect print item = {kind}05; print &me; print me"
+            output = self.script(f"break {line('STORE')} if item == {kind}05; run; wait; focus 0; {show}; delete; "
+                                 f"next; undo; {show}; reverse-next; expect where 0 {line('ASK')}; next; {show}; ranks",
+                                 *NO_RERUN, *OFTEN, *command)
+            self.assertEqual([len(set(values(output, name))) for name in ("&me", "me")], [1, 1], output)
+            self.assertNotRegex(output, "differ|another (one|iteration)")
+
+    def test_stops_in_tasks(self):
+        self.expect_stops_in_tasks(GCC)
+
+    def test_stops_in_tasks_of_libomp(self):
+        self.expect_stops_in_tasks(CLANG)
+        self.expect_stops_in_tasks(GCC_ON_LIBOMP)
+
+    def test_origin_of_private_data(self):
+        for toolchain in GCC, CLANG:
+            self.script(f"break {line('USE')} if step == 5; run; wait; focus 0; origin own[1]; "
+                        f"expect where 0 {line('CHANGE')}; expect print step = 5",
+                        *NO_RERUN, *OFTEN, *self.build("long_region.c", toolchain, "-O0"))
+
+    def test_run_on_after_an_undo(self):
+        output = self.script(f"break {line('STEP')} if step == 3; run; wait; delete; break {line('STEP')} if step == 9; "
+                             "continue; wait; print history[7] rank 0; verify all 0; undo; delete; "
+                             f"expect print step rank 0 = 3; break {line('STEP')} if step == 8; continue; wait; "
+                             "print history[7] rank 0; ranks",
+                             *NO_RERUN, *OFTEN, *self.build("long_region.c", GCC, "-O0"))
+        live, past = values(self.expect("[0] is verified between events 0 and", output), "history[7]")
+        self.assertEqual(past, live)
+
+    def test_mark_names_our_scheduler(self):
+        """No replay passes an assignment, so the later ones start inside the region."""
+        command = self.build("long_region.c", GCC, "-O0")
+        script = (f"break {line('STEP')} if step == 1; run; wait; focus 0; set var history[0] = 1; delete; "
+                  f"break {line('END')}; continue; wait; print history[30]; rollback; ranks; print history[30]")
+        options = (*NO_RERUN, "--checkpoint-interval", "100s")
+        self.assertIn("from this checkpoint, its OpenMP tasks repeat only with --schedule-tasks",
+                      self.script(script, *options, *command))
+        output = self.script(script, *options, "--schedule-tasks", *command)
+        live, past = values(self.expect("history[30]", output), "history[30]")
+        self.assertEqual(past, live)
+
+    def expect_random_program(self, program, toolchain):
+        (self.folder / "random.c").write_text(program.source)
+        command = self.build(self.folder / "random.c", toolchain, program.optimisation)
+        result = re.match(r"result \w+\n", self.plain(command))[0]
+        recorded = self.expect(result, self.stopline(*RECORD, *command))
+        debugged = self.expect(result, self.debug("verify all 0" if program.logs_tasks else "ranks", *command))
+        if program.logs_tasks:
+            self.expect(result + re.search(r"schedule \w+\n", recorded)[0], self.alone())
+            self.assertIn(VERIFIED, debugged)
+
+    def expect_random_programs(self, seeds):
+        environment = self.environment
+        for seed in seeds:
+            program = Program(seed)
+            self.environment = environment | program.settings
+            for toolchain in GCC, CLANG:
+                with self.subTest(seed=seed, toolchain=toolchain):
+                    self.expect_random_program(program, toolchain)
+
+    def test_random_programs(self):
+        self.expect_random_programs(range(1, 4))
+
+    def test_more_random_programs(self):
+        first, last = map(int, os.environ.get("OPENMP_SEEDS", "4-15").split("-"))
+        self.expect_random_programs(range(first, last + 1))
+
+
+if __name__ == "__main__":
+    unittest.main()
