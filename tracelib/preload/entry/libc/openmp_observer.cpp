@@ -80,8 +80,8 @@ void runGnuTask(GnuLabel* label) {
     if (label->isOfLoop) {
         std::memcpy(data, label->bounds, sizeof label->bounds);
     }
-    const TaskBegin begin =
-        logBegin(TaskLog::nameInLoop(label->name, label->bounds[0] - label->firstIteration));
+    const TaskBegin begin = logBegin(
+        TaskLog::nameInLoop(label->name, label->isOfLoop ? label->bounds[0] - label->firstIteration : 0));
     const TaskScope inside(contextOf(*label));
     TaskLog::call(begin, {data, label->pattern.bytes, toWord(label->pattern.body), {toWord(data)}});
     TaskLog::end();
