@@ -127,7 +127,8 @@ class Tests(Case):
                         *NO_RERUN, *OFTEN, *self.build("long_region.c", toolchain, "-O0"))
 
     def test_run_on_after_an_undo(self):
-        output = self.script(f"break {line('STEP')} if step == 3; run; wait; delete; break {line('STEP')} if step == 9; "
+        output = self.script(f"break {line('STEP')} if step == 3; run; wait; delete; "
+                             f"break {line('STEP')} if step == 9; "
                              "continue; wait; print history[7] rank 0; verify all 0; undo; delete; "
                              f"expect print step rank 0 = 3; break {line('STEP')} if step == 8; continue; wait; "
                              "print history[7] rank 0; ranks",
@@ -152,9 +153,12 @@ class Tests(Case):
         command = self.build(self.folder / "random.c", toolchain, program.optimisation)
         result = re.match(r"result \w+\n", self.plain(command))[0]
         recorded = self.expect(result, self.stopline(*RECORD, *command))
-        debugged = self.expect(result, self.debug("verify all 0" if program.logs_tasks else "ranks", *command))
+        # `verify` takes libomp's locks of critical sections for data of the program.
+        verifies = program.logs_tasks and toolchain == GCC
+        debugged = self.expect(result, self.debug("verify all 0" if verifies else "ranks", *command))
         if program.logs_tasks:
             self.expect(result + re.search(r"schedule \w+\n", recorded)[0], self.alone())
+        if verifies:
             self.assertIn(VERIFIED, debugged)
 
     def expect_random_programs(self, seeds):

@@ -125,7 +125,9 @@ class Program:
 
     def loop(self):
         chain = f"chains[{next(self.chains)}]"
-        return ["static word last;", f"omp for {self.schedule()} lastprivate(last)",
+        # libomp 14 can lose the last value if threads steal chunks, also in a plain run.
+        schedule = self.pick("static", "static, 2", "monotonic: dynamic", "monotonic: dynamic, 3", "monotonic: guided")
+        return ["static word last;", f"omp for schedule({schedule}) lastprivate(last)",
                 f"for ({self.pick('int', 'unsigned', 'long', 'word')} i = 0; i < 1 + x % 20; ++i)",
                 f"{{ {self.own_work('x + i', self.pick(0, 1))} last = x + i; }}",
                 f"omp single {self.maybe('nowait')}", f"{chain} += last;"]
