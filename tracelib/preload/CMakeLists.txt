@@ -108,6 +108,11 @@ function(stopline_preload_dialect dialect)
     set(units ${units} PARENT_SCOPE)
 endfunction()
 
+# See entry/libc/openmp_words.h.
+foreach(part observer order tasks_gnu tasks_llvm teams)
+    set_property(SOURCE entry/libc/openmp_${part}.cpp PROPERTY COMPILE_OPTIONS -fno-optimize-sibling-calls)
+endforeach()
+
 # The parts of tracelib that the debugger has too, compiled again with the library's options.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${tracelib}/format/*.cpp ${machine}/*.cpp)
 stopline_preload_unit(stopline_preload_format ${sources})

@@ -69,6 +69,21 @@ class Tests(Case):
             self.expect_in_every_mode("sums 36 36 36 36; threads in the taskloop: 4\n",
                                       self.build("copyprivate_tasks.c", toolchain), "--schedule-tasks")
 
+    def test_wrappers_leave_the_callers_frame_alone(self):
+        """See openmp_words.h. No function with its eleven words may store above its frame pointer."""
+        library = Path(os.environ["STOPLINE_TEST_BUILD"]) / f"bin/libstopline-mpi-{MPI}.so"
+        code = self.plain(["objdump", "-dC", "--no-show-raw-insn", library]).split("\n\n")
+        wrappers = [text for text in code if re.match(r"\w+ <(GOMP_|__kmpc_|.*\((long, ){10}long)", text)]
+        # GOMP_task always has a seventh argument.
+        wrappers = [text.replace(",0x10(%rbp)", "") if "startGnuTask(" in text[:80] else text for text in wrappers]
+        self.assertGreater(len(wrappers), 100)
+        self.assertEqual([text.partition("\n")[0] for text in wrappers
+                          if re.search(r"\t(?!cmp|test).*,0x\w+\(%rbp\)$", text, re.MULTILINE)], [])
+
+    def test_tasks_write_to_the_frame_of_a_barrier(self):
+        for toolchain in GCC, CLANG:
+            self.expect("cells: 0 lost\n", self.stopline(*RECORD, *self.build("shared_frame.c", toolchain)))
+
     def test_untied_polling(self):
         self.expect_in_every_mode("rounds 3\n", self.build("untied_polling.c", CLANG))
 
@@ -89,6 +104,10 @@ class Tests(Case):
 
     def test_ordered_on_libomp(self):
         self.expect_in_every_mode("10 hits\n", self.build("ordered_on_libomp.c", GCC_ON_LIBOMP))
+        self.expect("[0] is verified at MPI_Finalize\n", self.stopline("verify", "run.stopline"))
+
+    def test_lock_of_a_critical_section_is_no_variable(self):
+        self.expect_in_every_mode("count 2\n", self.build("critical.c", CLANG))
         self.expect("[0] is verified at MPI_Finalize\n", self.stopline("verify", "run.stopline"))
 
     def test_late_plugin(self):
@@ -122,8 +141,8 @@ class Tests(Case):
 
     def test_origin_of_private_data(self):
         for toolchain in GCC, CLANG:
-            self.script(f"break {line('USE')} if step == 5; run; wait; focus 0; origin own[1]; "
-                        f"expect where 0 {line('CHANGE')}; expect print step = 5",
+            self.script(f"break {line('USE')} if own[0] == 5; run; wait; focus 0; origin own[1]; "
+                        f"expect where 0 {line('CHANGE')}; expect print own[0] = 5",
                         *NO_RERUN, *OFTEN, *self.build("long_region.c", toolchain, "-O0"))
 
     def test_run_on_after_an_undo(self):
@@ -153,12 +172,9 @@ class Tests(Case):
         command = self.build(self.folder / "random.c", toolchain, program.optimisation)
         result = re.match(r"result \w+\n", self.plain(command))[0]
         recorded = self.expect(result, self.stopline(*RECORD, *command))
-        # `verify` takes libomp's locks of critical sections for data of the program.
-        verifies = program.logs_tasks and toolchain == GCC
-        debugged = self.expect(result, self.debug("verify all 0" if verifies else "ranks", *command))
+        debugged = self.expect(result, self.debug("verify all 0" if program.logs_tasks else "ranks", *command))
         if program.logs_tasks:
             self.expect(result + re.search(r"schedule \w+\n", recorded)[0], self.alone())
-        if verifies:
             self.assertIn(VERIFIED, debugged)
 
     def expect_random_programs(self, seeds):

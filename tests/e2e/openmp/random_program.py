@@ -67,7 +67,9 @@ class Program:
         return self.call(x, *kind(depth - 1))
 
     def task(self, clauses=""):
-        return f"omp task {clauses} " + self.maybe("if((x + i) % 3 != 0)", "final((x + i) % 4 == 0)", "priority(i % 3)")
+        condition = "UNTIED_IF" if "untied" in clauses else "if"
+        return f"omp task {clauses} " + self.maybe(f"{condition}((x + i) % 3 != 0)", "final((x + i) % 4 == 0)",
+                                                   "priority(i % 3)")
 
     def tasks(self, depth):
         return [f"for (int i = 0; i < {self.random.randint(1, 4)}; ++i) {{", self.task(self.maybe("untied")),
@@ -105,7 +107,7 @@ class Program:
                 f"{{ {self.own_work('x + i', depth)} last = i; }}", "work(last);"]
 
     def untied_task(self, depth):
-        return [f"omp task untied {self.maybe('if(x % 2)')}", "{", self.leaf("x"), "omp taskyield",
+        return [f"omp task untied {self.maybe('UNTIED_IF(x % 2)')}", "{", self.leaf("x"), "omp taskyield",
                 self.own_work("x", depth), "omp taskwait", self.leaf("x + 1"), "}"]
 
     def message(self, _depth):

@@ -111,21 +111,24 @@ class Tests(Case):
         self.script(f"break {line('COUNT', 'alike.c')} if done * *&done == 3600; run; wait; focus 0; reverse-finish; "
                     "expect print done = 60", *NO_RERUN, *job(self.build("alike", "-O0"), ranks=1))
 
-    def expect_task_clauses(self, compiler, *options):
+    def expect_task_clauses(self, compiler, *options, scheduler=()):
         program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
         expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 103 3628800\ninherited 8, nested 10\n"
                     "seen 350, objects 0\n")
-        self.assertIn(expected, self.stopline("record", "--data=all", "-o", "run.stopline", *job(program, ranks=1)))
+        self.assertIn(expected, self.stopline("record", "--data=all", *scheduler, "-o", "run.stopline",
+                                              *job(program, ranks=1)))
         alone = self.stopline("replay", "run.stopline", "--rank", 0)
         self.assertIn(expected, alone)
         self.assertNotIn("differ", alone)
 
     def test_task_clauses(self):
         self.expect_task_clauses("g++")
+        self.expect_task_clauses("g++", scheduler=["--schedule-tasks"])
 
     def test_task_clauses_of_libomp(self):
-        self.expect_task_clauses("clang++")
-        self.expect_task_clauses("g++", "-l:libomp.so.5", "-Wl,--as-needed")
+        for toolchain in ["clang++"], ["g++", "-l:libomp.so.5", "-Wl,--as-needed"]:
+            self.expect_task_clauses(*toolchain, "-DUNTIED=")
+            self.expect_task_clauses(*toolchain, scheduler=["--schedule-tasks"])
 
     def test_tasks_are_named_as_the_cause(self):
         self.environment["OMP_MAX_TASK_PRIORITY"] = "1"

@@ -6,6 +6,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+/* libomp 14 fails an assertion in an undeferred untied task, also in a plain run. */
+#ifdef __clang__
+#define UNTIED_IF(condition)
+#else
+#define UNTIED_IF(condition) if (condition)
+#endif
+
 typedef unsigned long word;
 enum { CELLS = 8, LEVELS = 4, THREADS = 8 };
 word result, schedule, trail[LEVELS * THREADS], chains[256], guarded[4], order[4];
@@ -22,7 +29,8 @@ static void work(word value) {
     if (mix(value, syscall(SYS_gettid)) % 16 == 0) {
         syscall(SYS_sched_yield);
     }
-    word* own = &trail[omp_get_ancestor_thread_num(1) + (omp_get_level() > 1 ? THREADS * omp_get_thread_num() : 0)];
+    word* own =
+        &trail[omp_get_ancestor_thread_num(1) + (omp_get_level() > 1 ? THREADS * omp_get_thread_num() : 0)];
     *own = mix(*own, value);
     __atomic_fetch_add(&result, mix(value, 1), __ATOMIC_RELAXED);
 }

@@ -22,6 +22,10 @@ struct omp_depend_t {
 #endif
 // NOLINTEND(readability-identifier-naming)
 
+#ifndef UNTIED
+#define UNTIED untied
+#endif
+
 static std::atomic<int> objects;
 
 struct Counted {
@@ -56,15 +60,16 @@ static int wrongCellsOfRandomGraph(unsigned seed, unsigned size) {
     return wrong;
 }
 
+/// With untied tasks, libomp 14 hangs or fails an assertion here, also in a plain run.
 static int fibonacci(int n) {
     int a = n, b = 0;
     if (n > 1) {
-#pragma omp task shared(a) final(n < 6) untied
+#pragma omp task shared(a) final(n < 6) UNTIED
         {
 #pragma omp taskyield
             a = fibonacci(n - 1);
         }
-#pragma omp task shared(b) if (n % 3 != 0) untied
+#pragma omp task shared(b) if (n % 3 != 0) UNTIED
         b = fibonacci(n - 2);
 #pragma omp taskwait
     }
@@ -100,7 +105,7 @@ static void loops(unsigned long long top) {
     }
 #pragma omp taskwait
     long product = 1;
-#ifndef __clang__ // libomp would keep all tasks to itself
+#ifndef __clang__ // the tasks would not be logged
 #pragma omp taskloop reduction(* : product)
 #endif
     for (int i = 1; i <= 10; ++i) {

@@ -1,4 +1,7 @@
 // The arguments of the OpenMP runtimes' functions are integers and pointers, so one signature passes them on.
+// Where the caller has passed fewer, the last words are its own variables, which other threads may be
+// writing. A tail call would store old values there, so the files that define such functions are compiled
+// without them.
 #pragma once
 
 #include "tracelib/preload/base/interpose.h"
