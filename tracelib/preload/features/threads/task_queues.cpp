@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/task_queues.h"
 
+#include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/threads/task_dependences.h"
 #include "tracelib/preload/features/threads/task_memory.h"
 
@@ -11,12 +12,17 @@ namespace {
 
 constinit TaskDependences taskDependences;
 
-constexpr unsigned kNameBits = 14;
-constinit Task* namedTasks[1U << kNameBits] = {};
+/// Only replays name their tasks, so the table grows at its first use.
+constinit Pool<Task*, 1> namedTasks;
+constinit std::size_t nameBuckets = 0;
 
 /// The link to the task of that name, or the end of its bucket.
 Task*& linkOfName(std::uint64_t name) {
-    Task** link = &namedTasks[name * 0xd6e8feb86659fd93ULL >> (64 - kNameBits)];
+    constexpr std::size_t kBuckets = 1 << 14;
+    if (nameBuckets == 0) [[unlikely]] {
+        nameBuckets = namedTasks.reserve(kBuckets) ? kBuckets : 1;
+    }
+    Task** link = &namedTasks[(name * 0xd6e8feb86659fd93ULL >> 48U) & (nameBuckets - 1)];
     while (*link != nullptr && (*link)->name != name) {
         link = &(*link)->nextNamed;
     }
