@@ -34,8 +34,8 @@ inline std::uint64_t readCycleCounter();
 /// True if the kernel's clock source with this name is the cycle counter, running at one rate.
 bool followsCycleCounter(std::string_view clockSource);
 /// The rounding mode and the exception flags of the thread.
-unsigned floatState();
-void setFloatState(unsigned state);
+std::uint64_t floatState();
+void setFloatState(std::uint64_t state);
 /// Gives the calling thread the thread-local storage of another one.
 void setThreadPointer(void* storage);
 

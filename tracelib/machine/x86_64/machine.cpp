@@ -63,12 +63,25 @@ bool followsCycleCounter(std::string_view clockSource) {
             (features & kInvariantCounter) != 0);
 }
 
-unsigned floatState() {
-    return __builtin_ia32_stmxcsr();
+/// SSE's register, and above it the control and status words of the x87 unit.
+std::uint64_t floatState() {
+    std::uint16_t control = 0;
+    std::uint16_t status = 0;
+    asm volatile("fnstcw %0; fnstsw %1" : "=m"(control), "=m"(status));
+    return __builtin_ia32_stmxcsr() | std::uint64_t{control} << 32U | std::uint64_t{status} << 48U;
 }
 
-void setFloatState(unsigned state) {
-    __builtin_ia32_ldmxcsr(state);
+void setFloatState(std::uint64_t state) {
+    constexpr std::uint32_t kExceptionFlags = 0x3f;
+    struct {
+        std::uint32_t control, status, rest[5];
+    } unit{};
+    asm volatile("fnstenv %0" : "=m"(unit));
+    unit.control = static_cast<std::uint16_t>(state >> 32U);
+    unit.status =
+        (unit.status & ~kExceptionFlags) | (static_cast<std::uint32_t>(state >> 48U) & kExceptionFlags);
+    asm volatile("fldenv %0" : : "m"(unit));
+    __builtin_ia32_ldmxcsr(static_cast<unsigned>(state));
 }
 
 void setThreadPointer(void* storage) {

@@ -15,7 +15,7 @@ namespace {
 struct KernelState {
     SignalAction actions[NSIG];
     stack_t signalStack;
-    unsigned floatState;
+    std::uint64_t floatState;
     std::uint64_t registerPermissions;
 
     void save() {

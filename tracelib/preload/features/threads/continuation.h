@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 
 namespace stopline::preload {
 
@@ -18,7 +19,7 @@ class Continuation {
     [[gnu::noinline]] void copyStack(const void* top);
 
     void* m_jump[5];
-    unsigned m_floatState;
+    std::uint64_t m_floatState;
     std::byte* m_begin;
     std::size_t m_bytes;
     std::byte m_stack[4096];

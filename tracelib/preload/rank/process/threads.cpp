@@ -74,7 +74,7 @@ std::optional<long> ProgramThreads::sleepIn(Call<> call) {
     SignalMask mask = 0;
     kernel(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, sizeof mask);
     self->context.describeThisThread();
-    const volatile unsigned floatState = machine::floatState();
+    const volatile std::uint64_t floatState = machine::floatState();
     if (__builtin_setjmp(self->context.jump) != 0) {
         machine::setFloatState(floatState); // a new thread has its creator's rounding and exception flags
         self->state = State::Free;
