@@ -296,6 +296,14 @@ std::optional<std::pair<Dwarf_Die, std::uint64_t>> DwarfVariables::staticAt(std:
     return found != m_statics.end() ? std::optional(std::pair(found->die, found->address)) : std::nullopt;
 }
 
+bool DwarfVariables::hasNamesake(std::string_view name, std::uint64_t address) {
+    index();
+    return std::ranges::any_of(m_statics, [&](Static one) {
+        const char* other = dwarf_diename(&one.die);
+        return one.address != address && other != nullptr && name == other;
+    });
+}
+
 std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace& place) {
     index();
     std::vector<ProgramVariable> found;

@@ -19,6 +19,8 @@ class DwarfVariables {
     [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
     /// The entry and the start of the variable that holds an address.
     [[nodiscard]] std::optional<std::pair<Dwarf_Die, std::uint64_t>> staticAt(std::uint64_t address);
+    /// Another static variable has the name of the one that starts at `address`.
+    [[nodiscard]] bool hasNamesake(std::string_view name, std::uint64_t address);
     [[nodiscard]] static std::vector<ProgramVariable> localsAt(Dwarf_Die function,
                                                                const trace::BufferPlace& place);
     /// The name of a variable that is in this register, by DWARF's numbers. Empty if there is none.

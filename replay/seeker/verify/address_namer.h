@@ -43,6 +43,9 @@ class AddressNamer {
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     /// The part of a root at an address, which may lie beyond an array's bounds.
     [[nodiscard]] Candidate inRoot(std::size_t root, Address address);
+    [[nodiscard]] std::string uniqueName(const VariableNames::Named& named) {
+        return m_names.uniqueName(named);
+    }
     /// Visits the candidates from a root's own pointers, and queues the memory behind them.
     void scanRoot(std::size_t root, std::span<const Target> targets, const Visitor& visit) {
         scan({root, 0, m_roots[root].size, 0}, targets, visit);

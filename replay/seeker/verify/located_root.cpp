@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
+#include "replay/seeker/names/entries.h"
 
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
@@ -32,10 +33,10 @@ std::optional<Dwarf_Die> declarationIn(Dwarf_Die scope, const std::string& name,
 
 std::optional<Dwarf_Die> declarationOf(Dwarf_Die function, const std::string& name, Address code) {
     std::optional<Dwarf_Die> found = declarationIn(function, name, code);
-    for (const Dwarf_Die scope : found ? std::vector<Dwarf_Die>() : scopesAround(function)) {
+    for (const Dwarf_Die scope : found ? names::Entries() : names::scopesAround(function)) {
         found = found ? found : declarationIn(scope, name, std::nullopt);
     }
-    return found;
+    return found ? found : declarationIn(names::unitOf(function), name, std::nullopt);
 }
 
 /// The entry whose type is that of the located memory. References have been followed, and so have Fortran's
@@ -53,13 +54,6 @@ Dwarf_Die withoutIndirection(Dwarf_Die entry, bool fortran, bool toElement) {
 }
 
 } // namespace
-
-std::vector<Dwarf_Die> scopesAround(Dwarf_Die entry) {
-    Dwarf_Die* scopes = nullptr;
-    const int count = dwarf_getscopes_die(&entry, &scopes);
-    const std::unique_ptr<Dwarf_Die, void (*)(void*)> owner(scopes, std::free);
-    return count > 0 ? std::vector(scopes + 1, scopes + count) : std::vector<Dwarf_Die>();
-}
 
 Root rootOf(const OperandRequest::Variable& variable, ProcessView& process, debuginfo::ProcessImage& image) {
     constexpr Address kOutsideMemory = Address{1} << 63;

@@ -40,12 +40,13 @@ std::uint64_t keyWith(std::uint64_t key, std::initializer_list<std::uint64_t> nu
     return trace::chainHash(key, numbers.begin(), numbers.size() * sizeof key);
 }
 
-/// libc takes it from the second half of the random bytes that the kernel gives a process.
-std::uint64_t pointerGuardOf(ProcessView& process) {
+/// The kernel gives each process two random words. libc guards stacks with the first, and pointers with the
+/// second.
+std::uint64_t randomWordOf(ProcessView& process, unsigned number) {
     std::ifstream vector("/proc/" + std::to_string(process.pid) + "/auxv");
     for (Elf64_auxv_t entry{}; vector.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
         if (entry.a_type == AT_RANDOM) {
-            return process.space.word(entry.a_un.a_val + sizeof(Address));
+            return process.space.word(entry.a_un.a_val + number * sizeof(Address));
         }
     }
     return 0;
@@ -203,8 +204,8 @@ class DigestMaker {
             for (std::size_t at = 0; at < bytes.size(); at += 8) {
                 std::uint64_t word = 0;
                 std::memcpy(&word, &bytes[at], 8);
-                if (word != 0 &&
-                    (mayBePointer(word) || isGuarded(word) || m_unstable.holds(begin - skew + at))) {
+                if (word != 0 && (mayBePointer(word) || isGuarded(word) || word == m_stackGuard ||
+                                  m_unstable.holds(begin - skew + at))) {
                     std::memset(&bytes[at], 0, 8);
                 }
             }
@@ -242,7 +243,9 @@ class DigestMaker {
     RangeSet m_locks;
     const DigestOrder& m_order;
     TimeLimit m_limit;
-    std::uint64_t m_pointerGuard = pointerGuardOf(m_process);
+    std::uint64_t m_stackGuard =
+        randomWordOf(m_process, 0) >> 8U << 8U; ///< unset copies of the stack have it
+    std::uint64_t m_pointerGuard = randomWordOf(m_process, 1);
     debuginfo::ProcessImage m_image;
     std::vector<Root> m_roots;
     std::deque<Object> m_objects;

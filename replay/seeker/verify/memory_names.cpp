@@ -9,8 +9,8 @@ namespace stopline::verify {
 
 namespace {
 
-std::string typedName(const AddressNamer::Candidate& candidate) {
-    return isUntyped(candidate.element.variable.name) ? std::string() : candidate.element.variable.name;
+std::string typedName(AddressNamer& namer, const AddressNamer::Candidate& candidate) {
+    return isUntyped(candidate.element.variable.name) ? std::string() : namer.uniqueName(candidate.element);
 }
 
 MemoryName nameVariable(AddressNamer& namer, Address address) {
@@ -23,12 +23,12 @@ MemoryName nameVariable(AddressNamer& namer, Address address) {
         if (root.kind == Root::Kind::Frame && name.function.empty()) {
             name.function = root.function;
         } else if (root.kind == Root::Kind::Data && name.element.empty()) {
-            name.element = typedName(namer.inRoot(i, address));
+            name.element = typedName(namer, namer.inRoot(i, address));
         } else if (isUsersVariable(root)) {
             // A dummy argument yields to the caller's variable, whose declaration reserves the memory.
             Dwarf_Die variable = *root.variable;
             name = {{},
-                    typedName(namer.inRoot(i, address)),
+                    typedName(namer, namer.inRoot(i, address)),
                     std::string(debuginfo::declaredFileOf(variable)),
                     0,
                     root.function};
@@ -49,8 +49,14 @@ class BlockName {
     [[nodiscard]] const MemoryName& best() const { return m_best; }
     [[nodiscard]] bool isFlawless() const { return m_flaws == 0; }
 
-    void consider(const AddressNamer::Candidate& candidate, bool isPart = false) {
-        MemoryName name{candidate.pointer, typedName(candidate), {}, 0, candidate.element.variable.function};
+    void consider(AddressNamer& namer, const AddressNamer::Candidate& candidate, bool isPart = false) {
+        VariableNames::Named pointer = candidate.element;
+        pointer.variable.name = candidate.pointer;
+        MemoryName name{namer.uniqueName(pointer),
+                        typedName(namer, candidate),
+                        {},
+                        0,
+                        candidate.element.variable.function};
         isPart = isPart || candidate.start != m_block.begin;
         const unsigned flaws =
             (isPart ? 4U : 0U) + (name.element.empty() ? 2U : 0U) + (name.block == "this" ? 1U : 0U);
@@ -74,7 +80,7 @@ class BlockName {
         if (isArray || (m_address - root.live < root.size && !isDescriptor(type))) {
             AddressNamer::Candidate candidate = namer.inRoot(number, m_address);
             candidate.pointer = root.name;
-            consider(candidate, !isArray && root.size < m_block.size());
+            consider(namer, candidate, !isArray && root.size < m_block.size());
         }
     }
 
@@ -87,7 +93,9 @@ class BlockName {
 
 MemoryName nameBlock(AddressNamer& namer, const AddressNamer::Target& target) {
     BlockName name(target.address, target.block);
-    const AddressNamer::Visitor visit = [&name](const AddressNamer::Candidate& one) { name.consider(one); };
+    const AddressNamer::Visitor visit = [&](const AddressNamer::Candidate& one) {
+        name.consider(namer, one);
+    };
     for (std::size_t i = 0; i < namer.roots().size() && !name.isFlawless(); ++i) {
         if (namer.roots()[i].kind == Root::Kind::Data || isUsersVariable(namer.roots()[i])) {
             name.considerArgument(namer, i);

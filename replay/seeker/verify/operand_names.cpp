@@ -23,18 +23,6 @@ std::vector<Root> rootsFor(const OperandRequest& request, ProcessView& process,
     return roots;
 }
 
-std::string qualifierOf(Dwarf_Die variable) {
-    std::string text;
-    for (const Dwarf_Die scope :
-         scopesAround(debuginfo::referenceOf(variable, DW_AT_specification).value_or(variable))) {
-        const int tag = debuginfo::tagOf(scope);
-        if (tag != DW_TAG_compile_unit && tag != DW_TAG_common_block && !debuginfo::nameOf(scope).empty()) {
-            text.insert(0, "::").insert(0, debuginfo::nameOf(scope));
-        }
-    }
-    return text;
-}
-
 /// Collects the candidates, and orders them by their likeness to what the statement says.
 class OperandNames {
   public:

@@ -75,6 +75,10 @@ void PairedWalk::visit(std::size_t number) {
             Address other = 0;
             std::memcpy(&one, live.data() + at, kWord);
             std::memcpy(&other, replayed.data() + at, kWord);
+            if (isRoot && (one != other || mapped.holds(one)) &&
+                m_runtime.isGenerated(object.live + start + at)) {
+                continue;
+            }
             const bool pointers =
                 follows && mapped.holds(one) && follow(number, object.live + start + at, one, other);
             if (one != other && !pointers && compares) {

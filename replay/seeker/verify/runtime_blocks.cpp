@@ -1,5 +1,6 @@
 #include "replay/seeker/verify/runtime_blocks.h"
 
+#include "gdbmi/debuginfo/data_layout.h"
 #include "replay/seeker/probe/python_memory.h"
 
 #include <link.h>
@@ -26,6 +27,9 @@ RuntimeBlocks::RuntimeBlocks(ProcessView& process)
         }
     };
     for (const LoadedFile& file : process.files.all()) {
+        if (file.own) {
+            findGenerated(file);
+        }
         for (const Range section : file.runtimeData) {
             follow(section, fileNameOf(file.path).starts_with("libc."));
         }
@@ -34,6 +38,22 @@ RuntimeBlocks::RuntimeBlocks(ProcessView& process)
         const Range block = pending.back();
         pending.pop_back();
         follow(block, false);
+    }
+}
+
+/// These are the locks of critical sections, libomp's tables of threadprivate variables, and Cython's caches.
+void RuntimeBlocks::findGenerated(const LoadedFile& file) {
+    const debuginfo::ElfFile elf(file.path);
+    const Address bias = file.extent.begin - debuginfo::DataLayout::of(elf).begin;
+    for (const auto& [name, begin, size] : debuginfo::variablesOf(elf)) {
+        const auto has = [&name = name](const char* part) { return name.find(part) != std::string::npos; };
+        if (name.starts_with(".gomp_critical_") || name.ends_with(".cache.") ||
+            (has("__pyx_") && (has("_dict_version") || has("_dict_cached_value") || has("__pyx_free") ||
+                               has("__pyx_code_cache")))) {
+            for (Address word = begin / sizeof word * sizeof word; word < begin + size; word += sizeof word) {
+                m_generated.insert(bias + word);
+            }
+        }
     }
 }
 

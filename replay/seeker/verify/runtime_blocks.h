@@ -17,8 +17,11 @@ class RuntimeBlocks {
     /// It is small, and a runtime's data leads to it through small blocks. An old pointer may be on that way.
     /// Or it is from libomp's allocator, which also serves omp_alloc.
     [[nodiscard]] bool isLikely(Range block) const;
+    /// The word is part of a variable that a compiler has put among the program's, for its runtime.
+    [[nodiscard]] bool isGenerated(Address word) const { return m_generated.contains(word); }
 
   private:
+    void findGenerated(const LoadedFile& file);
     [[nodiscard]] bool isPythonObject(Range block) const;
     [[nodiscard]] bool isAlignedByLibomp(Range block) const;
 
@@ -27,6 +30,7 @@ class RuntimeBlocks {
     bool m_runsPython;
     std::unordered_set<Address> m_ofLibc;
     std::unordered_set<Address> m_reached;
+    std::unordered_set<Address> m_generated;
 };
 
 } // namespace stopline::verify

@@ -5,6 +5,7 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/function_names.h"
+#include "replay/seeker/names/entries.h"
 
 #include <charconv>
 #include <dwarf.h>
@@ -62,6 +63,29 @@ std::string numberText(std::string_view bytes, expression::NumberType type) {
                                     : std::to_chars(text.data(), end, std::uint64_t(number.integer)).ptr)
                          : type.bytes == 4 ? std::to_chars(text.data(), end, float(number.real)).ptr
                                            : std::to_chars(text.data(), end, number.real).ptr};
+}
+
+std::string qualifierOf(Dwarf_Die variable) {
+    std::string text;
+    for (const Dwarf_Die scope : names::scopesAround(variable)) {
+        if (debuginfo::tagOf(scope) != DW_TAG_common_block && !debuginfo::nameOf(scope).empty()) {
+            text.insert(0, "::").insert(0, debuginfo::nameOf(scope));
+        }
+    }
+    return text;
+}
+
+std::string VariableNames::uniqueName(const Named& named) {
+    const LoadedFile* file = named.global ? m_live.files.at(named.whole.begin) : nullptr;
+    std::string name = named.variable.name;
+    if (Index* index = file != nullptr ? &indexOf(file->path) : nullptr;
+        index != nullptr && index->statics &&
+        index->statics->hasNamesake(named.variable.root, named.whole.begin - index->bias)) {
+        const std::size_t start =
+            name.starts_with(kReachedPrefix) ? std::string_view(kReachedPrefix).size() : 0;
+        name.insert(name.find_first_not_of("(*", start), qualifierOf(*named.global));
+    }
+    return name;
 }
 
 VariableNames::Index& VariableNames::indexOf(const std::string& path) {
@@ -239,6 +263,7 @@ std::vector<Variable> VariableNames::of(const std::vector<const MemoryDifference
                 continue;
             }
             ++names;
+            variable.name = uniqueName(named);
             STOPLINE_LOG(variable.name, " differs at byte ", target - object.live, " of ", object.size, ": ",
                          m_live.space.word(target / 8 * 8), " live, ", word.empty() ? 0 : sample->second,
                          " replayed");

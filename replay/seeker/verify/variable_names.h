@@ -10,6 +10,9 @@ namespace stopline::verify {
 /// With as many digits as tell it from its neighbours.
 [[nodiscard]] std::string numberText(std::string_view bytes, expression::NumberType type);
 
+/// The modules, namespaces, classes and function around a static variable, each followed by "::".
+[[nodiscard]] std::string qualifierOf(Dwarf_Die variable);
+
 /// Names differing bytes by the way on which the walk has come to them.
 class VariableNames {
   public:
@@ -33,6 +36,8 @@ class VariableNames {
     };
     /// The number or pointer at `target` in an object. `bits` of that byte are of interest.
     [[nodiscard]] Named name(std::size_t object, Address target, std::uint8_t bits = 0xff);
+    /// With the qualifier of its static variable, if the name alone could mean another one.
+    [[nodiscard]] std::string uniqueName(const Named& named);
 
   private:
     /// The debug information of one file.

@@ -370,18 +370,18 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
         throw SearchError("has no Python variables left to compare");
     }
+    if (!verdict.variables.empty() && !rests) {
+        verdict.reason = "has other threads that were still computing at the end of the interval";
+        verdict.variables.clear();
+        verdict.moreVariables = false;
+        return false;
+    }
     if (const std::string owner =
             privateStateOf(verdict.variables, differences, view.files, sides.python.has_value());
         !owner.empty()) {
         const std::string first = std::exchange(verdict.variables, {}).front().name;
         verdict.moreVariables = false;
         throw SearchError("has other bytes in " + first + ", which may be " + owner);
-    }
-    if (!verdict.variables.empty() && !rests) {
-        verdict.reason = "has other threads that were still computing at the end of the interval";
-        verdict.variables.clear();
-        verdict.moreVariables = false;
-        return false;
     }
     verdict.reason = !verdict.variables.empty() ? std::string()
                      : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign

@@ -63,6 +63,9 @@ class Tests(Case):
         self.expect_places(CHANCE, TO_EXIT, OFTEN, nowhere="", list="grid->cells->next->weight in main",
                            array="history[5] in solve", mapped="pages[600]", **{"global": "total"})
 
+    def test_namesakes(self) -> None:
+        self.expect_names({"solid::mass[2]", "stress"}, TO_EXIT, *NEVER, *job(PROGRAMS / "namesakes"))
+
     def test_optimised(self) -> None:
         self.expect_places(PROGRAMS / "chance_O3", TO_EXIT, OFTEN, nowhere="", heap="grid->u[17] in main",
                            stack="local in solve", **{"global": "total"})
@@ -243,6 +246,9 @@ class Tests(Case):
         self.assertIn(": pair\n", self.verify_recording(CHANCE, "pair", code=1))  # as large as an address
         self.verify_recording(PROGRAMS / "chance_f_O3", "nowhere", code=0)
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
+
+    def test_unset_before_main(self) -> None:
+        self.assertIn("[0] is verified", self.verify_recording(PROGRAMS / "unset_before_main", code=0))
 
     def test_recording_without_hashes(self) -> None:
         self.stopline("record", "-o", "plain.stopline", *job(CHANCE, "nowhere"))

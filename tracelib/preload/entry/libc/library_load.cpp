@@ -1,4 +1,5 @@
 #include "tracelib/preload/entry/libc/library_load.h"
+#include "tracelib/preload/base/unset_fill.h"
 
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/thread_state.h"
@@ -23,7 +24,8 @@ __attribute__((constructor)) static void load() {
     findClocks();
     findRandom();
     findSystemCall();
-    startSession(); // takes the first checkpoint
+    startSession();        // takes the first checkpoint
+    unsetFill.afterCall(); // for the program's constructors
 }
 
 __attribute__((destructor)) static void unload() {
