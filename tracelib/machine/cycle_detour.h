@@ -28,8 +28,9 @@ struct CycleReading {
 };
 /// The handler may change the reading. `resume` is the address after the instruction.
 using CycleHandler = void (*)(CycleReading& reading, std::intptr_t resume);
-/// Only the calling thread's readings reach the handler. False if this processor cannot take detours.
-bool handleCycleReadings(CycleHandler handler);
+/// Only the calling thread's readings reach the handler, and only while `paused` is false. Returns false if
+/// this processor cannot take detours.
+bool handleCycleReadings(CycleHandler handler, const bool& paused);
 
 /// A jump replaces the reading, and leads to a *pad* of code. The jump is longer than the reading, and the
 /// instructions behind it must stay, since they can be targets of branches and breakpoints. Their bytes

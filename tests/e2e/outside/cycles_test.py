@@ -29,6 +29,11 @@ class Tests(OutsideCase):
         self.build("cycles.c")
         self.assertEqual(len(re.findall(r"^(digest|other) \d+$", self.record("signals"), re.M)), 2)
 
+    def test_reading_inside_mpi(self) -> None:
+        self.build("timed_operator.c", "-O2")
+        self.record()
+        self.assertRegex(self.stopline("verify", "run.stopline"), r"\A(\[[-\d]+\] \w+ verified at MPI_Finalize\n)+\Z")
+
     def test_too_many_readings(self) -> None:
         """Only the busy place is given up: the later calls depend on the others."""
         self.build("cycles.c", "-O2")

@@ -28,9 +28,10 @@ asm(".pushsection .text\n"
     "pushq %rax; .cfi_adjust_cfa_offset 8\n"
     "lahf; seto %al\n"
     "pushq %rax; .cfi_adjust_cfa_offset 8\n"
-    "movq stoplineHandlesCycles@gottpoff(%rip), %rax\n"
-    "cmpb $0, %fs:(%rax)\n"
-    "je 2f\n"
+    "movq stoplineCyclesPaused@gottpoff(%rip), %rax\n"
+    "movq %fs:(%rax), %rax\n"
+    "testq %rax, %rax; je 2f\n"
+    "cmpb $0, (%rax); jne 2f\n"
     "pushq %rbp; .cfi_adjust_cfa_offset 8; .cfi_rel_offset %rbp, 0\n"
     "movq %rsp, %rbp; .cfi_def_cfa_register %rbp\n"
     ".irp register, rsi, rdi, r8, r9, r10, r11, rcx, rdx; pushq %\\register; .endr\n"
@@ -57,7 +58,9 @@ extern "C" __attribute__((visibility("hidden"))) const char stoplineCycleEntries
 
 namespace stopline::machine {
 
-__thread bool handlesCycles asm("stoplineHandlesCycles") __attribute__((tls_model("initial-exec"), used));
+/// Null in the threads whose readings are not handled.
+__thread const bool* cyclesPaused asm("stoplineCyclesPaused")
+    __attribute__((tls_model("initial-exec"), used));
 
 namespace {
 
@@ -174,13 +177,12 @@ extern "C" __attribute__((used, visibility("hidden"))) void stoplineOnCycleReadi
     saved.rcx = saved.tellsProcessor != 0 ? reading.processor : saved.rcx;
 }
 
-bool handleCycleReadings(CycleHandler handler) {
+bool handleCycleReadings(CycleHandler handler, const bool& paused) {
     unsigned unused = 0;
     unsigned features = 0;
     cycleHandler = handler;
-    handlesCycles =
-        __get_cpuid(1, &unused, &unused, &features, &unused) != 0 && (features & bit_OSXSAVE) != 0;
-    return handlesCycles;
+    cyclesPaused = &paused;
+    return __get_cpuid(1, &unused, &unused, &features, &unused) != 0 && (features & bit_OSXSAVE) != 0;
 }
 
 std::size_t findCycleReading(Code code) {

@@ -88,7 +88,8 @@ bool writeCode(Word address, const void* bytes, std::size_t size) {
 void CycleCounter::start() {
     constexpr rlim_t kMostStackBytes = rlim_t{1} << 38;
     constexpr Word kStackGap = Word{16} << 20;
-    if (!InputCall::isCurrentLog() || !machine::handleCycleReadings(onReading)) {
+    // A replay skips the readings inside MPI, where a network library may poll with them.
+    if (!InputCall::isCurrentLog() || !machine::handleCycleReadings(onReading, thread.inLibrary)) {
         return;
     }
     rlimit stack{};
@@ -199,8 +200,7 @@ void CycleCounter::bypass(Word resume) {
 
 void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
     const KeepErrno keep;
-    const bool byMpi = thread.inLibrary && thread.depth != 0; // a network library may poll with it
-    if (byMpi || rank.logMode == LogMode::Off || !rank.owner) {
+    if (rank.logMode == LogMode::Off || !rank.owner) {
         return cycleCounter.bypass(resume);
     }
     InputCall input("the cycle counter");
