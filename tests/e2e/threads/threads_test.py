@@ -67,6 +67,13 @@ class Tests(Case):
         self.assertRegex(alone, r"it has a thread that takes other locks or work than it did live, at maximum\+0x\w+; "
                                 "its threads probably share a variable without a lock")
 
+    def test_wait_without_a_loop(self):
+        self.stopline("record", "--data=all", "-o", "run.stopline", *job(self.build("bare_wait")))
+        for rank in 0, 1:
+            alone = self.stopline("replay", "run.stopline", "--rank", rank)
+            self.assertIn("done\n", alone)
+            self.assertIn("takes other locks or work than it did live", alone)
+
     def expect_tasks(self, program):
         for interval in RARELY, OFTEN:
             self.expect_history(line("LATE", "task_graph.c"), [program], [11, 27], *interval)

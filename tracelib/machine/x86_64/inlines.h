@@ -34,6 +34,7 @@ inline constexpr const char* kFirstGlibcVersion = "GLIBC_2.2.5";
 inline constexpr const char* kCurrentGlibcVersions[][2] = {{"glob", "GLIBC_2.27"},
                                                            {"posix_spawn", "GLIBC_2.15"},
                                                            {"posix_spawnp", "GLIBC_2.15"},
+                                                           {"pthread_cond_broadcast", "GLIBC_2.3.2"},
                                                            {"pthread_cond_signal", "GLIBC_2.3.2"},
                                                            {"pthread_cond_timedwait", "GLIBC_2.3.2"},
                                                            {"pthread_cond_wait", "GLIBC_2.3.2"},

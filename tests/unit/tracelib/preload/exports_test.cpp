@@ -173,7 +173,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
     }
     // The order of threads. The OpenMP runtimes own their prefixes.
     allowed.insert({
-        "pthread_barrier_wait", "pthread_cond_signal", "pthread_cond_wait", "pthread_mutex_lock", "pthread_mutex_trylock",
+        "pthread_barrier_wait", "pthread_cond_broadcast",
+        "pthread_cond_signal", "pthread_cond_wait", "pthread_mutex_lock", "pthread_mutex_trylock",
         "pthread_rwlock_rdlock", "pthread_rwlock_tryrdlock", "pthread_rwlock_trywrlock", "pthread_rwlock_wrlock",
         "pthread_spin_lock", "pthread_spin_trylock", "sem_trywait", "sem_wait"});
     for (const std::string& name : definedIn(STOPLINE_PRELOAD)) {

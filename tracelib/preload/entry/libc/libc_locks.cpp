@@ -97,10 +97,42 @@ int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt,
     return error != 0 ? -1 : 0;
 }
 
+/// glibc has no function for this. Since version 2.25 it keeps the clock in this bit.
+clockid_t clockOf(const pthread_cond_t* condition) {
+    return (__atomic_load_n(&condition->__data.__wrefs, __ATOMIC_RELAXED) & 2U) != 0 ? CLOCK_MONOTONIC
+                                                                                     : CLOCK_REALTIME;
+}
+
+/// See ConditionWait. `deadline` is null, or a time of `clock`.
+int waitBriefly(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
+                const timespec* deadline) {
+    constexpr std::int64_t kSecondNs = 1'000'000'000;
+    constexpr std::int64_t kRoundNs = 50'000'000;
+    if (const std::int64_t now = kernelTime(clock);
+        deadline != nullptr &&
+        std::pair(now / kSecondNs, now % kSecondNs) >= std::pair(deadline->tv_sec, deadline->tv_nsec)) {
+        return ETIMEDOUT;
+    }
+    const std::int64_t endNs = kernelTime(clockOf(condition)) + kRoundNs;
+    const timespec end{endNs / kSecondNs, endNs % kSecondNs};
+    const int result = STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, &end);
+    return result == ETIMEDOUT ? EAGAIN : result;
+}
+
+/// True in the replay of a rank with threads.
+bool noteSignalInReplay(const void* condition) {
+    const bool replays = rank.replays() && threadLog.isActive();
+    if (replays) {
+        threadOrder.noteSignal(condition);
+    }
+    return replays;
+}
+
 /// A thread that was started with all signals blocked, as jemalloc's is, takes part in checkpoints from its
 /// first wait on.
 template <typename Condition, typename Wait>
-int awaitCondition(const void* caller, Condition* condition, pthread_mutex_t* mutex, Wait wait) {
+int awaitCondition(const void* caller, Condition* condition, pthread_mutex_t* mutex, Wait wait,
+                   clockid_t clock = CLOCK_REALTIME, const timespec* deadline = nullptr) {
     static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
     constexpr int kNumber = stopline::trace::kCheckpointSignal;
     if (!takesSignal && !thread.inLibrary &&
@@ -114,13 +146,14 @@ int awaitCondition(const void* caller, Condition* condition, pthread_mutex_t* mu
         stopline_used_locks.add(condition, sizeof *condition);
         stopline_used_locks.add(mutex, sizeof *mutex);
     }
-    return isOrdered(caller) ? threadOrder.awaitCondition(mutex, caller, wait) : wait();
-}
-
-/// glibc has no function for this. Since version 2.25 it keeps the clock in this bit.
-clockid_t clockOf(const pthread_cond_t* condition) {
-    return (__atomic_load_n(&condition->__data.__wrefs, __ATOMIC_RELAXED) & 2U) != 0 ? CLOCK_MONOTONIC
-                                                                                     : CLOCK_REALTIME;
+    const auto briefly = [&] {
+        if constexpr (std::is_same_v<Condition, pthread_cond_t>) {
+            return waitBriefly(condition, mutex, clock, deadline);
+        } else {
+            return wait();
+        }
+    };
+    return isOrdered(caller) ? threadOrder.awaitCondition({condition, mutex, caller, wait, briefly}) : wait();
 }
 
 } // namespace
@@ -237,24 +270,31 @@ STOPLINE_EXPORT int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t
 STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                                            const timespec* time) {
     const Deadline deadline(clockOf(condition), time, STOPLINE_CALLER);
-    return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
-        return STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, deadline.get());
-    });
+    return awaitCondition(
+        STOPLINE_CALLER, condition, mutex,
+        [&] { return STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, deadline.get()); },
+        clockOf(condition), deadline.get());
 }
 
 STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                                            const timespec* time) {
     const Deadline deadline(clock, time, STOPLINE_CALLER);
     const auto next = STOPLINE_NEXT(pthread_cond_clockwait);
-    return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
-        return next != nullptr ? next(condition, mutex, clock, deadline.get()) : ENOSYS;
-    });
+    return awaitCondition(
+        STOPLINE_CALLER, condition, mutex,
+        [&] { return next != nullptr ? next(condition, mutex, clock, deadline.get()) : ENOSYS; }, clock,
+        deadline.get());
+}
+
+STOPLINE_EXPORT int pthread_cond_broadcast(pthread_cond_t* condition) noexcept {
+    noteSignalInReplay(condition);
+    return STOPLINE_NEXT(pthread_cond_broadcast)(condition);
 }
 
 /// Of the threads that were waiting at its checkpoint, a replay must wake the one that the live rank woke.
 STOPLINE_EXPORT int pthread_cond_signal(pthread_cond_t* condition) noexcept {
-    return rank.replays() && threadLog.isActive() ? pthread_cond_broadcast(condition)
-                                                  : STOPLINE_NEXT(pthread_cond_signal)(condition);
+    return noteSignalInReplay(condition) ? STOPLINE_NEXT(pthread_cond_broadcast)(condition)
+                                         : STOPLINE_NEXT(pthread_cond_signal)(condition);
 }
 
 /// Before glibc 2.3.2. Its clock is always CLOCK_REALTIME.
@@ -279,8 +319,12 @@ STOPLINE_SECOND_WRAPPER(oldTimedWait, int,
 
 STOPLINE_SECOND_WRAPPER(oldSignal, int, (OldCondition * condition), "pthread_cond_signal",
                         "pthread_cond_broadcast") {
-    return oldSignal.next<decltype(oldSignalEntry)>(rank.replays() && threadLog.isActive() ? 1
-                                                                                           : 0)(condition);
+    return oldSignal.next<decltype(oldSignalEntry)>(noteSignalInReplay(condition) ? 1 : 0)(condition);
+}
+
+STOPLINE_SECOND_WRAPPER(oldBroadcast, int, (OldCondition * condition), "pthread_cond_broadcast") {
+    noteSignalInReplay(condition);
+    return oldBroadcast.next<decltype(oldBroadcastEntry)>()(condition);
 }
 
 /// One thread gets another result than the others.

@@ -131,23 +131,36 @@ int ThreadOrder::acquire(const Acquisition& call) {
     return result;
 }
 
-// A replay does not use the condition variable. It takes the mutex back at the logged turn.
-int ThreadOrder::awaitCondition(pthread_mutex_t* mutex, const void* caller, Call<> wait) {
+// A replay takes the mutex back at the logged turn. Once the threads have taken other locks, that turn may
+// belong to another wait. A signal is then needed too, because some programs have no loop around their wait.
+int ThreadOrder::awaitCondition(const ConditionWait& call) {
     const auto isOnItsOwn = [this] { return isLost() || isPastEnd(); };
+    const std::uint8_t group = groupOf(call.mutex);
+    bool wasWoken = false;
     if (!rank.replays() || isOnItsOwn()) {
-        const auto result = static_cast<int>(wait());
-        if (logTurn(result == ETIMEDOUT ? Kind::TimedOut : Kind::Turn, groupOf(mutex), caller) ||
-            isOnItsOwn()) {
+        const auto result = static_cast<int>(call.wait());
+        if (logTurn(result == ETIMEDOUT ? Kind::TimedOut : Kind::Turn, group, call.caller) || isOnItsOwn()) {
             return result;
         }
+        wasWoken = result == 0;
     }
-    const int unowned = pthread_mutex_unlock(mutex);
-    const std::optional<ThreadStep> step = awaitTurn(caller, groupOf(mutex));
-    const int result = unowned != 0 ? unowned : STOPLINE_NEXT(pthread_mutex_lock)(mutex);
+    const std::atomic<std::uint32_t>& signals = m_signals[groupOf(call.condition)];
+    const auto isSignalled = [&, before = signals.load()] { return wasWoken || signals != before; };
+    const int unowned = pthread_mutex_unlock(call.mutex);
+    const std::optional<ThreadStep> step = awaitTurn(call.caller, group);
+    const bool timedOut = step && step->kind == Kind::TimedOut;
+    const bool hasEnded = timedOut || (step && (m_otherLocks == 0 || poll(isSignalled)));
+    const int result = unowned != 0 ? unowned : STOPLINE_NEXT(pthread_mutex_lock)(call.mutex);
     if (step && step->kind != Kind::Failed) {
         pass(step->group);
     }
-    return step && step->kind == Kind::TimedOut ? ETIMEDOUT : result;
+    // A signal without the mutex can come between the test and the wait.
+    while (result == 0 && !hasEnded && !isSignalled()) {
+        if (const auto late = static_cast<int>(call.waitBriefly()); late != EAGAIN) {
+            return late;
+        }
+    }
+    return timedOut ? ETIMEDOUT : result;
 }
 
 long ThreadOrder::share(const void* caller, Call<> call) {

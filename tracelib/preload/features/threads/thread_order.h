@@ -18,12 +18,20 @@ struct Acquisition {
     Call<> release;
 };
 
+/// One wait for a condition variable. The functions return 0 or an errno.
+struct ConditionWait {
+    const void* condition;
+    pthread_mutex_t* mutex;
+    const void* caller;
+    Call<> wait;        ///< the program's own call
+    Call<> waitBriefly; ///< the same, but it may return EAGAIN before the deadline
+};
+
 class ThreadOrder {
   public:
     // These need ThreadLog::servesProgram().
     int acquire(const Acquisition& call);
-    /// `wait` is the program's wait for a condition variable.
-    int awaitCondition(pthread_mutex_t* mutex, const void* caller, Call<> wait);
+    int awaitCondition(const ConditionWait& call);
     /// For a call of the OpenMP runtime that hands out work. Such calls are made one at a time, so it must
     /// not wait for another thread.
     long share(const void* caller, Call<> call);
@@ -49,6 +57,9 @@ class ThreadOrder {
     std::optional<ThreadStep> peek(StepCursor& cursor, bool waits);
     /// The log has nothing more for this thread, and all threads have had their logged turns.
     [[nodiscard]] bool isPastEnd() const;
+
+    /// In a replay: any thread is about to wake those that wait for this condition variable.
+    void noteSignal(const void* condition) { ++m_signals[groupOf(condition)]; }
 
     /// In a replay: repeats an attempt that the live thread has won. False if the order is lost first.
     bool poll(Call<> succeeds);
@@ -122,6 +133,7 @@ class ThreadOrder {
     [[nodiscard]] std::uint32_t turns() const;
 
     Group m_groups[kTaskNews + 1] = {};
+    std::atomic<std::uint32_t> m_signals[256] = {}; ///< by the group of the condition variable
     PatientLock m_sharing;
     std::atomic<bool> m_taskLock{false};
     StallWatch m_stalls;
