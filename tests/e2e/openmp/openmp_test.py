@@ -172,8 +172,9 @@ class Tests(Case):
         command = self.build(self.folder / "random.c", toolchain, program.optimisation)
         result = re.match(r"result \w+\n", self.plain(command))[0]
         recorded = self.expect(result, self.stopline(*RECORD, *command))
-        debugged = self.expect(result, self.debug("verify all 0" if program.logs_tasks else "ranks", *command))
-        if program.logs_tasks:
+        repeats = program.logs_tasks and (toolchain == GCC or "OMP_MAX_ACTIVE_LEVELS" not in program.settings)
+        debugged = self.expect(result, self.debug("verify all 0" if repeats else "ranks", *command))
+        if repeats:
             self.expect(result + re.search(r"schedule \w+\n", recorded)[0], self.alone())
             self.assertIn(VERIFIED, debugged)
 

@@ -170,7 +170,7 @@ class Program:
         return ["omp barrier", "omp master", f"chains[{next(self.chains)}] += exchange(result);", "omp barrier"]
 
     def region(self):
-        threads = self.pick("", "", f"num_threads({self.random.randint(1, 8)})")
+        threads = self.pick("", "", f"OTHER_TEAM({self.random.randint(1, 8)})")
         if self.random.random() < 0.15:
             return self.call("x", f"omp parallel for {threads} {self.schedule()}",
                              f"for (int i = 0; i < 12; ++i) {self.own_work('x + i', 1)}")

@@ -120,7 +120,7 @@ class Tests(Case):
 
     def expect_task_clauses(self, compiler, *options, scheduler=()):
         program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
-        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 103 3628800\ninherited 8, nested 10\n"
+        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 103 3628800\ninherited 8, nested 9\n"
                     "seen 350, objects 0\n")
         self.assertIn(expected, self.stopline("record", "--data=all", *scheduler, "-o", "run.stopline",
                                               *job(program, ranks=1)))

@@ -6,11 +6,14 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* libomp 14 fails an assertion in an undeferred untied task, also in a plain run. */
+/* Also in a plain run, libomp 14 fails an assertion in an undeferred untied task, and can crash when a team with
+   tasks changes its size. */
 #ifdef __clang__
 #define UNTIED_IF(condition)
+#define OTHER_TEAM(size)
 #else
 #define UNTIED_IF(condition) if (condition)
+#define OTHER_TEAM(size) num_threads(size)
 #endif
 
 typedef unsigned long word;

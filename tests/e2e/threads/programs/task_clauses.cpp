@@ -126,7 +126,7 @@ static void environments() {
         {
             inherited += omp_get_max_threads() == 2 && omp_in_final() == (i % 2 == 0) ? large[99999] : 0;
             omp_set_num_threads(9);
-#pragma omp parallel num_threads(2) if (i < 2)
+#pragma omp parallel num_threads(2) if (i == 1)
 #pragma omp task
             ++nested;
         }
