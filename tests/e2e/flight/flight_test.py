@@ -105,6 +105,13 @@ class Tests(Case):
         self.assertRegex(output,
                          rf"\[1\] \S+  {SPOILED}  received by MPI_Recv\n\d+\. \[0\] -  {SPOILED}  unknown: rank 0 ")
 
+    def test_rounding_mode(self) -> None:
+        subprocess.run([f"mpicc.{MPI}", "-g", Path(__file__).with_name("programs") / "rounding.c", "-lm", "-o",
+                        self.folder / "rounding"], check=True, timeout=120)
+        self.record(*job(self.folder / "rounding", ranks=1), code=3)
+        self.assertGreater(self.saved()[0].start, 2)
+        self.script("expect print is_upward = 1; expect print rounded = 1", *OPEN)
+
     def test_mpi_error(self) -> None:
         self.assertIn("Rank 2 got a fatal MPI error.", self.record(*job(LATE, STEPS, "error", ranks=3)))
         self.expect_failure("ERROR")
