@@ -42,6 +42,9 @@ struct ChainSearch::Draft {
         }
     }
     Outcome finish() {
+        // The note on threads stays only if a mismatch has been added to it.
+        chain.notes.removeIf(
+            [](const QString& one) { return one.endsWith(QLatin1String(seek::kSeveralThreads)); });
         chain.kind = scalar.kind;
         return {chain, last};
     }

@@ -75,7 +75,7 @@ void NanScan::add(RankId rank, const seek::Answer& answer) {
         m_unfinished.erase(rank);
     }
     std::vector<std::string> doubts = answer.doubts;
-    std::erase(doubts, seek::kSeveralThreads); // the chain tells that
+    std::erase(doubts, seek::kSeveralThreads);
     if (!answer.error.empty()) {
         doubts.push_back(answer.error);
     }

@@ -76,6 +76,9 @@ Status OutputMoments::goTo(qint64 number) {
 Task<Destinations> OutputMoments::findStatement(RankId rank, seek::Query query) {
     const seek::Answer answer = co_await m_search.require(rank, query);
     for (const std::string& doubt : answer.doubts) {
+        if (doubt == seek::kSeveralThreads) {
+            continue;
+        }
         m_notices.say(Severity::Warning,
                       tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
     }

@@ -152,11 +152,18 @@ Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
             doubts[doubt] << rank;
         }
     }
+    // Threads alone are no evidence of a difference, and the rank is verified where it arrives.
+    const QVector<RankId> threaded = doubts[seek::kSeveralThreads];
+    doubts.erase(seek::kSeveralThreads);
     for (auto& [doubt, affected] : doubts) {
         std::ranges::sort(affected);
+        const bool mayRace = threaded.contains(affected.first()) && doubt.find(" --") == std::string::npos;
         m_notices.say(Severity::Warning,
                       QObject::tr("The place of %1 may not be exact: %2.")
-                          .arg(rankListText(affected), rankSentence(affected.first(), doubt)));
+                          .arg(rankListText(affected), rankSentence(affected.first(), doubt)),
+                      mayRace
+                          ? QObject::tr("If `verify` finds a difference, run the job with --serial-threads.")
+                          : QString());
     }
     if (found.empty()) {
         return failure(problems.isEmpty() ? QObject::tr("no rank is stopped") : problems.first());

@@ -162,7 +162,7 @@ class Tests(ReverseCase):
             origin cells[10]; {stands('PARALLEL', i=10)}; reverse-step; {stands('PARALLEL', i=0)}; present
             reverse-next; {stands('FLUSH')}""", "loops_c threads 100", exact=False)
         self.assertIn(f"{at('PARALLEL')}  -90  assigned to cells[90]", output)
-        self.assertIn("may not be exact: rank 0 has several threads", output)
+        self.assertNotIn("has several threads", output)
 
     def test_refusals(self) -> None:
         output = self.debug(f"""-reverse-step; start; -reverse-step; -reverse-finish; -reverse-continue
