@@ -680,6 +680,7 @@ void CallLogger::logWindows(const LoggedCall& call, bool succeeded) {
                                  [&](const Effect& effect) { logPayload(call, effect, kWhole); });
         });
     }
+    m_replayable = m_replayable && !m_windows.endsDirectSharing(call); // a checkpoint follows
     if (const DataLimit limit = m_windows.after(call, succeeded); limit != DataLimit::None) {
         end(limit);
     }

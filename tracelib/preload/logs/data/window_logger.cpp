@@ -72,6 +72,12 @@ HandleKey WindowLogger::completedWindow(const LoggedCall& call) {
     return window != nullptr ? window->handle : 0;
 }
 
+bool WindowLogger::endsDirectSharing(const LoggedCall& call) {
+    const Window* window = call.spec->window == WindowAction::Free ? windowOf(call) : nullptr;
+    return window != nullptr && window->pattern.flavor == WindowFlavor::Shared && window->members > 1 &&
+           !window->hadEpoch;
+}
+
 void WindowLogger::before(const LoggedCall& call) {
     const CallSpec& spec = *call.spec;
     if (spec.events == Events::None) {
@@ -295,6 +301,7 @@ void WindowLogger::close() {
 }
 
 void WindowLogger::act(const LoggedCall& call, Window& window) {
+    window.hadEpoch = window.hadEpoch || call.spec->window >= WindowAction::Access;
     switch (call.spec->window) {
     case WindowAction::Access:
         if (call.get(Role::Target) < window.members &&

@@ -22,6 +22,9 @@ class WindowLogger {
     void before(const LoggedCall& call);
     /// The window whose fetches the call has completed, or 0.
     [[nodiscard]] HandleKey completedWindow(const LoggedCall& call);
+    /// The call frees a shared window that had no epoch. Its members may have waited for each other's stores,
+    /// which a replay cannot repeat.
+    [[nodiscard]] bool endsDirectSharing(const LoggedCall& call);
     /// Returns why the log must end, if it must.
     trace::DataLimit after(const LoggedCall& call, bool succeeded);
     /// A checkpoint has seen changes that are not logged yet.
@@ -34,6 +37,7 @@ class WindowLogger {
         HandleKey handle = 0;
         trace::WindowRegion pattern; ///< the fields that its regions have in common
         int members = 0;
+        bool hadEpoch = false;
         Word freedThrough = 0; ///< the argument of the MPI_Win_free in progress, which resets the handle
         WriteBoard board;      ///< without memory: its regions are scanned
     };
