@@ -50,6 +50,10 @@ int replayOneRank(const CommandLine& line) {
     const auto lease = privateFiles(line.openFile, file, rank->launch().workingDirectory);
     replay::AloneRun run(rank, replay::replayLayerSettings(lease.get()));
     QObject::connect(&run, &replay::AloneRun::said, &say);
+    QObject::connect(&run, &replay::AloneRun::waits, &say);
+    if (line.alone.wrapper.isEmpty()) { // a tool can be slow, or stop the rank
+        run.watchForHang(std::chrono::nanoseconds(file.took));
+    }
     QObject::connect(&run, &replay::AloneRun::finished, &QCoreApplication::exit);
     error = run.start(QByteArray::fromStdString(file.input));
     if (!error.isEmpty()) {

@@ -156,6 +156,8 @@ class StoredRankVerifier {
         const auto lease = privateFiles(m_path, m_file, stored->launch().workingDirectory);
         replay::AloneRun run(stored, replay::replayLayerSettings(lease.get()));
         run.setHidden({{QString::fromLatin1(verify::kDigestVariable), replay::descriptorPath(exchange)}});
+        run.watchForHang(std::chrono::nanoseconds(m_file.took));
+        QObject::connect(&run, &replay::AloneRun::waits, &say);
         QEventLoop loop;
         QStringList said;
         QObject::connect(&run, &replay::AloneRun::said, &loop,

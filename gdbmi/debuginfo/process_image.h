@@ -86,7 +86,7 @@ class ProcessImage {
     const ThreadState* m_unwound = nullptr;
 };
 
-/// The return addresses of the main thread of a process on this host, innermost first. The thread stops for a
+/// The return addresses of a thread on this host, innermost first. The thread stops for a
 /// moment. Empty if the system forbids that, or a debugger is attached.
 [[nodiscard]] std::vector<CodeAddress> sampleStack(int pid);
 

@@ -3,6 +3,8 @@
 #include "replay/job/launch/launch_plan.h"
 #include "replay/recording/loaded_recording.h"
 
+#include <QTimer>
+
 #include <sys/wait.h>
 
 namespace stopline::replay {
@@ -70,6 +72,35 @@ void AloneRun::onAgent(agent::AgentLink* link) {
     config.files = m_files;
     m_rank->configureRank(m_rank->rank(), config);
     link->configure(config);
+    if (m_hang) {
+        auto* timer = new QTimer(link);
+        timer->callOnTimeout(this, [this, link] { lookForHang(link); });
+        timer->start(HangWatch::kLookInterval);
+    }
+}
+
+void AloneRun::lookForHang(agent::AgentLink* link) {
+    const agent::RankStatus& status = link->status();
+    if (!status.alive || m_exitCode) {
+        return;
+    }
+    const auto report =
+        status.replay.inCall ? std::nullopt : m_hang->look(int(status.pid), status.replay.calls);
+    link->poll();
+    if (!report) {
+        return;
+    }
+    const QString text = tr("Rank %1 %2").arg(QString::number(m_rank->rank().value()), report->text);
+    if (!report->isFinal) {
+        emit waits(text);
+        return;
+    }
+    if (const agent::ReplayStatus& replay = link->rewindState().alone; !replay.difference.isEmpty()) {
+        emit said(StoredRank::differenceText(m_rank->rank(), replay));
+    }
+    emit said(text);
+    m_exitCode = 1;
+    kill();
 }
 
 void AloneRun::onEnded(agent::AgentLink* link) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/job/job.h"
+#include "replay/job/stored/hang_watch.h"
 #include "replay/job/stored/stored_rank.h"
 
 namespace stopline::replay {
@@ -14,6 +15,8 @@ class AloneRun : public QObject {
 
     /// For a replay that only Stopline looks at: it adds to the environment, and discards the output.
     void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
+    /// Tells of a long silence with waits(), and ends a replay that hangs. `recorded` is the job's duration.
+    void watchForHang(std::chrono::nanoseconds recorded) { m_hang.emplace(recorded); }
     /// Ends the rank. finished() follows.
     void kill();
     void killAndWait();
@@ -24,11 +27,13 @@ class AloneRun : public QObject {
 
   signals:
     void said(const QString& text);
+    void waits(const QString& text);
     /// The rank's exit code, 128 + its signal, or 1 if the replay has failed.
     void finished(int exitCode);
 
   private:
     void onAgent(agent::AgentLink* link);
+    void lookForHang(agent::AgentLink* link);
     void onEnded(agent::AgentLink* link);
 
     std::shared_ptr<const StoredRank> m_rank;
@@ -36,6 +41,7 @@ class AloneRun : public QObject {
     std::optional<QVector<std::pair<QString, QString>>> m_hidden;
     Installation m_installation = Installation::find();
     std::optional<int> m_exitCode;
+    std::optional<HangWatch> m_hang;
     quint64 m_replayedCalls = 0;
     agent::AgentServer m_server;
     QProcess m_agent;

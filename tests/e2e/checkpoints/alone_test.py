@@ -2,9 +2,10 @@
 import re
 import shutil
 import signal
+import subprocess
 import unittest
 
-from checkpoint_case import MPI, PYTHON_RING, RING, Case, before_send, job, line
+from checkpoint_case import MPI, NO_RERUN, PYTHON_RING, RING, SOURCES, Case, before_send, job, line
 
 SENDS = RING.with_name("alone_sends")
 
@@ -24,6 +25,23 @@ class Tests(Case):
             (self.folder / "steps.txt").write_text("kept")
             self.assertEqual([self.replay(rank) for rank in range(3)], recorded)
             self.assertEqual((self.folder / "steps.txt").read_text(), "kept")
+
+    def hanging_job(self) -> tuple[object, ...]:
+        subprocess.run([f"mpicc.{MPI}", "-g", SOURCES / "hanging_replay.c", "-o", self.folder / "hanging"], check=True,
+                       timeout=120)
+        return job(self.folder / "hanging")
+
+    def test_hang_is_named(self) -> None:
+        self.stopline("record", "--data=all", *self.hanging_job())
+        self.assertIn(f"Rank 0 hangs in the replay: it has slept in hand_over ({line('POLL', 'hanging_replay.c')})",
+                      self.replay(0, code=1))
+        self.environment["HANG"] = "1"
+        self.assertIn(f"all its threads wait in wait_in_replay ({line('WAIT', 'hanging_replay.c')})",
+                      self.stopline("verify", "run.stopline", "--rank", 0, code=1))
+
+    def test_polled_window_costs_only_its_interval(self) -> None:
+        self.script("run; wait exited; focus 0; rollback; rollback; expect print sum = 6", *NO_RERUN,
+                    "--checkpoint-interval", "100s", *self.hanging_job())
 
     def test_python(self) -> None:
         self.assertEqual(self.record(self.python(), PYTHON_RING)[2], self.replay(2))
