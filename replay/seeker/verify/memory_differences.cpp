@@ -105,6 +105,28 @@ void MemoryDifferences::excuseUnset(ProcessView& filled, const std::vector<Root>
     });
 }
 
+void MemoryDifferences::excuseEqual(ProcessView& later) {
+    constexpr std::uint64_t kPiece = 256 << 10;
+    constexpr std::uint64_t kHalf = 4; // the halves of a word can belong to different threads
+    for (auto& [key, entry] : m_entries) {
+        const Object& object = m_objects[entry.object];
+        for (std::uint64_t start = 0; start < 8 * entry.masks.size(); start += kPiece) {
+            m_tick();
+            const std::uint64_t size = std::min(kPiece, 8 * entry.masks.size() - start);
+            const std::string live = m_live.space.read(object.live + start, size);
+            const std::string replayed = later.space.read(object.replayed + start, size);
+            for (std::uint64_t at = 0; at + kHalf <= std::min(live.size(), replayed.size()); at += kHalf) {
+                std::uint8_t& mask = entry.masks[(start + at) / 8];
+                if (mask != 0 && live.compare(at, kHalf, replayed, at, kHalf) == 0) {
+                    mask &= std::uint8_t(~(0xfU << at % 8));
+                    entry.words -= mask == 0 ? 1 : 0;
+                }
+            }
+        }
+    }
+    std::erase_if(m_entries, [](const auto& one) { return one.second.words == 0; });
+}
+
 bool MemoryDifferences::areCounters() const {
     constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
     for (const auto& [key, entry] : m_entries) {

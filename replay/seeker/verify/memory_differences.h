@@ -22,6 +22,8 @@ class MemoryDifferences {
     [[nodiscard]] std::uint8_t rarestByte() const;
     /// Forgets the bytes that are unset in another replay, which has filled such memory with `fill`.
     void excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill);
+    /// Forgets the bytes that have their live values at a later moment of the replay.
+    void excuseEqual(ProcessView& later);
 
     /// All differing words hold small whole numbers on both sides.
     [[nodiscard]] bool areCounters() const;

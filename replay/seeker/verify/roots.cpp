@@ -222,6 +222,16 @@ std::vector<Root> findRoots(ProcessView& process, debuginfo::ProcessImage& image
     return roots;
 }
 
+Address addressAfterRegion(ProcessView& process, const RegisterSet& thread, debuginfo::ProcessImage& image) {
+    const std::vector<FrameState> frames = framesOfThread(process, thread, image);
+    const auto runtime = std::find_if(frames.rbegin(), frames.rend(), [&](const FrameState& one) {
+        return process.files.isOpenMp(one.code);
+    });
+    const auto caller = std::find_if(runtime.base(), frames.end(),
+                                     [&](const FrameState& one) { return process.files.isOwn(one.code); });
+    return runtime != frames.rend() && caller != frames.end() ? caller->pc : 0;
+}
+
 bool isInParallelRegion(ProcessView& process, const RegisterSet& thread, debuginfo::ProcessImage& image) {
     return std::ranges::any_of(framesOfThread(process, thread, image),
                                [&](const FrameState& frame) { return process.files.isOpenMp(frame.code); });

@@ -40,5 +40,8 @@ struct Root {
 /// The thread runs inside a parallel region of OpenMP.
 [[nodiscard]] bool isInParallelRegion(ProcessView& process, const RegisterSet& thread,
                                       debuginfo::ProcessImage& image);
+/// Where the program goes on after the outermost parallel region that the thread has started, or 0.
+[[nodiscard]] Address addressAfterRegion(ProcessView& process, const RegisterSet& thread,
+                                         debuginfo::ProcessImage& image);
 
 } // namespace stopline::verify

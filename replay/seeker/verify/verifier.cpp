@@ -203,6 +203,7 @@ Verdict Verifier::run() {
     const seek::Root& start = *std::prev(next);
     const bool startsEarlier =
         trace::isLastResort(start.info) && next - all.begin() > 1 && !trace::isLastResort(next[-2].info);
+    const seek::Root& from = startsEarlier ? next[-2] : start;
     for (auto truth = next;; ++truth) {
         const bool isLive = truth == all.end();
         const bool isExit = !isLive && truth->slot == &m_inquiry.control.ends[trace::kAtExit];
@@ -216,9 +217,11 @@ Verdict Verifier::run() {
                    isLive ? 0 : truth->info.event,
                    isLive};
         try {
-            if (judge(startsEarlier ? next[-2] : start, isLive ? nullptr : &*truth, verdict) || isLive ||
-                isExit || truth - next + 1 == kMostTruths) {
+            if (judge(from, isLive ? nullptr : &*truth, verdict)) {
                 return verdict;
+            }
+            if (isLive || isExit || truth - next + 1 == kMostTruths) {
+                return isLive ? judgeAroundRegion(from, verdict) : verdict;
             }
         } catch (const Divergence& error) {
             verdict.state = State::Differs;
@@ -229,9 +232,42 @@ Verdict Verifier::run() {
                                  ? "was paused inside the OpenMP runtime, whose waits differ in each replay; "
                                    "run on to a breakpoint or an MPI call first"
                                  : error.what();
-            return verdict;
+            return isLive && m_request.noPresent.empty() ? judgeAroundRegion(from, verdict) : verdict;
         }
     }
+}
+
+Verdict Verifier::judgeAroundRegion(const seek::Root& start, const Verdict& failed) {
+    using Clock = std::chrono::steady_clock;
+    // The rank may have been paused because its region never ends.
+    const std::function<void()> tick = m_inquiry.tick;
+    m_inquiry.tick = [&tick,
+                      deadline = Clock::now() + std::chrono::seconds(10) + 2 * (Clock::now() - m_began)] {
+        tick();
+        if (Clock::now() > deadline) {
+            throw SearchError("does not end its parallel region");
+        }
+    };
+    std::shared_ptr<void> limit(nullptr, [&](void*) { m_inquiry.tick = tick; });
+    Verdict verdict = failed;
+    try {
+        m_inquiry.doubts.clear();
+        m_region = PausedRegion::find(m_search, *viewOfLive(), m_present);
+        limit.reset();
+        if (m_region) {
+            judge(start, nullptr, verdict);
+        }
+    } catch (const SearchError& error) {
+        STOPLINE_LOG("around its parallel region, the rank ", error.what());
+        return failed;
+    }
+    return verdict;
+}
+
+std::unique_ptr<ProcessView> Verifier::viewOfLive() const {
+    const int live = m_inquiry.context.live;
+    return std::make_unique<ProcessView>(
+        live, std::vector<RegisterSet>{withProgramCounter(live, m_request.registers)});
 }
 
 std::unique_ptr<seek::Probe> Verifier::fork(const seek::Root& checkpoint) {
@@ -291,7 +327,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         return true;
     }
     trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
-    const Mark end = truth == nullptr ? findPresent() : momentOf(*truth);
+    const Mark end = m_region ? m_region->start : truth == nullptr ? findPresent() : momentOf(*truth);
     m_presentCalls = truth == nullptr && changesThread(end) ? m_present.calls : 0;
     RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
@@ -304,19 +340,14 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
 
     // A fork of the checkpoint has its threads, which come to the same rest as those of the replay.
     const RestingProbe live =
-        truth != nullptr
-            ? bringToRest(fork(*truth), m_inquiry)
-            : RestingProbe{nullptr,
-                           std::make_unique<ProcessView>(m_inquiry.context.live,
-                                                         std::vector<RegisterSet>{withProgramCounter(
-                                                             m_inquiry.context.live, m_request.registers)})};
+        truth != nullptr ? bringToRest(fork(*truth), m_inquiry) : RestingProbe{nullptr, viewOfLive()};
     ProcessView& view = *live.view;
     if (view.space.mappings().empty() || view.threads.front().size() <= processor::kGeneralCount) {
         throw std::runtime_error("the live process cannot be read");
     }
     debuginfo::ProcessImage image;
     image.map(view.pid);
-    const bool rests = replayed.rests && live.rests &&
+    const bool rests = !m_region && replayed.rests && live.rests &&
                        (truth == nullptr || !trace::isLastResort(truth->info)) &&
                        (truth != nullptr || !replayed.probe->tracee().hasThreads() ||
                         (otherThreadsRest(view, m_inquiry.control) &&
@@ -330,6 +361,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     unstable.addOpenCalls(*replayed.view, sides.roots);
     MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
     replayed = {};
+    if (m_region && !differences.entries().empty()) {
+        differences.excuseEqual(*replay(start, m_region->end, {}).view);
+    }
     STOPLINE_LOG("segments ", verdict.firstSegment, " to ", verdict.lastSegment, ": ",
                  differences.comparedBytes(), " bytes in ", differences.objects().size(),
                  " objects, of which ", differences.entries().size(), " differ");
@@ -372,6 +406,10 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     if (!verdict.variables.empty() && !rests) {
         verdict.reason = "has other threads that were still computing at the end of the interval";
+        if (m_region) {
+            verdict.reason += ", and a replay has another value of " + verdict.variables.front().name +
+                              " both before and after their parallel region";
+        }
         verdict.variables.clear();
         verdict.moreVariables = false;
         return false;

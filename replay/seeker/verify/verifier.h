@@ -3,7 +3,9 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/verify_protocol.h"
-#include "replay/seeker/search/history_search.h"
+#include "replay/seeker/verify/paused_region.h"
+
+#include <chrono>
 
 namespace stopline::verify {
 
@@ -23,6 +25,9 @@ class Verifier {
     /// Compares the interval with the checkpoint, or with the live rank if that is null. False if the threads
     /// of the rank have kept it from a result.
     bool judge(const seek::Root& start, const seek::Root* truth, Verdict& verdict);
+    /// For a live rank that judge() could not compare at its very place.
+    [[nodiscard]] Verdict judgeAroundRegion(const seek::Root& start, const Verdict& failed);
+    [[nodiscard]] std::unique_ptr<ProcessView> viewOfLive() const;
     [[nodiscard]] std::unique_ptr<seek::Probe> fork(const seek::Root& checkpoint);
     /// Throws a SearchError if the replay does not get there.
     [[nodiscard]] RestingProbe replay(const seek::Root& start, const seek::Mark& end,
@@ -33,6 +38,8 @@ class Verifier {
     const seek::Mark& m_present;
     const std::vector<std::string>& m_libraries;
     Request m_request;
+    std::chrono::steady_clock::time_point m_began = std::chrono::steady_clock::now();
+    std::optional<PausedRegion> m_region; ///< stands for the place of the live rank
     std::uint64_t m_presentCalls = 0; ///< of a live rank that stands in a worker, if that ends the interval
     std::vector<seek::Address> m_pythonModules; ///< as at the start of the interval
 };

@@ -18,6 +18,7 @@ verify_program(openmpi/chance_stripped ${STOPLINE_MPICC} chance.c -O2 -s -no-pie
 verify_program(openmpi/reserved ${STOPLINE_MPICC} reserved.c)
 verify_program(openmpi/growing ${STOPLINE_MPICC} growing.c)
 verify_program(openmpi/waiting ${STOPLINE_MPICC} waiting.c -fopenmp)
+verify_program(openmpi/paused ${STOPLINE_MPICC} paused.c -fopenmp -O2)
 verify_program(openmpi/freed ${STOPLINE_MPICC} freed.c -fopenmp)
 verify_program(openmpi/noisy ${STOPLINE_MPICXX} noisy.cpp -fopenmp -DOMPI_SKIP_MPICXX)
 verify_program(openmpi/noisy_stripped ${STOPLINE_MPICXX} noisy.cpp -fopenmp -DOMPI_SKIP_MPICXX -O2 -s)

@@ -120,6 +120,13 @@ class Tests(Case):
                              *NEVER, *job(PROGRAMS / "waiting", ranks=1))
         self.assertIn("[0] is verified between events 0 and 4", output)
 
+    def test_pause_in_a_parallel_region(self) -> None:
+        self.environment["OMP_WAIT_POLICY"] = "passive"
+        verbs = "run; wait events 0 12; pause; verify all"
+        self.assertRegex(self.script(verbs, *NEVER, *job(PROGRAMS / "paused", ranks=1)),
+                         r"\[0\] is verified between events 0 and \d\d")
+        self.assertIn("u[0]", self.script(verbs, *NEVER, *job(PROGRAMS / "paused", "chance", ranks=1), code=1))
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"

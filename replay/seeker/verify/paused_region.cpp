@@ -1,0 +1,44 @@
+#include "replay/seeker/verify/paused_region.h"
+
+#include "replay/seeker/verify/roots.h"
+
+namespace stopline::verify {
+
+std::optional<PausedRegion> PausedRegion::find(const seek::HistorySearch& search, ProcessView& live,
+                                               const seek::Mark& present) {
+    constexpr std::size_t kRegions = 2; // among the counters of a stop
+    if (present.pending().empty() || present.stops.back().thread.pointer != 0 ||
+        present.stops.back().state.counters.size() <= kRegions) {
+        return std::nullopt;
+    }
+    debuginfo::ProcessImage image;
+    image.map(live.pid);
+    const Address resume = addressAfterRegion(live, live.threads.front(), image);
+    if (resume == 0) {
+        return std::nullopt;
+    }
+    const Address counter = present.stops.back().state.counters[kRegions].address;
+    const auto regionsOf = [counter](const seek::ProcessMemory& memory) {
+        return memory.word(counter, sizeof(std::uint32_t));
+    };
+    const std::uint64_t wanted = regionsOf(live.space.memory());
+    const seek::Mark segment{present.calls};
+    const auto probe = search.replays().reach(segment);
+    if (regionsOf(probe->memory()) == wanted) {
+        return std::nullopt;
+    }
+    seek::Walk walk(*probe, seek::Position::on(segment), seek::Mark::endOf(present.calls),
+                    {{resume}, {{seek::Trigger::Kind::Write, counter, sizeof(std::uint32_t)}}});
+    std::optional<seek::Mark> start;
+    while (const std::optional<seek::Hit> hit = walk.next()) {
+        if (start && hit->trigger.kind == seek::Trigger::Kind::Code) {
+            return PausedRegion{*start, hit->position.at};
+        }
+        if (!start && regionsOf(probe->memory()) == wanted) {
+            start = hit->position.at;
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace stopline::verify
