@@ -90,6 +90,9 @@ class Tests(Case):
     def test_yield_to_untied(self):
         self.expect_in_every_mode("received 10\n", self.build("yield_to_untied.c", CLANG))
 
+    def test_yield_in_a_final_task(self):
+        self.expect_in_every_mode("order 21\n", self.build("final_yield.c", CLANG))
+
     def test_throttling_off(self):
         self.environment["KMP_ENABLE_TASK_THROTTLING"] = "0"
         self.expect_in_every_mode("last 399\n", self.build("throttling_off.c", CLANG))

@@ -146,7 +146,7 @@ int runTask(int threadId, llvm::Thunk* thunk) {
                             ? *fromWord<const Word*>(toWord(thunk) + label.boundOffset) - label.firstIteration
                             : 0;
     const TaskBegin begin = logBegin(TaskLog::nameInLoop(label.name, offset));
-    const TaskScope inside(TaskContext{nullptr, llvm::includesChildren(label.flags) ? 0 : label.level, {}});
+    const TaskScope inside(TaskContext{nullptr, label.level, {}, llvm::includesChildren(label.flags)});
     const ThreadTasks outer = std::exchange(threadTasks, {}); // it may wait for the dependences of a new task
     TaskLog::call(begin, {thunk, label.bytes, toWord(label.routine), {threadId, toWord(thunk)}});
     threadTasks = outer;

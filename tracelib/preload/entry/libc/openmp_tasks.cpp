@@ -164,8 +164,9 @@ void TaskSettings::apply() const {
 
 // The children of a final task run at once, so the TaskLog has no steps of them.
 TaskContext contextInTask(bool includesChildren) {
-    return includesChildren && taskContext.member->team().mode() == TaskTeam::Mode::Follows ? TaskContext{}
-                                                                                            : taskContext;
+    TaskContext context = taskContext;
+    context.isFinal = includesChildren && context.member->team().mode() == TaskTeam::Mode::Follows;
+    return context;
 }
 
 int awaitChildTasks() {

@@ -126,7 +126,7 @@ inline constexpr unsigned kTied = 1;
 inline constexpr unsigned kFinal = 2;
 inline constexpr unsigned kHasDestructors = 8;
 
-/// True if nothing that such a task does concerns the scheduler.
+/// True if the children of such a task run at once.
 inline bool includesChildren(unsigned flags) {
     return (flags & kFinal) != 0 && (flags & kTied) != 0;
 }

@@ -303,6 +303,7 @@ Word replacementOf(unsigned number, Handler handler) {
 constexpr unsigned kFork = 11;
 constexpr unsigned kLastBarrier = 23;
 constexpr unsigned kFirstOfTasks = 29;
+constexpr unsigned kYield = 40;
 constexpr unsigned kFirstCreation = 100;
 
 /// A nested region may have begun without us.
@@ -316,6 +317,9 @@ Handler handlerOf(unsigned number, const void* caller) {
     }
     if (number <= kFork) {
         return ordersTasks(caller) ? Handler::TaskTeam : Handler::Runtime;
+    }
+    if (taskContext.isFinal && number != kYield) {
+        return Handler::Runtime;
     }
     return !isInTaskRegion() || (number >= kFirstOfTasks && !hasOnlyPlainTasks(caller)) ? Handler::Runtime
            : taskContext.member != nullptr                                              ? Handler::TaskTeam

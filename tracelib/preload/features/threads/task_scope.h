@@ -11,9 +11,10 @@ namespace stopline::preload {
 class TaskMember;
 
 struct TaskContext {
-    TaskMember* member; ///< null: the runtime has the tasks, and they are logged
-    int level;          ///< of the region; 0: the calls go straight to the runtime
-    TaskPoint point;    ///< of the tasks that the runtime begins now
+    TaskMember* member;   ///< null: the runtime has the tasks, and they are logged
+    int level;            ///< of the region; 0: the calls go straight to the runtime
+    TaskPoint point;      ///< of the tasks that the runtime begins now
+    bool isFinal = false; ///< the task's children run at once, so only a yield can begin a logged task
 };
 inline constinit thread_local TaskContext taskContext __attribute__((tls_model("initial-exec"))){};
 
