@@ -90,6 +90,7 @@ class OperandNames {
         bool isBackwards;
         int depth;
         std::uint64_t distance;
+        std::ptrdiff_t members; ///< the statement may name only the variable, with other members
 
         auto operator<=>(const Rank&) const = default;
     };
@@ -188,7 +189,8 @@ class OperandNames {
                         one.depth,
                         isDirect      ? 0
                         : isBackwards ? -offset
-                                      : offset};
+                                      : offset,
+                        std::ranges::count_if(name, [](char c) { return c == '.' || c == '>' || c == '%'; })};
         cell.candidates.emplace(rank, std::move(one));
     }
 
