@@ -35,7 +35,7 @@ class Program:
         if not self.logs_tasks:
             self.settings.update([self.pick(*UNLOGGED_SETTINGS)])
         regions = "\n".join(self.region() for _ in range(self.random.randint(2, 3)))
-        self.source = "\n".join(['#include "random_support.h"', *self.functions,
+        self.source = "\n".join(['#include "random_support.inc"', *self.functions,
                                  f"static void regions(word x) {{\n{regions}\n}}\n"])
 
     def pick(self, *choices):

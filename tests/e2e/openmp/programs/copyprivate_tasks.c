@@ -1,5 +1,5 @@
 // libgomp runs tasks in the barrier of GOMP_single_copy_start and _end.
-#include "all_threads.h"
+#include "all_threads.inc"
 
 #include <mpi.h>
 #include <omp.h>

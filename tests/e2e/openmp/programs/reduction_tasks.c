@@ -1,5 +1,5 @@
 // With this setting, the threads of a small team wait inside libomp's reduction too.
-#include "all_threads.h"
+#include "all_threads.inc"
 
 #include <mpi.h>
 #include <omp.h>

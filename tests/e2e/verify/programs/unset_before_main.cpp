@@ -19,7 +19,7 @@ static std::vector<Node> build() {
     return std::vector<Node>(1, node);
 }
 
-std::vector<Node> table = (format(), build());
+std::vector<Node> table = (format(), build()); // NOLINT(bugprone-throwing-static-initialization)
 
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
