@@ -14,6 +14,7 @@ PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpic
             **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"]
                for minor in (9, 10, 12, 13, 14)},
             "python315": ["python=3.15"], "apptainer": ["apptainer"], "rattler": ["rattler-build"],
+            "python_cython": ["python=3.10", "mpi4py", "h5py", "pandas", "openmpi=5.*=h*"],
             "python_mpich": ["python=3.11", "mpi4py", "numpy", "mpich=4.2.*=h*"],
             "python_mpich34": ["python=3.11", "mpi4py=4.1", "mpich=3.4.3=h*"],
             "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",

@@ -7,7 +7,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 sys.path.append(str(Path(__file__).resolve().parents[1] / "dap"))
-from checkpoint_case import BUILD, MPI, NO_RERUN, STOPLINE, Case, job  # noqa: E402
+from checkpoint_case import BUILD, MPI, NO_RERUN, STOPLINE, Case, job, toolchain  # noqa: E402
 from dap_client import Client  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
@@ -163,6 +163,12 @@ class Tests(Case):
     def test_scipy(self) -> None:
         """Its extension modules keep private state."""
         self.expect_names(set(), TO_EXIT, *NEVER, *self.python_job("nowhere"), "scipy.stats")
+
+    def test_caches_of_cython(self) -> None:
+        programs = toolchain("python_cython") / "bin"
+        for where, expected in ("nowhere", set()), ("global", {"total"}):
+            self.expect_names(expected, TO_EXIT, *NEVER, programs / "mpirun", "-n", 1, programs / "python",
+                              SOURCES / "chance.py", PROGRAMS.parent / "random_bits.so", where, "h5py", "pandas")
 
     def test_python_variables(self) -> None:
         for where, name in {"global": "total", "local": "local in solve", "member": "model.rates['decay'][1]"}.items():
