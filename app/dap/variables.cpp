@@ -3,6 +3,7 @@
 #include "app/verbs/state/last_value_report.h"
 #include "replay/job/verdicts.h"
 #include "replay/language/language.h"
+#include "replay/language/value_doubt.h"
 
 #include <QRegularExpression>
 
@@ -391,7 +392,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
         }
     }
     // A Python assignment cannot be opened, and a process in the past makes calls in a copy of itself.
-    const auto text = co_await c.ask<QString>([&](const auto& done) {
+    auto text = co_await c.ask<QString>([&](const auto& done) {
         m_inspector.evaluate(
             rank, place.frame.id, place.expression,
             [&origin = c.session.origin(), place, purpose, done](const Result<QString>& value) {
@@ -400,6 +401,9 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
                     : origin.evaluateCalls(place.frame.rank, place.expression, value.error(), done);
             });
     });
+    if (purpose == Purpose::Copy) {
+        takeDoubt(text);
+    }
     co_return QJsonObject{{u"result"_s, text}, {u"variablesReference"_s, 0}};
 }
 

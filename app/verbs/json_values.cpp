@@ -129,6 +129,9 @@ QJsonArray toJson(const QVector<AnswerGroup>& groups) {
         if (!group.failed && !group.mark().isEmpty()) {
             object.insert(u"mark", group.mark());
         }
+        if (!group.doubts.isEmpty()) {
+            object.insert(u"doubt", group.doubt());
+        }
         list << object;
     }
     return list;

@@ -60,9 +60,10 @@ void AcrossDock::showGroups(const QVector<AnswerGroup>& groups) {
                           [](const AnswerGroup& group) { return !group.mark().isEmpty(); });
     m_rows.setRowCount(0);
     for (const AnswerGroup& group : std::as_const(m_groups)) {
+        const QString note = (group.mark() + u' ' + group.doubt()).trimmed();
         const QList<QStandardItem*> row{
             new QStandardItem(ranksText(group.ranks)), new QStandardItem(group.text),
-            new QStandardItem(group.mark().isEmpty() ? QIcon() : icon(u"warning"_s), group.mark())};
+            new QStandardItem(note.isEmpty() ? QIcon() : icon(u"warning"_s), note)};
         for (QStandardItem* item : row) {
             item->setToolTip(u"<p>%1</p>"_s.arg(item->text().toHtmlEscaped()));
         }

@@ -92,7 +92,7 @@ void ArrayDock::reload() {
     connect(m_reader.get(), &ArrayReader::progressed, this,
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
     connect(m_reader.get(), &ArrayReader::finished, this,
-            [this] { showArrays(m_reader->arrays(), m_reader->problems()); });
+            [this] { showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts()); });
 }
 
 void ArrayDock::readMessage(const QString& words) {

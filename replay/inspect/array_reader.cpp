@@ -62,6 +62,11 @@ ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, 
     QTimer::singleShot(0, this, described);
 }
 
+QString ArrayReader::doubtAbout(RankId rank) const {
+    const auto found = std::ranges::find(m_doubts, rank, &RankAnswer::rank);
+    return found != m_doubts.end() ? found->text : QString();
+}
+
 void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions) {
     const QString here = pidNamespace();
     for (const auto& [rank, description] : descriptions) {
@@ -79,6 +84,9 @@ void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions)
         }
         m_totalBytes += bytes;
         const QJsonValue& process = description.value();
+        if (const QString doubt = process[u"doubt"].toString(); !doubt.isEmpty()) {
+            m_doubts.append({rank, doubt});
+        }
         m_sources.push_back({std::make_shared<ArrayData>(rank, layout.value()),
                              process[u"host"].toString() == here ? process[u"pid"].toInteger() : 0});
     }

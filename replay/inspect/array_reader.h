@@ -23,6 +23,9 @@ class ArrayReader : public QObject {
     [[nodiscard]] const Arrays& arrays() const { return m_arrays; }
     /// The ranks that have no array, with the reason.
     [[nodiscard]] QStringList problems() const { return answerLines(groupAnswers(m_problems)); }
+    /// The ranks whose arrays may lack a store, with the reason.
+    [[nodiscard]] QStringList doubts() const { return answerLines(groupAnswers(m_doubts)); }
+    [[nodiscard]] QString doubtAbout(RankId rank) const;
 
   signals:
     void progressed(int percent);
@@ -41,6 +44,7 @@ class ArrayReader : public QObject {
     std::deque<Source> m_sources;
     Arrays m_arrays;
     QVector<RankAnswer> m_problems;
+    QVector<RankAnswer> m_doubts;
     qint64 m_totalBytes = 0;
     qint64 m_readBytes = 0;
     bool m_done = false;

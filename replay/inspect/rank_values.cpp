@@ -1,6 +1,7 @@
 #include "replay/inspect/rank_values.h"
 
 #include "replay/inspect/stack_tree.h"
+#include "replay/language/value_doubt.h"
 
 #include <cmath>
 
@@ -66,6 +67,18 @@ QString AnswerGroup::mark() const {
     return outlier ? u"outlier"_s : QString();
 }
 
+QString AnswerGroup::doubt() const {
+    return doubts.keys().join(u"; ");
+}
+
+QStringList AnswerGroup::doubtLines() const {
+    QStringList lines;
+    for (auto one = doubts.begin(); one != doubts.end(); ++one) {
+        lines << u"[%1]     %2"_s.arg(ranksText(one.value()), one.key());
+    }
+    return lines;
+}
+
 std::optional<long double> numberIn(const QString& value) {
     const QString text = value.section(u" '"_s, 0, 0); // a char is "65 'A'"
     if (text.startsWith(u"nan(") || text.startsWith(u"-nan(")) {
@@ -85,13 +98,17 @@ std::optional<long double> numberIn(const QString& value) {
 QVector<AnswerGroup> groupAnswers(const QVector<RankAnswer>& answers) {
     QVector<AnswerGroup> groups;
     std::map<std::pair<bool, QString>, qsizetype> positions;
-    for (const RankAnswer& answer : answers) {
+    for (RankAnswer answer : answers) {
+        const QString doubt = takeDoubt(answer.text);
         const auto [position, added] = positions.try_emplace({answer.failed, answer.text}, groups.size());
         if (added) {
             groups.append(
                 {{}, answer.text, answer.failed, answer.failed ? std::nullopt : numberIn(answer.text)});
         }
         groups[position->second].ranks << answer.rank;
+        if (!doubt.isEmpty()) {
+            groups[position->second].doubts[doubt] << answer.rank;
+        }
     }
     markOutliers(groups);
     return groups;
@@ -117,6 +134,7 @@ QStringList answerLines(const QVector<AnswerGroup>& groups) {
         for (const QString& line : group.text.split(u'\n', Qt::SkipEmptyParts)) {
             lines << prefix + line;
         }
+        lines << group.doubtLines();
     }
     return lines;
 }

@@ -3,6 +3,8 @@
 
 #include "replay/session/api/session_types.h"
 
+#include <QMap>
+
 namespace stopline::replay {
 
 struct RankAnswer {
@@ -18,9 +20,13 @@ struct AnswerGroup {
     bool failed = false;
     std::optional<long double> number; ///< wide enough for every 64-bit integer
     bool outlier = false;
+    QMap<QString, QVector<RankId>> doubts = {}; ///< the reasons of value_doubt.h, each with its ranks
 
     /// "error", "NaN", "infinite", "outlier" or nothing.
     [[nodiscard]] QString mark() const;
+    /// The reasons in one text. Usually it is empty.
+    [[nodiscard]] QString doubt() const;
+    [[nodiscard]] QStringList doubtLines() const;
 };
 
 /// The number in a value as gdb prints it.

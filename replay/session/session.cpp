@@ -1,6 +1,7 @@
 #include "replay/session/session.h"
 
 #include "replay/job/frames/user_frames.h"
+#include "replay/language/value_doubt.h"
 #include "replay/session/subsystems.h"
 
 namespace stopline::replay {
@@ -205,24 +206,24 @@ void Session::stack(RankId rank, Handler<QVector<mi::Frame>> handler) {
 }
 
 void Session::variables(RankId rank, int frame, Handler<QVector<mi::Variable>> handler) {
-    api().inspector.variables(rank, FrameId::fromNumber(frame), handler);
+    api().inspector.variables(rank, FrameId::fromNumber(frame), withoutDoubts(handler));
 }
 
 void Session::evaluate(RankId rank, int frame, const QString& expression, Handler<QString> handler) {
-    api().inspector.evaluate(rank, FrameId::fromNumber(frame), expression, handler);
+    api().inspector.evaluate(rank, FrameId::fromNumber(frame), expression, withoutDoubts(handler));
 }
 
 void Session::openValue(RankId rank, int frame, const QString& expression, Handler<mi::ValueTree> handler) {
-    api().inspector.openValue(rank, FrameId::fromNumber(frame), expression, handler);
+    api().inspector.openValue(rank, FrameId::fromNumber(frame), expression, withoutDoubts(handler));
 }
 
 void Session::valueParts(RankId rank, const QString& handle, int from, int to,
                          Handler<QVector<mi::ValueTree>> handler) {
-    api().inspector.valueParts(rank, handle, from, to, handler);
+    api().inspector.valueParts(rank, handle, from, to, withoutDoubts(handler));
 }
 
 void Session::updateValues(RankId rank, Handler<QVector<mi::ValueChange>> handler) {
-    api().inspector.updateValues(rank, handler);
+    api().inspector.updateValues(rank, withoutDoubts(handler));
 }
 
 void Session::closeValue(RankId rank, const QString& handle) {

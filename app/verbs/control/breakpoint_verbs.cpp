@@ -9,6 +9,7 @@
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
 #include "replay/inspect/stack_tree.h"
+#include "replay/language/value_doubt.h"
 
 #include <QRegularExpression>
 
@@ -92,14 +93,26 @@ Task<> breakVerb(Context& c) {
     co_return Unit{};
 }
 
+QJsonObject printLogged(Context& c, RankId rank, QString text) {
+    const auto doubts = takeLoggedDoubts(text);
+    c.print(rank, c.tidy(text));
+    QJsonObject object{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
+    QJsonObject reasons;
+    for (const auto& [expression, doubt] : doubts) {
+        c.print(rank, u"    %1: %2"_s.arg(expression, doubt));
+        reasons[expression] = doubt;
+        object[u"doubts"] = reasons;
+    }
+    return object;
+}
+
 Task<> logsVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     QJsonArray& list = c.reply.list(u"messages");
     for (const RankId rank : ranks) {
         for (const auto& [from, text] : c.session.breakpoints().log()) {
             if (from == rank) {
-                c.print(rank, c.tidy(text));
-                list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
+                list << printLogged(c, rank, text);
             }
         }
     }

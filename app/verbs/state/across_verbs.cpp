@@ -78,6 +78,7 @@ Task<> acrossVerb(Context& c) {
     for (const AnswerGroup& group : groups) {
         c.print(u"[%1] %2%3"_s.arg(ranksText(group.ranks), c.tidy(group.text),
                                    group.mark().isEmpty() ? QString() : u"  (%1)"_s.arg(group.mark())));
+        c.reply.text << group.doubtLines();
     }
     if (const QString extremes = extremesText(groups); !extremes.isEmpty()) {
         c.print(extremes);
@@ -164,7 +165,12 @@ Task<> arrayVerb(Context& c) {
         for (const QString& line : file.isEmpty() ? firstValues(*array) : QStringList()) {
             c.print(array->rank(), u"  "_s + line);
         }
-        list << arrayJson(*array);
+        QJsonObject object = arrayJson(*array);
+        if (const QString doubt = reader.doubtAbout(array->rank()); !doubt.isEmpty()) {
+            c.print(array->rank(), u"    "_s + doubt);
+            object[u"doubt"] = doubt;
+        }
+        list << object;
     }
     co_await failureIfAny(reader.problems().join(u'\n'));
     c.showPanel(u"array"_s, expression, ranks);
@@ -194,9 +200,7 @@ Task<> modulesVerb(Context& c) {
         [&](const auto& done) { inspector.valueParts(rank, whole.handle, 0, whole.parts, done); });
     QJsonArray& list = c.reply.list(u"variables");
     for (const mi::ValueTree& part : parts) {
-        c.print(rank, u"%1 = %2  %3"_s.arg(part.name, c.tidy(part.value), shortType(part.type)));
-        list << QJsonObject{
-            {u"name"_s, part.name}, {u"type"_s, shortType(part.type)}, {u"value"_s, part.value}};
+        list << printPart(c, rank, part.name, part);
     }
     co_return Unit{};
 }

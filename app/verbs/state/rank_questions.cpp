@@ -1,6 +1,8 @@
 #include "app/verbs/state/rank_questions.h"
 
+#include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "replay/language/value_doubt.h"
 
 namespace stopline::app {
 
@@ -18,6 +20,23 @@ Status listAnswers(Context& c, const QVector<AnswerGroup>& groups) {
     c.reply.set(u"answers", toJson(groups));
     return std::ranges::all_of(groups, &AnswerGroup::failed) ? failure(answerLines(groups).join(u'\n'))
                                                              : Status(Unit{});
+}
+
+QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, QString value, QJsonObject object,
+                            const QString& suffix) {
+    const QString doubt = takeDoubt(value);
+    c.print(rank, name + u" = "_s + c.tidy(value) + suffix);
+    object[u"value"] = value;
+    if (!doubt.isEmpty()) {
+        c.print(rank, u"    "_s + doubt);
+        object[u"doubt"] = doubt;
+    }
+    return object;
+}
+
+QJsonObject printPart(Context& c, RankId rank, const QString& name, const mi::ValueTree& part) {
+    const QString type = shortType(part.type);
+    return printNamedValue(c, rank, name, part.value, {{u"name"_s, name}, {u"type"_s, type}}, u"  "_s + type);
 }
 
 Task<> printConsole(Context& c, QString command, QString ranks) {

@@ -3,6 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/state/rank_questions.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/language/value_doubt.h"
 #include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
@@ -39,6 +40,17 @@ Status printParts(Context& c, const std::map<qsizetype, QVector<RankAnswer>>& pa
     }
     c.reply.text << lines;
     return Unit{};
+}
+
+QJsonObject appendVariable(const Context& c, QString& text, mi::Variable variable) {
+    const QString doubt = takeDoubt(variable.value);
+    text += u"\n    %1 = %2"_s.arg(variable.name, c.tidy(variable.value));
+    QJsonObject object{{u"name"_s, variable.name}, {u"type"_s, variable.type}, {u"value"_s, variable.value}};
+    if (!doubt.isEmpty()) {
+        text += u"\n        "_s + doubt;
+        object[u"doubt"] = doubt;
+    }
+    return object;
 }
 
 } // namespace
@@ -78,9 +90,7 @@ Task<> printFullStacks(Context& c, QString ranks) {
             }
             for (const mi::Variable& one :
                  answer.result() ? answer.result().value() : QVector<mi::Variable>()) {
-                text += u"\n    %1 = %2"_s.arg(one.name, c.tidy(one.value));
-                variables << QJsonObject{
-                    {u"name"_s, one.name}, {u"type"_s, one.type}, {u"value"_s, one.value}};
+                variables << appendVariable(c, text, one);
             }
             byFrame[frames.size()].append({stack.rank, text});
             QJsonObject object = toJson(frame, isLibraryFrame(frame));

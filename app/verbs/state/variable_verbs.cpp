@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/last_value_report.h"
+#include "app/verbs/state/rank_questions.h"
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
@@ -37,18 +38,6 @@ Waiter::Wait answerOfRank(Context& c, RankId rank, const Pending<T>& answer) {
 Error rankFailure(QJsonArray& list, RankId rank, const Error& error) {
     list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"error"_s, error.text}};
     return failure(u"rank %1: %2"_s.arg(rankText(rank), error.text));
-}
-
-/// A doubt about the value gets a line and a member of its own.
-QJsonObject printNamedValue(Context& c, RankId rank, const QString& name, QString value, QJsonObject object) {
-    const QString doubt = takeDoubt(value);
-    c.print(rank, name + u" = "_s + c.tidy(value));
-    object[u"value"] = value;
-    if (!doubt.isEmpty()) {
-        c.print(rank, u"    "_s + doubt);
-        object[u"doubt"] = doubt;
-    }
-    return object;
 }
 
 QJsonObject printBlockCall(Context& c, RankId rank, const QString& heading, quint64 event,
@@ -149,6 +138,7 @@ Task<> printVerb(Context& c) {
         if (answers[std::size_t(i)].result()) {
             answered << ranks[i];
             printed.append({ranks[i], answers[std::size_t(i)].result().value()});
+            takeDoubt(printed.last().text);
         }
     }
     const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
@@ -159,7 +149,8 @@ Task<> printVerb(Context& c) {
         if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
             QJsonObject object =
                 printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});
-            const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, answer.value());
+            const QString value = object.value(u"value").toString();
+            const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, value);
             if (!comm.text.isEmpty()) {
                 c.print(ranks[i], u"    "_s + comm.text);
                 object.insert(u"communicator", comm.json);
@@ -202,8 +193,7 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression) {
     QJsonArray parts;
     for (const mi::ValueTree& part : inside.result().value()) {
         const QString name = partName(node, part.name);
-        c.print(rank, u"%1 = %2  %3"_s.arg(name, c.tidy(part.value), shortType(part.type)));
-        parts << QJsonObject{{u"name"_s, name}, {u"type"_s, shortType(part.type)}, {u"value"_s, part.value}};
+        parts << printPart(c, rank, name, part);
     }
     if (parts.isEmpty()) {
         c.print(rank, expression + u" has no parts"_s);

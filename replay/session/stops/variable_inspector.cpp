@@ -10,6 +10,7 @@
 #include "replay/language/value_doubt.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/assignment_log.h"
+#include "replay/session/stops/kept_value_doubts.h"
 #include "replay/session/stops/peeker.h"
 #include "replay/session/stops/unknown_names.h"
 
@@ -27,8 +28,14 @@ QString keeperOf(const RankProcess& process) {
 }
 
 /// A handle names its process and its gdb: any other one counts its values from one again.
-QString handleOf(const RankProcess& process, const QString& gdbName) {
-    return QStringLiteral("%1/%2").arg(keeperOf(process), gdbName);
+template <typename T, typename Handler>
+std::function<void(QVector<T>)> withHandlesOf(const RankProcess& process, const Handler& handler) {
+    return [keeper = keeperOf(process), handler](QVector<T> values) {
+        for (T& one : values) {
+            one.handle = keeper + u'/' + one.handle;
+        }
+        handler(values);
+    };
 }
 
 /// gdb's name of a value, or nothing when the gdb that keeps it is gone.
@@ -46,18 +53,17 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
         context, [handler, error = Error{code, why}] { handler(error); }, Qt::QueuedConnection);
 }
 
-/// The reasons to doubt the values of some expressions, or of all variables. They arrive before the answer to
-/// gdb's next request.
-std::shared_ptr<QJsonObject> askForDoubts(const Language& language, FrameContext in,
-                                          const QJsonArray& expressions) {
-    auto doubts = std::make_shared<QJsonObject>();
+/// A helper's texts about some expressions, or about all variables. They arrive before the answer to gdb's
+/// next request.
+std::shared_ptr<QJsonObject> askAbout(const Language& language, FrameContext in, const char* helper,
+                                      const QJsonArray& expressions = {}) {
+    auto texts = std::make_shared<QJsonObject>();
     if (&language != &pythonLanguage()) {
-        mi::callHelper(in.gdb, in.scope, "statement_order.doubts", expressions,
-                       [doubts](const Result<QJsonValue>& found) {
-                           *doubts = found ? found.value().toObject() : QJsonObject();
-                       });
+        mi::callHelper(in.gdb, in.scope, helper, expressions, [texts](const Result<QJsonValue>& found) {
+            *texts = found ? found.value().toObject() : QJsonObject();
+        });
     }
-    return doubts;
+    return texts;
 }
 
 /// Appends the changes of each language to `found`. Only the first one, which is gdb itself, can fail the
@@ -66,16 +72,14 @@ void collectChanges(RankProcess* process, QVector<const Language*> left,
                     const QVector<mi::ValueChange>& found,
                     const ResultHandler<QVector<mi::ValueChange>>& handler) {
     if (left.isEmpty()) {
-        handler(found);
+        KeptValueDoubts::of(*process->gdb())
+            .markChanges(found, withHandlesOf<mi::ValueChange>(*process, handler));
         return;
     }
     const Language* language = left.takeFirst();
     language->update(
         {*process->gdb(), {process->thread()}}, [=](const Result<QVector<mi::ValueChange>>& answer) {
-            QVector<mi::ValueChange> more = answer ? answer.value() : QVector<mi::ValueChange>();
-            for (mi::ValueChange& change : more) {
-                change.handle = handleOf(*process, change.handle);
-            }
+            const auto more = answer ? answer.value() : QVector<mi::ValueChange>();
             answer || language != &cLanguage() ? collectChanges(process, left, found + more, handler)
                                                : handler(answer);
         });
@@ -154,14 +158,16 @@ void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame
 void VariableInspector::variables(RankId rank, FrameId frame,
                                   const ResultHandler<QVector<mi::Variable>>& handler) {
     inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
-        language.variables(
-            in, [handler, doubts = askForDoubts(language, in, {})](Result<QVector<mi::Variable>> rows) {
-                for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
-                    mi::Variable& row = rows.value()[i];
-                    row.value = withDoubt(row.value, doubts->value(row.name).toString());
-                }
-                handler(rows);
-            });
+        const auto doubts = askAbout(language, in, "statement_order.doubts");
+        const auto corrected = askAbout(language, in, "evaluation.corrected_variables");
+        language.variables(in, [=](Result<QVector<mi::Variable>> rows) {
+            for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
+                mi::Variable& row = rows.value()[i];
+                row.value = corrected->take(row.name).toString(row.value);
+                row.value = withDoubt(row.value, doubts->value(row.name).toString());
+            }
+            handler(rows);
+        });
     });
 }
 
@@ -174,8 +180,9 @@ void VariableInspector::modules(RankId rank, FrameId frame,
 void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression,
                                  const ResultHandler<QString>& handler) {
     inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
-        const ResultHandler<QString> marked = [=, doubts = askForDoubts(language, in, {expression})](
-                                                  const Result<QString>& value) {
+        const ResultHandler<QString> marked = [=, doubts =
+                                                      askAbout(language, in, "statement_order.doubts",
+                                                               {expression})](const Result<QString>& value) {
             handler(value ? Result<QString>(withDoubt(value.value(), doubts->value(expression).toString()))
                           : value);
         };
@@ -209,11 +216,16 @@ void VariableInspector::peek(RankId rank, const QString& function, const QString
 void VariableInspector::openValue(RankId rank, FrameId frame, const QString& expression,
                                   const ResultHandler<mi::ValueTree>& handler) {
     inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& own, FrameContext in) {
-        const ResultHandler<mi::ValueTree> opened = [process, handler](Result<mi::ValueTree> answer) {
-            if (answer) {
-                answer.value().handle = handleOf(*process, answer.value().handle);
+        const ResultHandler<mi::ValueTree> opened = [=, &own](const Result<mi::ValueTree>& answer) {
+            if (!answer) {
+                handler(answer);
+                return;
             }
-            handler(answer);
+            const auto done =
+                withHandlesOf<mi::ValueTree>(*process, [handler](const auto& all) { handler(all.first()); });
+            &own == &pythonLanguage() ? done({answer.value()})
+                                      : KeptValueDoubts::of(in.gdb).markOpened(
+                                            answer.value(), expression, in.scope, own.hasModules(), done);
         };
         const Language& language =
             languageOfHandle(expression).hasModules() ? languageOfHandle(expression) : own;
@@ -317,13 +329,10 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
                name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
         return;
     }
-    const auto listed = [process, handler](Result<QVector<mi::ValueTree>> answer) {
-        if (answer) {
-            for (mi::ValueTree& part : answer.value()) {
-                part.handle = handleOf(*process, part.handle);
-            }
-        }
-        handler(answer);
+    const auto listed = [process, handler, whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
+        answer ? KeptValueDoubts::of(*process->gdb())
+                     .markParts(whole, answer.value(), withHandlesOf<mi::ValueTree>(*process, handler))
+               : handler(answer);
     };
     languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
 }
@@ -342,6 +351,7 @@ void VariableInspector::closeValue(RankId rank, const QString& handle) {
     if (const auto name =
             process != nullptr && !process->ended() ? gdbNameOf(*process, handle) : std::nullopt) {
         languageOfHandle(*name).close({*process->gdb(), {}}, *name);
+        KeptValueDoubts::of(*process->gdb()).close(*name);
     }
 }
 
