@@ -13,7 +13,8 @@ void readAsSource(const std::string& text, bool fortran) {
     using namespace stopline;
     const source::SourceFile file(text, fortran ? source::Form::FreeFortran : source::Form::C);
     for (const source::Statement& statement : file.statements()) {
-        if (expression::assignedBy(statement).size() > statement.tokens.size()) {
+        if (expression::assignedBy(statement).size() > statement.tokens.size() ||
+            expression::designatorsIn(statement).size() > statement.tokens.size()) {
             std::abort();
         }
     }
@@ -22,7 +23,12 @@ void readAsSource(const std::string& text, bool fortran) {
             std::abort();
         }
     }
-    if (names::lastLineOfScope(source::scanC(text), 1, "a").value_or(1) < 1) {
+    const std::vector<source::Token> tokens = source::scanC(text);
+    if ((names::declaresStaticAt(tokens, 1, "a") || names::hasStaticMember(tokens, 1, "a")) &&
+        tokens.size() < 3) {
+        std::abort();
+    }
+    if (names::lastLineOfScope(tokens, 1, "a").value_or(1) < 1) {
         std::abort();
     }
 }

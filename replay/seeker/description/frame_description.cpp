@@ -116,6 +116,7 @@ class FrameDescriber {
         return jsonObject({{"id", jsonNumber(names::identityOf(die))},
                            {"name", jsonText(nameOf(die))},
                            {"argument", jsonFlag(tagOf(die) == DW_TAG_formal_parameter)},
+                           {"line", std::to_string(names::lineOf(die))},
                            {"depth", jsonNumber(depth)},
                            {"bytes", jsonNumber(type ? constantOf(*type, DW_AT_byte_size).value_or(0) : 0)},
                            {"location", storage(die)},

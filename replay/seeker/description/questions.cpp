@@ -3,9 +3,11 @@
 #include "replay/seeker/description/code_description.h"
 #include "replay/seeker/description/json.h"
 #include "replay/seeker/expression/statement_order.h"
+#include "replay/seeker/expression/unused_arguments.h"
 
 #include <array>
 #include <dwarf.h>
+#include <filesystem>
 #include <span>
 #include <sstream>
 
@@ -38,10 +40,33 @@ Json describeName(const expression::Scope& scope, const std::string& name) {
                        {"in_scope", jsonFlag(meaning.inScope)},
                        {"line", std::to_string(hasEntry ? names::lineOf(entry) : 0)},
                        {"linkage", jsonText(hasEntry ? names::symbolOf(entry) : "")},
+                       {"address", jsonNumber(meaning.address != 0 ? meaning.address + scope.point.bias : 0)},
                        {"displaced", jsonFlag(isDisplaced)},
                        {"code", jsonNumber(isDisplaced ? scope.nearbyCode
                                            : hasEntry  ? codeAround(entry, scope.point.bias)
                                                        : 0)}});
+}
+
+Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file, int line) {
+    std::vector<Json> addresses;
+    Dwarf_Lines* table = nullptr;
+    std::size_t count = 0;
+    dwarf_getsrclines(&unit, &table, &count);
+    for (std::size_t i = 0; i < count; ++i) {
+        Dwarf_Line* row = dwarf_onesrcline(table, i);
+        const char* source = dwarf_linesrc(row, nullptr, nullptr);
+        Dwarf_Addr address = 0;
+        int number = 0;
+        bool begins = false;
+        dwarf_lineaddr(row, &address);
+        dwarf_lineno(row, &number);
+        dwarf_linebeginstatement(row, &begins);
+        if (begins && number == line && source != nullptr &&
+            std::filesystem::path(source).filename() == file) {
+            addresses.push_back(jsonNumber(address + bias));
+        }
+    }
+    return jsonList(addresses);
 }
 
 Json answerAboutLine(const std::string& question, expression::Scope& scope,
@@ -52,6 +77,12 @@ Json answerAboutLine(const std::string& question, expression::Scope& scope,
         std::istringstream list(words[0]);
         for (std::string name; list >> name;) {
             answers.push_back(describeName(scope, name));
+        }
+        return jsonList(answers);
+    }
+    if (question == "arguments") {
+        for (const std::string& text : words.subspan(1)) {
+            answers.push_back(jsonText(expression::doubtAboutArguments(text, scope)));
         }
         return jsonList(answers);
     }
@@ -78,6 +109,10 @@ std::string answerQuestion(const std::vector<std::string>& words) {
     const std::string& question = words[4];
     if (question == "frame") {
         return describeFrame(code);
+    }
+    if (words.size() == 7 && question == "rows") {
+        return code.root.addr != nullptr ? describeRows(code.root, code.bias, words[5], int(number(6)))
+                                         : kJsonNull;
     }
     if (words.size() == 7) {
         return question == "steps" ? describeStepTargets(code, number(5), int(number(6)))

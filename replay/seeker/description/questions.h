@@ -12,8 +12,10 @@ namespace stopline::description {
 ///   functions NAME OWNER
 ///   steps DEPTH LINE
 ///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
+///   rows FILE-NAME LINE, for the addresses in the unit at which that line begins a statement
 ///   stops SOURCE CALL-LINE LINE CODE-FILE
 ///   stores SOURCE CALL-LINE LINE CODE-FILE EXPRESSION...
+///   arguments, with the same words, for a frame that is in a call
 /// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().
 [[nodiscard]] std::string answerQuestion(const std::vector<std::string>& words);
 

@@ -24,9 +24,20 @@ bool selectsPart(const std::string& word, bool fortran) {
     return fortran ? word == "%" : word == "." || word == "->" || word == "::";
 }
 
+/// The token is a name, and no member. A leading :: selects nothing.
+bool beginsDesignator(const source::Statement& statement, std::size_t at) {
+    const std::string before = wordAt(statement, at - 1);
+    const std::string owner = wordAt(statement, at - 2);
+    return isName(wordAt(statement, at)) && (!selectsPart(before, statement.ignoresCase) ||
+                                             (before == "::" && (!isName(owner) || owner == "else")));
+}
+
 /// Reads a name with its subscripts and members, and returns the index after it.
 std::size_t readDesignator(const source::Statement& statement, std::size_t at, AssignedName& name) {
     name = {wordAt(statement, at), wordAt(statement, at), wordAt(statement, at - 1) == "*"};
+    if (!statement.ignoresCase && wordAt(statement, at - 1) == "::") {
+        name.variable.insert(0, "::");
+    }
     for (int depth = 0; ++at < statement.tokens.size();) {
         const std::string word = wordAt(statement, at);
         if (word == "(" || word == "[" || depth > 0) {
@@ -56,18 +67,36 @@ std::vector<AssignedName> assignedBy(const source::Statement& statement) {
     for (std::size_t at = 0; at < statement.tokens.size(); ++at) {
         const std::string before = wordAt(statement, at - 1);
         // In Fortran these precede a keyword argument or an initialisation.
-        if (!isName(wordAt(statement, at)) || selectsPart(before, fortran) ||
+        if (!beginsDesignator(statement, at) ||
             (fortran && (before == "(" || before == "," || before.ends_with(':')))) {
             continue;
         }
         AssignedName name;
-        const std::string after = wordAt(statement, readDesignator(statement, at, name));
+        const std::size_t end = readDesignator(statement, at, name);
+        const std::string after = wordAt(statement, end);
         name.declares = !fortran && at > 0 && isName(wordAt(statement, 0)) &&
                         wordAt(statement, 0) != "else" && (isName(before) || before == "*");
         name.indirect = name.indirect && !name.declares;
-        if ((fortran ? after == "=" : assigning.contains(after) || before == "++" || before == "--") &&
+        if ((fortran ? after == "=" && wordAt(statement, end + 1) != "="
+                     : assigning.contains(after) || before == "++" || before == "--") &&
             wordAt(statement, 0) != "static") {
             found.push_back(name);
+        }
+    }
+    return found;
+}
+
+std::vector<AssignedName> designatorsIn(const source::Statement& statement) {
+    static const std::set<std::string> declaring{"integer",   "real",      "double", "complex",
+                                                 "logical",   "character", "type",   "class",
+                                                 "dimension", "intent",    "use"};
+    const bool declares = statement.ignoresCase && declaring.contains(wordAt(statement, 0));
+    std::vector<AssignedName> found;
+    int depth = 0;
+    for (std::size_t at = 0; at < statement.tokens.size(); ++at) {
+        depth += int(statement.tokens[at].text == "(") - int(statement.tokens[at].text == ")");
+        if (beginsDesignator(statement, at) && (!declares || depth > 0)) {
+            readDesignator(statement, at, found.emplace_back());
         }
     }
     return found;

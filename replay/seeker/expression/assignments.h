@@ -14,8 +14,10 @@ struct AssignedName {
     bool declares = false;     ///< it is the initialisation of a new variable
 };
 
-/// Without the counters of loops. Fortran's names are in lower case, as for the next function.
+/// Without the counters of loops. Fortran's names are in lower case, as for the next functions.
 [[nodiscard]] std::vector<AssignedName> assignedBy(const source::Statement& statement);
+/// All that it reads or writes. A declaration of Fortran has only those in its bounds.
+[[nodiscard]] std::vector<AssignedName> designatorsIn(const source::Statement& statement);
 [[nodiscard]] std::set<std::string> namesIn(const source::Statement& statement);
 
 } // namespace stopline::expression

@@ -35,6 +35,17 @@ const std::map<std::string, Intrinsic>& intrinsics() {
     return all;
 }
 
+/// Literals are doubles, as in gdb. But Fortran's 0.1 is rounded for a comparison with a real(4).
+Term comparable(const Syntax& syntax, const Term& own, const Term& other) {
+    const bool isSigned = syntax.kind == Syntax::Kind::Unary && syntax.text != "!";
+    const Syntax& literal = isSigned ? syntax.operands[0] : syntax;
+    if (!literal.isDefaultReal || !other->type.isReal() || other->type.bytes != sizeof(float) ||
+        !std::isnormal(float(literal.real))) {
+        return own;
+    }
+    return Term::constant(Number::ofReal(double(float(syntax.text == "-" ? -literal.real : literal.real))));
+}
+
 class Compiler {
   public:
     /// With `extents`, it compiles the argument of a reduction, and notes the extents of its arrays there.
@@ -94,7 +105,9 @@ class Compiler {
     [[nodiscard]] Term binary(const std::string& operation, const Syntax& first, const Syntax& second) const {
         const bool allowsPointer = operation.find_first_of("=<>&|") != std::string::npos;
         const Term left = number(first, allowsPointer);
-        return binaryTerm(operation, first, second, left, number(second, allowsPointer), isGdbsFortran());
+        const Term right = number(second, allowsPointer);
+        return binaryTerm(operation, first, second, allowsPointer ? comparable(first, left, right) : left,
+                          allowsPointer ? comparable(second, right, left) : right, isGdbsFortran());
     }
 
     /// Nothing if the call is no known function.

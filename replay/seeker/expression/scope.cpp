@@ -2,6 +2,7 @@
 
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/names/statics.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -37,13 +38,7 @@ bool descend(std::vector<Dwarf_Die>& path, std::uint64_t address, bool inFunctio
 }
 
 bool hasFixedPlace(Dwarf_Die variable) {
-    auto location = attributeOf(variable, DW_AT_location);
-    Dwarf_Op* operations = nullptr;
-    std::size_t count = 0;
-    return location ? dwarf_getlocation(&*location, &operations, &count) == 0 && count == 1 &&
-                          (operations->atom == DW_OP_addr || operations->atom == DW_OP_addrx ||
-                           operations->atom == DW_OP_GNU_addr_index)
-                    : names::hasValue(variable);
+    return names::fixedAddressOf(variable) || attributeOf(variable, DW_AT_const_value);
 }
 
 bool isOptimised(const Scope& scope) {
@@ -303,6 +298,9 @@ std::optional<Object> Scope::variable(const std::string& name) const {
         return std::nullopt;
     case Local:
     case Host:
+        if (meaning.address != 0) {
+            return Object{typeOf(meaning.entry), {Term::word(std::int64_t(meaning.address + point.bias))}};
+        }
         return meaning.kind == Local || hasFixedPlace(meaning.entry)
                    ? objectOf(meaning.entry, point)
                    : throw Unsupported("a variable is in another frame");

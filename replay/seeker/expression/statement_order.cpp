@@ -1,6 +1,7 @@
 #include "replay/seeker/expression/statement_order.h"
 
 #include "replay/seeker/expression/assignments.h"
+#include "replay/seeker/expression/unused_arguments.h"
 #include "replay/seeker/flow/flow.h"
 
 #include <algorithm>
@@ -22,22 +23,20 @@ void forEachRange(Dwarf_Die entry, std::uint64_t bias, const Visitor& visit) {
     }
 }
 
-/// A debugger reads it from its memory. A list of locations follows the value instead.
+/// A debugger reads it from its memory. That can also be a slot that a list of locations names too early.
 bool isReadFromMemory(const AssignedName& name, const names::Meaning& meaning, const Scope& scope) {
-    if (name.indirect || meaning.kind != names::Meaning::Kind::Local) {
+    if (name.indirect || meaning.kind != names::Meaning::Kind::Local || meaning.address != 0) {
         return true;
     }
     const auto location = attributeOf(meaning.entry, DW_AT_location);
     const auto type = debuginfo::plainTypeOf(meaning.entry);
-    // The shared variables of an OpenMP region lie behind a pointer, as do Fortran's arguments.
-    const bool mayBeShared = scope.fortran || attributeOf(scope.point.function, DW_AT_artificial);
     const auto isAddress = [&scope](const LocationRange& range) {
         return range.begin.first <= scope.point.address && scope.point.address < range.end.first &&
                !range.computed && !range.isRegister;
     };
     return location &&
            (location->form == DW_FORM_exprloc || (type && tagOf(*type) == DW_TAG_reference_type) ||
-            (mayBeShared && std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isAddress)));
+            std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isAddress));
 }
 
 /// The variables that an expression reads.
@@ -343,8 +342,9 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
 }
 
 std::string StatementOrder::doubtAbout(const std::string& expression, const Scope& scope) const {
-    if (!m_graph->isReachable(scope.point.address)) {
-        return {};
+    if (std::string doubt = doubtAboutArguments(expression, scope);
+        !doubt.empty() || !m_graph->isReachable(scope.point.address)) {
+        return doubt;
     }
     ReadVariables used(expression, scope);
     for (const std::uint64_t call : m_fortran ? pendingCalls(scope.point.address) : Addresses()) {

@@ -217,12 +217,14 @@ class Parser {
             digits += m_text[m_at++];
             takeDigits();
         }
+        const bool isDouble = !m_fortran || at(0) == 'd';
         if (exponentAt(0)) {
             digits += {'e', at(1)};
             m_at += 2;
             takeDigits();
         }
         Syntax result{digits.size() == integerDigits ? Syntax::Kind::Integer : Syntax::Kind::Real};
+        result.isDefaultReal = result.kind == Syntax::Kind::Real && !isDouble;
         const char* end = digits.data() + digits.size();
         const auto parsed = result.kind == Syntax::Kind::Integer
                                 ? std::from_chars(digits.data(), end, result.integer)

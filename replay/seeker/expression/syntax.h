@@ -32,6 +32,7 @@ struct Syntax {
     std::int64_t integer = 0;
     double real = 0;
     bool parenthesised = false;
+    bool isDefaultReal = false; ///< a literal of Fortran without the exponent d
 };
 
 /// Fortran names come out in lower case. Throws Unsupported.

@@ -2,6 +2,7 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/names/block_extent.h"
 #include "replay/seeker/names/languages.h"
+#include "replay/seeker/names/statics.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -204,6 +205,19 @@ class CLookup {
         return std::nullopt;
     }
 
+    [[nodiscard]] Meaning staticMemberInOtherUnits(Dwarf_Die type) const {
+        ScopePath path = pathOf(scopesAround(type));
+        path.push_back(nameOf(type));
+        Entries found;
+        for (const Dwarf_Die unit : debuginfo::unitsOf(m_from.dwarf)) {
+            std::ranges::copy_if(named(unit, path), std::back_inserter(found), [&](Dwarf_Die one) {
+                return attributeOf(one, DW_AT_external) &&
+                       qualifiedNameOf(one).starts_with(qualifiedNameOf(type));
+            });
+        }
+        return found.empty() ? Meaning{Meaning::Kind::Dropped} : meaningOfGlobals(found);
+    }
+
     /// The result is Unknown if the unit lacks the members of a class.
     [[nodiscard]] std::optional<Meaning> inClass(Dwarf_Die type, int depth = 0) const {
         if (const Entries found = named(type); !found.empty()) {
@@ -214,6 +228,9 @@ class CLookup {
         }
         if (dwarf_hasattr(&type, DW_AT_declaration) != 0 || depth == kDeepestNesting) {
             return Meaning();
+        }
+        if (m_prefix.empty() && declaresStaticMember(type, m_name)) {
+            return staticMemberInOtherUnits(type);
         }
         for (const Dwarf_Die child : childrenOf(type)) {
             const bool lendsNames = tagOf(child) == DW_TAG_inheritance ||
@@ -308,14 +325,7 @@ class CLookup {
 } // namespace
 
 Meaning resolveInC(const Viewpoint& from, std::string_view name) {
-    const Meaning meaning = CLookup(from, name).find();
-    // GCC describes a static variable that only an OpenMP region changes as a constant.
-    const bool isFalseConstant =
-        meaning.kind == Meaning::Kind::Host && tagOf(meaning.entry) == DW_TAG_variable &&
-        nameOf(from.blocks.back()).find("._omp_fn.") != std::string_view::npos &&
-        attributeOf(meaning.entry, DW_AT_const_value) &&
-        tagOf(referenceOf(meaning.entry, DW_AT_type).value_or(meaning.entry)) != DW_TAG_const_type;
-    return isFalseConstant ? Meaning{Meaning::Kind::Dropped} : meaning;
+    return CLookup(from, name).find();
 }
 
 } // namespace stopline::names

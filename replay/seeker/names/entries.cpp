@@ -79,6 +79,18 @@ Entries contentsOf(Dwarf_Die scope) {
     return all;
 }
 
+Entries descendantsOf(Dwarf_Die scope) {
+    Entries all = childrenOf(scope);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        std::ranges::copy(childrenOf(all[i]), std::back_inserter(all));
+    }
+    return all;
+}
+
+bool isRegion(Dwarf_Die die) {
+    return isFunction(die) && nameOf(die).find("._omp_fn.") != std::string_view::npos;
+}
+
 bool isFunction(Dwarf_Die die) {
     return tagOf(die) == DW_TAG_subprogram || tagOf(die) == DW_TAG_inlined_subroutine;
 }

@@ -34,8 +34,11 @@ using Entries = std::vector<Dwarf_Die>;
 [[nodiscard]] std::string_view symbolOf(Dwarf_Die die);
 /// Its children, followed by those of its abstract origin. An optimised block lists only some of them.
 [[nodiscard]] Entries contentsOf(Dwarf_Die scope);
+[[nodiscard]] Entries descendantsOf(Dwarf_Die scope);
 
 [[nodiscard]] bool isFunction(Dwarf_Die die);
+/// The function that GCC makes of an OpenMP region.
+[[nodiscard]] bool isRegion(Dwarf_Die die);
 [[nodiscard]] bool isClass(Dwarf_Die die);
 /// Arguments and named constants count.
 [[nodiscard]] bool isVariable(Dwarf_Die die);

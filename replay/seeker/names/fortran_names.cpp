@@ -61,8 +61,7 @@ class FortranLookup {
             for (const Dwarf_Die scope : *scopes) {
                 blocks.push_back(scope);
                 const bool isLast = m_from.outer.empty();
-                const bool isProcedure = isFunction(scope) && (isLast || nameOf(scope).find("._omp_fn.") ==
-                                                                             std::string_view::npos);
+                const bool isProcedure = isFunction(scope) && (isLast || !isRegion(scope));
                 if (const auto found = tagOf(scope) == DW_TAG_module ? inModule(scope, name)
                                        : isProcedure ? inProcedure(std::exchange(blocks, {}), name)
                                                      : std::nullopt) {

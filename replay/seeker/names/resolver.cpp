@@ -1,4 +1,5 @@
 #include "replay/seeker/names/languages.h"
+#include "replay/seeker/names/statics.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -41,9 +42,11 @@ std::optional<Dwarf_Die> definitionIn(Dwarf_Die scope, Dwarf_Die global, std::st
 } // namespace
 
 Meaning resolve(const Viewpoint& from, std::string_view name) {
-    return from.blocks.empty() ? Meaning()
-           : from.fortran      ? resolveInFortran(from, name)
-                               : resolveInC(from, name);
+    const Meaning meaning = from.blocks.empty() ? Meaning()
+                            : from.fortran      ? resolveInFortran(from, name)
+                                                : resolveInC(from, name);
+    const bool isLocal = meaning.kind == Meaning::Kind::Local || meaning.kind == Meaning::Kind::Host;
+    return isLocal ? withTrueAddress(from, meaning) : meaning;
 }
 
 std::optional<Dwarf_Die> definitionOf(const Viewpoint& from, Dwarf_Die global) {

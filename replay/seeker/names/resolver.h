@@ -35,6 +35,7 @@ struct Meaning {
     Dwarf_Die entry = {};
     std::vector<std::string> spellings = {}; ///< qualified: one for a global, or all that are ambiguous
     bool inScope = true;                     ///< otherwise it is only the program's one variable of that name
+    std::uint64_t address = 0;               ///< of the linker, for a static variable whose `entry` lacks it
 };
 
 /// `name` may have scopes, as in a::b. A Fortran name is in lower case.

@@ -1,8 +1,10 @@
 #include "replay/seeker/peek/plain_value.h"
 
 #include "gdbmi/base/processor/processor.h"
+#include "gdbmi/debuginfo/code_in_file.h"
 #include "replay/seeker/expression/objects.h"
-#include "replay/seeker/expression/scope.h"
+#include "replay/seeker/expression/statement_order.h"
+#include "replay/seeker/expression/unused_arguments.h"
 #include "tracelib/machine/machine.h"
 
 #include <algorithm>
@@ -89,6 +91,15 @@ std::string objectText(const expression::Object& object, const expression::Threa
     }
 }
 
+std::string doubtIn(const SourceFrame& frame, const expression::Scope& scope, const std::string& text) {
+    const auto read = [&scope](std::uint64_t address, std::uint64_t size) {
+        return std::string(debuginfo::codeInFile(scope.point.module, address, size));
+    };
+    return frame.state.code == frame.state.pc
+               ? expression::StatementOrder(scope, read).doubtAbout(text, scope)
+               : expression::doubtAboutArguments(text, scope);
+}
+
 } // namespace
 
 std::string plainValue(debuginfo::ProcessImage& image, const seek::ProcessMemory& memory,
@@ -103,7 +114,9 @@ std::string plainValue(debuginfo::ProcessImage& image, const seek::ProcessMemory
         frame.state.registers,
         [](unsigned) -> std::string { throw expression::NoValue("in a vector register"); },
         [&memory](std::uint64_t address, std::uint64_t size) { return memory.read(address, size); }};
-    return objectText(*object, thread, scope->fortran);
+    const std::string value = objectText(*object, thread, scope->fortran);
+    const std::string doubt = value.empty() || !scope->optimised ? "" : doubtIn(frame, *scope, text);
+    return doubt.empty() ? value : value + " <" + doubt + '>';
 } catch (const std::runtime_error&) { // Unsupported or NoValue
     return {};
 }

@@ -10,6 +10,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.pointers import has_variable_rows
 from stopline_gdb.frames.dwarf import Description, code_of, functions_named, objfile_at
 from stopline_gdb.source.statements import assigns, closing_token, masked, references, tokens
 
@@ -336,7 +337,7 @@ def _is_builtin(block: Any, text: str) -> bool:
         symbol, words = gdb.lookup_symbol("this", block)[0], ["this", "->", *words]
     kind, position = _plain(symbol.type), 1
     while position < len(words) and words[position] != "(":
-        if words[position] == "[" and kind.code not in _SEQUENCES:
+        if words[position] == "[" and (kind.code not in _SEQUENCES or has_variable_rows(kind)):
             return False
         kind = _plain(kind.target()) if kind.code in _SEQUENCES else kind
         if words[position] == "[":

@@ -23,7 +23,7 @@ def qualified(command: str) -> str:
 def run(command: str) -> str:
     """The output of stopline-qualified."""
     output, notes = str(gdb.execute(_rewritten(command), to_string=True)), _notes(command)
-    return output.rstrip("\n") + f" <{notes[0]}>\n" if notes else output
+    return f"{output} <{notes[0]}>\n" if notes else output
 
 
 def _notes(command: str) -> List[str]:

@@ -1,12 +1,14 @@
 """The evaluation of the user's expressions."""
 import contextlib
 import re
-from typing import Any, Iterator, List
+from typing import Any, Dict, Iterator, List, Optional
 
 import gdb  # type: ignore
 
 from stopline_gdb.expressions import reductions
-from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, respelled, with_fetched_pieces
+from stopline_gdb.expressions.literals import with_default_reals
+from stopline_gdb.expressions.pointers import with_plain_pointers
+from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
 from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.viewpoint import Viewpoint
@@ -92,14 +94,14 @@ def in_region() -> bool:
     return gdb.selected_thread() is not None and "._omp_fn." in (gdb.selected_frame().name() or "")
 
 
-def _recovered_in_c(text: str) -> str:
-    """Outside OpenMP regions, gdb finds all that can be found."""
-    words = tokens(text) if in_region() else []
+def _recovered_in_c(view: Optional[Viewpoint], text: str) -> str:
+    """Outside OpenMP regions, gdb finds all that can be found, but it misreads some."""
+    words = tokens(text) if in_region() or (view is not None and view.may_be_optimised) else []
     own = frame_locals() if words else None
     for position, word in enumerate(words):
-        if own is not None and word.isidentifier() and words[position - 1:position] not in (["."], ["->"]):
+        if own is not None and word.isidentifier() and words[position - 1:position] not in (["."], ["->"], ["::"]):
             name = "this" if gdb.lookup_symbol(word)[1] else word
-            if own.scalar(name) is not None:
+            if (own.scalar if in_region() else own.misread)(name) is not None:
                 words[position] = f'$_stopline_local("{name}", $pc)' + (f"->{word}" if name != word else "")
     return " ".join(words) if any(word.startswith("$_stopline_local(") for word in words) else text
 
@@ -157,8 +159,10 @@ def qualify(expression: str) -> str:
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
-        return _recovered_in_c(with_fetched_pieces(view, expand(respelled(view, expression))))
-    qualified = respelled(view, reductions.with_reductions(view, expression) if view else expression)
+        text = expand(respelled(view, expression))
+        return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
+    text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
+    qualified = respelled(view, text)
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
     return _through_classes(qualified) if "%" in qualified else qualified
@@ -173,6 +177,23 @@ def evaluate(expression: str) -> Any:
     """The value in the selected frame, in any language. References are followed."""
     with remembering():
         return _followed(gdb.parse_and_eval(qualify(expression)))
+
+
+def corrected_variables() -> Dict[str, str]:
+    """The values of the selected frame's variables that gdb lists wrongly."""
+    view, found = Viewpoint.of_frame(), {}
+    has_regions = view is not None and " -fopenmp" in (view.symtab.producer or "")
+    if view is None or not (view.may_be_optimised or has_regions):
+        return {}
+    with remembering():
+        names = [name for name, _ in frame_locals().names()]
+        for name in names if not view.fortran else ():
+            value = frame_locals().misread(name)
+            found.update({name: str(value)} if value is not None else {})
+        for name, meaning in zip(names, meanings(view, names) if has_regions else ()):
+            if meaning.address or meaning.kind == "dropped":
+                found[name] = str(evaluate(name)) if meaning.address else "<optimized out>"
+    return found
 
 
 READER = Reader(evaluate, frame_locals)

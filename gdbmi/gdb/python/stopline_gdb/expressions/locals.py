@@ -10,11 +10,11 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.shapes import REFERENCES, ArrayVariable, element_type, value_at
 from stopline_gdb.expressions.slices import Reader
-from stopline_gdb.frames.activations import Activation, load
+from stopline_gdb.frames.activations import Activation, depends_on_entry, load
 from stopline_gdb.frames.dwarf import Description, frame_at
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.procedures import argument_in_caller, block_of
-from stopline_gdb.frames.terms import Lost, parts_of
+from stopline_gdb.frames.terms import Lost
 from stopline_gdb.frames.viewpoint import function_block, is_optimised
 
 
@@ -26,11 +26,6 @@ def _needs_help(block: Any) -> bool:
     return (symtab.producer or "").startswith("GNU") and (is_optimised(symtab) or "._omp_fn." in function.function.name)
 
 
-def _depends_on_entry(variable: Description) -> bool:
-    terms = [variable["location"]["address"], *(term for _, _, term in variable["location"]["pieces"])]
-    return any(part["kind"] == "entry" for term in terms for part in parts_of(term))
-
-
 def _is_passed_by_reference(variable: Description) -> bool:
     return bool(variable["location"]["address"]["kind"] == "entry")
 
@@ -39,13 +34,24 @@ def _is_local(symbol: Any) -> bool:
     return bool(symbol.needs_frame or symbol.is_argument or symbol.addr_class == gdb.SYMBOL_LOC_OPTIMIZED_OUT)
 
 
+def _identity(value: Any) -> str:
+    return str((value if value.address is None else value.address).format_string(raw=True, deref_refs=False))
+
+
+def may_be_misread(address: int, names: List[str]) -> bool:
+    """As may_recover(), for Locals.misread()."""
+    found = frame_at(address) if _needs_help(gdb.block_for_pc(address)) else None
+    return found is not None and any(one["name"] in (*names, "this") and depends_on_entry(one)
+                                     for one in found["variables"])
+
+
 def may_recover(address: int, names: List[str]) -> bool:
     """One of the names may need this module at a breakpoint."""
     block = gdb.block_for_pc(address)
     found = frame_at(address) if _needs_help(block) else None
     if found is None:
         return False
-    plain = {one["name"] for one in found["variables"] if not one["array"] and not _depends_on_entry(one)}
+    plain = {one["name"] for one in found["variables"] if not one["array"] and not depends_on_entry(one)}
     symbols = (gdb.lookup_symbol(name, block)[0] for name in names if name not in plain)
     return any(symbol is not None and _is_local(symbol) for symbol in symbols)
 
@@ -93,6 +99,8 @@ class Locals:
             return
         own = [one for one in self._call.description["variables"]
                if one["depth"] == self._call.depth and one["name"] == name]
+        if not own and symbol is not None:  # of a host into which the procedure is inlined
+            own = list(filter(None, [self._call.variable(symbol)]))
         if own and symbol is not None:
             yield self._call, own[0], symbol
             return
@@ -120,8 +128,8 @@ class Locals:
         for owner, entry, symbol in self._find(name) if self.replaces_gdb else ():
             # In Fortran, gdb shows a reference as its address.
             is_reference = in_fortran() and symbol.type.strip_typedefs().code in REFERENCES
-            if entry["array"] or (owner is self._call and not is_reference and not _depends_on_entry(entry)):
-                return None
+            if entry["array"] or (owner is self._call and not is_reference and not depends_on_entry(entry)):
+                return None if in_fortran() else self.misread(name)
             with contextlib.suppress(Lost):
                 place, kind = owner.storage(entry["location"]), symbol.type
                 value = value_at(place.address, kind) if place.address else gdb.Value(load(place, kind.sizeof), kind)
@@ -131,6 +139,20 @@ class Locals:
                 with contextlib.suppress(Lost), argument_in_caller(owner, name, False) as argument:
                     value = self._reader.evaluate(argument)
                     return value if value.address is not None and value.type.sizeof == symbol.type.sizeof else None
+        return self.misread(name)
+
+    def misread(self, name: str) -> Any:
+        """The value of a variable for which gdb has a wrong one, or else None. See Activation.read()."""
+        symbol = gdb.lookup_symbol(name, self._block)[0] if self._block is not None else None
+        if symbol is None or not symbol.needs_frame or symbol.type.dynamic or not _needs_help(self._block):
+            return None
+        variable = self._call.variable(symbol)
+        if variable is None or not depends_on_entry(variable):
+            return None
+        with contextlib.suppress(gdb.error):
+            true, shown = self._call.read(symbol), symbol.value(self._frame)
+            if _identity(shown) not in (_identity(true), "<optimized out>"):
+                return true
         return None
 
     def value(self, name: str, for_section: bool = False) -> Any:

@@ -6,6 +6,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.frames import dwarf
+from stopline_gdb.frames.activations import Activation
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block, is_optimised
 
 # Strings and dotted operators, or a name that is neither a component nor qualified.
@@ -29,6 +30,7 @@ class Meaning(NamedTuple):
     linkage: str = ""
     code: int = 0  # in a function that describes the variable
     displaced: bool = False  # it belongs to an inlined function, but gdb sees only the caller
+    address: int = 0  # of a static variable that is described wrongly
 
 
 _meanings: Dict[Tuple[Viewpoint, str], Meaning] = {}
@@ -109,7 +111,7 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
         is_intrinsic = is_called and name in RESERVED and meant.type.code != gdb.TYPE_CODE_ARRAY
         if re.fullmatch(r"[\w:]+", meant.name):
             return None if is_intrinsic else str(meant.name)
-    elif _is_same(taken, meant) and not is_member and not name.startswith("::"):
+    elif _is_same(taken, meant) and not is_member and not name.startswith("::") and not meaning.address:
         return None
     elif not view.fortran and meaning.kind == "global" and re.fullmatch(r"[\w:]+", meant.name):
         return f"::{meant.name}" if "::" in meant.name else f"'{meant.symtab.filename}'::{meant.name}"
@@ -121,6 +123,21 @@ def names_in(view: Viewpoint, text: str) -> Iterator[Tuple[str, Any]]:
     for match in (FORTRAN_NAME if view.fortran else _C_NAME).finditer(text):
         if match[1] and (view.fortran or not (match[1] in _C_WORDS or match[1].startswith("std::"))):
             yield match[1].lower() if view.fortran else match[1], match
+
+
+@functools.lru_cache(maxsize=1024)
+def resolve_together(view: Optional[Viewpoint], text: str) -> None:
+    """Saves a process for each name."""
+    if view is not None:
+        meanings(view, [name for name, _ in names_in(view, text) if not _is_plain_local(view, name)])
+
+
+def has_default_real(view: Viewpoint, text: str) -> bool:
+    """One of its variables is a real(4) or a complex(4) of Fortran, or an array of those."""
+    names = [name for name, _ in names_in(view, text)]
+    symbols = (_symbol_of(view, name, meaning) for name, meaning in zip(names, meanings(view, names))
+               if meaning.kind in ("local", "global"))
+    return any(one is not None and re.search(r"(?:real|complex)(?:\(kind=4|\*4|$| )", str(one.type)) for one in symbols)
 
 
 @functools.lru_cache(maxsize=1024)
@@ -147,12 +164,15 @@ def named(name: Any, _frame: Any) -> Any:
     if view is None or symbol is None or (symbol.needs_frame and symbol.type.dynamic and is_optimised(symbol.symtab)):
         raise ValueError(f"{text} is optimised out here.")
     frame = gdb.selected_frame()
+    if meaning.address:
+        return gdb.Value(meaning.address).cast(symbol.type.pointer()).dereference()
     if meaning.kind == "global" or not symbol.needs_frame:
         return symbol.value(frame)
     # Only by a name and a block does gdb find the frame of a host. But it can merge blocks that repeat the name.
     block = _in_function(view, text, meaning)[1]
-    if meaning.displaced or _is_same(function_block(block).function, view.function):
-        value = symbol.value(frame)
+    if meaning.displaced or _is_same(function_block(block).function, view.function) or (
+            frame.type() == gdb.INLINE_FRAME and Activation(frame).variable(symbol) is not None):
+        value = Activation(frame).read(symbol)
     elif _is_same(gdb.lookup_symbol(text, block)[0], symbol):
         value = frame.read_var(text, block)
     else:
@@ -192,6 +212,7 @@ def undeclared() -> List[str]:
 
 def _forget(_event: Any) -> None:
     _meanings.clear()
+    resolve_together.cache_clear()
     respelled.cache_clear()
 
 

@@ -7,7 +7,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional
 import gdb  # type: ignore
 
 from stopline_gdb.frames.dwarf import Description, code_of, frame_at
-from stopline_gdb.frames.terms import Lost, Term, interpret, variable_in
+from stopline_gdb.frames.terms import Lost, Term, interpret, parts_of, variable_in
 from stopline_gdb.machine.processor import DWARF_ARGUMENTS, DWARF_REGISTERS
 
 _WORD = 1 << 64
@@ -30,6 +30,11 @@ def load(place: Storage, size: int, offset: int = 0) -> bytes:
     if len(known) != size:
         raise Lost()
     return known
+
+
+def depends_on_entry(variable: Description) -> bool:
+    terms = [variable["location"]["address"], *(term for _, _, term in variable["location"]["pieces"])]
+    return any(part["kind"] == "entry" for term in terms for part in parts_of(term))
 
 
 @contextlib.contextmanager
@@ -184,6 +189,21 @@ class Activation:
         if term is None:
             raise Lost()
         return interpret(term, lambda part: self._read(part, whole))
+
+    def variable(self, symbol: Any) -> Optional[Description]:
+        """Of the given frame, or of a function into which it is inlined."""
+        return next((one for one in self.description["variables"]
+                     if (one["name"], one["line"]) == (symbol.name, symbol.line) and one["depth"] <= self.depth), None)
+
+    def read(self, symbol: Any) -> Any:
+        """For an entry value, gdb 13 takes the frame around an inlined call for the caller, and reads its registers."""
+        variable = self.variable(symbol)
+        if variable is not None and depends_on_entry(variable) and not symbol.type.dynamic:
+            with contextlib.suppress(Lost):
+                place = self.storage(variable["location"])
+                return (gdb.Value(place.address).cast(symbol.type.pointer()).dereference() if place.address
+                        else gdb.Value(load(place, symbol.type.sizeof), symbol.type))
+        return symbol.value(self._frame)
 
     def storage(self, location: Description) -> Storage:
         if not location["pieces"]:

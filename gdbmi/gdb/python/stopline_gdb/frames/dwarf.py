@@ -60,6 +60,11 @@ def about_line(question: str, line: Tuple[int, str, int, int], *words: str) -> A
     return _ask(line[0], question, *map(str, line[1:]), *words)
 
 
+def statement_rows(address: int, file_name: str, line: int) -> List[int]:
+    """Those of a line, in the unit that has the address."""
+    return _ask(address, "rows", file_name, str(line)) or []
+
+
 def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
     return _ask(address, "steps", str(depth), str(line))  # type: ignore
 

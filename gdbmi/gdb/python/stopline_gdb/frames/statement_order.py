@@ -1,4 +1,5 @@
 """The effects of an optimiser on the stop at a line. See replay/seeker/expression/statement_order.h."""
+import functools
 import re
 from typing import Any, Dict, List
 
@@ -31,12 +32,25 @@ def _variables(block: Any) -> List[str]:
     return [one.name for one in block] + ([] if block.function else _variables(block.superblock))
 
 
+@functools.lru_cache(maxsize=256)
+def _doubts_at(_view: Viewpoint) -> Dict[str, str]:
+    """The answers so far."""
+    return {}
+
+
 def doubts(*expressions: str) -> Dict[str, str]:
     """Why some of them may not have their values in the selected frame. The default is all of its variables."""
     view = Viewpoint.of_frame()
-    if view is None or not view.may_be_optimised or view.key[0] != gdb.selected_frame().pc():
+    if view is None or not view.may_be_optimised:
         return {}
     asked = [one for one in expressions or _variables(view.block)
              if not _READS_NO_ELEMENT.search(one) and not assigns(one, view.fortran)]
-    found = about_line("stores", view.key, _code_file(view.symtab), *asked) if asked else None
-    return {text: doubt for text, doubt in zip(asked, found or []) if doubt}
+    known = _doubts_at(view)
+    new = [one for one in asked if one not in known]
+    if new:  # the stores before a call are done
+        question = "stores" if view.key[0] == gdb.selected_frame().pc() else "arguments"
+        known.update(zip(new, about_line(question, view.key, _code_file(view.symtab), *new) or []))
+    return {text: known[text] for text in asked if known.get(text)}
+
+
+gdb.events.clear_objfiles.connect(lambda _event: _doubts_at.cache_clear())

@@ -5,6 +5,7 @@ from typing import Any, Dict, List, Optional
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
+from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.searches import names
 from stopline_gdb.source.files import source_file
@@ -78,7 +79,7 @@ def pointer(text: str) -> Dict[str, int]:
     if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
         value = value.referenced_value()
     kind = value.type.strip_typedefs()
-    inner = arrays.owned_pointer(value)
+    inner = owned_pointer(value)
     value = value if inner is None else inner
     if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR:
         if value.is_optimized_out:

@@ -5,8 +5,10 @@ from typing import Any, Dict, List, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
-from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment
+from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment, remembering
+from stopline_gdb.expressions.scopes import resolve_together
 from stopline_gdb.frames.statement_order import doubts
+from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.machine.processor import RED_ZONE, argument, place_of_argument
 
 # An element of the array viewer, in any language.
@@ -119,10 +121,20 @@ def _field(match: Any) -> str:
     if match[1] is None:
         return str(match[0][0])
     try:
-        doubt = doubts(match[1]).get(match[1])
-        return str(evaluate(match[1])) + (f" <{doubt}>" if doubt else "")
+        return str(evaluate(match[1]))
     except (gdb.error, ValueError) as error:
         return f"<{error}>"
+
+
+def _message(pattern: str) -> str:
+    """A line follows for each doubt; see replay/language/value_doubt.h."""
+    field = re.compile(r"\{\{|\}\}|\{([^{}]+)\}")
+    expressions = list(filter(None, field.findall(pattern)))
+    if len(expressions) > 1:
+        resolve_together(Viewpoint.of_frame(), ", ".join(expressions))
+    notes = doubts(*expressions) if expressions else {}
+    with remembering():
+        return field.sub(_field, pattern) + "".join(f"\n    {text}: {doubt}" for text, doubt in notes.items())
 
 
 def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
@@ -139,7 +151,7 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
             raise gdb.GdbError(str(error)) from error
         finally:
             gdb.newest_frame().select()
-    return "" if rule["ignore"] > 0 else re.sub(r"\{\{|\}\}|\{([^{}]+)\}", _field, rule["message"])
+    return "" if rule["ignore"] > 0 else _message(rule["message"])
 
 
 def hit(number: int, peers: int, tags: int) -> bool:

@@ -9,7 +9,7 @@ import re
 from typing import Any, Dict, Iterator, List, Tuple
 
 import gdb  # type: ignore
-from stopline_gdb.frames.dwarf import pieces_in_do_loops
+from stopline_gdb.frames.dwarf import pieces_in_do_loops, statement_rows
 from stopline_gdb.frames.statement_order import doubt_at, stops_for
 from stopline_gdb.frames.viewpoint import is_optimised
 from stopline_gdb.machine.processor import may_leave, target_of_branch
@@ -32,6 +32,15 @@ def _rows(file: str, line: int) -> Dict[int, bool]:
     return rows
 
 
+def _dropped_rows(rows: Dict[int, bool], file: str, line: int) -> List[int]:
+    """gdb drops the beginning of a statement that follows other code of its line, as at the top of a loop."""
+    symtabs = {row: gdb.find_pc_line(row).symtab for row, begins in rows.items() if not begins}
+    units = {one.static_block().start: row for row, one in symtabs.items()
+             if one is not None and (one.producer or "").startswith("GNU C")}
+    return [row for address in units.values() for row in statement_rows(address, os.path.basename(file), line)
+            if row not in rows]
+
+
 def _shows(address: int, file: str, line: int) -> bool:
     shown = gdb.find_pc_line(address)
     return bool(shown.line == line and
@@ -41,7 +50,9 @@ def _shows(address: int, file: str, line: int) -> bool:
 def _statements(place: Any) -> List[int]:
     """The addresses at which the line of a place begins."""
     file = place.symtab.filename
-    return sorted(row for row, begins in _rows(file, place.line).items() if begins and _shows(row, file, place.line))
+    rows = _rows(file, place.line)
+    rows.update(dict.fromkeys(_dropped_rows(rows, file, place.line), True))
+    return sorted(row for row, begins in rows.items() if begins and _shows(row, file, place.line))
 
 
 def _loop_around(address: int) -> range:
@@ -88,7 +99,7 @@ def _lost_line(file: str, line: int) -> List[int]:
     """For a line with code but no statement: its first address in each innermost loop, or else in each function."""
     rows = _rows(file, line)
     functions: Dict[int, Dict[range, int]] = {}
-    for row in () if any(rows.values()) else sorted(rows):
+    for row in () if any(rows.values()) else sorted([*rows, *_dropped_rows(rows, file, line)]):
         if _shows(row, file, line):
             functions.setdefault(_function_at(row), {}).setdefault(_loop_around(row), row)
     found: List[int] = []

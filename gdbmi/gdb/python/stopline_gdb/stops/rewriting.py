@@ -7,9 +7,11 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.accessors import may_expand
 from stopline_gdb.expressions.evaluation import evaluate, load_unwinders
-from stopline_gdb.expressions.locals import may_recover
+from stopline_gdb.expressions.literals import compared_literals
+from stopline_gdb.expressions.locals import may_be_misread, may_recover
 from stopline_gdb.expressions.reductions import with_reductions
-from stopline_gdb.expressions.scopes import RESERVED, meanings, names_in, respelled, with_fetched_pieces
+from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
+                                             with_fetched_pieces)
 from stopline_gdb.frames.viewpoint import Viewpoint, function_block
 
 _conditions: List[str] = []
@@ -38,11 +40,12 @@ def _for_gdb(address: int, condition: str) -> Optional[str]:
     names = [name for name, _ in names_in(view, text)]
     if view.fortran:
         needs_python = "$_stopline_" in text or "%" in text or RESERVED & set(names) - {"abs", "mod"}
-        return None if needs_python or may_recover(address, names) else text
+        rounds = any(has_default_real(view, other) for *_, other in compared_literals(condition))
+        return None if needs_python or rounds or may_recover(address, names) else text
     text = with_fetched_pieces(view, text)
     in_region = view.function is not None and "._omp_fn." in view.function.name
     is_plain = text == condition and not may_expand(address, text) and not (in_region and may_recover(address, names))
-    return text if is_plain else None
+    return text if is_plain and not may_be_misread(address, names) else None
 
 
 def _in_python(condition: str) -> str:

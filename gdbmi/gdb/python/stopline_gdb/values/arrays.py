@@ -6,36 +6,18 @@ from typing import Any, Dict, List, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
+from stopline_gdb.expressions.pointers import owned_pointer
 from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, member_of, select, split
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.source.statements import masked
 
-_OWNERS = re.compile(r"std::(__cxx11::)?(vector|valarray|basic_string|unique_ptr|shared_ptr|weak_ptr)<")
 _MEMBER = re.compile(r"([\w:]+(?:\[_*]|(?:\.|->)\w+)*)(\.|->)(\w+)")
 _MAX_ROWS = 100000
 
 
 def fortran_shape(text: str) -> Shape:
     return fortran_slice(READER, text)
-
-
-def _pointer_in(value: Any) -> Any:
-    for field in value.type.strip_typedefs().fields():
-        if not hasattr(field, "bitpos"):  # a static member
-            continue
-        part = value[field]
-        code = part.type.strip_typedefs().code
-        if code == gdb.TYPE_CODE_PTR and field.name in ("_M_start", "_M_p", "_M_ptr", "_M_head_impl", "_M_data"):
-            return part
-        found = _pointer_in(part) if code == gdb.TYPE_CODE_STRUCT else None
-        if found is not None:
-            return found
-    return None
-
-
-def owned_pointer(value: Any) -> Any:
-    """The pointer inside a string, vector or smart pointer of libstdc++, or None."""
-    return _pointer_in(value) if _OWNERS.match(value.type.strip_typedefs().unqualified().tag or "") else None
 
 
 def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
@@ -161,4 +143,5 @@ def describe(text: str) -> Dict[str, Any]:
         kind = kind.target() if kind.code == gdb.TYPE_CODE_COMPLEX else kind.template_argument(0)
         axes.insert(0, Axis(int(fortran), 2, 1, kind.sizeof, False))
     return {"blocks": blocks, "axes": [axis._asdict() for axis in axes], "element": _element(kind),
-            "size": kind.sizeof, "type": label, "fortran": fortran, **local_process()}
+            "size": kind.sizeof, "type": label, "fortran": fortran,
+            "doubt": "".join(doubts(text if fortran else f"{text}[0]").values()), **local_process()}
