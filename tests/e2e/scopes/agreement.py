@@ -3,10 +3,10 @@ import collections
 import random
 import re
 
-from random_program import ROUNDS
+from random_program import ROUNDS, Undescribed
 
 # Stopline's ways to say that it has no value, or no certain one.
-REFUSAL = re.compile(r"optimi[sz]ed out|pending|already be done|No symbol|No frame|synthetic pointer|"
+REFUSAL = re.compile(r"optimi[sz]ed out|pending|already be done|not have stored|No symbol|No frame|synthetic pointer|"
                      r"not (located )?in memory|Location address is not set|Cannot access memory|unreadable memory")
 
 
@@ -17,7 +17,8 @@ class Agreement:
     that judges its reply.
     """
 
-    def __init__(self, program, truth, seed):
+    def __init__(self, program, truth, seed, optimised):
+        self._optimised = optimised
         self.program, self.truth, self.random = program, truth, random.Random(seed)
         self.steps = []
         self.right, self.refused, self.wrong = collections.Counter(), [], []
@@ -33,32 +34,38 @@ class Agreement:
     def _equals(self, site, text, turn):
         return f"({text} == {self.truth[site, text, turn]:.0f} {self.program.AND} turn == {turn})"
 
+    def _some(self, site, count):
+        """The logpoints show all expressions. A sample for each other command keeps a seed cheap."""
+        return self.random.sample(site.expressions, min(count, len(site.expressions)))
+
     def _plan(self):
         sites, either = self.program.sites, self.program.OR
         for number, site in enumerate(sites):
             fields = "|".join(f"{{{text}}}" for text in ["turn", *site.expressions])
             self._do(f'log {site.location} "{number}|{fields}" rank 0')
+        # A condition that is refused before the run would hold the job at its start.
+        self._do(f"break {sites[0].location} rank 0; run; focus 0; wait; focus 1; pause; delete {len(sites) + 1}")
         for number, site in enumerate(sites):
             text = self.random.choice(site.expressions)
             self._do(f"break {site.location} rank 0 if {self._equals(number, text, 2)} {either} turn == {ROUNDS}",
                      self._set, number, text)
             self._do(f"break {site.location} rank 0 if turn == {ROUNDS}")
-            self._do(f"{'focus all; continue' if number else 'run'}; focus 0; wait; focus 1; pause; focus 0")
+            self._do("focus all; continue; focus 0; wait; focus 1; pause; focus 0")
             self._do("print turn", self._stopped, "condition", number, text, 2)
-            for point in (1, 2):
+            for point in (2, 3):
                 self._do(f"-delete {len(sites) + 2 * number + point}")
-            for text in site.expressions:
+            for text in self._some(site, 3):
                 self._do(f"print {text}", self._answer, "print", number, text)
                 self._do(rf'printf "%f\n", 1.0 * {text}', self._answer, "printf", number, text)
                 self._do(f"across {text} rank 0", self._answer, "across", number, text)
             self._do("where 1", self._waits, site)
             self._do("across turn rank 1", self._other_turn)
-            for text in site.expressions:
+            for text in self._some(site, 3):
                 self._do(f"across {text} rank 1", self._answer, "across on demand", number, text)
         self._do("focus all; continue; wait exited; focus 0; logs", self._logs)
         self._do("delete all")
         for number, site in enumerate(sites):
-            for text in self.random.sample(site.expressions, min(3, len(site.expressions))):
+            for text in self._some(site, 2):
                 self._do(f"values {text} at {site.location}", self._values, number, text)
         self._plan_past(*self.random.choice(list(enumerate(sites))))
 
@@ -81,20 +88,22 @@ class Agreement:
     def _count(self, verb, site, text, shown, wanted, may_refuse):
         number = re.fullmatch(r"(?:.*@0x\w+: )?(-?[\d.]+(?:e[-+]\d+)?)\s*", str(shown))
         if number and float(number[1]) == wanted:
-            self.right[verb] += 1
+            self.right["marked" if may_refuse and verb != "operand" else verb] += 1
         else:
+            may_refuse = may_refuse and (self._optimised or isinstance(text, Undescribed))
             is_aggregate = isinstance(shown, str) and shown.startswith(("{", "("))  # so it is another variable
             (self.refused if may_refuse and not is_aggregate else self.wrong).append(
                 f"{verb}: {text} at {self.program.sites[site].location} gives {shown}, not {wanted}")
 
     def _logs(self, reply):
-        messages = [one["text"].split("|") for one in reply["data"]["messages"]]
+        messages = [(one.get("doubts", {}), *one["text"].split("|")) for one in reply["data"]["messages"]]
         self._count("log", 0, "the number of messages", len(messages), len(self.program.sites) * ROUNDS, False)
-        for site, turn, *values in messages:
+        for doubts, site, turn, *values in messages:
             for text, shown in zip(self.program.sites[int(site)].expressions, values, strict=True):
                 wanted = self.truth[int(site), text, int(turn)]
-                self._count("log", int(site), text, shown, wanted, REFUSAL.search(shown))
-                if REFUSAL.search(shown):
+                is_doubtful = text in doubts or REFUSAL.search(shown)
+                self._count("log", int(site), text, shown, wanted, is_doubtful)
+                if is_doubtful:
                     self._doubtful.add((int(site), text))
 
     def _set(self, reply, site, text):

@@ -1,5 +1,5 @@
 """Random C and C++: statics in several files, hidden names, namespaces, `using`, classes, lambdas and OpenMP."""
-from random_program import NAMES, ROUNDS, SITES, RandomProgram
+from random_program import NAMES, ROUNDS, SITES, RandomProgram, Undescribed
 
 # The declarator, its initialiser and an element. They take the name and a value.
 KINDS = [("int {0}", "{1}", "{0}"), ("long {0}", "{1}", "{0}"), ("double {0}", "{1}", "{0}"),
@@ -79,9 +79,7 @@ class RandomC(RandomProgram):
 
         outer_lines, outer = self.variables(set(NAMES) - {argument}, 2)
         opening, closing = self.random.choice(self.wrappers())
-        # GCC gives wrong locations to the statics that an OpenMP region declares or alone uses.
-        outer_lines = [line.removeprefix("static " * ("omp" in opening[0])) for line in outer_lines]
-        inner_lines, inner = self.variables(NAMES, 2, "" if "omp" in opening[0] else None)
+        inner_lines, inner = self.variables(NAMES, 2)
         visible = [*filter(None, (scope | {argument: argument} | outer | inner).values()), *qualified]
         return [*outer_lines, *opening, *inner_lines, "{", *used(*self.variables(NAMES, 2)), "}",
                 *self.site(visible, visible), *used(*self.variables(set(NAMES) - set(inner), 2)), *closing]
@@ -125,11 +123,10 @@ class RandomCxx(RandomC):
         lines, head, callee = [], f"inner{number}", f"{space}::inner{number}"
         if self.chance(0.5):
             inherited_lines, inherited = self.variables(NAMES, 2, "")
-            # The debug information lacks a static member that is never used.
-            shared_lines, shared = self.variables(NAMES, 2, "[[gnu::used]] static inline ")
+            shared_lines, shared = self.variables(NAMES, 2, "static inline ")
+            shared = {name: Undescribed(text) for name, text in shared.items()}  # if it is never used
             lines = [f"struct Base{number} {{", *inherited_lines, "};",
                      f"struct Own{number} : Base{number} {{", *shared_lines, "void run(int);", "};"]
-            first.append("note(-1, 0, (long)this);")  # or else the caller need not store members that are never read
             scope, head, callee = scope | inherited | shared, f"Own{number}::run", f"{space}::Own{number}().run"
         for name in self.some(set(self.spaces["c"]) - {argument}, 1):
             first.append(f"using c::{name};")

@@ -1,7 +1,7 @@
 """Random Fortran: modules with ONLY, renames and PRIVATE, contained procedures, BLOCK, COMMON, arrays and OpenMP."""
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from random_program import NAMES, ROUNDS, SITES, RandomProgram
+from random_program import NAMES, ROUNDS, SITES, RandomProgram, Undescribed
 
 
 @dataclass(eq=False)
@@ -11,10 +11,11 @@ class Kind:
     element: str = "{0}"
     setup: str = "{0} = {1} + turn"
     reduction: str = ""
+    described: bool = True  # even if it is unused
 
 
 KINDS = [Kind("integer :: {0}"), Kind("integer(8) :: {0}"), Kind("real(8) :: {0}"), Kind("real {0}"),
-         Kind("integer, save :: {0}"),
+         Kind("integer, save :: {0}"), Kind("integer :: {0} = {1}", setup=" ", described=False),
          Kind("integer, parameter :: {0} = {1}", setup=""),
          Kind("integer {0}, pad{1}; common /c{1}/ pad{1}, {0}"),
          Kind("integer :: {0}(0:3)", "{0}(2)", "{0} = [4, 1, 2, 3] + {1} + turn", "sum({0}(1:3))"),
@@ -66,7 +67,7 @@ class RandomFortran(RandomProgram):
                       f"call work{number}([1, 2, 3] * {self.number()} + turn)", "end do"]
         lines += ["@Mcall MPI_Finalize(failure)", "end program"]
 
-    def uses(self):
+    def uses(self, unit):
         lines, scope = [], {}
         for module in self.some(self.exports, self.random.choice([1, 2])):
             exported = self.exports[module]
@@ -83,14 +84,18 @@ class RandomFortran(RandomProgram):
                 scope[new] = scope.get(new, set()) | exported[old]
         # gfortran mishandles some names for two variables, and some variables with two names.
         is_plain = all(len(found) == 1 for found in scope.values()) and len(set().union(*scope.values())) == len(scope)
-        return (lines, scope) if is_plain else self.uses()
+        # It cannot link a BLOCK that uses a module's common block.
+        links = unit != "block" or all("common" not in kind.declaration for found in scope.values() for _, kind in found)
+        return (lines, scope) if is_plain and links else self.uses(unit)
 
-    def scope(self, most, allows_common):
+    def scope(self, most, unit):
         """The specification, the statements that set the variables, and the names."""
-        lines, scope = self.uses()
+        lines, scope = self.uses(unit)
         setups = []
         for name in self.some(set(NAMES) - set(scope), most):
-            kind = self.random.choice([one for one in KINDS if allows_common or "common" not in one.declaration])
+            kind = self.random.choice([one for one in KINDS if unit != "block" or "common" not in one.declaration])
+            if (unit == "module" and "common" in kind.declaration) or (unit == "block" and not kind.setup):
+                kind = replace(kind, described=False)
             number = self.number()
             scope[name] = {(number, kind)}
             lines.append(kind.declaration.format(name, number))
@@ -98,7 +103,7 @@ class RandomFortran(RandomProgram):
         return lines, setups, scope
 
     def module(self, number):
-        lines, setups, scope = self.scope(4, False)  # gfortran does not describe a module's common blocks
+        lines, setups, scope = self.scope(4, "module")
         hidden = self.some(scope, 3)
         public = [name for name in scope if name not in hidden]
         if self.chance(0.5):
@@ -111,14 +116,13 @@ class RandomFortran(RandomProgram):
                 f"subroutine set{number}()", *setups, "end subroutine", *work, "end module"]
 
     def procedure(self, number, host):
-        lines, setups, own = self.scope(2, True)
+        lines, setups, own = self.scope(2, "procedure")
         dummy = self.random.choice([name for name in NAMES if name not in own] or ["given"])
         lines.append(f"integer :: {dummy}({self.random.choice([':', '0:', '3', '*'])})")
-        setups.append(self.NOTE.format(-1, 0, f"{dummy}(2)"))  # or else the caller need not store it
         scope = host | own | {dummy: {(0, Kind("", "{0}(2)", ""))}}
         form = self.random.choice(["plain", "contained", "block", "parallel"])
         if form in ("contained", "block"):
-            more, later, inner = self.scope(2, form != "block")
+            more, later, inner = self.scope(2, form)
             body = [*more, *later, *self.site_in(scope | inner)]
             body = (["block", *body, "end block"] if form == "block"
                     else ["call inner()", "contains", "subroutine inner()", *body, "end subroutine"])
@@ -130,6 +134,6 @@ class RandomFortran(RandomProgram):
 
     def site_in(self, scope):
         kinds = [(name, kind) for name, ((_, kind),) in scope.items()]
-        return self.site([kind.element.format(name) for name, kind in kinds],
+        return self.site([(str if kind.described else Undescribed)(kind.element.format(name)) for name, kind in kinds],
                          [kind.element.format(name) for name, kind in kinds if kind.setup],
                          [kind.reduction.format(name) for name, kind in kinds if kind.reduction])

@@ -13,6 +13,10 @@ SITES = 5
 NAMES = "step time index y0 gamma signal rank size n dt".split()
 
 
+class Undescribed(str):
+    """An expression that the debug information may lack even without optimisation. It may be refused."""
+
+
 @dataclass
 class Site:
     expressions: list[str]

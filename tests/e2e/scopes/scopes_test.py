@@ -17,9 +17,11 @@ LINES = {mark: f"{path.name}:{number}" for path in SOURCES.iterdir()
 
 
 def answer(reply):
-    """The values of rank 0, or the error."""
+    """The values of rank 0, or the error. A value with a doubt is a pair."""
     data = reply["data"]
     found = data.get("visits", [{}])[0].get("values") or data.get("values") or data.get("answers")
+    if found and "doubt" in found[0]:
+        return found[0]["value"], found[0]["doubt"]
     if found:
         return " ".join(one.get("value", one.get("error")).strip() for one in found)
     return reply["error"]["message"] if "error" in reply else "\n".join(reply["text"])
@@ -105,15 +107,60 @@ class Tests(Case):
         doubt = "the assignment at line 24 may still be pending"
         output = self.check("break @BEFORE if pair.second == 10; run; wait", ("across round", "2"),
                             "delete all; break @LOOP if count > 0; continue; wait",
-                            ("across count", f"100 <{doubt}>"), ("across rounds", "3"),
-                            (r'printf "%d\n", count', f"100 <{doubt}>"), f"expect print count contains {doubt}",
+                            ("across count", ("100", doubt)), ("across rounds", "3"),
+                            (r'printf "%d\n", count', ("100\n", doubt)), ("print count", ("100", doubt)),
                             f"delete all; continue; wait exited; expect values count at @LOOP contains {doubt}")
         self.assertIn(f"can miss stops: {doubt}", output)
+
+    def test_marks_stay_out_of_values(self):
+        self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX optimised.cpp")
+        first, second = (f"the assignment at line {number} may still be pending" for number in (46, 47))
+        self.check('log @TALLY "sum {tally.sum}."; break @TALLY; run; wait',
+                   ("logs", f"[0] sum 100.\n[0]     tally.sum: {first}"),
+                   ("parts tally", f"[0] sum = 100  int\n[0]     {first}\n[0] other = 2  int"),
+                   f"expect array totals contains {second}; expect across totals[1] contains {second}",
+                   "delete all; break @STORED; continue; wait",
+                   ("parts tally", "[0] sum = 2705  int\n[0] other = 2  int"),
+                   "expect not array totals contains pending")
+
+    def test_optimised_cxx(self):
+        self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX optimised.cpp")
+        self.check("break @METHOD; break @FILLED if factor[5] > 5; break @INLINED if given == 37; run; wait",
+                   ("print used[1]", "3"), "expect print unused contains the caller may not have stored unused",
+                   ("print limit", "limit is optimised out: gdb finds no debug information for it here."),
+                   "continue; wait", ("print 2 * factor[5]", "11"),
+                   "continue; wait", ("print given", "37"), "expect locals contains given = 37")
+
+    def test_rows_of_variable_length(self):
+        self.build("mpicc", "rows.c")
+        self.check("break @ELEMENT if u[j][i] == 13; run; wait", ("print 10 * j + i", "23"),
+                   ("print u[2][3]", "13"), ("print u[2]", "{0, 0, 0, 13, 0}"))
+
+    def test_statement_at_the_top_of_a_loop(self):
+        self.build("mpicc", "-O2 rows.c")
+        self.check('log @ELEMENT "{j}"; run; wait exited', ("logs", "\n".join(f"[0] {n // 5}" for n in range(20))))
+
+    def test_statics_of_a_region(self):
+        self.build("mpicc", "-fopenmp statics.c")
+        self.check("break @REGION if calls == 103; run; wait", ("print seen[1]", "3.5"),
+                   "expect locals contains seen = {0, 3.5}; break @HOST; continue; wait",
+                   ("print calls", "103"), "delete all; continue; wait exited",
+                   ("values calls + seen[1] at @REGION", "102.5 106.5 112.5"))
+
+    def test_saved_variable_and_default_real(self):
+        self.build("mpifort", "-fopenmp saved.f90")
+        truths = {"dt == 0.2": True, "(-0.2.eq.-dt)": True, "dt > 0.2": False, "dt == 0.2d0": False,
+                  "wide == 0.2": True}
+        self.check("break @SAVED if dt == 0.2; run; wait", ("print calls", "103"),
+                   *((f"print {text}", ".TRUE." if holds else ".FALSE.") for text, holds in truths.items()),
+                   "continue; wait exited", ("values calls at @SAVED", "101 103 106"),
+                   *((f"values i == 2 .and. {text} at @SAVED", f"0 {holds:d} 0") for text, holds in truths.items()))
 
     def test_stop_after_calls(self):
         self.build("mpifort", "-O2 stencil.f90")
         first = "abs(total - 133.33) < 0.01"
         self.check("break @REPORT; run; wait; focus 0", (f"across {first}", ".TRUE."),
+                   ("across mod(7, 4)", "3"),  # the line's mod(...) == 0 is no assignment
                    "focus all; delete all; continue; wait exited; focus 0",
                    (f"values {first} at @REPORT", "1" + " 0" * 59), ranks=2)
 

@@ -37,15 +37,14 @@ class Tests(Case):
                  for site, index, turn, value in map(bytes.split, log.splitlines()) if int(site) >= 0}
         for level in levels:
             with self.subTest(seed=seed, level=level):
-                agreement = Agreement(program, truth, seed)
+                agreement = Agreement(program, truth, seed, level != "-O0")
                 output = self.script("; ".join(step[0] for step in agreement.steps), "--json", *NO_RERUN,
                                      *job(self.build(program, f"{seed}{level}", level, True)))
                 agreement.judge([json.loads(line) for line in re.findall("^{.*", output, re.M)])
                 print(f"seed {seed} {level}: {len(agreement.wrong)} wrong, {len(agreement.refused)} refused, "
                       f"right {dict(agreement.right)}", flush=True)
-                faults = agreement.wrong + (agreement.refused if level == "-O0" else [])
-                self.assertEqual(len(faults), 0, "\n".join(["", *faults]))
-                self.assertGreater(agreement.right.total(), len(agreement.refused) / 2)
+                self.assertEqual(len(agreement.wrong), 0, "\n".join(["", *agreement.wrong]))
+                self.assertGreater(agreement.right.total() - agreement.right["marked"], len(agreement.steps) / 4)
 
     def test_fortran(self):
         self.check(0, "-O0")
