@@ -18,7 +18,8 @@ const source::Token* staticDeclarator(std::span<const source::Token> tokens, std
         }
         depth += text.find_first_of("([{") == 0 ? 1 : text.find_first_of(")]}") == 0 ? -1 : 0;
         inInitialiser = depth == 0 && (text == "=" || text == ",") ? text == "=" : inInitialiser;
-        if (depth == 0 && text == "}" && tokens[i + 1].text != ",") { // a function's body
+        if (depth < 0 || (depth == 0 && text == "}" && tokens[i + 1].text != ",")) {
+            // as in schedule(static), or after a function's body
             break;
         }
     }

@@ -93,7 +93,8 @@ class RandomFortran(RandomProgram):
         lines, scope = self.uses(unit)
         setups = []
         for name in self.some(set(NAMES) - set(scope), most):
-            kind = self.random.choice([one for one in KINDS if unit != "block" or "common" not in one.declaration])
+            kind = self.random.choice([one for one in KINDS
+                                       if unit != "block" or "common" not in one.declaration])
             if (unit == "module" and "common" in kind.declaration) or (unit == "block" and not kind.setup):
                 kind = replace(kind, described=False)
             number = self.number()

@@ -114,7 +114,7 @@ class Tests(Case):
 
     def test_marks_stay_out_of_values(self):
         self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX optimised.cpp")
-        first, second = (f"the assignment at line {number} may still be pending" for number in (46, 47))
+        first, second = (f"the assignment at line {number} may still be pending" for number in (47, 48))
         self.check('log @TALLY "sum {tally.sum}."; break @TALLY; run; wait',
                    ("logs", f"[0] sum 100.\n[0]     tally.sum: {first}"),
                    ("parts tally", f"[0] sum = 100  int\n[0]     {first}\n[0] other = 2  int"),
@@ -130,6 +130,13 @@ class Tests(Case):
                    ("print limit", "limit is optimised out: gdb finds no debug information for it here."),
                    "continue; wait", ("print 2 * factor[5]", "11"),
                    "continue; wait", ("print given", "37"), "expect locals contains given = 37")
+
+    def test_past_at_an_inlined_call(self):
+        """Only gdb has the operator &."""
+        self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX optimised.cpp")
+        self.check("run; wait exited", ("values given & 7 at @FIRST", "5"), ("values number & 7 at @CALL", "5"),
+                   "when turn == 3 at @STORED; break @FIRST if (given & 7) == 4; break @FILLED",
+                   "reverse-continue; expect where 0 @FILLED")
 
     def test_rows_of_variable_length(self):
         self.build("mpicc", "rows.c")

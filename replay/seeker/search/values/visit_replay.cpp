@@ -166,7 +166,7 @@ void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& 
     const ExchangeFile file;
     std::ofstream(file.path()) << m_request.expression;
     std::string arguments = "[\"" + file.path() + "\"," + std::to_string(visits.size()) + "," +
-                            (m_request.untilTrue ? "true" : "false");
+                            (m_request.untilTrue ? "true," : "false,") + std::to_string(m_code.line);
     for (const auto& [address, evaluator] : m_code.evaluators) {
         arguments += "," + std::to_string(address);
     }

@@ -30,15 +30,16 @@ struct Solver {
     turn = int(factor[5]) - 2; /* FILLED */
 }
 
-inline void show(int given) {
-    const int a = turn, b = turn, c = turn; // they take the registers in which main() has the argument
+inline void show(int given) { // its variables take the registers in which main() has the argument
+    const int a = turn, b = turn, c = turn; /* FIRST */
     std::puts("first");
     std::puts("second"); /* INLINED */
     turn = a + b - c;
 }
 
 [[gnu::noipa]] void pass(int number) {
-    show(number);
+    std::puts("passing");
+    show(number); /* CALL */
 }
 
 [[gnu::noipa]] void accumulate(int rounds) {

@@ -19,6 +19,17 @@ def is_optimised(symtab: Any) -> bool:
     return re.findall(r" -O(\S*)", symtab.producer or "")[-1:] not in ([], ["0"])
 
 
+def select_frame_of(*lines: int) -> None:
+    """An address can belong to the first line of an inlined call, and to the line of that call.
+
+    gdb shows the inner frame only at a user's breakpoint, and never at an internal one.
+    """
+    frames = [gdb.newest_frame()]
+    while frames[-1].type() == gdb.INLINE_FRAME:
+        frames.append(frames[-1].older())
+    min(reversed(frames), key=lambda frame: min(abs(frame.find_sal().line - line) for line in lines)).select()
+
+
 class Viewpoint:
     def __init__(self, address: int, block: Any, position: Any) -> None:
         # gdb loses an OpenMP region whose function is inlined everywhere, and then has only the file's block.

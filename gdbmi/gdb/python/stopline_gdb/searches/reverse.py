@@ -103,12 +103,13 @@ def condition_cells(condition: str) -> List[Cell]:
 
 
 def sites(number: int) -> Dict[str, Any]:
-    """The addresses of a breakpoint, and the arguments that its filters on MPI calls look at."""
+    """The addresses of a breakpoint, and in `masks` the further arguments of breakpoints.hit()."""
     listing = gdb.execute(f"info breakpoints {number}", to_string=True)
     masks = re.search(r"_stopline_hit\(\d+, (\d+), (\d+)\)", listing)
+    lines = sorted({int(text) for text in re.findall(r"^\d.* at .*:(\d+)", listing, re.MULTILINE)})
     return {"addresses": [int(text, 16) for text in re.findall(r"^\d.*? y +(0x[0-9a-f]+)", listing, re.MULTILINE)],
             "filter": breakpoints.argument_filter(masks[0]) if masks else "",
-            "masks": [int(masks[1]), int(masks[2])] if masks else [0, 0]}
+            "masks": ([int(masks[1]), int(masks[2])] if masks else [0, 0]) + lines}
 
 
 class _Tally:
@@ -137,7 +138,7 @@ class _Tally:
 class _Site(gdb.Breakpoint):  # type: ignore
     def __init__(self, address: int, size: int, tally: _Tally, rules: List[Dict[str, Any]]) -> None:
         place = f"*(char(*)[{size}]){address:#x}" if size else f"*{address:#x}"
-        super().__init__(place, gdb.BP_WATCHPOINT if size else gdb.BP_BREAKPOINT, internal=True)
+        super().__init__(place, gdb.BP_WATCHPOINT if size else gdb.BP_BREAKPOINT, internal=bool(size))
         self.tally, self.rules = tally, rules
 
     def stop(self) -> bool:

@@ -6,6 +6,7 @@ from typing import List, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.expressions import evaluation
+from stopline_gdb.frames.viewpoint import select_frame_of
 from stopline_gdb.machine.processor import thread_pointer
 from stopline_gdb.searches.libraries import load_described_libraries
 
@@ -40,7 +41,8 @@ def _evaluate(expression: str) -> Tuple[int, int, str]:
 
 
 class _Visits:
-    def __init__(self, expression: str, total: int, until_true: bool) -> None:
+    def __init__(self, expression: str, total: int, until_true: bool, line: int) -> None:
+        self.line = line
         self.expression, self.total, self.until_true = expression, total, until_true
         self.entries: List[bytes] = []
         self.error = ""
@@ -48,6 +50,7 @@ class _Visits:
 
     def add(self) -> None:
         place = _word(thread_pointer()) + _word(gdb.newest_frame().pc())
+        select_frame_of(self.line)
         try:
             kind, bits, text = _evaluate(self.expression)
         except (gdb.error, ValueError) as error:
@@ -61,7 +64,7 @@ class _Visits:
 
 class _Visit(gdb.Breakpoint):  # type: ignore
     def __init__(self, address: int, visits: _Visits, stops: bool) -> None:
-        super().__init__(f"*{address:#x}", internal=True)
+        super().__init__(f"*{address:#x}")  # not internal; see select_frame_of()
         self.visits, self.stops = visits, stops
         self.silent = True
 
@@ -71,10 +74,10 @@ class _Visit(gdb.Breakpoint):  # type: ignore
         return self.stops or self.visits.done
 
 
-def evaluate(path: str, total: int, until_true: bool, *addresses: int) -> int:
+def evaluate(path: str, total: int, until_true: bool, line: int, *addresses: int) -> int:
     """Reads the expression from the file, runs through `total` visits, and writes a GdbValues there."""
     with open(path, encoding="utf-8", errors="replace") as file:
-        visits = _Visits(file.read(), total, until_true)
+        visits = _Visits(file.read(), total, until_true, line)
     if any(gdb.solib_name(address) for address in addresses):
         gdb.execute("sharedlibrary", to_string=True)
     load_described_libraries()

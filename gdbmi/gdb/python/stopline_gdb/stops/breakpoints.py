@@ -8,7 +8,7 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment, remembering
 from stopline_gdb.expressions.scopes import resolve_together
 from stopline_gdb.frames.statement_order import doubts
-from stopline_gdb.frames.viewpoint import Viewpoint
+from stopline_gdb.frames.viewpoint import Viewpoint, select_frame_of
 from stopline_gdb.machine.processor import RED_ZONE, argument, place_of_argument
 
 # An element of the array viewer, in any language.
@@ -137,7 +137,7 @@ def _message(pattern: str) -> str:
         return field.sub(_field, pattern) + "".join(f"\n    {text}: {doubt}" for text, doubt in notes.items())
 
 
-def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
+def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optional[str]:
     """None if the rule does not hold, and otherwise its message."""
     for wanted, indices in _filters(rule, peers, tags):
         if all(argument(index) & 0xFFFFFFFF != wanted for index in indices):
@@ -145,6 +145,8 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
     if rule["condition"]:
         try:
             _select_program_frame()
+            if lines and gdb.newest_frame().type() == gdb.INLINE_FRAME:
+                select_frame_of(*lines)
             if not evaluate(rule["condition"]):
                 return None
         except (gdb.error, ValueError) as error:
@@ -154,12 +156,12 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
     return "" if rule["ignore"] > 0 else _message(rule["message"])
 
 
-def hit(number: int, peers: int, tags: int) -> bool:
-    """A rule for a Python line brings its own function to decide."""
+def hit(number: int, peers: int, tags: int, *lines: int) -> bool:
+    """A rule for a Python line brings its own function to decide. A probe passes the breakpoint's `lines`."""
     rule = _rules[number]
     if _is_repetition(number):
         return False
-    text = rule["decide"]() if "decide" in rule else _decide(rule, peers, tags)
+    text = rule["decide"]() if "decide" in rule else _decide(rule, peers, tags, *lines)
     if text is None:
         return False
     if rule["ignore"] > 0:
