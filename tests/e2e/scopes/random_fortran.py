@@ -53,6 +53,7 @@ class RandomFortran(RandomProgram):
     def __init__(self, seed):
         super().__init__(seed)
         self.exports = {}
+        self.commons = {}  # the modules that declare them, by the numbers of their variables
         self.files["support.f90"] = SUPPORT
         lines, modules = [], range(SITES + 1)
         for number in modules:
@@ -76,6 +77,10 @@ class RandomFortran(RandomProgram):
             free = [name for name in NAMES if name not in exported]
             local = {self.random.choice(free) if free and self.chance(0.5) else name: name for name in listed}
             local = {new: old for new, old in local.items() if has_only or new != old}
+            # gfortran can crash at a listed name of a common block that the module only passes on.
+            if any(self.commons.get(number, module) != module
+                   for old in local.values() for number, _ in exported[old]):
+                return self.uses(unit)
             items = [new if new == old else f"{new} => {old}" for new, old in local.items()]
             lines.append(f"use {module}, only: {', '.join(items)}" if has_only
                          else ", ".join([f"use {module}", *items]))
@@ -99,6 +104,8 @@ class RandomFortran(RandomProgram):
                 kind = replace(kind, described=False)
             number = self.number()
             scope[name] = {(number, kind)}
+            if "common" in kind.declaration:
+                self.commons[number] = f"m{len(self.exports)}"
             lines.append(kind.declaration.format(name, number))
             setups += kind.setup.format(name, number).split("; ")
         return lines, setups, scope

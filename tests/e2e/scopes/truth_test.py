@@ -52,6 +52,12 @@ class Tests(Case):
     def test_cxx(self):
         self.check(1, "-O2")
 
+    def test_rare_cases(self):
+        self.check(145, "-O0")  # ::index beside an argument and another file's static of that name
+        self.check(46, "-O2")  # an unused argument whose name the next module has too
+        self.check(78, "-O2")  # a reverse condition where an inlined procedure begins
+        self.check(140, "-O2")  # an array of a region's host, which has no frame
+
     def test_seeds(self):
         first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))
         for seed in range(first, last + 1):

@@ -159,6 +159,10 @@ class Locals:
         """Of any variable in scope."""
         array = self.replaced_array(name) if in_fortran() else None
         value = self.scalar(name) if array is None else array.value(for_section)
+        if value is None and self.replaces_gdb and self._call.is_region and not any(self._find(name)):
+            symbol = gdb.lookup_symbol(name, self._block)[0]
+            if symbol is not None and symbol.type.dynamic and _is_local(symbol) and is_optimised(symbol.symtab):
+                raise ValueError(f"{name} is optimised out here.")  # gdb can abort without the frame of its host
         return self._frame.read_var(name, self._block) if value is None else value
 
     def row(self, name: str, argument: bool) -> Dict[str, Any]:

@@ -38,7 +38,7 @@ _meanings: Dict[Tuple[Viewpoint, str], Meaning] = {}
 
 def _is_plain_local(view: Viewpoint, name: str) -> bool:
     """Nothing can hide it, so most expressions of C and C++ need no further process."""
-    if view.fortran or view.may_be_optimised or not view.function_line:
+    if view.fortran or view.may_be_optimised or not view.function_line or "::" in name:
         return False
     symbol = gdb.lookup_symbol(name, view.block)[0]
     return symbol is not None and symbol.needs_frame and view.function_line <= symbol.line <= view.line

@@ -27,7 +27,7 @@ def select_frame_of(*lines: int) -> None:
     frames = [gdb.newest_frame()]
     while frames[-1].type() == gdb.INLINE_FRAME:
         frames.append(frames[-1].older())
-    min(reversed(frames), key=lambda frame: min(abs(frame.find_sal().line - line) for line in lines)).select()
+    min(reversed(frames), key=lambda frame: min(abs(int(frame.find_sal().line) - line) for line in lines)).select()
 
 
 class Viewpoint:

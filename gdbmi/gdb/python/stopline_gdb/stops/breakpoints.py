@@ -129,7 +129,7 @@ def _field(match: Any) -> str:
 def _message(pattern: str) -> str:
     """A line follows for each doubt; see replay/language/value_doubt.h."""
     field = re.compile(r"\{\{|\}\}|\{([^{}]+)\}")
-    expressions = list(filter(None, field.findall(pattern)))
+    expressions = [text for text in field.findall(pattern) if text]
     if len(expressions) > 1:
         resolve_together(Viewpoint.of_frame(), ", ".join(expressions))
     notes = doubts(*expressions) if expressions else {}
