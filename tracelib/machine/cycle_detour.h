@@ -2,23 +2,10 @@
 // affect the kernel's clocks, child processes, and programs that block or handle the signal.
 #pragma once
 
-#include <array>
-#include <cstddef>
-#include <cstdint>
-#include <optional>
-#include <span>
+#include "tracelib/machine/detour.h"
 
 namespace stopline::machine {
 
-using Code = std::span<const std::uint8_t>;
-
-/// 0 if `code` does not begin with a whole, known instruction.
-[[nodiscard]] std::size_t instructionLength(Code code);
-struct InstructionShape {
-    std::size_t length = 0;
-    std::size_t modRmOffset = 0; ///< of the byte that describes its operands; 0: it has none
-};
-[[nodiscard]] InstructionShape instructionShape(Code code);
 /// The offset of the first bytes that look like a reading, or the size. They may lie in another instruction.
 [[nodiscard]] std::size_t findCycleReading(Code code);
 
@@ -32,26 +19,7 @@ using CycleHandler = void (*)(CycleReading& reading, std::intptr_t resume);
 /// this processor cannot take detours.
 bool handleCycleReadings(CycleHandler handler, const bool& paused);
 
-/// A jump replaces the reading, and leads to a *pad* of code. The jump is longer than the reading, and the
-/// instructions behind it must stay, since they can be targets of branches and breakpoints. Their bytes
-/// therefore serve as part of the jump's distance, and each combination of breakpoints has its own pad.
-struct CycleDetour {
-    static constexpr std::size_t kPadBytes = 48;
-    static constexpr std::size_t kMostPads = 16;
-    /// Adding kBypass to the byte at this offset of a pad makes it skip the handler.
-    static constexpr std::size_t kSwitchOffset = 32;
-    static constexpr std::uint8_t kBypass = 32;
-
-    std::array<std::uint8_t, 3> patch{}; ///< for the place of the reading
-    std::size_t patchBytes = 0;
-    std::intptr_t resume = 0;
-    std::array<std::intptr_t, kMostPads> padPlaces{};
-    std::size_t padCount = 0;
-
-    [[nodiscard]] std::array<std::uint8_t, kPadBytes> padAt(std::intptr_t place) const;
-};
-/// `code` lies in memory, begins with the reading, and goes on to the end of its function. `hasRoom` tells
-/// whether a pad can be placed at an address.
-[[nodiscard]] std::optional<CycleDetour> planCycleDetour(Code code, bool (*hasRoom)(std::intptr_t address));
+/// `code` lies in memory, begins with the reading, and goes on to the end of its function.
+[[nodiscard]] std::optional<Detour> planCycleDetour(Code code, HasRoom hasRoom);
 
 } // namespace stopline::machine

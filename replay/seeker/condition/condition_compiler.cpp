@@ -6,6 +6,7 @@
 #include "replay/seeker/expression/argument_filter.h"
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/process_memory.h"
 
 #include <elfutils/libdwfl.h>
@@ -28,7 +29,7 @@ std::string hexOf(std::string_view bytes) {
 }
 
 void addCode(Site& site, Dwfl_Module* module, Address begin, std::uint64_t size) {
-    const std::string& code = site.function[begin] = site.read(begin, size);
+    const std::string& code = site.function[begin] = seek::DetourView(site.read).code(begin, size);
     // A detour for the cycle counter, for example, depends on the bytes that follow it.
     if (code != debuginfo::codeInFile(module, begin, size)) {
         throw Unsupported("the function's code has been changed in memory");

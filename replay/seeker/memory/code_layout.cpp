@@ -1,5 +1,7 @@
 #include "replay/seeker/memory/code_layout.h"
 
+#include "replay/seeker/probe/detour_view.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -43,6 +45,13 @@ translation::CodeFacts CodeLayout::factsAt(Address address) {
     using translation::CodeKind;
     constexpr Address kUnknownExtent = 4096;
     const debuginfo::Mapping* initial = codeIn(m_initial, address);
+    if (const debuginfo::Mapping* mapping = mappingAt(address); mapping != nullptr && !mapping->isFile()) {
+        const seek::ProcessMemory memory(m_pid);
+        if (const auto place = seek::DetourView(memory).placeAt(address)) {
+            return {place->stage.isCopy() ? factsAt(place->pc).kind : CodeKind::Unchecked, initial == nullptr,
+                    0, place->stageEnd};
+        }
+    }
     const Address live = liveAddress(address);
     if (const seek::Function* function = m_image.functionAt(live)) {
         // The cold part of a function runs in the frame of the hot one.

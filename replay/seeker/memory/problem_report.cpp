@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/seeker/flow/instruction.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/verify/memory_names.h"
 
 namespace stopline::memory {
@@ -64,9 +65,10 @@ void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& pr
 
 void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
                     Problem& problem) {
-    const verify::MemoryName name =
-        verify::nameMemory(replay.probe().tracee().pid(), replay.registers().inDwarfOrder(), address,
-                           block ? block->range : verify::Range(), replay.stretch().inquiry.tick);
+    const verify::MemoryName name = verify::nameMemory(
+        replay.probe().tracee().pid(),
+        seek::DetourView(replay.probe().memory()).inProgram(replay.registers()).inDwarfOrder(), address,
+        block ? block->range : verify::Range(), replay.stretch().inquiry.tick);
     problem.element = name.element;
     problem.file = name.file;
     problem.line = name.line;
@@ -94,7 +96,8 @@ seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays&
             });
             continue;
         }
-        const bool isThere = replay->registers().pc() == sighting.pc;
+        const bool isThere =
+            seek::DetourView(replay->probe().memory()).siteOf(replay->registers().pc()) == sighting.pc;
         found = isThere && replay->calls() == sighting.calls &&
                 authorsInstruction(*replay, replay->stack()) == sighting.instruction;
         if (!found && (pause.kind == Pause::Kind::End || replay->calls() > sighting.calls)) {

@@ -1,6 +1,7 @@
 #include "replay/seeker/path/context_sites.h"
 
 #include "replay/seeker/expression/flow_graph.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
 
 #include <algorithm>
@@ -102,7 +103,8 @@ int ContextSites::lineAfter(const seek::Function& function, Address address,
 
 void ContextSites::addDecisions(const seek::Function& function, const Seeds& seeds) {
     const expression::FlowGraph graph(
-        {{function.begin, m_memory.read(function.begin, function.end - function.begin)}}, function.begin);
+        {{function.begin, seek::DetourView(m_memory).code(function.begin, function.end - function.begin)}},
+        function.begin);
     for (const auto& [address, distances] : graph.branchesDeciding(seeds.addresses)) {
         const flow::Instruction* branch = m_code.at(m_memory, address);
         const seek::SourceStack& frames = m_places.framesAt(address);

@@ -13,6 +13,7 @@ namespace stopline::seek {
 
 using processor::Registers;
 
+void setStackPointer(Registers& registers, Address value);
 /// The thread must be stopped. False if it is being killed.
 [[nodiscard]] bool setDebugRegisters(int thread, std::span<const Trigger> triggers);
 /// One bit for each register that has caused the present stop.

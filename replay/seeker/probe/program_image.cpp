@@ -3,6 +3,7 @@
 #include "gdbmi/debuginfo/function_names.h"
 #include "gdbmi/debuginfo/process_maps.h"
 #include "gdbmi/debuginfo/statements.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
 
 #include <algorithm>
@@ -201,7 +202,8 @@ Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
     return unwind(tracee, tracee.registers(), most);
 }
 
-Stack ProgramImage::unwind(const Tracee& tracee, const Registers& registers, std::size_t most) {
+Stack ProgramImage::unwind(const Tracee& tracee, const Registers& stopped, std::size_t most) {
+    const Registers registers = DetourView(tracee.memory()).inProgram(stopped);
     if (m_process.fileAt(registers.pc()).empty()) { // a library that was loaded after the newest checkpoint
         m_process.map(tracee.pid());
     }

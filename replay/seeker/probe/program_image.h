@@ -68,7 +68,7 @@ class ProgramImage {
     [[nodiscard]] Module moduleAt(Address address) const;
     [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
     /// Of any thread of the tracee.
-    [[nodiscard]] Stack unwind(const Tracee& tracee, const Registers& registers, std::size_t most = 256);
+    [[nodiscard]] Stack unwind(const Tracee& tracee, const Registers& stopped, std::size_t most = 256);
     [[nodiscard]] debuginfo::ProcessImage& files() { return m_process; }
 
   private:

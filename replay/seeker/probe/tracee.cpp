@@ -1,6 +1,7 @@
 #include "replay/seeker/probe/tracee.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
 #include "replay/seeker/probe/ptrace_calls.h"
 
@@ -360,6 +361,7 @@ void Tracee::resume(const Resumption& how) {
     }
     m_wanted = how.follow;
     m_othersRest = false;
+    m_stepEnd = 0;
     // The instruction that has raised an exception gets one step without traps.
     const bool passesException = m_raising.erase(m_followed) != 0 && how.exceptions != 0;
     m_floatTraps.set(m_followed, passesException ? 0 : how.exceptions);
@@ -398,12 +400,21 @@ void Tracee::resume(const Resumption& how) {
             m_counter.reset();
         }
     }
+    const auto detours = how.oneInstruction ? DetourView(m_memory).patchesIn(here.address, 1)
+                                            : std::vector<DetourView::Patch>();
+    m_stepEnd = detours.empty() ? 0 : detours.front().resume;
+    const bool runsToStepEnd = m_stepEnd != 0 && hardware.size() < processor::kDebugRegisters;
+    if (runsToStepEnd) {
+        hardware.push_back(Trigger::code(m_stepEnd));
+    }
     setHardware(hardware);
     if (!m_registers.passesHardwareBreakpoint() && (m_counter || std::ranges::count(hardware, here) != 0)) {
         m_registers.passHardwareBreakpoint();
         transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
     }
-    m_request = steps || (patched && !m_counter) ? PTRACE_SINGLESTEP : m_request;
+    m_request = runsToStepEnd                      ? PTRACE_CONT
+                : steps || (patched && !m_counter) ? PTRACE_SINGLESTEP
+                                                   : m_request;
     restartThread(m_request, m_followed);
 }
 
@@ -558,19 +569,35 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
         return Trap{Trap::Kind::Exception};
     }
     if (m_exiting || isFatal(signal, m_registers)) {
+        leaveDetourIn(m_followed, m_registers, true);
         return Trap{Trap::Kind::Failure};
     }
     if (signal == SIGTRAP) {
-        return classifyTrap();
+        Trap trap = classifyTrap();
+        if (!trap.written.empty()) {
+            leaveDetourIn(m_followed, m_registers, false);
+        }
+        if (m_stepEnd == 0 || m_registers.pc() == m_stepEnd || trap.kind != Trap::Kind::Arrival ||
+            !trap.written.empty()) {
+            return trap;
+        }
+        signal = 0;
     }
     if (signal == (SIGTRAP | 0x80)) {
         return Trap{m_registers.entersSystemCall() ? Trap::Kind::CallEntry : Trap::Kind::CallExit};
     }
     if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
+        leaveDetourIn(m_followed, m_registers, false);
         return Trap{Trap::Kind::Arrival};
     }
     restartThread(m_request, m_followed, signal == SIGSTOP ? 0 : signal);
     return std::nullopt;
+}
+
+void Tracee::leaveDetourIn(int thread, Registers& registers, bool faulted) const {
+    if (leaveDetour(m_memory, registers, faulted)) {
+        setOtherRegisters(thread, registers);
+    }
 }
 
 Trap Tracee::classifyTrap() {
@@ -595,6 +622,9 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     Registers own{};
     if (!transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own)) {
         return std::nullopt;
+    }
+    if (isFatal(signal, own) || (signal == SIGTRAP && !own.passesHardwareBreakpoint())) {
+        leaveDetourIn(thread, own, signal != SIGTRAP);
     }
     const HitFilter::Cause cause = m_filter.explain(signal, own);
     const Address pc = m_filter.original(own.pc()).value_or(own.pc());

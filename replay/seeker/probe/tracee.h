@@ -124,6 +124,7 @@ class Tracee {
     std::optional<Trap> onThreadStop(int thread, int status);
     void interrupt(int thread);
     [[nodiscard]] Trap classifyTrap();
+    void leaveDetourIn(int thread, Registers& registers, bool faulted) const;
     void endResumption(Trap& trap);
     /// interrupt(), but no trap of the thread is still to come. Returns its entry in m_threadStops.
     int& halt(int thread);
@@ -158,8 +159,9 @@ class Tracee {
     int m_request;
     bool m_handsOver = false; ///< the followed thread stays stopped until the wanted one takes over
     bool m_othersRest = false;
-    Address m_wanted = 0; ///< Resumption::follow
-    Address m_lifted = 0; ///< a patch that is out of the way
+    Address m_wanted = 0;  ///< Resumption::follow
+    Address m_lifted = 0;  ///< a patch that is out of the way
+    Address m_stepEnd = 0; ///< after an instruction with a detour, which counts as one step
     Hop m_counted;
     std::optional<KernelCounter> m_counter;
 };

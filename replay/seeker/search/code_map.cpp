@@ -1,5 +1,7 @@
 #include "replay/seeker/search/code_map.h"
 
+#include "replay/seeker/probe/detour_view.h"
+
 #include <algorithm>
 
 namespace stopline::seek {
@@ -9,7 +11,8 @@ const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address addres
     if (known == m_instructions.end()) {
         known = m_instructions
                     .emplace(address,
-                             m_decoder.decode(memory.read(address, processor::kLongestInstruction), address))
+                             m_decoder.decode(
+                                 DetourView(memory).code(address, processor::kLongestInstruction), address))
                     .first;
     }
     return known->second ? &*known->second : nullptr;

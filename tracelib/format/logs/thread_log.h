@@ -44,6 +44,8 @@ struct ThreadStep {
         // A replay must repeat these too.
         Began,   ///< a turn at which the thread began an OpenMP task; its name and a stack address follow
         Arrived, ///< at a barrier in which it may begin tasks
+        // A replay follows these as long as it can, and then goes on with the others.
+        Atomic, ///< an instruction was number `number` among the rank's atomic ones; an AtomicDetails follows
     };
     Kind kind = Kind::None;
     std::uint8_t group = 0;
@@ -59,11 +61,23 @@ struct ThreadStep {
     [[nodiscard]] constexpr std::uint64_t operands() const {
         return kind == Kind::Value                            ? 1 + paddedTo8(number) / 8
                : kind == Kind::Spawned || kind == Kind::Began ? 2
-               : kind == Kind::Calls || kind == Kind::Input   ? 1
-                                                              : 0;
+               : kind == Kind::Calls || kind == Kind::Input || kind == Kind::Atomic ? 1
+                                                                                    : 0;
     }
 };
 static_assert(sizeof(ThreadStep) == sizeof(std::uint64_t));
+
+struct AtomicDetails {
+    enum class End : std::uint8_t {
+        None,
+        OfSite, ///< this instruction is not logged any more
+        OfAll,  ///< none is; the step stands for no instruction
+    };
+    std::uint32_t operands = 0; ///< a hash
+    std::uint16_t failures = 0; ///< of the thread's attempts since its previous step; it saturates
+    End end = End::None;
+    std::uint8_t gapBits = 0; ///< of the most cycles so far between two atomic steps of one thread
+};
 
 /// Written by the live thread alone. Word n of the stream is at n % kWords.
 struct ThreadRing {
@@ -71,6 +85,7 @@ struct ThreadRing {
 
     std::atomic<std::uint64_t> length;
     std::atomic<std::uint32_t> turns; ///< steps that are turns
+    std::atomic<std::uint32_t> atomics;
     std::atomic<std::uint64_t> words[kWords];
 };
 

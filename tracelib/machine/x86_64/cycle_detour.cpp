@@ -80,92 +80,6 @@ std::size_t readingLength(Code code) {
     return code[1] == 0x31 ? 2 : code.size() > 2 && code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
 }
 
-constexpr std::intptr_t kPadPointerOffset = 40;
-
-/// A jump that begins after some prefixes. The low bytes of its distance still lie in the reading. With
-/// kIndirect in place of their number, it takes its target from a pad in the lowest 4 GiB. That serves a
-/// program at a fixed address, which has nothing below it.
-class OverlappingJump {
-  public:
-    static constexpr std::size_t kIndirect = 3;
-
-    OverlappingJump(Code code, std::size_t prefixes)
-        : m_length(readingLength(code)), m_prefixes(prefixes),
-          m_freeBytes(prefixes == kIndirect ? 0 : m_length - 1 - prefixes),
-          m_end(reinterpret_cast<std::intptr_t>(code.data() + m_length - m_freeBytes) + 4) {
-        const Code rest = code.subspan(m_length);
-        m_fits = rest.size() >= 4 - m_freeBytes;
-        for (std::size_t i = 0, next = 0; m_fits && i < 4 - m_freeBytes; ++i) {
-            const auto shift = static_cast<std::uint32_t>(8 * (m_freeBytes + i));
-            m_distance |= std::uint32_t{rest[i]} << shift;
-            if (i == next) {
-                m_startShifts[m_starts++] = shift;
-                next += instructionLength(rest.subspan(i));
-                // Another patch, or the removal of a breakpoint, would change the distance.
-                m_fits = readingLength(rest.subspan(i)) == 0 && rest[i] != kBreakpointOpcode;
-            }
-        }
-    }
-
-    [[nodiscard]] bool leadsDown() const { return static_cast<std::int32_t>(m_distance) < 0; }
-
-    [[nodiscard]] std::optional<CycleDetour> plan(bool (*hasRoom)(std::intptr_t)) const {
-        constexpr std::uint32_t kMostTries = 512;
-        const std::uint32_t choices = 1U << 8 * m_freeBytes;
-        // Neighbouring readings start at the same aligned place, and so share pages.
-        const std::uint32_t aligned = -static_cast<std::uint32_t>(m_end);
-        for (std::uint32_t i = 0; m_fits && i < kMostTries && i * CycleDetour::kPadBytes < choices; ++i) {
-            const auto low = static_cast<std::uint32_t>((aligned + i * CycleDetour::kPadBytes) % choices);
-            if (CycleDetour detour; placePads(detour, m_distance | low, hasRoom)) {
-                detour.patch = {0x67, 0xff, 0x25};
-                if (m_prefixes != kIndirect) {
-                    detour.patch.fill(0x3e); // a segment prefix has no effect
-                    detour.patch[m_prefixes] = 0xe9;
-                    std::memcpy(detour.patch.data() + m_prefixes + 1, &low, m_freeBytes);
-                }
-                detour.patchBytes = m_length;
-                return detour;
-            }
-        }
-        return std::nullopt;
-    }
-
-  private:
-    bool placePads(CycleDetour& detour, std::uint32_t distance, bool (*hasRoom)(std::intptr_t)) const {
-        for (unsigned breakpoints = 0; breakpoints < 1U << m_starts; ++breakpoints) {
-            std::uint32_t changed = distance;
-            for (unsigned i = 0; i < m_starts; ++i) {
-                if ((breakpoints >> i & 1) != 0) {
-                    changed = (changed & ~(0xffU << m_startShifts[i])) | std::uint32_t{kBreakpointOpcode}
-                                                                             << m_startShifts[i];
-                }
-            }
-            const std::intptr_t target = m_end + static_cast<std::int32_t>(changed);
-            const std::intptr_t place =
-                m_prefixes == kIndirect ? (target & UINT32_MAX) - kPadPointerOffset : target;
-            const auto overlaps = [place](std::intptr_t other) {
-                return std::max(place, other) - std::min(place, other) <
-                       std::intptr_t{CycleDetour::kPadBytes};
-            };
-            if (std::ranges::any_of(std::span(detour.padPlaces).first(detour.padCount), overlaps) ||
-                !hasRoom(place)) {
-                return false;
-            }
-            detour.padPlaces[detour.padCount++] = place;
-        }
-        return true;
-    }
-
-    std::size_t m_length;
-    std::size_t m_prefixes;
-    std::size_t m_freeBytes;
-    std::intptr_t m_end;
-    std::uint32_t m_distance = 0;
-    std::uint32_t m_startShifts[4] = {}; ///< of the bytes at which later instructions start
-    unsigned m_starts = 0;
-    bool m_fits = false;
-};
-
 } // namespace
 
 extern "C" __attribute__((used, visibility("hidden"))) void stoplineOnCycleReading(void* registers) {
@@ -206,38 +120,15 @@ std::size_t findCycleReading(Code code) {
     return code.size();
 }
 
-/// stops/detours.py finds the name and the address after it.
-std::array<std::uint8_t, CycleDetour::kPadBytes> CycleDetour::padAt(std::intptr_t place) const {
-    constexpr std::uint8_t kCode[] = {0x48, 0x8d, 0x64, 0x24, 0x80,    // lea -128(%rsp), %rsp
-                                      0xff, 0x35, 13,   0,    0,    0, // push the word at 24
-                                      0xff, 0x25, 15,   0,    0,    0, // jump to the word at 32
-                                      'd',  'e',  't',  'o',  'u',  'r', 0};
-    const std::intptr_t entry =
-        reinterpret_cast<std::intptr_t>(stoplineCycleEntries) + (patchBytes == 3 ? 16 : 0);
-    const std::intptr_t words[] = {resume, entry, place};
-    static_assert(sizeof kCode + sizeof words == kPadBytes);
-    std::array<std::uint8_t, kPadBytes> pad{};
-    std::memcpy(pad.data(), kCode, sizeof kCode);
-    std::memcpy(pad.data() + sizeof kCode, words, sizeof words);
-    return pad;
-}
-
-/// A pad above a program would stand in the way of its heap, so a jump down comes first.
-std::optional<CycleDetour> planCycleDetour(Code code, bool (*hasRoom)(std::intptr_t address)) {
-    const std::size_t length = readingLength(code);
-    std::optional<CycleDetour> detour;
-    for (const bool down : {true, false}) {
-        for (std::size_t prefixes = 0; prefixes < length && !detour; ++prefixes) {
-            if (const OverlappingJump jump(code, prefixes); jump.leadsDown() == down) {
-                detour = jump.plan(hasRoom);
-            }
-        }
-    }
-    if (!detour && length == 3) {
-        detour = OverlappingJump(code, OverlappingJump::kIndirect).plan(hasRoom);
-    }
+std::optional<Detour> planCycleDetour(Code code, HasRoom hasRoom) {
+    std::optional<Detour> detour =
+        planShortDetour(reinterpret_cast<std::intptr_t>(code.data()), code, hasRoom, false);
     if (detour) {
-        detour->resume = reinterpret_cast<std::intptr_t>(code.data() + length);
+        detour->pad.code = {0x48, 0x8d, 0x64, 0x24, 0x80,     // lea -128(%rsp), %rsp
+                            0xff, 0x35, 13,   0,    0,    0,  // push `resume`
+                            0xff, 0x25, 15,   0,    0,    0}; // jump to `entry`
+        detour->pad.entry =
+            reinterpret_cast<std::intptr_t>(stoplineCycleEntries) + (detour->patchBytes == 3 ? 16 : 0);
     }
     return detour;
 }

@@ -1,4 +1,4 @@
-#include "tracelib/machine/cycle_detour.h"
+#include "tracelib/machine/detour.h"
 
 #include <string_view>
 

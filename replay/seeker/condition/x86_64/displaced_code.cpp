@@ -1,6 +1,7 @@
 #include "replay/seeker/condition/x86_64/displaced_code.h"
 
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/probe/detour_view.h"
 
 #include <algorithm>
 #include <cstring>
@@ -58,6 +59,19 @@ DisplacedCode::DisplacedCode(const Site& site) {
         m_instructions.push_back(*one);
     }
     checkEntries(site, all);
+    checkDetours(site);
+}
+
+/// A detour comes back right after its instruction, and a thread may be in it. Its jump can also include the
+/// bytes that follow.
+void DisplacedCode::checkDetours(const Site& site) {
+    const Address first = site.address - processor::kLongestInstruction;
+    for (const auto& patch : seek::DetourView(site.read).patchesIn(first, end() - first)) {
+        if (patch.site < site.address ? patch.jumpEnd > site.address : patch.resume != end()) {
+            throw Unsupported("a logged atomic instruction is in the way; STOPLINE_ATOMICS=off avoids that");
+        }
+        m_pad = patch.resume == end() ? patch.pad : 0;
+    }
 }
 
 bool DisplacedCode::isInside(Address address) const {
@@ -109,7 +123,10 @@ void DisplacedCode::copyTo(Assembler& out, std::vector<Stage>& stages, bool coun
     };
     for (const SourceInstruction& one : m_instructions) {
         begin(one.address, &one == &m_instructions.front());
-        if (one.flow == Flow::Branch) {
+        if (m_pad != 0 && one.next() == end()) {
+            out.emit({0xff, 0x25, 0, 0, 0, 0}); // jumps to the next word
+            out.number(m_pad, 8);
+        } else if (one.flow == Flow::Branch) {
             emitJump(out, {0x0f, 0x80 | (one.opcode & 15)}, one.target);
         } else if (one.flow == Flow::Jump) {
             emitJump(out, {Assembler::kJump}, one.target);

@@ -19,7 +19,9 @@ class DisplacedCode {
     [[nodiscard]] bool isInside(Address address) const;
     [[nodiscard]] bool tableLeadsInside(Address table, std::string_view contents) const;
     void checkEntries(const Site& site, const std::vector<translation::SourceInstruction>& all) const;
+    void checkDetours(const Site& site);
 
+    Address m_pad = 0; ///< of the last instruction, if the library has given it a detour
     std::vector<translation::SourceInstruction> m_instructions;
 };
 

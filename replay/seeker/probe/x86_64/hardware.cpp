@@ -57,6 +57,10 @@ std::string component(const std::string& area, unsigned number, std::size_t inde
 
 } // namespace
 
+void setStackPointer(Registers& registers, Address value) {
+    registers.words[offsetof(user_regs_struct, rsp) / sizeof value] = value;
+}
+
 bool setDebugRegisters(int thread, std::span<const Trigger> triggers) {
     if (triggers.size() > processor::kDebugRegisters) {
         throw SearchError("needs more hardware breakpoints than the processor has; watch less memory");

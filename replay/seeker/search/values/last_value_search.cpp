@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/relocation.h"
 #include "replay/seeker/search/stops/thread_search.h"
 #include "replay/seeker/search/values/frame_recorder.h"
@@ -297,7 +298,7 @@ FrameCode codeOfFrame(const HistorySearch& search, const StackFrame& frame, cons
     dwfl_module_getdwarf(point.module, &point.bias);
     point.function = *function;
     const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
-    return {{{}, [&memory](Address at, std::uint64_t size) { return memory.read(at, size); }, {}},
+    return {{{}, [&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); }, {}},
             point,
             wanted.inlineDepth,
             wanted.line};

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/history_advice.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/values/python_visits.h"
@@ -266,7 +267,7 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     const ProcessMemory memory(roots.back().slot->pid.load());
     const expression::ProgramCode program{
         search.image().ownModules(),
-        [&memory](Address at, std::uint64_t size) { return memory.read(at, size); },
+        [&memory](Address at, std::uint64_t size) { return DetourView(memory).code(at, size); },
         [&search](Address at) {
             const Function* function = search.image().functionAt(at);
             return function == nullptr ? 0 : at == function->begin ? function->body : at;

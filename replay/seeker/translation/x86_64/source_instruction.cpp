@@ -220,7 +220,10 @@ SourceInstruction SourceInstruction::decode(const flow::Decoder& decoder, std::s
     }
     const EncodingReader encoding(one);
     findFlow(one);
-    if (encoding.hasShortAddress() && one.memory && (one.memory->relative || one.flow != Flow::Plain)) {
+    if (encoding.hasShortAddress() && one.memory && one.memory->relative && one.flow == Flow::IndirectJump) {
+        one.memory->displacement &= UINT32_MAX; // the jump of a detour
+    } else if (encoding.hasShortAddress() && one.memory &&
+               (one.memory->relative || one.flow != Flow::Plain)) {
         one.flow = Flow::Unknown;
     }
     std::optional<flow::Instruction> decoded = decoder.decode(one.bytes, address);

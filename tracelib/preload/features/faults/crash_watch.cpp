@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/faults/crash_watch.h"
 
+#include "tracelib/machine/atomic_detour.h"
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/kernel.h"
@@ -34,6 +35,10 @@ void observeSignal(int number, const siginfo_t& info, void* context) {
 
 void onFatalSignal(int number, siginfo_t* info, void* context) {
     abandonGuardedWork();
+    if ((number == SIGSEGV || number == SIGBUS) && info->si_code > 0 &&
+        toWord(info->si_addr) != machine::placeOf(context).instruction) {
+        machine::rewindDetour(context);
+    }
     const SignalAction action = programActions[number];
     const bool byDefault = action.handler == reinterpret_cast<void*>(SIG_DFL);
     // A program may handle faults as part of its work.

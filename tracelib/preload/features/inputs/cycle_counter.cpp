@@ -3,12 +3,11 @@
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/features/loader/code_patcher.h"
+#include "tracelib/preload/features/loader/function_table.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
-#include <fcntl.h>
-#include <sys/auxv.h>
-#include <sys/resource.h>
 
 namespace stopline::preload {
 
@@ -17,9 +16,7 @@ constinit CycleCounter cycleCounter{};
 namespace {
 
 using machine::Code;
-using machine::CycleDetour;
 
-constexpr Word kPadPage = machine::kPageBytes;
 /// Searching reads the code, perhaps from a network.
 constexpr std::uint64_t kMostSearchedModuleBytes = std::uint64_t{64} << 20;
 constexpr std::uint64_t kMostSearchedBytes = std::uint64_t{256} << 20;
@@ -38,35 +35,6 @@ bool readsForItself(std::string_view path) {
                                [path](std::string_view prefix) { return path.starts_with(prefix); });
 }
 
-/// The function around an address, from the sorted table that exceptions use. Stripped modules have it too.
-Code functionAround(const LoadedModule& module, Word address) {
-    struct Row {
-        std::int32_t start;       ///< relative to the header, as the next one
-        std::int32_t description; ///< its words 2 and 3 are the start, relative to itself, and the size
-    };
-    constexpr std::uint8_t kUsualEncodings[] = {1, 0x1b, 0x03, 0x3b};
-    const auto segment = std::ranges::find(module.segments, ElfW(Word){PT_GNU_EH_FRAME}, &ElfW(Phdr)::p_type);
-    const Word header = segment != module.segments.end() ? module.base + Word(segment->p_vaddr) : 0;
-    if (header == 0 || segment->p_memsz < 12 ||
-        std::memcmp(fromWord<const void*>(header), kUsualEncodings, sizeof kUsualEncodings) != 0) {
-        return {};
-    }
-    const std::span rows(fromWord<const Row*>(header + 12),
-                         std::min<std::size_t>(*fromWord<const std::uint32_t*>(header + 8),
-                                               (segment->p_memsz - 12) / sizeof(Row)));
-    const auto after =
-        std::ranges::upper_bound(rows, address - header, {}, [](Row row) { return Word{row.start}; });
-    if (after == rows.begin()) {
-        return {};
-    }
-    const Word start = header + after[-1].start;
-    const auto* words = fromWord<const std::int32_t*>(header + after[-1].description);
-    const bool holds = module.segmentAt(toWord(words + 3)) != nullptr &&
-                       toWord(words + 2) + words[2] == start && address < start + words[3] &&
-                       module.segmentAt(start) == module.segmentAt(start + words[3] - 1);
-    return holds ? Code(fromWord<const std::uint8_t*>(start), std::size_t(words[3])) : Code();
-}
-
 /// A function that does not decode to its very end may hold data.
 bool isAllCode(Code function) {
     for (std::size_t length = 0; (length = machine::instructionLength(function)) != 0;) {
@@ -75,31 +43,23 @@ bool isAllCode(Code function) {
     return function.empty();
 }
 
-/// /proc/self/mem can write to code.
-bool writeCode(Word address, const void* bytes, std::size_t size) {
-    const long memory = kernel(SYS_openat, AT_FDCWD, "/proc/self/mem", O_WRONLY | O_CLOEXEC);
-    const bool written = kernel(SYS_pwrite64, memory, bytes, size, address) == toWord(size);
-    kernel(SYS_close, memory);
-    return written;
+void divert(Code code) {
+    if (const auto detour = machine::planCycleDetour(code, CodePatcher::hasRoom)) {
+        codePatcher.insert(*detour);
+    }
 }
 
 } // namespace
 
 void CycleCounter::start() {
-    constexpr rlim_t kMostStackBytes = rlim_t{1} << 38;
-    constexpr Word kStackGap = Word{16} << 20;
     // A replay skips the readings inside MPI, where a network library may poll with them.
-    if (!InputCall::isCurrentLog() || !machine::handleCycleReadings(onReading, thread.inLibrary)) {
-        return;
+    if (InputCall::isCurrentLog() && machine::handleCycleReadings(onReading, thread.inLibrary)) {
+        codePatcher.start();
     }
-    rlimit stack{};
-    kernel(SYS_prlimit64, 0, RLIMIT_STACK, 0, &stack);
-    m_highestPad =
-        toWord(getauxval(AT_RANDOM)) - toWord(std::min(stack.rlim_cur, kMostStackBytes)) - kStackGap;
 }
 
 void CycleCounter::examine(const LoadedModule& module) {
-    if (m_highestPad == 0 || readsForItself(module.path)) {
+    if (!codePatcher.isStarted() || readsForItself(module.path)) {
         return;
     }
     const LibraryScope scope;
@@ -112,7 +72,7 @@ void CycleCounter::examine(const LoadedModule& module) {
         }
         m_searchedBytes += rest.size();
         while (!(rest = rest.subspan(machine::findCycleReading(rest))).empty()) {
-            Code function = functionAround(module, toWord(rest.data()));
+            Code function = FunctionTable(module).around(toWord(rest.data()));
             const std::size_t left =
                 function.empty() ? 1 : std::size_t(function.data() + function.size() - rest.data());
             rest = rest.subspan(std::min(left, rest.size()));
@@ -127,55 +87,6 @@ void CycleCounter::examine(const LoadedModule& module) {
     }
 }
 
-bool CycleCounter::hasRoom(Word address) {
-    constexpr Word kLowestPad = 1 << 20;
-    CycleCounter& self = cycleCounter;
-    const Word page = address / kPadPage * kPadPage;
-    if (address < kLowestPad || address > self.m_highestPad ||
-        address + Word{CycleDetour::kPadBytes} > page + kPadPage) {
-        return false;
-    }
-    if (std::count(self.m_pages.data(), self.m_pages.data() + self.m_pageCount, page) == 0) {
-        return !isMapped({std::uint64_t(page), 1});
-    }
-    return std::ranges::none_of(std::span(self.m_pads, self.m_padCount), [address](const Pad& pad) {
-        return std::abs(pad.address - address) < Word{CycleDetour::kPadBytes};
-    });
-}
-
-bool CycleCounter::mapPageOf(Word address) {
-    const Word page = address / kPadPage * kPadPage;
-    if (std::count(m_pages.data(), m_pages.data() + m_pageCount, page) != 0) {
-        return true;
-    }
-    if (!m_pages.reserve(m_pageCount + 1)) {
-        return false;
-    }
-    const long mapped = kernel(SYS_mmap, page, kPadPage, PROT_READ | PROT_EXEC,
-                               MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
-    if (mapped == page) {
-        m_pages[m_pageCount++] = page;
-    } else if (mapped > 0) {
-        kernel(SYS_munmap, mapped, kPadPage);
-    }
-    return mapped == page;
-}
-
-void CycleCounter::divert(Code code) {
-    const std::optional<CycleDetour> detour = machine::planCycleDetour(code, hasRoom);
-    if (!detour || m_padCount + detour->padCount > std::size(m_pads)) {
-        return;
-    }
-    for (const Word place : std::span(detour->padPlaces).first(detour->padCount)) {
-        if (!mapPageOf(place) || !writeCode(place, detour->padAt(place).data(), CycleDetour::kPadBytes)) {
-            return;
-        }
-        m_pads[m_padCount] = {place, detour->resume};
-        ++m_padCount;
-    }
-    writeCode(toWord(code.data()), detour->patch.data(), detour->patchBytes);
-}
-
 /// A replay has the logged cycles, so it comes to the same decision.
 bool CycleCounter::pay(std::uint64_t cycles) {
     constexpr std::uint64_t kRefund = kFreeReadings / 10; // for the places that are read less often
@@ -187,26 +98,15 @@ bool CycleCounter::pay(std::uint64_t cycles) {
     return false;
 }
 
-void CycleCounter::bypass(Word resume) {
-    for (Pad& pad : std::span(m_pads, m_padCount)) {
-        if (pad.resume == resume) {
-            const Word place = pad.address + Word{CycleDetour::kSwitchOffset};
-            const std::uint8_t skips = *fromWord<const std::uint8_t*>(place) + CycleDetour::kBypass;
-            writeCode(place, &skips, 1);
-            pad.resume = 0;
-        }
-    }
-}
-
 void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
     const KeepErrno keep;
     if (rank.logMode == LogMode::Off || !rank.owner) {
-        return cycleCounter.bypass(resume);
+        return codePatcher.bypass(resume);
     }
     InputCall input("the cycle counter");
-    input.of(resume % kPadPage).run([] { return 0; }, Filled::object(&reading));
+    input.of(resume % Word{machine::kPageBytes}).run([] { return 0; }, Filled::object(&reading));
     if (input.active() && !cycleCounter.pay(reading.cycles)) {
-        cycleCounter.bypass(resume);
+        codePatcher.bypass(resume);
         if (input.replayed()) {
             dataLog.replayer.noteDifference("reads the cycle counter more often than the data log follows");
         }

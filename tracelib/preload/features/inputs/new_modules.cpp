@@ -2,11 +2,16 @@
 
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/features/inputs/cycle_counter.h"
+#include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/library_hashes.h"
+#include "tracelib/preload/features/loader/code_patcher.h"
 #include "tracelib/preload/features/loader/exported_names.h"
+#include "tracelib/preload/features/threads/atomic_order.h"
+#include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace stopline::preload {
 
@@ -14,8 +19,22 @@ namespace {
 
 constinit unsigned long long visitedLoads = 0; ///< as the loader counts them
 
+constinit std::optional<bool> ordersAtomics; ///< decided when the first module that starts threads is loaded
+
+/// A replay takes the switch from the log.
+void decideAboutAtomics() {
+    const auto isWanted = [] {
+        const char* setting = std::getenv("STOPLINE_ATOMICS");
+        return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off");
+    };
+    ordersAtomics = InputCall("the setting STOPLINE_ATOMICS").run(isWanted) != 0;
+    if (ordersAtomics == true) {
+        atomicOrder.start();
+    }
+}
+
 /// The loader appends new modules to its list. Those that MPI loads are missing in a replay.
-void visitNewModules(void (*visit)(const LoadedModule&)) {
+void examineNewModules(bool atStart) {
     if (!rank.owner) {
         return;
     }
@@ -31,33 +50,46 @@ void visitNewModules(void (*visit)(const LoadedModule&)) {
             return 0;
         },
         &now);
-    unsigned long long known =
+    const unsigned long long known =
         now.modules - std::min(now.modules, now.loads - std::exchange(visitedLoads, now.loads));
     if (thread.inLibrary || known == now.modules) {
         return;
     }
-    forEachModule([&](const LoadedModule& module) {
-        if (known > 0) {
-            --known;
-        } else {
-            visit(module);
+    const auto forEachNew = [&](auto visit) {
+        unsigned long long index = 0;
+        forEachModule([&](const LoadedModule& module) {
+            if (index++ >= known) {
+                visit(module);
+            }
+            return 0;
+        });
+    };
+    const bool isUndecided = !ordersAtomics && codePatcher.isStarted() && !SerialTeam::isEnabled() &&
+                             InputCall::logHas(LogRevision::Atomics);
+    bool startsThreads = false;
+    forEachNew([&](const LoadedModule& module) {
+        cycleCounter.examine(module);
+        startsThreads = startsThreads || (isUndecided && AtomicPatches::startsThreads(module));
+        if (!atStart) {
+            libraryHashes.add(module.path);
         }
-        return 0;
     });
+    if (startsThreads) {
+        decideAboutAtomics();
+    }
+    // A thread that a constructor has started could be running the code.
+    if (ordersAtomics == true && !atomicPatches.hasThreadSince(atStart ? 1 : now.loads)) {
+        forEachNew([](const LoadedModule& module) { atomicPatches.examine(module); });
+    }
 }
 
 } // namespace
 
 void followNewModules() {
     cycleCounter.start();
-    exportedNames.afterLoad = [] {
-        visitNewModules([](const LoadedModule& module) {
-            cycleCounter.examine(module);
-            libraryHashes.add(module.path);
-        });
-    };
+    exportedNames.afterLoad = [] { examineNewModules(false); };
     const LibraryScope programCode(false);
-    visitNewModules([](const LoadedModule& module) { cycleCounter.examine(module); });
+    examineNewModules(true);
 }
 
 } // namespace stopline::preload

@@ -72,11 +72,12 @@ bool StallWatch::isStalled(std::uint64_t progress, bool impatient) {
     constexpr unsigned kWhenSleeping = 2;
     const std::int64_t now = kernelTime();
     if (m_progress.exchange(progress) != progress) {
-        m_idleness = 0;
+        reset();
         m_lookedAt = now;
     } else if (std::int64_t last = m_lookedAt;
                now - last >= kLookNs && m_lookedAt.compare_exchange_strong(last, now)) {
         const Activity activity = busiestOther();
+        m_looks = activity == Activity::Stopped ? 0 : m_looks + 1;
         const unsigned before = m_idleness;
         m_idleness = activity == Activity::Stopped    ? 0
                      : activity == Activity::Blocked  ? before + kWhenBlocked

@@ -20,7 +20,9 @@ class StallWatch {
     /// `impatient`: threads that compute count as well, after a second.
     bool isStalled(std::uint64_t progress, bool impatient);
     /// The debugger holds the process.
-    void reset() { m_idleness = 0; }
+    void reset() { m_idleness = m_looks = 0; }
+    /// The time without progress, even if threads have been running.
+    [[nodiscard]] std::int64_t waitedNs() const { return m_looks * kLookNs; }
 
   private:
     /// In rising order of the hope that they give.
@@ -32,6 +34,7 @@ class StallWatch {
     std::atomic<std::int64_t> m_lookedAt{0};
     std::atomic<std::uint64_t> m_progress{0};
     std::atomic<unsigned> m_idleness{0};
+    std::atomic<unsigned> m_looks{0};
 };
 
 } // namespace stopline::preload

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/thread_inputs.h"
 
+#include "tracelib/preload/features/threads/atomic_order.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
@@ -13,11 +14,12 @@ __thread bool lastSleepWasExtra __attribute__((tls_model("initial-exec")));
 /// Finds the wanted step among those that the replay may have left out, and waits for its time. `cursor` is
 /// then at its operands.
 template <typename Wanted>
-std::optional<ThreadStep> takeLooseStep(StepCursor& cursor, ThreadStep::Kind lastPassed, Wanted isWanted) {
+std::optional<ThreadStep> takeLooseStep(StepCursor& cursor, ThreadStep::Kind lastPassed, Wanted isWanted,
+                                        bool stopsAtAtomics = false) {
     constexpr int kMostPassed = 10'000;
     cursor = stepCursor;
     for (int passed = 0; passed < kMostPassed && !threadOrder.isLost(); ++passed) {
-        const std::optional<ThreadStep> step = threadLog.next(cursor);
+        const std::optional<ThreadStep> step = threadLog.next(cursor, stopsAtAtomics);
         if (step && isWanted(*step, cursor)) {
             // A sleep that comes too early is a further one.
             return threadOrder.followCalls(cursor.calls) || step->kind != ThreadStep::Kind::Slept
@@ -65,7 +67,7 @@ bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::by
 void beginReplayedSleep(const void* caller) {
     threadOrder.setWaiting(lastSleepWasExtra);
     StepCursor cursor = stepCursor;
-    if (const std::optional<ThreadStep> step = threadLog.next(cursor);
+    if (const std::optional<ThreadStep> step = threadLog.next(cursor, atomicOrder.isFollowed());
         step && step->kind == ThreadStep::Kind::Slept && step->site == siteOf(caller)) {
         WorkerRest::beginSleep(cursor.calls);
     }
@@ -80,9 +82,10 @@ void keepPace(const void* caller) {
     if (kindOfCode(caller) > CodeKind::Interpreter || ThreadOrder::log(slept)) {
         return;
     }
-    if (StepCursor cursor{}; takeLooseStep(cursor, slept.kind, [&](ThreadStep one, const StepCursor&) {
-            return one.kind == slept.kind && one.site == slept.site;
-        })) {
+    const auto isThisSleep = [&](ThreadStep one, const StepCursor&) {
+        return one.kind == slept.kind && one.site == slept.site;
+    };
+    if (StepCursor cursor{}; takeLooseStep(cursor, slept.kind, isThisSleep, atomicOrder.isFollowed())) {
         stepCursor = cursor;
     } else {
         threadOrder.noteExtraPoll();

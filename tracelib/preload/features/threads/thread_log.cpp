@@ -46,8 +46,9 @@ void ThreadLog::put(ThreadStep step) {
         put(std::bit_cast<std::uint64_t>(ThreadStep{ThreadStep::Kind::Calls}));
         put(calls);
     }
-    if (step.isTurn()) {
-        std::atomic<std::uint32_t>& turns = m_control->threads[thread.slot - 1].turns;
+    if (step.isTurn() || step.kind == ThreadStep::Kind::Atomic) {
+        ThreadRing& ring = m_control->threads[thread.slot - 1];
+        std::atomic<std::uint32_t>& turns = step.isTurn() ? ring.turns : ring.atomics;
         turns.store(turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
     }
     put(std::bit_cast<std::uint64_t>(step));
@@ -137,11 +138,15 @@ std::optional<std::uint64_t> ThreadLog::read(StepCursor& cursor) const {
     return wordsOf(*cursor.block)[cursor.word++ - static_cast<std::uint64_t>(cursor.block->result)];
 }
 
-std::optional<ThreadStep> ThreadLog::next(StepCursor& cursor) const {
+std::optional<ThreadStep> ThreadLog::next(StepCursor& cursor, bool withAtomics) const {
     while (const std::optional<std::uint64_t> word = read(cursor)) {
         const auto step = std::bit_cast<ThreadStep>(*word);
         if (step.kind == ThreadStep::Kind::Calls) {
             cursor.calls = read(cursor).value_or(cursor.calls);
+            continue;
+        }
+        if (step.kind == ThreadStep::Kind::Atomic && !withAtomics) {
+            cursor.word += step.operands();
             continue;
         }
         StepCursor last = cursor;
@@ -160,10 +165,10 @@ bool ThreadLog::hasOtherThreads() const {
     return m_control->alone != 0;
 }
 
-std::optional<std::uint32_t> ThreadLog::turns() const {
+std::optional<std::uint32_t> ThreadLog::total(std::atomic<std::uint32_t> ThreadRing::*count) const {
     std::uint32_t sum = 0;
     for (const ThreadRing& ring : m_control->threads) {
-        sum += ring.turns.load();
+        sum += (ring.*count).load();
     }
     return m_control->alone == 0 ? std::optional(sum) : std::nullopt;
 }

@@ -83,14 +83,17 @@ class ThreadLog {
 
     // For a replay.
     /// The next step that is complete, without those of the kind Calls. Its operands are read next.
-    std::optional<ThreadStep> next(StepCursor& cursor) const;
+    std::optional<ThreadStep> next(StepCursor& cursor, bool withAtomics = false) const;
     std::optional<std::uint64_t> read(StepCursor& cursor) const;
     /// True if the log has a step of another thread than the calling one.
     [[nodiscard]] bool hasOtherThreads() const;
     /// Of all threads, modulo 2^32. Unknown for a stored log.
-    [[nodiscard]] std::optional<std::uint32_t> turns() const;
+    [[nodiscard]] std::optional<std::uint32_t> turns() const { return total(&trace::ThreadRing::turns); }
+    [[nodiscard]] std::optional<std::uint32_t> atomics() const { return total(&trace::ThreadRing::atomics); }
 
   private:
+    [[nodiscard]] std::optional<std::uint32_t>
+    total(std::atomic<std::uint32_t> trace::ThreadRing::*count) const;
     void flush(unsigned slot);
     bool findBlock(StepCursor& cursor) const;
 

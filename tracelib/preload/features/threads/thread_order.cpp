@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/keep_errno.h"
+#include "tracelib/preload/features/threads/atomic_order.h"
 #include "tracelib/preload/features/threads/runtime_regions.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
@@ -442,21 +443,25 @@ void ThreadOrder::callsHaveReached(std::uint64_t calls) {
         group.sleepers.load() != 0) {
         futexWake(group.turns);
     }
+    atomicOrder.wake();
 }
 
 bool ThreadOrder::pause(unsigned group, std::uint32_t seen, std::int64_t timeoutNs) {
     ++m_groups[group].sleepers;
     sleepWhile(m_groups[group].turns, seen, timeoutNs);
     --m_groups[group].sleepers;
-    if (m_groups[group].turns.load() != seen) {
-        return false;
-    }
+    return m_groups[group].turns.load() == seen &&
+           isStalled(group == kCalls && dataLog.replayer.hasMadeAllCalls() &&
+                     threadLog.turns().value_or(turns()) == turns() && atomicOrder.isComplete());
+}
+
+bool ThreadOrder::isStalled(bool impatient) {
     if (callLock.isTaken() || workerRest.holdsCall()) {
         m_stalls.reset();
     }
-    return m_stalls.isStalled(turns() + dataLog.replayer.calls(),
-                              group == kCalls && dataLog.replayer.hasMadeAllCalls() &&
-                                  threadLog.turns().value_or(turns()) == turns());
+    const bool stalled =
+        m_stalls.isStalled(dataLog.replayer.calls() + turns() + atomicOrder.progress(), impatient);
+    return !atomicOrder.resolveStall(stalled, m_stalls.waitedNs()) && stalled;
 }
 
 bool ThreadOrder::poll(Call<> succeeds) {

@@ -82,6 +82,8 @@ class ThreadOrder {
     bool pauseForCall(std::uint64_t calls, std::int64_t timeoutNs) {
         return pause(kCalls, static_cast<std::uint32_t>(calls), timeoutNs);
     }
+    /// See StallWatch. A stall ends the order of atomic instructions first, if a thread waits for that.
+    bool isStalled(bool impatient);
     void setWaiting(bool waits) { m_stalls.setWaiting(waits); }
     /// A thread has polled or slept more often than the log has.
     void noteExtraPoll() { ++m_extraPolls; }

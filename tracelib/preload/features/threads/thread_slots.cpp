@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 
+#include "tracelib/preload/features/threads/atomic_patches.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/thread_order.h"
 #include "tracelib/preload/logs/data/data_log.h"
@@ -57,7 +58,11 @@ ThreadSlots::Slot* ThreadSlots::assign(const void* caller) {
 
 int ThreadSlots::start(const void* caller, Function function, void* argument, Call<Function, void*> create) {
     Slot* slot = nullptr;
-    if (rank.mapPath[0] != '\0' && kindOfCode(caller) != CodeKind::Private) {
+    const bool isPrivate = kindOfCode(caller) == CodeKind::Private;
+    if (!isPrivate) {
+        atomicPatches.beforeThread();
+    }
+    if (rank.mapPath[0] != '\0' && !isPrivate) {
         thread.slot = thread.slot == 0 && isMainThread() ? 1 : thread.slot;
         if (!threadLog.isActive() && rank.replays()) { // the calls so far have had no turns
             threadOrder.callsHaveReached(dataLog.replayer.calls());

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/watch/memory_watcher.h"
 
+#include "tracelib/machine/atomic_detour.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/watch/hit_log.h"
@@ -106,7 +107,8 @@ class MemoryWatcher {
         } else {
             if (!fetches) {
                 const bool stores = machine::faultOf(context) == machine::Fault::Store;
-                examine({address, machine::placeOf(context).instruction, stores}, page);
+                examine({address, machine::siteOfInstruction(machine::placeOf(context).instruction), stores},
+                        page);
             }
             watched.stepPages[watched.stepPageCount++ % std::size(watched.stepPages)] = page.begin;
             machine::setSingleStep(context, true);

@@ -191,6 +191,11 @@ void CallReplayer::noteDifference(const char* format, ...) {
     va_start(arguments, format);
     std::vsnprintf(m_difference.cause, sizeof m_difference.cause, format, arguments);
     va_end(arguments);
+    const std::size_t used = std::strlen(m_difference.cause);
+    if (const char* more = m_suspicion;
+        more != nullptr && used + std::strlen(more) < sizeof m_difference.cause) {
+        std::memcpy(m_difference.cause + used, more, std::strlen(more) + 1);
+    }
     publishDifference();
 }
 

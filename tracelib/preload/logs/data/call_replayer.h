@@ -56,6 +56,8 @@ class CallReplayer {
     /// completes "rank N ...". Only the first call counts, and checkpoints of this process inherit it. Any
     /// thread may call it, also in a signal handler.
     __attribute__((format(printf, 2, 3))) void noteDifference(const char* format, ...);
+    /// Names a likely cause, which is no reason for a mark by itself. It is appended to a later one.
+    void suspect(const char* cause) { m_suspicion = cause; }
     [[nodiscard]] bool differs() const { return m_differs.load(); }
 
   private:
@@ -91,6 +93,7 @@ class CallReplayer {
     std::uint64_t m_extraReadings = 0;         ///< of clocks, since the last logged call
     std::uint64_t m_releasedAt = 0;            ///< bytes of log
     std::uint64_t m_sendsLength = 0;
+    std::atomic<const char*> m_suspicion{nullptr};
     std::atomic<bool> m_differs{false};
     trace::Difference m_difference;
     WindowReplayer m_windows;

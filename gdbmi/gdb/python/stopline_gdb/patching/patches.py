@@ -16,7 +16,7 @@ from stopline_gdb.machine import ptrace
 from stopline_gdb.machine import stub_frame as machine
 from stopline_gdb.patching import stubs
 from stopline_gdb.patching.stubs import Refusal, Stub
-from stopline_gdb.stops import breakpoints
+from stopline_gdb.stops import breakpoints, detours
 
 _FIRST_HITS = 200  # in gdb, they take about as long as compiling
 _LATER_HITS = 20  # and these as long as the hidden stops around a patch
@@ -286,7 +286,7 @@ def _examine(thread_number: int, reason: str, signal_name: str) -> str:
     if signal_name == "SIGTRAP" and own in moved and place - moved[own][0].facts["trap"] in (0, len(machine.TRAP)):
         return "own"
     if asker is None or reason:
-        return "moved" if own in moved else ""
+        return "moved" if own in moved or detours.leave(signal_name in ("SIGSEGV", "SIGBUS")) else ""
     if _pauses:
         return "paused"
     if isinstance(asker, _Meter):

@@ -12,7 +12,7 @@ from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, is_plain_s
 from stopline_gdb.searches.libraries import load_described_libraries
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
-from stopline_gdb.stops import breakpoints
+from stopline_gdb.stops import breakpoints, detours
 
 _MOST_CELLS = 32
 _WORD = 4
@@ -21,7 +21,7 @@ _FRAME_BYTES = 512
 
 def store_before(function: int, after: int) -> int:
     """The address of the instruction that ends at `after`, or 0 unless it changes only memory and flags."""
-    last = gdb.newest_frame().architecture().disassemble(function, after - 1)[-1]
+    *_, last = detours.instructions(function, after)
     gdb.execute("kill", to_string=True)
     return int(last["addr"]) if is_plain_store(last["asm"]) and last["addr"] + last["length"] == after else 0
 

@@ -14,6 +14,7 @@ from stopline_gdb.frames.statement_order import doubt_at, stops_for
 from stopline_gdb.frames.viewpoint import is_optimised
 from stopline_gdb.machine.processor import may_leave, target_of_branch
 from stopline_gdb.source.files import source_file
+from stopline_gdb.stops import detours
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
@@ -66,7 +67,7 @@ def _loop_around(address: int) -> range:
 def _branches(start: int, end: int) -> Iterator[Tuple[int, int]]:
     """The conditional branches with their targets."""
     while start < end and gdb.find_pc_line(start).line:
-        instruction, = gdb.selected_inferior().architecture().disassemble(start)
+        instruction, = detours.instructions(start, start + 1)
         target = target_of_branch(instruction["asm"])
         if target is not None:
             yield start, target
@@ -85,7 +86,7 @@ def _in_do_loops(places: List[Any]) -> Iterator[Tuple[List[int], List[int]]]:
 
 def _runs_into(start: int, address: int) -> bool:
     return 0 < address - start < _LONGEST_LOOP and not any(
-        may_leave(one["asm"]) for one in gdb.selected_inferior().architecture().disassemble(start, address - 1))
+        may_leave(one["asm"]) for one in detours.instructions(start, address))
 
 
 def _function_at(address: int) -> int:

@@ -1,12 +1,17 @@
-"""Lets `step` and `next` pass a reading of the cycle counter, which the library has replaced by a jump to a pad."""
+"""Hides the jumps by which the library has replaced atomic instructions and readings of the cycle counter.
+
+tracelib/machine/detour.h has the layout of a pad, and atomic_detour.h that of a body.
+"""
+import re
 import sys
-from typing import Any, NamedTuple
+from typing import Any, Dict, Iterator, NamedTuple, Optional
 
 import gdb  # type: ignore
 
-# The layout of a pad; see tracelib/machine/cycle_detour.h.
-_NAME = slice(17, 24)
-_RESUME = slice(24, 32)
+_PAD_BYTES, _PAD_NAME, _RESUME, _ENTRY, _SELF = 48, slice(17, 24), 24, 32, 40
+_BODY_BYTES, _BODY_NAME, _SITE, _LOCK, _STAGES, _OWN_PAD = 256, slice(112, 120), 120, 128, range(160, 202, 3), 208
+_FIRST_COPY = 32
+_LOCKED_COPY, _UNLOCKING = 2, 3  # kinds of stages
 
 
 class _FrameId(NamedTuple):
@@ -14,8 +19,73 @@ class _FrameId(NamedTuple):
     pc: Any
 
 
+class _Place(NamedTuple):
+    """In a body."""
+    site: int
+    resume: int
+    lock: int
+    kind: int
+    stack: int
+
+
+def _read(address: int, size: int) -> bytes:
+    try:
+        return bytes(gdb.selected_inferior().read_memory(address, size))
+    except (gdb.error, OverflowError):
+        return b""
+
+
+def _word(contents: bytes, offset: int) -> int:
+    return int.from_bytes(contents[offset:offset + 8], sys.byteorder)
+
+
+def _pad_at(address: int) -> bytes:
+    pad = _read(address, _PAD_BYTES)
+    return pad if pad[_PAD_NAME] == b"detour\0" else b""
+
+
+def _place_at(pc: int) -> Optional[_Place]:
+    offset = pc % _BODY_BYTES
+    body = _read(pc - offset, _BODY_BYTES) if offset < _BODY_NAME.start else b""
+    if body[_BODY_NAME] != b"ordered\0" or _word(body, _OWN_PAD + _ENTRY) ^ pc >= _BODY_BYTES:
+        return None
+    stage = max(at for at in _STAGES if body[at] <= offset)
+    return _Place(_word(body, _SITE), _word(body, _OWN_PAD + _RESUME), _word(body, _LOCK), *body[stage + 1:stage + 3])
+
+
+def instructions(start: int, end: int) -> Iterator[Dict[str, Any]]:
+    """As gdb's disassembler gives them, but with the original atomic instructions."""
+    disassemble = gdb.selected_inferior().architecture().disassemble
+    while start < end:
+        one, = disassemble(start)
+        jump = re.search(r"jmp\b.* (0x[0-9a-f]+)$", one["asm"])
+        if jump:
+            target = int(jump[1], 16)
+            entry = _word(_pad_at(target % 2 ** 32 - _SELF if "eip" in one["asm"] else target), _ENTRY)
+            if _place_at(entry):
+                one = dict(disassemble(entry | _FIRST_COPY)[0], addr=start)
+        yield one
+        start += one["length"]
+
+
+def leave(faulted: bool) -> bool:
+    """Takes the selected thread out of a body, if it has just executed the copy or has faulted. True if it has."""
+    from stopline_gdb.machine import stub_frame
+    from stopline_gdb.patching import stubs
+
+    thread = gdb.selected_thread().ptid[1]
+    place = _place_at(stub_frame.place_of(thread))
+    if place is None or (place.stack if place.kind >= _UNLOCKING else not faulted):
+        return False
+    if place.kind in (_LOCKED_COPY, _UNLOCKING):
+        stubs.Memory().write(place.lock, bytes(4))
+    stub_frame.move(thread, place.resume if place.kind >= _UNLOCKING else place.site, place.stack)
+    stubs.refresh_gdb()
+    return True
+
+
 class PadUnwinder:
-    """Makes the first instruction of a pad look like a function that was called at the reading."""
+    """Makes a body, and the first instruction of a pad, look like a function that the instruction has called."""
 
     name = "stopline-detours"
     enabled = True
@@ -24,16 +94,23 @@ class PadUnwinder:
         if frame.level() != 0:
             return None
         try:
-            pc = frame.read_register("pc")
-            pad = bytes(gdb.selected_inferior().read_memory(int(pc), _RESUME.stop))
+            pc, sp = frame.read_register("pc"), frame.read_register("sp")
+            place = _place_at(int(pc))
         except gdb.error:
             return None
-        if pad[_NAME] != b"detour\0":
+        resume = place.resume if place else _word(_pad_at(int(pc)), _RESUME)
+        if not resume:
             return None
-        caller = frame.create_unwind_info(_FrameId(frame.read_register("sp"), pc))
+        if place:
+            from stopline_gdb.patching import stubs
+
+            stubs.tell("examine")  # so that leave() is called before anyone hears of the stop
+            sp = gdb.Value(int(sp) + place.stack).cast(sp.type)
+        caller = frame.create_unwind_info(_FrameId(sp, gdb.Value(resume).cast(pc.type)))
         for register in frame.architecture().registers("general"):
             caller.add_saved_register(register, frame.read_register(register))
-        caller.add_saved_register("pc", gdb.Value(int.from_bytes(pad[_RESUME], sys.byteorder)).cast(pc.type))
+        caller.add_saved_register("sp", sp)
+        caller.add_saved_register("pc", gdb.Value(resume).cast(pc.type))
         return caller
 
 

@@ -60,13 +60,13 @@ TEST(CycleReading, IsFoundAtEveryOffset) {
 }
 
 /// Where the patched code jumps to. It may take the target from a pad.
-std::intptr_t targetOfDetour(const CodeBytes& code, const CycleDetour& detour) {
+std::intptr_t targetOfDetour(const CodeBytes& code, const Detour& detour) {
     const bool indirect = code[0] == 0x67;
     const std::uint8_t* distance = indirect ? &code[3] : &*std::ranges::find(code, 0xe9) + 1;
     std::int32_t value = 0;
     std::memcpy(&value, distance, sizeof value);
     EXPECT_EQ(instructionLength(code), std::size_t(distance + sizeof value - code.data()));
-    EXPECT_EQ(detour.resume, reinterpret_cast<std::intptr_t>(code.data() + detour.patchBytes));
+    EXPECT_EQ(detour.pad.resume, reinterpret_cast<std::intptr_t>(code.data() + detour.patchBytes));
     const std::intptr_t target = reinterpret_cast<std::intptr_t>(distance + sizeof value) + value;
     return indirect ? (target & UINT32_MAX) - 40 : target;
 }
@@ -84,7 +84,7 @@ TEST(CycleDetour, HasAPadWhereverBreakpointsAre) {
             starts.push_back(code.size());
             std::ranges::copy(followers[random() % std::size(followers)], std::back_inserter(code));
         }
-        const std::optional<CycleDetour> detour = planCycleDetour(code, rooms[round % 4 == 3 ? 1 : 0]);
+        const std::optional<Detour> detour = planCycleDetour(code, rooms[round % 4 == 3 ? 1 : 0]);
         if (!detour) {
             continue;
         }

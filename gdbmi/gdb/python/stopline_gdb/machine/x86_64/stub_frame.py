@@ -22,9 +22,9 @@ def stack_of(thread: int) -> int:
     return general_registers(thread)[_RSP]
 
 
-def move(thread: int, place: int) -> None:
+def move(thread: int, place: int, popped_bytes: int = 0) -> None:
     words = general_registers(thread)
-    words[_RIP] = place
+    words[_RIP], words[_RSP] = place, words[_RSP] + popped_bytes
     set_register_set(thread, GENERAL_SET, words.tobytes())
 
 
