@@ -172,7 +172,7 @@ class Tests(Case):
 
     def expect_random_program(self, program, toolchain):
         (self.folder / "random.c").write_text(program.source)
-        command = self.build(self.folder / "random.c", toolchain, program.optimisation)
+        command = self.build(self.folder / "random.c", toolchain, program.optimisation, *program.placement)
         result = re.match(r"result \w+\n", self.plain(command))[0]
         recorded = self.expect(result, self.stopline(*RECORD, *command))
         repeats = program.logs_tasks and (toolchain == GCC or "OMP_MAX_ACTIVE_LEVELS" not in program.settings)

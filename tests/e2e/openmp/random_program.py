@@ -29,6 +29,7 @@ class Program:
         self.functions = []
         self.chains = itertools.count()
         self.optimisation = self.pick("-O0", "-O0", "-O2", "-O3")
+        self.placement = self.pick((), (), ("-fno-pie", "-no-pie"))
         self.settings = {name: self.pick(*values) for name, values in SETTINGS.items() if self.random.random() < 0.3}
         self.settings["OMP_NUM_THREADS"] = str(self.random.randint(2, 8))
         self.logs_tasks = self.random.random() >= 0.1
@@ -56,7 +57,8 @@ class Program:
                                           "monotonic: dynamic", "guided", "runtime", "auto")
 
     def leaf(self, x):
-        return self.pick(f"work({x});", f"work({x});", f"locked({self.random.randrange(4)}, {x});")
+        return self.pick(f"work({x});", f"work({x});", f"locked({self.random.randrange(4)}, {x});",
+                         f"atomically({self.random.randrange(6)}, {x});")
 
     def own_work(self, x, depth):
         """Work of one thread or task."""
@@ -122,7 +124,8 @@ class Program:
     def team_work(self):
         """Work that all threads of the team come to."""
         kind = self.pick(self.loop, self.loop, self.loops_without_wait, self.ordered_loop, self.reduction,
-                         self.sections, self.single, self.single, self.copyprivate, self.each_thread, self.barrier)
+                         self.real_reduction, self.sections, self.single, self.single, self.copyprivate,
+                         self.each_thread, self.barrier)
         return self.call("x", *kind())
 
     def loop(self):
@@ -149,6 +152,13 @@ class Program:
                 f"omp for {self.schedule()} reduction(+: sum) {self.pick('', 'reduction(max: most)')}",
                 f"for (int i = 0; i < 9; ++i) {{ {self.own_work('x + i', self.pick(0, 1))} sum += mix(x, i); }}",
                 "work(sum);"]
+
+    def real_reduction(self):
+        """Only the rounding depends on the schedule."""
+        real, operator = self.pick("float", "double"), self.pick("+", "+", "*")
+        return [f"static {real} value = 1;", f"omp for {self.schedule()} reduction({operator}: value)",
+                f"for (int i = 0; i < 17; ++i) {{ {self.leaf('x + i')} value {operator}= 1 + 1.0 / (3 + i); }}",
+                "omp master", "rounding = mix(rounding, bits_of(value));"]
 
     def sections(self):
         parts = [line for i in range(3) for line in ("omp section", self.own_work(f"x + {i}", self.pick(0, 1)))]
@@ -182,5 +192,6 @@ class Program:
 
 if __name__ == "__main__":
     program = Program(int(sys.argv[1]))
-    print("//", program.optimisation, *(f"{name}={value}" for name, value in program.settings.items()))
+    print("//", program.optimisation, *program.placement,
+          *(f"{name}={value}" for name, value in program.settings.items()))
     print(program.source)

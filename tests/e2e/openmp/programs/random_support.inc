@@ -19,6 +19,10 @@
 typedef unsigned long word;
 enum { CELLS = 8, LEVELS = 4, THREADS = 8 };
 word result, schedule, trail[LEVELS * THREADS], chains[256], guarded[4], order[4];
+word rounding, tickets, latest, folded, seen, spun;
+unsigned short narrow;
+double inexact, exact;
+static char spin_lock;
 static omp_lock_t lock;
 static omp_nest_lock_t nest_lock;
 
@@ -64,6 +68,42 @@ static void locked(int kind, word value) {
     }
 }
 
+static word bits_of(double value) {
+    return (union {
+               double real;
+               word bits;
+           }){value}
+        .bits;
+}
+
+/* A lost update shows in the result, and another order in `seen` or `inexact`. */
+static void atomically(int kind, word value) {
+    word old = 0;
+    work(value);
+    if (kind == 0) {
+#pragma omp atomic capture
+        old = tickets++;
+    } else if (kind == 1) {
+#pragma omp atomic
+        inexact += 1.0 / (value % 1000 + 1);
+#pragma omp atomic
+        exact += value % 1000;
+    } else if (kind == 2) {
+        old = __atomic_exchange_n(&latest, value % 3, __ATOMIC_ACQ_REL);
+    } else if (kind == 3) {
+        old = __atomic_fetch_xor(&folded, value, __ATOMIC_RELAXED);
+    } else if (kind == 4) {
+        old = __atomic_fetch_sub(&narrow, value, __ATOMIC_RELAXED);
+    } else {
+        while (__atomic_test_and_set(&spin_lock, __ATOMIC_ACQUIRE)) {
+            syscall(SYS_sched_yield);
+        }
+        old = spun++;
+        __atomic_clear(&spin_lock, __ATOMIC_RELEASE);
+    }
+    __atomic_fetch_add(&seen, mix(old, value), __ATOMIC_RELAXED);
+}
+
 static word exchange(word value) {
     MPI_Allreduce(MPI_IN_PLACE, &value, 1, MPI_UNSIGNED_LONG, MPI_SUM, MPI_COMM_WORLD);
     return value;
@@ -86,7 +126,8 @@ int main(int argc, char** argv) {
     for (int step = 0; step < 2; ++step) {
         regions(exchange(result));
     }
-    schedule = mix_all(mix_all(0, order, 4), trail, LEVELS * THREADS);
+    schedule = mix_all(mix_all(rounding + seen + bits_of(inexact), order, 4), trail, LEVELS * THREADS);
+    result += tickets + folded + narrow + spun + (word)exact;
     printf("result %lx\nschedule %lx\n", mix_all(mix_all(result, guarded, 4), chains, 256), schedule);
     return MPI_Finalize();
 }

@@ -1,0 +1,149 @@
+"""A replay repeats the order of atomic instructions, and neither the job nor the debugger notices their detours."""
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+import checkpoint_case  # noqa: E402
+from checkpoint_case import MPI, NO_RERUN, Case, job, values  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+RECORD = ("record", "--data=all", "-o", "run.stopline")
+FIXED = ("-fno-pie", "-no-pie")
+OFTEN = ("--checkpoint-interval", "6events")
+
+
+def line(marker):
+    return Path(checkpoint_case.line(f"{marker} ", str(SOURCES / "atomics.c"))).name
+
+
+class Tests(Case):
+    def build(self, source, *options, compiler="gcc", output="program"):
+        wrapper = {".f90": "mpifort", ".cpp": "mpicxx"}.get(Path(source).suffix, "mpicc")
+        compilers = {"OMPI_CC": compiler, "OMPI_CXX": {"gcc": "g++", "clang": "clang++"}[compiler]}
+        subprocess.run([f"{wrapper}.{MPI}", "-gdwarf-4", "-fopenmp", "-DOMPI_SKIP_MPICXX", SOURCES / source, *options,
+                        "-o", self.folder / output], env=os.environ | compilers, check=True, timeout=120)
+        return job(self.folder / output, ranks=1)
+
+    def debug(self, verbs, *command):
+        output = self.script(verbs, *NO_RERUN, *command)
+        self.assertNotIn("differ", output)
+        return output
+
+    def expect_same_alone(self, *command):
+        digest = re.search(r"^digest .*\n", self.stopline(*RECORD, *command), re.M)[0]
+        alone = self.stopline("replay", "run.stopline", "--rank", 0)
+        self.assertIn(digest, alone)
+        self.assertNotIn("differ", alone)
+        return alone
+
+    def expect_exact(self, *command):
+        self.assertIn("[0] is verified between event 0 and the exit\n",
+                      self.debug("run; wait exited; rollback; ranks; verify all 0", *command))
+        return self.expect_same_alone(*command)
+
+    def expect_exact_builds(self, source, compiler):
+        for options in ("-O0",), ("-O0", *FIXED), ("-O1",), ("-O2", *FIXED), ("-O3", "-march=native"):
+            with self.subTest(options):
+                self.expect_exact(*self.build(source, *options, compiler=compiler))
+
+    def test_reductions_and_queue(self):
+        self.expect_exact(*self.build("atomics.c", "-O2"))
+
+    def test_gcc(self):
+        self.expect_exact_builds("atomics.c", "gcc")
+
+    def test_clang(self):
+        self.expect_exact_builds("atomics.c", "clang")
+
+    def test_fortran(self):
+        self.expect_exact_builds("atomics.f90", "gcc")
+
+    def test_std_atomic(self):
+        self.expect_exact_builds("atomics.cpp", "gcc")
+        self.expect_exact(*self.build("atomics.cpp", "-O2", compiler="clang"))
+
+    def test_libraries(self):
+        self.build("atomics.c", "-O2", "-shared", "-fPIC", "-s", output="libatomics.so")
+        self.expect_exact(*self.build(self.folder / "libatomics.so"))
+        (self.folder / "host.c").write_text("""#include <dlfcn.h>
+            int main(int argc, char** argv) {
+                return ((int (*)(int, char**))dlsym(dlopen(argv[1], RTLD_NOW), "main"))(1, argv);
+            }""")
+        self.expect_exact(*self.build(self.folder / "host.c", "-Wl,--no-as-needed"), self.folder / "libatomics.so")
+
+    def test_hot_site(self):
+        """Only the busy place is given up. All of its steps would take 61 MiB."""
+        command = (*self.build("atomics.c", "-O2"), "hot")
+        self.assertIn("busy 2000000,", self.expect_exact(*command))
+        self.assertRegex(self.debug("run; wait exited; checkpoints 0", *command), r"; log \d(\.\d+)? MiB")
+
+    def test_hot_spin_lock_keeps_the_order_of_mutexes(self):
+        self.expect_same_alone(*self.build("atomics.cpp", "-O2"), "hot")
+
+    def test_effects_and_switch(self):
+        command = self.build("atomic_effects.c", "-O2")
+        expected = "count 240000, guarded 14, exact faults 2, leaf 4124, "
+        self.assertIn(expected + "patched\n", self.stopline(*RECORD, *command))
+        self.environment["STOPLINE_ATOMICS"] = "off"
+        self.assertIn(expected + "original\n", self.stopline(*RECORD, *command))
+
+    def test_program_without_threads_is_not_patched(self):
+        command = self.build("atomic_effects.c", "-O2", "-fno-openmp", "-lgomp")
+        self.assertIn("count 120000, guarded 12, exact faults 2, leaf 4124, original\n",
+                      self.stopline(*RECORD, *command))
+
+    def test_steps(self):
+        at = {name: f"expect where 0 {line(name)}" for name in ("PART", "ADD", "ADDED", "TAKE", "PUT")}
+        output = self.debug(
+            f"break {line('PART')} if step == 3 && me == 2; run; wait; focus 0; delete; next; {at['ADD']}; step; "
+            f"{at['ADDED']}; reverse-next; {at['ADD']}; reverse-next; {at['PART']}; expect print me = 2; next; next; "
+            f"{at['ADDED']}; present; break {line('TAKE')} if i == 14; continue; wait; delete; next; {at['PUT']}; "
+            f"print slot; reverse-step; {at['TAKE']}; next; {at['PUT']}; print slot; ranks",
+            *self.build("atomics.c", "-O0"))
+        live, past = values(output, "slot")
+        self.assertEqual(past, live)
+
+    def test_watchpoints(self):
+        for level in "-O0", "-O2":
+            output = self.debug(
+                f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; watch total; reverse-continue; "
+                f"expect where 0 {line('ADD')}; print total; reverse-continue; expect where 0 {line('ADD')}; "
+                f"print total; continue; wait; expect where 0 {line('ADD')}; stack; present; continue; wait; "
+                f"expect print total = 0; continue; wait; expect where 0 {line('ADD')}; stack; delete; continue; "
+                "wait exited; verify all 0", *self.build("atomics.c", level))
+            self.assertEqual([bin(int(value)).count("1") for value in values(output, "total")[:2]], [4, 3], output)
+            self.assertNotRegex(output, r"#0 .*\?\?")
+
+    def test_origin(self):
+        for level in "-O0", "-O2":
+            output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; operand 2; present; break {line('SEND')}; continue; wait; "
+                                f"origin total; expect where 0 {line('ADD')}; operand 1; operand 2; chain", *self.build("atomics.c", level))
+            print(output)
+
+    def test_fast_condition(self):
+        for level in "-O0", "-O2":
+            output = self.debug(f"break {line('HOT')} if i == 1900000; run; wait; expect print i rank 0 = 1900000; "
+                                "delete; continue; wait exited; output; verify all 0",
+                                *self.build("atomics.c", level), "hot")
+            self.assertIn("busy 2000000,", output)
+            self.assertNotIn("because", output)
+
+    def test_crash(self):
+        command = (*self.build("atomics.c", "-O0"), "crash")
+        at_crash = f"expect where 0 {line('COUNT')}; expect print counter contains 0x0; expect print step = 9; stack"
+        print(self.debug(f"run; wait; focus 0; {at_crash}; reverse-finish; expect print step = 9; present; origin", *command))
+        self.stopline("record", "--last", "1s", "-o", "last.stopline", *command, code=None)
+        print(self.script(f"focus 0; {at_crash}; rollback; expect where 0 {line('SEND')}; ranks", "open", "last.stopline"))
+
+    def test_memory_check(self):
+        command = self.build("atomics.c", "-O2")
+        print(self.stopline("check", "--memory", *command))
+        print(self.script("run; wait exited; check-memory; goto-finding 1; where 0; print step rank 0", *command, "overrun"))
+
+
+if __name__ == "__main__":
+    unittest.main()
