@@ -1,6 +1,7 @@
 #include "replay/seeker/probe/detour_view.h"
 
 #include "replay/seeker/probe/hardware.h"
+#include "replay/seeker/probe/ptrace_calls.h"
 
 #include <algorithm>
 
@@ -77,17 +78,25 @@ Registers DetourView::inProgram(Registers registers) const {
     return registers;
 }
 
-bool leaveDetour(const ProcessMemory& memory, Registers& registers, bool faulted) {
-    const DetourView view(memory);
+void DetourExits::leave(int thread, Registers& registers, bool faulted) {
+    const DetourView view(m_memory);
     const auto place = view.placeAt(registers.pc());
     if (!place || (place->stage.isDone() ? place->stage.stack != 0 : !faulted)) {
-        return false;
-    }
-    if (place->stage.hasLock()) {
-        std::ignore = memory.write(place->lock, std::string(sizeof(std::uint32_t), '\0')); // it may have died
+        return;
     }
     registers = view.inProgram(registers);
-    return true;
+    std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, registers);
+    if (place->stage.hasLock()) {
+        m_holder = thread;
+        m_lock = place->lock;
+    }
+}
+
+void DetourExits::beforeRestart(int thread) {
+    if (thread == m_holder) {
+        m_holder = 0;
+        std::ignore = m_memory.write(m_lock, std::string(sizeof(std::uint32_t), '\0')); // it may have died
+    }
 }
 
 } // namespace stopline::seek

@@ -49,8 +49,20 @@ class DetourView {
     Reader m_read;
 };
 
-/// Takes a thread out of a body, if it has just executed the copy, or with `faulted` has failed to. Returns
-/// true if the registers have changed.
-bool leaveDetour(const ProcessMemory& memory, processor::Registers& registers, bool faulted);
+/// Takes the stopped threads of a probe out of bodies. Such a thread keeps the lock of the atomic instructions
+/// until it goes on, so the next one cannot overwrite the value that it has stored.
+class DetourExits {
+  public:
+    explicit DetourExits(const ProcessMemory& memory) : m_memory(memory) {}
+
+    /// Acts if the thread has just executed the copy, or with `faulted` has failed to.
+    void leave(int thread, processor::Registers& registers, bool faulted);
+    void beforeRestart(int thread);
+
+  private:
+    const ProcessMemory& m_memory;
+    int m_holder = 0;
+    Address m_lock = 0;
+};
 
 } // namespace stopline::seek

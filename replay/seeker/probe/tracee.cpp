@@ -1,7 +1,6 @@
 #include "replay/seeker/probe/tracee.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
 #include "replay/seeker/probe/ptrace_calls.h"
 
@@ -223,10 +222,12 @@ void Tracee::release() {
             m_floatTraps.set(thread, 0);
             std::ignore = setDebugRegisters(thread, {});
             ::syscall(SYS_tgkill, m_pid, thread, SIGSTOP);
+            m_detours.beforeRestart(thread);
             restartThread(PTRACE_DETACH, thread);
         }
     }
     ::syscall(SYS_tgkill, m_pid, m_followed, SIGSTOP);
+    m_detours.beforeRestart(m_followed);
     checkedPtrace({PTRACE_DETACH, m_followed});
 }
 
@@ -379,6 +380,7 @@ void Tracee::resume(const Resumption& how) {
     if (m_handsOver) {
         return;
     }
+    m_detours.beforeRestart(m_followed);
     std::vector<Trigger> hardware = how.hardware;
     const Trigger here = Trigger::code(m_registers.pc());
     const bool patched = m_patches.isActive(here.address);
@@ -569,13 +571,13 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
         return Trap{Trap::Kind::Exception};
     }
     if (m_exiting || isFatal(signal, m_registers)) {
-        leaveDetourIn(m_followed, m_registers, true);
+        m_detours.leave(m_followed, m_registers, true);
         return Trap{Trap::Kind::Failure};
     }
     if (signal == SIGTRAP) {
         Trap trap = classifyTrap();
         if (!trap.written.empty()) {
-            leaveDetourIn(m_followed, m_registers, false);
+            m_detours.leave(m_followed, m_registers, false);
         }
         if (m_stepEnd == 0 || m_registers.pc() == m_stepEnd || trap.kind != Trap::Kind::Arrival ||
             !trap.written.empty()) {
@@ -587,17 +589,11 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
         return Trap{m_registers.entersSystemCall() ? Trap::Kind::CallEntry : Trap::Kind::CallExit};
     }
     if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
-        leaveDetourIn(m_followed, m_registers, false);
+        m_detours.leave(m_followed, m_registers, false);
         return Trap{Trap::Kind::Arrival};
     }
     restartThread(m_request, m_followed, signal == SIGSTOP ? 0 : signal);
     return std::nullopt;
-}
-
-void Tracee::leaveDetourIn(int thread, Registers& registers, bool faulted) const {
-    if (leaveDetour(m_memory, registers, faulted)) {
-        setOtherRegisters(thread, registers);
-    }
 }
 
 Trap Tracee::classifyTrap() {
@@ -624,7 +620,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         return std::nullopt;
     }
     if (isFatal(signal, own) || (signal == SIGTRAP && !own.passesHardwareBreakpoint())) {
-        leaveDetourIn(thread, own, signal != SIGTRAP);
+        m_detours.leave(thread, own, signal != SIGTRAP);
     }
     const HitFilter::Cause cause = m_filter.explain(signal, own);
     const Address pc = m_filter.original(own.pc()).value_or(own.pc());
@@ -685,6 +681,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         std::ignore = setDebugRegisters(thread, m_threadWatches); // a killed thread writes no more
     }
     m_floatTraps.set(thread, m_othersExceptions);
+    m_detours.beforeRestart(thread);
     if (wanted) {
         restartThread(PTRACE_INTERRUPT, thread);
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/hit_filter.h"
 
 #include <functional>
@@ -124,7 +125,6 @@ class Tracee {
     std::optional<Trap> onThreadStop(int thread, int status);
     void interrupt(int thread);
     [[nodiscard]] Trap classifyTrap();
-    void leaveDetourIn(int thread, Registers& registers, bool faulted) const;
     void endResumption(Trap& trap);
     /// interrupt(), but no trap of the thread is still to come. Returns its entry in m_threadStops.
     int& halt(int thread);
@@ -139,6 +139,7 @@ class Tracee {
     std::function<bool(int)> m_serveRest;
     ProcessMemory m_memory;
     CodePatches m_patches{m_memory};
+    DetourExits m_detours{m_memory};
     HitFilter m_filter;
     Registers m_registers{};
     std::vector<Trigger> m_hardware;

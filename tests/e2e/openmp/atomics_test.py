@@ -63,11 +63,13 @@ class Tests(Case):
         self.expect_exact_builds("atomics.f90", "gcc")
 
     def test_std_atomic(self):
-        self.expect_exact_builds("atomics.cpp", "gcc")
-        self.expect_exact(*self.build("atomics.cpp", "-O2", compiler="clang"))
+        """At a fixed address, the spin lock's exchange can be too short for a detour."""
+        for compiler in "gcc", "clang":
+            for level in "-O0", "-O3":
+                self.expect_exact(*self.build("atomics.cpp", level, "-fPIE", "-pie", compiler=compiler))
 
     def test_libraries(self):
-        self.build("atomics.c", "-O2", "-shared", "-fPIC", "-s", output="libatomics.so")
+        self.build("atomics.c", "-O2", "-shared", "-fPIC", "-s", "-Wl,-Bsymbolic", output="libatomics.so")
         self.expect_exact(*self.build(self.folder / "libatomics.so"))
         (self.folder / "host.c").write_text("""#include <dlfcn.h>
             int main(int argc, char** argv) {
@@ -101,7 +103,7 @@ class Tests(Case):
         output = self.debug(
             f"break {line('PART')} if step == 3 && me == 2; run; wait; focus 0; delete; next; {at['ADD']}; step; "
             f"{at['ADDED']}; reverse-next; {at['ADD']}; reverse-next; {at['PART']}; expect print me = 2; next; next; "
-            f"{at['ADDED']}; present; break {line('TAKE')} if i == 14; continue; wait; delete; next; {at['PUT']}; "
+            f"{at['ADDED']}; break {line('TAKE')} if i == 14; continue; wait; delete; next; {at['PUT']}; "
             f"print slot; reverse-step; {at['TAKE']}; next; {at['PUT']}; print slot; ranks",
             *self.build("atomics.c", "-O0"))
         live, past = values(output, "slot")
@@ -120,8 +122,8 @@ class Tests(Case):
 
     def test_origin(self):
         for level in "-O0", "-O2":
-            output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; operand 2; present; break {line('SEND')}; continue; wait; "
-                                f"origin total; expect where 0 {line('ADD')}; operand 1; operand 2; chain", *self.build("atomics.c", level))
+            output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; present; break {line('SEND')}; continue; wait; "
+                                f"origin total; expect where 0 {line('ADD')}; operand 2; chain", *self.build("atomics.c", level))
             print(output)
 
     def test_fast_condition(self):
