@@ -32,6 +32,8 @@ struct Step {
     // Of a call that is left out.
     Mark returned = {};
     Address inside = 0; ///< an instruction that the called function has executed
+    /// The moment of its access, if it waits for its turn among the atomic instructions after `moment`.
+    std::optional<Mark> turn = {};
 };
 
 struct InstructionTrace {

@@ -219,7 +219,7 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         Operand& operand = next.leaf.operand;
         operand = {operand.role,
                    {next.part.at, next.part.value},
-                   step.moment,
+                   flow::isRegister(next.part.at) ? step.moment : step.turn.value_or(step.moment),
                    bytewise ? operand.real : one.real && !flow::isGeneral(next.part.at),
                    operand.copied && one.operation == Operation::Copy};
         if (!bytewise) {

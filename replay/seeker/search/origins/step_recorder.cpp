@@ -117,6 +117,10 @@ std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
                 position = runTo(instruction->next, 0, hit->position, to);
                 break;
             }
+            if (const auto patches = DetourView(m_probe.memory()).patchesIn(hit->trigger.address, 1); !patches.empty()) {
+                position = passDetour(patches.front(), hit->position, to);
+                break;
+            }
         }
     }
     leaveReturnedCalls();
@@ -178,6 +182,22 @@ std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Mark& t
         step.inside = hit.trigger.address;
     }
     return after;
+}
+
+/// Other threads change the operand while this one waits, so the flows are taken again at its turn.
+std::optional<Position> StepRecorder::passDetour(const DetourView::Patch& patch, const Position& from, const Mark& to) {
+    const auto [low, high] = std::minmax(patch.lockedCopy, patch.resume);
+    Walk walk(m_probe, from, to, {{low, high}});
+    while (const auto hit = walk.next()) {
+        if (hit->trigger.address == patch.resume) {
+            return hit->position;
+        }
+        if (const flow::Instruction* instruction = m_code.at(m_probe.memory(), patch.site)) {
+            m_trace.steps.back().flows = flow::flowsOf(*instruction, m_probe.tracee().machine());
+            m_trace.steps.back().turn = hit->position.at;
+        }
+    }
+    return std::nullopt;
 }
 
 std::optional<Position> StepRecorder::runTo(Address pc, Address sp, const Position& from, const Mark& to) {

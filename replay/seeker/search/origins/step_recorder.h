@@ -34,6 +34,7 @@ class StepRecorder {
     const flow::Instruction* addStep(const Hit& hit);
     /// These return nothing if the destination comes first.
     std::optional<Position> leaveOutCall(const Hit& hit, const Mark& to, Module module);
+    std::optional<Position> passDetour(const DetourView::Patch& patch, const Position& from, const Mark& to);
     std::optional<Position> runTo(Address pc, Address sp, const Position& from, const Mark& to);
 
     Probe& m_probe;
