@@ -7,6 +7,7 @@
   any_job.py STOPLINE domino   mpirun -n 4 ./app    share of the messages that domino logging keeps
   any_job.py STOPLINE check    mpirun -n 4 ./app    wall time of `stopline check`, against the plain job
   any_job.py STOPLINE flight   mpirun -n 4 ./app    the same for `stopline record --last`
+  any_job.py STOPLINE atomics  mpirun -n 4 ./app    processor time of a recording, against STOPLINE_ATOMICS=off
 """
 import argparse
 import statistics
@@ -75,8 +76,20 @@ def flight(options: argparse.Namespace) -> None:
         against_plain(options, "record", "--last", options.last, "-o", f"{folder}/run.stopline")
 
 
+def atomics(options: argparse.Namespace) -> None:
+    def seconds(setting: str) -> float:
+        with tempfile.TemporaryDirectory() as folder:
+            return run("env", f"STOPLINE_ATOMICS={setting}", options.stopline, "record", "--data=all", "-o",
+                       f"{folder}/run.stopline", *options.job).cpu
+
+    pairs = [(seconds("off"), seconds("on")) for _ in range(options.repeat)]
+    off, on = (statistics.median(times) for times in zip(*pairs))
+    print(f"CPU without {off:.2f} s, with {on:.2f} s, ratio {on / off:.2f}; "
+          + spread([second / first for first, second in pairs]))
+
+
 def main() -> None:
-    measures = {measure.__name__: measure for measure in (rewind, overhead, alone, domino, check, flight)}
+    measures = {measure.__name__: measure for measure in (rewind, overhead, alone, domino, check, flight, atomics)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--stop", default="MPI_Finalize", help="breakpoint near the end of the run")

@@ -50,6 +50,8 @@ struct alignas(256) DetourBody {
         return name == kName && around(pad.entry) == around(pc) && pc - around(pc) < std::ssize(code);
     }
     [[nodiscard]] const Stage& stageAt(std::intptr_t pc) const;
+    /// Of the first stage of this kind.
+    [[nodiscard]] std::intptr_t addressOf(Stage::Kind kind) const;
 };
 
 /// A thread in the handler.

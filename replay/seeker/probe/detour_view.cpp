@@ -40,6 +40,7 @@ std::vector<DetourView::Patch> DetourView::patchesIn(Address address, std::uint6
             const auto resume = Address(body->pad.resume);
             patches.push_back(
                 {site, resume, site + jump->length, Address(jump->pad),
+                 Address(body->addressOf(machine::DetourBody::Stage::Kind::LockedCopy)),
                  std::string(body->original.begin(), body->original.end()).substr(0, resume - site)});
         }
     }

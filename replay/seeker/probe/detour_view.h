@@ -19,6 +19,7 @@ class DetourView {
         Address resume = 0;
         Address jumpEnd = 0; ///< the jump can include bytes of the next instructions
         Address pad = 0;
+        Address lockedCopy = 0; ///< a thread comes here at its turn
         std::string original;
     };
     /// A place in the body of a detour.
@@ -49,8 +50,8 @@ class DetourView {
     Reader m_read;
 };
 
-/// Takes the stopped threads of a probe out of bodies. Such a thread keeps the lock of the atomic instructions
-/// until it goes on, so the next one cannot overwrite the value that it has stored.
+/// Takes the stopped threads of a probe out of bodies. Such a thread keeps the lock of the atomic
+/// instructions until it goes on, so the next one cannot overwrite the value that it has stored.
 class DetourExits {
   public:
     explicit DetourExits(const ProcessMemory& memory) : m_memory(memory) {}

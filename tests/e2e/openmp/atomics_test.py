@@ -83,8 +83,10 @@ class Tests(Case):
         self.assertIn("busy 2000000,", self.expect_exact(*command))
         self.assertRegex(self.debug("run; wait exited; checkpoints 0", *command), r"; log \d(\.\d+)? MiB")
 
-    def test_hot_spin_lock_keeps_the_order_of_mutexes(self):
-        self.expect_same_alone(*self.build("atomics.cpp", "-O2"), "hot")
+    def test_mutexes_keep_their_order_without_that_of_atomics(self):
+        command = self.build("atomics.cpp", "-O2")
+        self.expect_same_alone(*command, "hot")
+        self.expect_same_alone(*command, "astray")
 
     def test_effects_and_switch(self):
         command = self.build("atomic_effects.c", "-O2")
@@ -114,17 +116,24 @@ class Tests(Case):
             output = self.debug(
                 f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; watch total; reverse-continue; "
                 f"expect where 0 {line('ADD')}; print total; reverse-continue; expect where 0 {line('ADD')}; "
-                f"print total; continue; wait; expect where 0 {line('ADD')}; stack; present; continue; wait; "
-                f"expect print total = 0; continue; wait; expect where 0 {line('ADD')}; stack; delete; continue; "
-                "wait exited; verify all 0", *self.build("atomics.c", level))
+                f"print total; continue; wait; expect where 0 {line('ADD')}; gdb 0 bt 1; present; continue; wait; "
+                f"expect print total = 0; continue; wait; expect where 0 {line('ADD')}; gdb 0 bt 1; delete; "
+                "continue; wait exited; verify all 0", *self.build("atomics.c", level))
             self.assertEqual([bin(int(value)).count("1") for value in values(output, "total")[:2]], [4, 3], output)
-            self.assertNotRegex(output, r"#0 .*\?\?")
+            self.assertEqual(len(re.findall(r"#0 .*accumulate", output)), 2, output)
 
     def test_origin(self):
+        """Each thread adds another bit, so the chain has to pass through all four."""
         for level in "-O0", "-O2":
-            output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; present; break {line('SEND')}; continue; wait; "
-                                f"origin total; expect where 0 {line('ADD')}; operand 2; chain", *self.build("atomics.c", level))
+            output = self.debug(f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; origin total; "
+                                "operand 2; operand 2; operand 2", *self.build("atomics.c", level))
             print(output)
+            print(self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; operand 1", *self.build("atomics.c", level)))
+
+    def test_origin_of_a_counter(self):
+        output = self.debug(f"break {line('PUT')} if step == 3 && slot == 9; run; wait; focus 0; delete; origin slot",
+                            *self.build("atomics.c", "-O0"))
+        print(output)
 
     def test_fast_condition(self):
         for level in "-O0", "-O2":
@@ -136,15 +145,20 @@ class Tests(Case):
 
     def test_crash(self):
         command = (*self.build("atomics.c", "-O0"), "crash")
-        at_crash = f"expect where 0 {line('COUNT')}; expect print counter contains 0x0; expect print step = 9; stack"
-        print(self.debug(f"run; wait; focus 0; {at_crash}; reverse-finish; expect print step = 9; present; origin", *command))
+        at_crash = f"focus 0; expect where 0 {line('COUNT')}; expect print counter contains 0x0; expect print step = 9"
+        self.assertIn(f"{line('COUNT')}  0x0  loaded from counter\n",
+                      self.debug(f"run; wait; {at_crash}; origin", *command))
         self.stopline("record", "--last", "1s", "-o", "last.stopline", *command, code=None)
-        print(self.script(f"focus 0; {at_crash}; rollback; expect where 0 {line('SEND')}; ranks", "open", "last.stopline"))
+        self.assertNotIn("differ", self.script(f"{at_crash}; rollback; expect where 0 {line('SEND')}; ranks",
+                                               "open", "last.stopline"))
 
     def test_memory_check(self):
         command = self.build("atomics.c", "-O2")
-        print(self.stopline("check", "--memory", *command))
-        print(self.script("run; wait exited; check-memory; goto-finding 1; where 0; print step rank 0", *command, "overrun"))
+        self.assertIn("the whole history of rank 0.\nstopline: no findings.\n",
+                      self.stopline("check", "--memory", *command))
+        output = self.debug(f"run; wait exited; check-memory; goto-finding 1; expect where 0 {line('COUNT')}; "
+                            "expect print step rank 0 = 11", *command, "overrun")
+        self.assertIn(f"{line('COUNT')}: error: Rank 0 writes outside `counters` (44 bytes): at offset 44", output)
 
 
 if __name__ == "__main__":

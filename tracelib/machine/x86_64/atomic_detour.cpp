@@ -194,6 +194,10 @@ const DetourBody::Stage& DetourBody::stageAt(std::intptr_t pc) const {
                                    [pc](Stage one) { return one.offset > pc - around(pc); }));
 }
 
+std::intptr_t DetourBody::addressOf(Stage::Kind kind) const {
+    return around(pad.entry) + std::ranges::find(stages, kind, &Stage::kind)->offset;
+}
+
 const DetourBody& AtomicVisit::body() const {
     return *std::bit_cast<const DetourBody*>(DetourBody::around(m_return));
 }
@@ -250,8 +254,7 @@ void AtomicVisit::take(Route route) {
     const Kind kind = route == Route::Copy         ? Kind::Copy
                       : route == Route::LockedCopy ? Kind::LockedCopy
                                                    : Kind::After;
-    m_return = DetourBody::around(m_return) +
-               std::ranges::find(body().stages, kind, &DetourBody::Stage::kind)->offset;
+    m_return = body().addressOf(kind);
 }
 
 void handleAtomics(AtomicHandler handler, std::atomic<std::uint32_t>& lock) {

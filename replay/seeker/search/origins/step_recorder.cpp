@@ -117,7 +117,8 @@ std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
                 position = runTo(instruction->next, 0, hit->position, to);
                 break;
             }
-            if (const auto patches = DetourView(m_probe.memory()).patchesIn(hit->trigger.address, 1); !patches.empty()) {
+            if (const auto patches = DetourView(m_probe.memory()).patchesIn(hit->trigger.address, 1);
+                !patches.empty()) {
                 position = passDetour(patches.front(), hit->position, to);
                 break;
             }
@@ -185,7 +186,8 @@ std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Mark& t
 }
 
 /// Other threads change the operand while this one waits, so the flows are taken again at its turn.
-std::optional<Position> StepRecorder::passDetour(const DetourView::Patch& patch, const Position& from, const Mark& to) {
+std::optional<Position> StepRecorder::passDetour(const DetourView::Patch& patch, const Position& from,
+                                                 const Mark& to) {
     const auto [low, high] = std::minmax(patch.lockedCopy, patch.resume);
     Walk walk(m_probe, from, to, {{low, high}});
     while (const auto hit = walk.next()) {

@@ -1,10 +1,11 @@
-// Common uses of std::atomic, among mutexes and reference counts. With an argument, its spin lock is too busy
-// for the log, and the digest depends only on the mutex.
+// Usage: atomics [hot | astray]. Common uses of std::atomic, among mutexes and reference counts. With an
+// argument, a replay cannot follow them, and the digest depends only on the mutex.
 #include <atomic>
 #include <cstdio>
 #include <memory>
 #include <mpi.h>
 #include <mutex>
+#include <string>
 #include <sys/syscall.h>
 #include <thread>
 #include <unistd.h>
@@ -49,7 +50,7 @@ static void work(int me, std::shared_ptr<long> factor, int spins) {
         }
     }
     for (int round = 0; round < 5; ++round) {
-        for (int i = 0; i < spins; ++i) {
+        for (int i = 0; i < (spins != 0 ? spins : syscall(SYS_gettid) % 101); ++i) {
             spin(me);
         }
         delay(round);
@@ -59,13 +60,14 @@ static void work(int me, std::shared_ptr<long> factor, int spins) {
 }
 
 int main(int argc, char** argv) {
+    const std::string mode = argc > 1 ? argv[1] : "";
     int level = 0;
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &level);
     for (int step = 0; step < 6; ++step) {
         std::vector<std::thread> threads;
         auto factor = std::make_shared<long>(31);
         for (int me = 0; me < kThreads; ++me) {
-            threads.emplace_back(work, me, factor, argc > 1 ? 10000 : 3);
+            threads.emplace_back(work, me, factor, mode == "hot" ? 10000 : mode == "astray" ? 0 : 3);
         }
         factor.reset();
         for (std::thread& thread : threads) {

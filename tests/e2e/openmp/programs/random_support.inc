@@ -6,8 +6,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* Also in a plain run, libomp 14 fails an assertion in an undeferred untied task, and can crash when a team with
-   tasks changes its size. */
+/* Also in a plain run, libomp 14 fails an assertion in an undeferred untied task, and can crash when a team
+   with tasks changes its size. */
 #ifdef __clang__
 #define UNTIED_IF(condition)
 #define OTHER_TEAM(size)

@@ -17,6 +17,7 @@ using namespace stopline::preload;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern "C" int omp_get_level();
+extern "C" int omp_get_max_active_levels();
 extern "C" int omp_in_final();
 extern "C" int omp_get_thread_num();
 extern "C" int omp_get_num_threads();
@@ -344,7 +345,11 @@ void noteUnloggedTask(const void* caller, Handler handler) {
 extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word second, const void* caller,
                                                                  unsigned number) {
     if (number <= kFork) {
-        threadPhase.regions += STOPLINE_NEXT(omp_get_level)() == 0 ? 1 : 0;
+        if (STOPLINE_NEXT(omp_get_level)() == 0) {
+            ++threadPhase.regions;
+        } else if (number == kFork && STOPLINE_NEXT(omp_get_max_active_levels)() > 1) {
+            threadOrder.noteNestedTeam();
+        }
     } else if (number <= kLastBarrier) {
         ++threadPhase.barriers;
     }

@@ -27,7 +27,8 @@ void decideAboutAtomics() {
         const char* setting = std::getenv("STOPLINE_ATOMICS");
         return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off");
     };
-    ordersAtomics = InputCall("the setting STOPLINE_ATOMICS").run(isWanted) != 0;
+    InputCall input("the setting STOPLINE_ATOMICS");
+    ordersAtomics = input.active() && input.run(isWanted) != 0;
     if (ordersAtomics == true) {
         atomicOrder.start();
     }

@@ -54,7 +54,7 @@ class AtomicOrder::Attempt {
     [[nodiscard]] bool isOrdered() const {
         const bool releases = site.mayCountReferences && m_code.kind == Operation::Add && m_code.bytes == 4 &&
                               m_visit.source(m_code) == UINT32_MAX;
-        return threadLog.servesProgram() && !releases &&
+        return threadLog.servesProgram() && !thread.inCall && !releases &&
                (isLoad() || m_visit.address(m_code) % m_code.bytes == 0) &&
                (site.inOpenMp || !python.isLockedByThread());
     }

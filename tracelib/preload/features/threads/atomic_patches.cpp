@@ -177,6 +177,10 @@ Word AtomicPatches::divert(const Module& module, Word address) {
 }
 
 void AtomicPatches::beforeThread() {
+    if (!rank.owner) { // a fork may have inherited the loader's lock
+        m_loadsAtThread = 1;
+        return;
+    }
     dl_iterate_phdr(
         [](dl_phdr_info* module, std::size_t, void*) {
             AtomicPatches& self = atomicPatches;

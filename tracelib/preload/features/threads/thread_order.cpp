@@ -382,6 +382,8 @@ void ThreadOrder::mark(const char* cause) const {
     constexpr const char* kAmongTasks =
         "; from this checkpoint, its OpenMP tasks repeat only with --schedule-tasks";
     constexpr const char* kRacesOrTasks = "; its threads race, or its OpenMP tasks need --schedule-tasks";
+    constexpr const char* kNested =
+        "; libomp's nested regions need OMP_MAX_ACTIVE_LEVELS=1 or --serial-threads";
     if (!threadLog.hasOtherThreads()) {
         return;
     }
@@ -394,6 +396,7 @@ void ThreadOrder::mark(const char* cause) const {
     }
     dataLog.replayer.noteDifference("%s%s%s", cause, place,
                                     hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks
+                                    : m_hasNestedTeams && !SerialTeam::isEnabled()  ? kNested
                                     : hasLostTasks()                                ? kAmongTasks
                                     : m_hasLoggedTasks                              ? kRacesOrTasks
                                                                                     : kRaces);

@@ -94,6 +94,9 @@ class ThreadOrder {
         return m_hasUnorderedTasks.load(std::memory_order_relaxed);
     }
 
+    /// libomp takes the threads of nested teams from a pool, in an order that is not logged.
+    void noteNestedTeam() { m_hasNestedTeams.store(true, std::memory_order_relaxed); }
+
     /// The order was lost because the replay has started among tasks that the runtime holds.
     [[nodiscard]] bool hasLostTasks() const { return m_hasLostTasks.load(); }
 
@@ -143,6 +146,7 @@ class ThreadOrder {
     std::atomic<std::uint32_t> m_otherLocks{0};
     std::atomic<bool> m_lost{false};
     std::atomic<bool> m_hasUnorderedTasks{false};
+    std::atomic<bool> m_hasNestedTeams{false};
     std::atomic<bool> m_hasLoggedTasks{false};
     std::atomic<bool> m_hasLostTasks{false};
 };
