@@ -124,16 +124,23 @@ class Tests(Case):
 
     def test_origin(self):
         """Each thread adds another bit, so the chain has to pass through all four."""
-        for level in "-O0", "-O2":
-            output = self.debug(f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; origin total; "
-                                "operand 2; operand 2; operand 2", *self.build("atomics.c", level))
-            print(output)
-            print(self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum; operand 1; operand 1", *self.build("atomics.c", level)))
+        output = self.debug(f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; origin total; "
+                            "operand 2; operand 2; operand 2", *self.build("atomics.c", "-O0"))
+        totals = re.findall(rf"{line('ADD')}  (\d+)  assigned to total", output)
+        self.assertEqual([bin(int(total)).count("1") for total in totals], [4, 3, 2, 1], output)
+        self.assertEqual(sorted(re.findall(r"operand 1: parts.\d. = (\d)", output)), list("1248"), output)
+
+    def test_origin_of_a_reduction(self):
+        output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum",
+                            *self.build("atomics.c", "-O2"))
+        result = re.findall(rf"{line('REDUCE')}  (\S+)  assigned", output)[-1]
+        first, second = map(float, re.findall(r"operand \d: .* = (\S+)", output))
+        self.assertEqual(first + second, float(result), output)
 
     def test_origin_of_a_counter(self):
-        output = self.debug(f"break {line('PUT')} if step == 3 && slot == 9; run; wait; focus 0; delete; origin slot",
-                            *self.build("atomics.c", "-O0"))
-        print(output)
+        output = self.debug(f"break {line('PUT')} if step == 3 && slot == 9; run; wait; focus 0; delete; "
+                            "origin slot; operand 1", *self.build("atomics.c", "-O0"))
+        self.assertEqual(re.findall(r"operand 1: used = (\d+)", output), ["9", "8"], output)
 
     def test_fast_condition(self):
         for level in "-O0", "-O2":

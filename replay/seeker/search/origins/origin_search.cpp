@@ -186,7 +186,12 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         }
         const Trigger& watched = wanted.observed.others.front();
         m_address = watched.address;
-        auto found = ThreadSearch(m_inquiry, m_search).lastIn(window, wanted);
+        // Inside a segment, another thread's write can lie before a window's end in one probe, and after it
+        // in the next.
+        const bool overlaps =
+            m_inquiry.sawThreads && !window.to.hops.empty() && m_search.replays().assignments().empty();
+        auto found =
+            ThreadSearch(m_inquiry, m_search).lastIn({window.from, overlaps ? m_moment : window.to}, wanted);
         if (watched.lineage != 0 && wanted.observed.code.empty()) {
             allocation = allocations.lastIn(window, watched, found);
         }

@@ -29,8 +29,8 @@ static void note(const void* data, size_t size) {
 static void reduce(void) {
     double sum = 0;
     float product = 1;
-#pragma omp parallel for reduction(+ : sum) num_threads(3) /* REDUCE */
-    for (int i = 0; i < 3; ++i) {
+#pragma omp parallel for reduction(+ : sum) num_threads(THREADS) /* REDUCE */
+    for (int i = 0; i < THREADS; ++i) {
         delay(i);
         sum += (i == 1 ? -1e9 : 1e9) / (i + step + 7);
     }
