@@ -132,7 +132,7 @@ class Tests(Case):
 
     def test_origin_of_a_reduction(self):
         output = self.debug(f"break {line('REDUCED')} if step == 3; run; wait; focus 0; delete; origin sum",
-                            *self.build("atomics.c", "-O2"))
+                            *self.build("atomics.c", "-O0"))
         result = re.findall(rf"{line('REDUCE')}  (\S+)  assigned", output)[-1]
         first, second = map(float, re.findall(r"operand \d: .* = (\S+)", output))
         self.assertEqual(first + second, float(result), output)

@@ -12,7 +12,7 @@ enum { THREADS = 4, ITEMS = 24, STEPS = 12 };
 unsigned long digest;
 int step, used, queue[ITEMS], *counters;
 long last, before[ITEMS];
-double parts[THREADS], total, busy;
+double parts[THREADS], sum, total, busy;
 
 /* The kernel's id of a thread is not logged, so each replay has other delays. */
 static void delay(int item) {
@@ -27,7 +27,7 @@ static void note(const void* data, size_t size) {
 }
 
 static void reduce(void) {
-    double sum = 0;
+    sum = 0;
     float product = 1;
 #pragma omp parallel for reduction(+ : sum) num_threads(THREADS) /* REDUCE */
     for (int i = 0; i < THREADS; ++i) {
