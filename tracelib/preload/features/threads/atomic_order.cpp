@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/atomic_order.h"
 
+#include "tracelib/format/control/timeout_report.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/features/threads/thread_order.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
@@ -149,11 +150,12 @@ bool AtomicOrder::tryLock() {
 void AtomicOrder::lock() {
     constexpr unsigned kSpins = 1000;
     constexpr unsigned kYields = kSpins + 20;
-    constexpr unsigned kSleeps = kYields + 2000;
+    constexpr unsigned kSleeps = kYields + 10'000;
     constexpr timespec kSleep{0, 50'000};
     std::uint32_t turns = m_turns;
     for (unsigned round = 0; !tryLock(); ++round) {
         if (round == kSleeps) {
+            trace::reportTimeout("the turn of an atomic instruction");
             m_lock = thread.slot;
         } else if (round >= kYields) {
             kernel(SYS_nanosleep, &kSleep, 0);
