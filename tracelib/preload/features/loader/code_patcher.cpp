@@ -14,6 +14,7 @@ constinit CodePatcher codePatcher{};
 namespace {
 
 constexpr Word kPadPage = machine::kPageBytes;
+constexpr std::size_t kMostPadsInAll = 16'384;
 
 /// This file can write to code.
 bool writeCode(Word address, const void* bytes, std::size_t size) {
@@ -94,7 +95,10 @@ Word CodePatcher::reserveBody(Word module) {
 }
 
 bool CodePatcher::insert(const machine::Detour& detour) {
-    if (m_padCount + detour.padCount > std::size(m_pads)) {
+    if (m_pads == nullptr) {
+        m_pads = static_cast<Pad*>(takePages(kMostPadsInAll * sizeof(Pad)));
+    }
+    if (m_pads == nullptr || m_padCount + detour.padCount > kMostPadsInAll) {
         return false;
     }
     machine::DetourPad pad = detour.pad;
@@ -111,7 +115,7 @@ bool CodePatcher::insert(const machine::Detour& detour) {
 
 /// Half of the pads stay for the cycle counter, whose readings a replay cannot do without.
 bool CodePatcher::insert(const machine::AtomicDetour& detour) {
-    return m_padCount < std::size(m_pads) / 2 &&
+    return m_padCount < kMostPadsInAll / 2 &&
            writeCode(machine::DetourBody::around(detour.body.pad.entry), &detour.body, sizeof detour.body) &&
            insert(detour.detour);
 }

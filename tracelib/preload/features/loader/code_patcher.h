@@ -45,8 +45,8 @@ class CodePatcher {
     Word m_lastBody = 0;
     Pool<Page, 8> m_pages;
     std::size_t m_pageCount = 0;
-    /// Fixed, because threads read them while another may load a module.
-    Pad m_pads[16384] = {};
+    /// They never move, because threads read them while another may load a module.
+    Pad* m_pads = nullptr;
     std::atomic<std::size_t> m_padCount{0};
 };
 extern CodePatcher codePatcher;

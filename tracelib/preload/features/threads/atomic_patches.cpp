@@ -14,6 +14,8 @@ constinit AtomicPatches atomicPatches{};
 
 namespace {
 
+constexpr std::size_t kMostAtomicSites = 2048;
+
 struct ModuleImports {
     explicit ModuleImports(const LoadedModule& module) {
         const DynamicModule dynamic(module);
@@ -108,10 +110,13 @@ bool AtomicPatches::startsThreads(const LoadedModule& module) {
 void AtomicPatches::examine(const LoadedModule& module) {
     constexpr std::uint64_t kMostSearchedBytes = std::uint64_t{128} << 20;
     constexpr std::uint64_t kMostBytesForExchanges = std::uint64_t{8} << 20;
-    if (!hasOrderedAtomics(module)) {
+    const LibraryScope scope;
+    if (m_sites == nullptr) {
+        m_sites = static_cast<PatchedAtomic*>(takePages(kMostAtomicSites * sizeof(PatchedAtomic)));
+    }
+    if (m_sites == nullptr || !hasOrderedAtomics(module)) {
         return;
     }
-    const LibraryScope scope;
     const Module opened(module);
     const FunctionTable functions(module);
     for (std::size_t index = functions.size(); index-- > 0 && m_searchedBytes < kMostSearchedBytes;) {
@@ -140,7 +145,7 @@ void AtomicPatches::examine(const Module& module, machine::Code function) {
         }
         m_starts[count++] = static_cast<std::uint32_t>(at);
     }
-    for (std::size_t index = count, lowest = SIZE_MAX; index-- > 0 && m_count < std::size(m_sites);) {
+    for (std::size_t index = count, lowest = SIZE_MAX; index-- > 0 && m_count < kMostAtomicSites;) {
         const auto found = machine::examineAtomic(original, {m_starts.data(), count}, index);
         if (!found || found->offset > lowest || (found->decrements && module.imports.countsReferences)) {
             continue;

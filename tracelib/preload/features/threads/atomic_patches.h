@@ -41,7 +41,7 @@ class AtomicPatches {
     /// Returns the address after the instruction, or 0.
     Word divert(const Module& module, Word address);
 
-    PatchedAtomic m_sites[2048] = {};
+    PatchedAtomic* m_sites = nullptr;
     std::uint32_t m_count = 0;
     std::uint64_t m_searchedBytes = 0;
     Pool<std::uint32_t, 1024> m_starts; ///< of the instructions of one function

@@ -71,16 +71,15 @@ def instructions(start: int, end: int) -> Iterator[Dict[str, Any]]:
 def leave(faulted: bool) -> bool:
     """Takes the selected thread out of a body, if it has just executed the copy or has faulted. True if it has."""
     from stopline_gdb.machine import stub_frame
-    from stopline_gdb.patching import stubs
 
     thread = gdb.selected_thread().ptid[1]
     place = _place_at(stub_frame.place_of(thread))
     if place is None or (place.stack if place.kind >= _UNLOCKING else not faulted):
         return False
     if place.kind in (_LOCKED_COPY, _UNLOCKING):
-        stubs.Memory().write(place.lock, bytes(4))
+        gdb.selected_inferior().write_memory(place.lock, bytes(4))
     stub_frame.move(thread, place.resume if place.kind >= _UNLOCKING else place.site, place.stack)
-    stubs.refresh_gdb()
+    gdb.execute("maintenance flush register-cache", to_string=True)
     return True
 
 
@@ -102,9 +101,8 @@ class PadUnwinder:
         if not resume:
             return None
         if place:
-            from stopline_gdb.patching import stubs
-
-            stubs.tell("examine")  # so that leave() is called before anyone hears of the stop
+            # RankConditions then has leave() called before anyone hears of the stop.
+            gdb.write('stopline-patches ["examine"]\n', gdb.STDLOG)
             sp = gdb.Value(int(sp) + place.stack).cast(sp.type)
         caller = frame.create_unwind_info(_FrameId(sp, gdb.Value(resume).cast(pc.type)))
         for register in frame.architecture().registers("general"):
