@@ -80,6 +80,10 @@ class RandomC(RandomProgram):
         outer_lines, outer = self.variables(set(NAMES) - {argument}, 2)
         opening, closing = self.random.choice(self.wrappers())
         inner_lines, inner = self.variables(NAMES, 2)
+        for lines, names in [(outer_lines, outer), (inner_lines, inner)] * ("omp" in opening[0]):
+            # Only the symbol table has the statics of a region, and it can have several of one name.
+            names.update({name: Undescribed(text) for line, (name, text) in zip(lines, names.items())
+                          if line.startswith("static")})
         visible = [*filter(None, (scope | {argument: argument} | outer | inner).values()), *qualified]
         return [*outer_lines, *opening, *inner_lines, "{", *used(*self.variables(NAMES, 2)), "}",
                 *self.site(visible, visible), *used(*self.variables(set(NAMES) - set(inner), 2)), *closing]
