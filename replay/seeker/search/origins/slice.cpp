@@ -1,6 +1,8 @@
 #include "replay/seeker/search/origins/slice.h"
 
 #include "gdbmi/debuginfo/function_labels.h"
+#include "replay/seeker/expression/scope.h"
+#include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
 
 #include <algorithm>
@@ -54,6 +56,24 @@ std::string bytesSeen(const Slice::Want& want) {
     return offset < cell.bytes.size() ? cell.bytes.substr(offset, want.part.size) : std::string();
 }
 
+/// At `statement`, the name belongs to another variable than the one that a register holds at `code`.
+bool meansOtherVariable(debuginfo::ProcessImage& image, Address statement, const std::string& name,
+                        Address code, unsigned holder) try {
+    using enum names::Meaning::Kind;
+    const auto scope = expression::Scope::ofCondition(image, statement);
+    const names::Meaning meaning = names::resolve(scope, name);
+    if (meaning.kind != Local && meaning.kind != Host) {
+        return meaning.inScope && (meaning.kind == Global || meaning.kind == Member);
+    }
+    return std::ranges::none_of(
+        expression::rangesOf(meaning.entry, scope.point.bias), [&](const auto& range) {
+            return range.begin.first <= code && code <= range.end.first && !range.computed &&
+                   std::ranges::count(range.registers, holder) != 0;
+        });
+} catch (const expression::Unsupported&) {
+    return false;
+}
+
 std::string hexText(Address address) {
     std::ostringstream text;
     text << std::showbase << std::hex << address;
@@ -94,8 +114,12 @@ void Slice::giveUp(const Want& want) {
         const auto number = unsigned(
             (at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) / flow::kRegisterBytes);
         if (at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at))) {
-            leaf.operand.name = m_image.files().variableInRegister(
-                want.pc, flow::isVector(at) ? processor::kFirstVector + number : number);
+            const unsigned holder = flow::isVector(at) ? processor::kFirstVector + number : number;
+            const std::string name = m_image.files().variableInRegister(want.pc, holder);
+            const bool misleads =
+                !name.empty() && !isIndex(want) && !m_frames.empty() &&
+                meansOtherVariable(m_image.files(), m_frames.front().pc, name, want.pc, holder);
+            leaf.operand.name = misleads ? "" : name;
         }
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
