@@ -309,6 +309,7 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
         return std::any_of(m_rows.lower_bound(one), m_rows.upper_bound(one),
                            [&](const auto& row) { return isIn(row.second); });
     };
+    const auto isDelayed = [&](std::uint64_t one) { return isIn(m_steps.at(one).row) && isEarlier(one); };
     const bool precedes = file != m_file || assignment.lastLine() < m_first.back();
     const bool isRemoved = file == m_file && precedes &&
                            std::ranges::none_of(m_rows, [&](const auto& row) { return isIn(row.second); }) &&
@@ -319,7 +320,8 @@ std::string StatementOrder::doubtAbout(std::string_view file, const source::Stat
                            });
     const bool isUnstored =
         isRemoved ||
-        (precedes && std::ranges::any_of(around.behind, hasRow) &&
+        (precedes &&
+         (std::ranges::any_of(around.behind, hasRow) || std::ranges::any_of(around.ahead, isDelayed)) &&
          std::ranges::none_of(around.earlier, assigns)) ||
         (std::ranges::any_of(around.loop, hasRow) && std::ranges::none_of(around.loop, assigns));
     const bool endsAhead = !m_fortran && around.isInStatement && file == m_file && precedes &&

@@ -152,6 +152,6 @@ class Agreement:
                     own.file):
                 wanted = self.truth[site, one["expression"], ROUNDS]
                 # Optimised code loads a variable once, before the statement that adds the round to it.
-                changed = [text.split("::")[-1] for text in own.changed]
-                is_earlier = one["expression"].split("::")[-1] in changed and float(one["value"]) == wanted - ROUNDS
+                adds = one["expression"] in own.changed or "turn = " in str(reply["text"])
+                is_earlier = adds and float(one["value"]) == wanted - ROUNDS
                 self._count("operand", site, one["expression"], one["value"], wanted, is_earlier)

@@ -90,7 +90,8 @@ class RandomFortran(RandomProgram):
         # gfortran mishandles some names for two variables, and some variables with two names.
         is_plain = all(len(found) == 1 for found in scope.values()) and len(set().union(*scope.values())) == len(scope)
         # It cannot link a BLOCK that uses a module's common block.
-        links = unit != "block" or all("common" not in kind.declaration for found in scope.values() for _, kind in found)
+        links = unit != "block" or all("common" not in kind.declaration
+                                       for found in scope.values() for _, kind in found)
         return (lines, scope) if is_plain and links else self.uses(unit)
 
     def scope(self, most, unit):

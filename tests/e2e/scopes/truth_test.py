@@ -58,6 +58,7 @@ class Tests(Case):
         self.check(78, "-O2")  # a reverse condition where an inlined procedure begins
         self.check(140, "-O2")  # an array of a region's host, which has no frame
         self.check(165, "-O2")  # an operand in a register, which an inlining caller calls by the same name
+        self.check(174, "-O2")  # a delayed assignment without a store of its own line
 
     def test_seeds(self):
         first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))
