@@ -127,7 +127,7 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
     case app::RunMode::Doctor:
         return app::runDoctor(line, STOPLINE_GUI != 0);
     case app::RunMode::Check:
-        if (line.check.memory && !line.check.list) {
+        if (line.check.searchesHistory() && !line.check.list) {
             replay::Session owner;
             return app::runMemoryCheck(replay::UsesAll(owner.api()), line);
         }

@@ -16,6 +16,7 @@ void CheckOptions::declare(QCommandLineParser& parser) {
          u"Replay each rank to find loads and stores in buffers and window memory that MPI is using."_s},
         {u"memory"_s,
          u"Replay each rank to find overruns, uses after free, uninitialised values and growing memory."_s},
+        {u"threads"_s, u"Replay each rank to find data races between its threads."_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
         {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
         {u"suppress"_s,
@@ -55,10 +56,14 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
     strict = parser.isSet(u"strict"_s);
     deep = parser.isSet(u"deep"_s);
     memory = parser.isSet(u"memory"_s);
+    threads = parser.isSet(u"threads"_s);
+    if (memory && threads) {
+        return u"--memory and --threads are separate searches. Use them in separate runs."_s;
+    }
     for (const QString& option : {u"output"_s, u"explore"_s, u"deep"_s}) {
-        if (memory && parser.isSet(option)) {
-            return u"--%1 needs a recording file, which --memory does not make. Use them in separate runs."_s
-                .arg(option);
+        if (searchesHistory() && parser.isSet(option)) {
+            return u"--%1 needs a recording file, which --%2 does not make. Use them in separate runs."_s.arg(
+                option, memory ? u"memory"_s : u"threads"_s);
         }
     }
     list = parser.isSet(u"list"_s);

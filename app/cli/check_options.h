@@ -17,8 +17,11 @@ struct CheckOptions {
     bool strict = false;
     bool deep = false;
     bool memory = false;
+    bool threads = false;
     bool list = false;
 
+    /// The job runs in the debugger, whose seekers then search its history.
+    [[nodiscard]] bool searchesHistory() const { return memory || threads; }
     static void declare(QCommandLineParser& parser);
     /// Returns what is wrong, or an empty string.
     [[nodiscard]] QString read(const QCommandLineParser& parser);

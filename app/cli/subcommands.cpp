@@ -264,8 +264,8 @@ CommandLine parseCheck(const QStringList& arguments) {
     }
     result.rewind.mode = replay::RewindMode::Checkpoint;
     for (const QCommandLineOption& option : budgetOptions()) {
-        if (parser.isSet(option) && !result.check.memory) {
-            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory.").arg(option.names().first()));
+        if (parser.isSet(option) && !result.check.searchesHistory()) {
+            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory. It also applies to --threads.").arg(option.names().first()));
         }
     }
     return result.hasProgram() || result.check.list

@@ -36,7 +36,7 @@ QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
         problems << suppressions.add(rule);
     }
     for (const QString& path :
-         {line.check.html, line.check.sarif, line.check.memory ? QString() : line.recordFile}) {
+         {line.check.html, line.check.sarif, line.check.searchesHistory() ? QString() : line.recordFile}) {
         if (QSaveFile file(path); !path.isEmpty() && !file.open(QIODevice::WriteOnly)) {
             problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, file.errorString());
         }
@@ -217,16 +217,21 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     report.timeline = &session.recording().timeline();
     report.output = run.output();
     report.unchecked = session.findings().unchecked();
+    const bool threads = line.check.threads;
+    const QString subject = threads ? u"threads"_s : u"memory"_s;
+    report.unchecked.removeIf(
+        [threads](const QString& one) { return threads && one.endsWith(u"(see --threads)"); });
     if (!refusal.isEmpty()) {
-        report.unchecked << u"memory (%1)"_s.arg(refusal);
+        report.unchecked << u"%1 (%2)"_s.arg(subject, refusal);
     }
     report.program = line.launch.program.isEmpty() ? report.command.first() : line.launch.program;
     const std::vector<RankMemory>& ranks = session.memory().ranks();
     const int code = presentReport(
         line, report, run.interrupted(), refusal.isEmpty() ? memoryCoverageText(ranks) + u'.' : QString(),
-        hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-memory`."_s : QString());
-    const bool searched = refusal.isEmpty() && std::ranges::all_of(ranks, [](const RankMemory& one) {
-                              return one.summary.has_value();
+        hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-%1`."_s.arg(subject)
+                          : QString());
+    const bool searched = refusal.isEmpty() && std::ranges::all_of(ranks, [threads](const RankMemory& one) {
+                              return one.summary && (one.summary->complete || !threads);
                           });
     return code == kScriptOk && !searched ? kScriptWrong : code;
 }

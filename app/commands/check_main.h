@@ -7,7 +7,7 @@ namespace stopline::app {
 
 /// The exit code: 0 clean, 1 errors or warnings, 2 could not run.
 int runCheck(const CommandLine& line);
-/// The same for `--memory`, in a session that has no job.
+/// The same for `--memory` and `--threads`, in a session that has no job.
 int runMemoryCheck(replay::UsesAll session, const CommandLine& line);
 
 } // namespace stopline::app

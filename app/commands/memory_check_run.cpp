@@ -150,7 +150,8 @@ bool MemoryCheckRun::runJob() {
 }
 
 QString MemoryCheckRun::searchMemory() {
-    const Status begun = m_session.memory().start();
+    const Status begun =
+        m_session.memory().start(m_line.check.threads ? memory::Subject::Threads : memory::Subject::Memory);
     if (!begun) {
         return begun.error().text;
     }

@@ -7,8 +7,8 @@
 
 namespace stopline::app {
 
-/// One run under `stopline check --memory`. It is a debugging run without a user, because the search needs
-/// checkpoints, and ranks that are held when they crash. The findings are the session's.
+/// One run under `stopline check --memory` or `--threads`. It is a debugging run without a user, because the
+/// search needs checkpoints, and ranks that are held when they crash. The findings are the session's.
 class MemoryCheckRun : public QObject {
   public:
     MemoryCheckRun(replay::UsesAll session, const CommandLine& line);

@@ -43,14 +43,18 @@ bool canGoBefore(const Finding& finding) {
 
 } // namespace
 
-void goBeforeFinding(Look* look, const Finding& finding, std::size_t index) {
+void goBeforeFinding(Look* look, const Finding& finding, std::size_t index, int side) {
     if (canGoBefore(finding)) {
-        const FindingSide side = finding.sides.front();
-        look->showRank(side.call ? side.call->rank : side.ranks.first());
-        if (side.sighting.empty()) {
-            look->selectCall(side.call, true);
+        const FindingSide first = finding.sides.front();
+        QStringList words{QString::number(index + 1)};
+        if (finding.kind == FindingKind::DataRace && side == 1) {
+            words << u"2"_s;
         }
-        emit look->commandWanted(u"goto-finding"_s, {QString::number(index + 1)});
+        look->showRank(first.call ? first.call->rank : first.ranks.first());
+        if (first.sighting.empty()) {
+            look->selectCall(first.call, true);
+        }
+        emit look->commandWanted(u"goto-finding"_s, words);
     }
 }
 
@@ -89,6 +93,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     auto* memoryRow = new QHBoxLayout;
     memoryRow->addWidget(m_coverage, 1);
     memoryRow->addWidget(m_memory);
+    memoryRow->addWidget(m_threads);
     layout->addLayout(memoryRow);
     m_coverage->setObjectName(u"memoryCoverage"_s);
     m_coverage->setWordWrap(true);
@@ -127,14 +132,22 @@ void FindingsDock::buildActions() {
             .arg(Suppressions::kDefaultFile));
     m_checks->setToolTip(
         tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
-    connect(m_go, &QAction::triggered, this,
-            [this] { goBeforeFinding(m_look, *current(), std::size_t(current() - m_findings.data())); });
+    connect(m_go, &QAction::triggered, this, [this] {
+        const QModelIndex row = m_view->currentIndex();
+        const QModelIndex side = row.parent().parent().isValid() ? row.parent() : row;
+        goBeforeFinding(m_look, *current(), std::size_t(current() - m_findings.data()),
+                        side.parent().isValid() ? side.row() : 0);
+    });
     m_firstNan->setObjectName(u"firstNanOfFinding"_s);
     connect(m_firstNan, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"first-nan"_s); });
     m_memory->setObjectName(u"checkMemoryOfFindings"_s);
     m_memory->setToolTip(
         tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth."));
     connect(m_memory, &QPushButton::clicked, this, [this] { emit m_look->commandWanted(u"check-memory"_s); });
+    m_threads->setObjectName(u"checkThreadsOfFindings"_s);
+    m_threads->setToolTip(tr("Replay all ranks to find data races between their threads."));
+    connect(m_threads, &QPushButton::clicked, this,
+            [this] { emit m_look->commandWanted(u"check-threads"_s); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
     connect(m_update, &QAction::triggered, this, [this] {
         m_session.findings().busy() ? m_session.findings().cancel() : m_session.findings().update();
@@ -198,6 +211,7 @@ void FindingsDock::updateControls() {
     m_go->setEnabled(finding != nullptr && canGoBefore(*finding) &&
                      m_session.control().operation().isEmpty());
     m_memory->setEnabled(m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
+    m_threads->setEnabled(m_memory->isEnabled());
     const QString coverage =
         m_session.memory().searching() ? QString() : memoryCoverageText(m_session.memory().ranks());
     m_coverage->setText(coverage.isEmpty() ? QString() : coverage.left(1).toUpper() + coverage.mid(1) + u'.');

@@ -44,12 +44,13 @@ class FindingsDock : public QDockWidget {
     QAction* m_suppress;
     QAction* m_firstNan = new QAction(tr("Go to where the first NaN was made"), this);
     QPushButton* m_memory = new QPushButton(tr("Check memory"), this);
+    QPushButton* m_threads = new QPushButton(tr("Check threads"), this);
     QAction* m_update;
     QCheckBox* m_checks;
     QLabel* m_coverage = new QLabel(this); ///< of the memory search
 };
 
 /// Takes the ranks to the moment before a finding, which has this index in the session's list.
-void goBeforeFinding(Look* look, const replay::Finding& finding, std::size_t index);
+void goBeforeFinding(Look* look, const replay::Finding& finding, std::size_t index, int side = 0);
 
 } // namespace stopline::app

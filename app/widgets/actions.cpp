@@ -74,6 +74,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     firstNan = add(tr("Go to the first &NaN"), {}, {}, tr("Go back to the operation that made the job's first NaN or infinity"));
     crashOrigin = add(tr("Go to the ori&gin of the crash"), {}, {}, tr("Follow the bad pointer or index of the shown rank's crash to where it came from"));
     checkMemory = add(tr("Check &memory"), {}, {}, tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth"));
+    checkThreads = add(tr("Check threads"), {}, {}, tr("Replay all ranks to find data races between their threads"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
@@ -214,6 +215,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(firstNan, "first-nan", Verb::FirstNan);
     bind(crashOrigin, "origin", Verb::Origin);
     bind(checkMemory, "check-memory", Verb::Values);
+    bind(checkThreads, "check-threads", Verb::Values);
     bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
@@ -254,6 +256,7 @@ void Actions::nameAll() {
         {firstNan, "firstNan"},
         {crashOrigin, "crashOrigin"},
         {checkMemory, "checkMemory"},
+        {checkThreads, "checkThreads"},
         {openRecording, "openRecording"},
         {openSource, "openSource"},
         {palette, "palette"},

@@ -118,8 +118,10 @@ void MainWindow::buildMenus() {
          {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
           a.commands()->guard()->toggle(), nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
-                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.crashOrigin, a.checkMemory});
-    connect(a.checkMemory, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
+                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
+    for (QAction* check : {a.checkMemory, a.checkThreads}) {
+        connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
+    }
     fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, nullptr, a.pointBefore, a.pointAfter,
                          a.pastFrontier, a.futureFrontier, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
     QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank});

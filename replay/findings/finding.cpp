@@ -38,6 +38,8 @@ QStringList indentedStack(const CallStack& stack, bool paths) {
 std::span<const FindingRule> findingRules() {
     using enum FindingLevel;
     static constexpr FindingRule kRules[] = {
+        {u"data-race", Error, u"Two threads access the same memory without synchronisation, and one writes.",
+         u"Give each thread its own copy, or order the accesses with a barrier, a lock or a dependence."},
         {u"heap-overrun", Error, u"The program reads or writes outside a heap block.",
          u"Go to the access, and compare its index with the size at the allocation."},
         {u"use-after-free", Error, u"The program reads or writes a block that it has freed.",

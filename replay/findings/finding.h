@@ -14,6 +14,7 @@ enum class FindingLevel { Error, Warning, Note };
 
 /// In the order of presentation: causes before their likely consequences.
 enum class FindingKind {
+    DataRace,
     HeapOverrun,
     UseAfterFree,
     DoubleFree,

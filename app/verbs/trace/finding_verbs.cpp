@@ -91,15 +91,22 @@ Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, 
 Task<> goToFindingVerb(Context& c) {
     const std::vector<Finding> findings = c.session.findings().findings();
     const std::size_t number = c.line.words.first().toUInt();
-    if (number >= 1 && number <= findings.size() && !findings[number - 1].sides.empty() &&
-        !findings[number - 1].sides.front().sighting.empty()) {
-        const FindingSide& access = findings[number - 1].sides.front();
+    const std::size_t side = c.line.words.value(1, u"1"_s).toUInt();
+    const bool exists = number >= 1 && number <= findings.size();
+    if (exists && side >= 1 && side <= findings[number - 1].sides.size() &&
+        !findings[number - 1].sides[side - 1].sighting.empty()) {
+        const FindingSide& access = findings[number - 1].sides[side - 1];
         const Status begun = c.session.memory().goTo(access);
         co_await awaitSearch(c, begun);
         c.print(access.ranks.first(),
                 u"is just before the %1 at %2"_s.arg(access.action, access.source.shortText()));
         listRanks(c, allRanks(c.session));
         co_return Unit{};
+    }
+    if (exists && (side != 1 || findings[number - 1].kind == FindingKind::DataRace)) {
+        co_return failure(
+            u"finding %1 has no access %2 that a replay can reach; set a breakpoint at its line"_s.arg(number)
+                .arg(side));
     }
     co_await placeStoplineAtFinding(c, findings, number);
     const ScriptLine go = c.dispatcher.line(u"go"_s);
@@ -156,11 +163,12 @@ bool needsReplayForSearch(const Context& c) {
     return !ranks.jobExists() && !ranks.retired() && c.session.control().whyNot(Verb::Replay).isEmpty();
 }
 
-Task<> replayToEnd(Context& c, FindingApi& monitor) {
+Task<> replayToEnd(Context& c, FindingApi& monitor, memory::Subject subject) {
     const auto restore =
         qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
     monitor.setWatching(true);
-    c.progress(u"Checking memory: replaying the job"_s);
+    c.progress(u"Checking %1: replaying the job"_s.arg(subject == memory::Subject::Threads ? u"threads"_s
+                                                                                           : u"memory"_s));
     c.onCancel([&c] { interruptJob(c.session); });
     c.session.job().setStopAtStart(false);
     c.tracker().expectLaunch();
@@ -188,13 +196,17 @@ QJsonObject searchedRankJson(const RankMemory& rank) {
     return entry;
 }
 
-Task<> checkMemoryVerb(Context& c) {
+QString whyNotSearchHistory(const Context& c) {
+    return needsReplayForSearch(c) ? QString() : c.session.searches().whyNotSearch();
+}
+
+Task<> searchHistoryFor(Context& c, memory::Subject subject) {
     FindingApi& monitor = c.session.findings();
     c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
     if (needsReplayForSearch(c)) {
-        co_await replayToEnd(c, monitor);
+        co_await replayToEnd(c, monitor, subject);
     }
-    const Status begun = c.session.memory().start();
+    const Status begun = c.session.memory().start(subject);
     co_await awaitSearch(c, begun);
     co_await updateFindings(c, monitor);
     const std::vector<RankMemory>& ranks = c.session.memory().ranks();
@@ -237,15 +249,19 @@ void addFindingVerbs(Registry& registry) {
                   .help = u"search the history of all ranks for memory errors, and list the findings; waits",
                   .example = u"check-memory",
                   .waits = true,
-                  .whyNot =
-                      [](const Context& c) {
-                          return needsReplayForSearch(c) ? QString() : c.session.searches().whyNotSearch();
-                      },
-                  .handler = checkMemoryVerb});
-    registry.add({.usage = u"goto-finding NUMBER",
-                  .help = u"bring the ranks to just before a finding of the last list; waits",
+                  .whyNot = whyNotSearchHistory,
+                  .handler = [](Context& c) { return searchHistoryFor(c, memory::Subject::Memory); }});
+    registry.add({.usage = u"check-threads",
+                  .help = u"search the history of all ranks for data races, and list the findings; waits",
+                  .example = u"check-threads",
+                  .waits = true,
+                  .whyNot = whyNotSearchHistory,
+                  .handler = [](Context& c) { return searchHistoryFor(c, memory::Subject::Threads); }});
+    registry.add({.usage = u"goto-finding NUMBER [ACCESS]",
+                  .help = u"bring the ranks to just before a finding of the last list, or access 1 or 2 of a "
+                          u"data race; waits",
                   .example = u"goto-finding 1",
-                  .arguments = {arg::required(arg::Integer)},
+                  .arguments = {arg::required(arg::Integer), arg::optional(arg::Integer)},
                   .waits = true,
                   .handler = goToFindingVerb});
     registry.add({.usage = u"call-stack RANK EVENT",

@@ -1,6 +1,7 @@
-// The search for memory errors in one rank. A query of the kind Memory carries a Request. Each partial answer
-// carries one Problem, and the answer a Summary. A query of the kind MemoryPlace carries a problem's
-// `sighting`, and its answer has the spot just before the access. See resources/docs/internals/memory.md.
+// The search for memory errors or data races in one rank. A query of the kind Memory carries a Request. Each
+// partial answer carries one Problem, and the answer a Summary. A query of the kind MemoryPlace carries a
+// problem's `sighting`, and its answer has the spot just before the access. See
+// resources/docs/internals/memory.md.
 #pragma once
 
 #include "gdbmi/agent/protocol/mark.h"
@@ -21,12 +22,15 @@ struct Carried {
     auto fields() { return std::tie(event, hash, bytes, bounds); }
 };
 
+enum class Subject : std::uint8_t { Memory, Threads };
+
 struct Request {
     /// The rank has exited or crashed, or waits in a call. Otherwise it may be in an endless loop.
     bool endsByItself = true;
     /// Ascending by event. If there are any, only their uses are searched.
     std::vector<Carried> received = {};
-    auto fields() { return std::tie(endsByItself, received); }
+    Subject subject = Subject::Memory;
+    auto fields() { return std::tie(endsByItself, received, subject); }
 };
 
 struct Block {
@@ -54,6 +58,33 @@ struct Sample {
     auto fields() { return std::tie(event, bytes, blocks); }
 };
 
+/// One of the two accesses of a data race.
+struct RacingAccess {
+    Stack stack = {};
+    std::uint64_t event = 0;  ///< the rank's last one before it; 0: unknown
+    std::uint32_t thread = 0; ///< in the order of creation; the main thread is 0
+    bool writes = false;
+    bool isAtomic = false;
+    std::string function = {}; ///< of a library that has made it for the program
+    std::string sighting = {};
+    auto fields() { return std::tie(stack, event, thread, writes, isAtomic, function, sighting); }
+};
+
+struct Race {
+    enum class Pattern : std::uint8_t {
+        Other,
+        Temporary,   ///< each thread writes the variable, and then reads it
+        Accumulator, ///< each thread updates it
+        EqualStores, ///< this one and the next may be harmless
+        Flag,
+    };
+    std::vector<RacingAccess> accesses = {}; ///< two, and a write first
+    Pattern pattern = Pattern::Other;
+    bool inTask = false; ///< if one thread has made both accesses: in tasks, and not in sections or chunks
+    Stack region = {};   ///< the entry of the parallel region's code, plus 1; empty outside a region
+    auto fields() { return std::tie(accesses, pattern, inTask, region); }
+};
+
 struct Problem {
     enum class Kind : std::uint8_t {
         Overrun, ///< before or after `block`
@@ -64,6 +95,7 @@ struct Problem {
         UnsetStack,
         UnsetMessage, ///< `offset` lies in the message
         Growth,       ///< of the blocks of `block.allocation`
+        DataRace,     ///< `race` has the accesses
     };
     Kind kind = Kind::Overrun;
     Stack access = {};       ///< or the call of free, or the first read of an unset value; empty: not found
@@ -81,9 +113,10 @@ struct Problem {
     std::vector<Sample> samples = {}; ///< of growth, evenly spread over the searched calls
     std::string sighting = {};        ///< empty: there is no place to go to
     std::uint64_t received = 0;       ///< the index of that message in the request
+    Race race = {};
     auto fields() {
         return std::tie(kind, access, event, inWorker, writes, bytes, offset, block, element, file, line,
-                        function, effect, samples, sighting, received);
+                        function, effect, samples, sighting, received, race);
     }
 };
 

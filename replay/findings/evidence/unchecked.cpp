@@ -61,7 +61,8 @@ QStringList UncheckedFeatures::texts() const {
         u"loads and stores in the buffers of pending receives (see --deep)",
         u"deadlocks of ranks with several MPI threads",
         u"messages and requests in callbacks",
-        u"other outcomes of races (see --explore)"};
+        u"other outcomes of races (see --explore)",
+        u"data races between threads (see --threads)"};
     QStringList texts;
     for (std::size_t i = 0; i < Count; ++i) {
         if (m_used[i]) {

@@ -25,6 +25,7 @@ class UncheckedFeatures {
         Threads,
         Callbacks,
         Races,
+        DataRaces,
         Count
     };
 

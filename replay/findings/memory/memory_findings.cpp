@@ -1,5 +1,6 @@
 #include "replay/findings/memory/memory_findings.h"
 
+#include "replay/findings/memory/data_races.h"
 #include "replay/findings/memory/memory_error.h"
 #include "replay/findings/memory/memory_growth.h"
 
@@ -11,6 +12,10 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+QString searchNameOf(const RankMemory& rank) {
+    return rank.subject == memory::Subject::Threads ? u"search for data races"_s : u"memory search"_s;
+}
+
 /// The first rank's first problem speaks for the others. A write does so before a read of the same line.
 std::vector<Finding> memoryErrorFindings(const Evidence& evidence, std::span<const RankMemory> ranks) {
     struct Entry {
@@ -21,7 +26,8 @@ std::vector<Finding> memoryErrorFindings(const Evidence& evidence, std::span<con
     std::map<QString, Entry> known;
     for (const RankMemory& rank : ranks) {
         for (const memory::Problem& problem : rank.problems) {
-            if (problem.kind == memory::Problem::Kind::Growth) {
+            if (problem.kind == memory::Problem::Kind::Growth ||
+                problem.kind == memory::Problem::Kind::DataRace) {
                 continue;
             }
             const bool isReceived = problem.kind == memory::Problem::Kind::UnsetMessage &&
@@ -75,7 +81,8 @@ std::vector<Finding> searchGapNotes(std::span<const RankMemory> ranks) {
             if (isNew) {
                 notes.push_back(FindingList().add(
                     FindingKind::Incomplete,
-                    u"The memory search is incomplete: %1 %2."_s.arg(ranksPhrase({rank.rank}), gap), {}));
+                    u"The %1 is incomplete: %2 %3."_s.arg(searchNameOf(rank), ranksPhrase({rank.rank}), gap),
+                    {}));
             }
             if (QVector<RankId>& sharing = notes[entry->second].ranks; !sharing.contains(rank.rank)) {
                 sharing << rank.rank;
@@ -89,6 +96,7 @@ std::vector<Finding> searchGapNotes(std::span<const RankMemory> ranks) {
 
 std::vector<Finding> memoryFindings(const Evidence& evidence, std::span<const RankMemory> ranks) {
     std::vector<Finding> findings = memoryErrorFindings(evidence, ranks);
+    std::ranges::move(dataRaceFindings(evidence, ranks), std::back_inserter(findings));
     std::ranges::move(growthFindings(evidence, ranks), std::back_inserter(findings));
     std::ranges::move(searchGapNotes(ranks), std::back_inserter(findings));
     return findings;
@@ -110,7 +118,9 @@ QString memoryCoverageText(std::span<const RankMemory> ranks) {
             parts << words + ranksPhrase(*group);
         }
     }
-    return parts.isEmpty() ? QString() : u"the memory search has covered "_s + parts.join(u", and ");
+    return parts.isEmpty()
+               ? QString()
+               : u"the %1 has covered %2"_s.arg(searchNameOf(ranks.front()), parts.join(u", and "));
 }
 
 const Finding* unexplainedCrash(const std::vector<Finding>& findings) {

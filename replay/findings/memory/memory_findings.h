@@ -1,4 +1,4 @@
-// Turns the results of the search for memory errors into findings.
+// Turns the results of the search for memory errors or data races into findings.
 #pragma once
 
 #include "replay/findings/evidence/evidence.h"
@@ -21,6 +21,7 @@ struct RankMemory {
     QString error = {};                          ///< the reason for that; completes "rank N ..."
     std::optional<MainLoop> loop = {};
     std::vector<CarriedMessage> received = {}; ///< with bytes that their senders had left unset
+    memory::Subject subject = memory::Subject::Memory;
 };
 
 /// Merges the ranks. Each part of a history that was not searched gives an `incomplete` note.

@@ -100,6 +100,14 @@ void CheckedReplay::start() {
     m_threadOffset = facts.threadOffset;
     m_stretch.layout.start(m_probe.tracee().pid());
     auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
+    if (m_setup.plan.checks == translation::Checks::Threads) {
+        const races::SiteTable::Program program{std::bind_front(&CodeLayout::hasLines, &m_stretch.layout),
+                                                std::bind_front(&CodeLayout::lineAt, &m_stretch.layout)};
+        m_threads = std::make_unique<races::ObservedThreads>(races::SiteTable(program, m_setup.flags),
+                                                             m_setup.watches);
+        m_threads->start(m_probe.tracee().pid(), facts);
+        cache.reset(); // each of these replays logs other things
+    }
     if (!cache) {
         cache = std::make_unique<translation::CodeCache>(facts, m_setup.plan);
     }
@@ -116,23 +124,37 @@ void CheckedReplay::start() {
     }
 }
 
+void CheckedReplay::enterThread(int thread, seek::Registers& registers) {
+    m_cache->enter(registers);
+    if (m_threads) {
+        const Address slot = registers.threadPointer() + Address(control().slotOffset);
+        m_threads->adopt(thread, readValue<std::uint16_t>(m_probe.memory(), slot), registers);
+    }
+}
+
 void CheckedReplay::enterCache() {
-    m_cache->install({&m_probe.memory(),
-                      [this](Address address) { return m_stretch.layout.factsAt(address); },
-                      [this](Address function) {
-                          return std::ranges::binary_search(m_setup.selection.sources,
-                                                            Source{Source::Kind::Frame, function});
-                      }});
+    m_cache->install(
+        {&m_probe.memory(),
+         [this](Address address) {
+             translation::CodeFacts facts = m_stretch.layout.factsAt(address);
+             facts.function = m_threads ? 0 : facts.function; // no frames are filled
+             return facts;
+         },
+         [this](Address function) {
+             return std::ranges::binary_search(m_setup.selection.sources,
+                                               Source{Source::Kind::Frame, function});
+         },
+         [this](const translation::InstructionFacts& facts) { return m_threads->logging(facts); }});
     seek::Tracee& tracee = m_probe.tracee();
     tracee.awaitRestoredThreads();
     for (const int thread : tracee.otherThreads()) {
         if (std::optional<seek::Registers> other = tracee.stopOther(thread)) {
-            m_cache->enter(*other);
+            enterThread(thread, *other);
             seek::Tracee::setOtherRegisters(thread, *other);
         }
     }
     seek::Registers own = tracee.registers();
-    m_cache->enter(own);
+    enterThread(tracee.followed(), own);
     tracee.setRegisters(own);
 }
 
@@ -218,7 +240,8 @@ void CheckedReplay::checkUse() {
     m_lastLook = now;
     const int pid = m_probe.tracee().pid();
     const auto before = std::exchange(m_use.time, processorTimeOf(pid));
-    m_use.bytes = std::max(m_use.bytes, agent::ProcessUse::of(pid).privateBytes);
+    m_use.bytes =
+        std::max(m_use.bytes, agent::ProcessUse::of(pid).privateBytes + (m_threads ? m_threads->bytes() : 0));
     m_idleLooks = m_use.time == before ? m_idleLooks + 1 : 0;
     const Use limit = m_setup.limit.value_or(m_stretch.limit);
     if (m_use.bytes > limit.bytes) {
@@ -272,6 +295,11 @@ std::optional<Pause> CheckedReplay::onTrap() {
         }
         dismiss(served.alarm);
         break;
+    case Served::Kind::Stream:
+    case Served::Kind::BeforeClone:
+    case Served::Kind::AfterClone:
+        m_threads->serve(served, changed);
+        [[fallthrough]];
     case Served::Kind::Done:
         m_probe.tracee().setRegisters(changed);
         break;
@@ -280,6 +308,9 @@ std::optional<Pause> CheckedReplay::onTrap() {
 }
 
 std::optional<Address> CheckedReplay::judge(const translation::Alarm& alarm) {
+    if (m_threads) {
+        return m_setup.watches.at(alarm.watch).address;
+    }
     if (m_setup.plan.checks == translation::Checks::UnsetReads) {
         const std::size_t size = alarm.bytes < sizeof trace::kUnsetWord ? 1 : sizeof trace::kUnsetWord;
         const std::size_t at = m_probe.memory()

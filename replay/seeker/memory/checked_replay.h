@@ -4,6 +4,7 @@
 #include "replay/seeker/memory/code_layout.h"
 #include "replay/seeker/memory/heap_view.h"
 #include "replay/seeker/probe/replays.h"
+#include "replay/seeker/races/observed_threads.h"
 
 #include <chrono>
 
@@ -74,6 +75,8 @@ struct Setup {
     const Baseline* expected = nullptr; ///< it ends at the first other digest
     const Ending* until = nullptr;      ///< it ends soon after this point
     std::optional<Use> limit = {};      ///< in place of the stretch's
+    std::set<Address> flags = {};       ///< see SiteTable
+    std::vector<races::Watch> watches = {};
 };
 
 /// The part of a rank's history that begins at one checkpoint, and what its replays share.
@@ -112,6 +115,8 @@ class CheckedReplay {
     [[nodiscard]] const Setup& setup() const { return m_setup; }
     [[nodiscard]] Stretch& stretch() const { return m_stretch; }
     [[nodiscard]] seek::Probe& probe() { return m_probe; }
+    /// For Checks::Threads.
+    [[nodiscard]] races::ObservedThreads& threads() { return *m_threads; }
     [[nodiscard]] const HeapView& heap() const { return m_heap; }
     [[nodiscard]] std::uint64_t calls() const { return m_probe.replay().calls.load(); }
     [[nodiscard]] trace::MemoryControl control() const;
@@ -121,7 +126,10 @@ class CheckedReplay {
     [[nodiscard]] seek::Registers registers() const { return m_cache->original(m_probe.registers()); }
     [[nodiscard]] seek::Stack stack();
     [[nodiscard]] trace::MemoryThread thread() const;
-    /// Of any thread.
+    /// Of any thread, as the next one.
+    [[nodiscard]] seek::Registers original(const seek::Registers& thread) const {
+        return m_cache->original(thread);
+    }
     [[nodiscard]] Address threadField(const seek::Registers& thread, std::size_t offset) const;
 
     // These are for the end.
@@ -134,6 +142,7 @@ class CheckedReplay {
     void sendOrder(bool hasOldBlocks);
     [[nodiscard]] std::vector<trace::UnsetRuns> receivedRuns() const;
     void enterCache();
+    void enterThread(int thread, seek::Registers& registers);
     void checkUse();
     [[nodiscard]] std::optional<Pause> onTrap();
     [[nodiscard]] std::optional<Pause> onLibraryTrap();
@@ -146,6 +155,7 @@ class CheckedReplay {
     seek::Probe m_probe;
     HeapView m_heap{m_probe.memory()};
     translation::CodeCache* m_cache = nullptr;
+    std::unique_ptr<races::ObservedThreads> m_threads;
     std::int64_t m_threadOffset = 0;
     std::map<Address, int> m_alarms; ///< by site
     Ending m_ending;

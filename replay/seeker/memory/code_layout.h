@@ -24,6 +24,12 @@ class CodeLayout {
     /// The frames have the probe's addresses and the live rank's functions.
     [[nodiscard]] seek::Stack unwind(const seek::Tracee& tracee, const seek::Registers& registers);
     [[nodiscard]] std::string functionName(Address address) { return m_image.nameAt(liveAddress(address)); }
+    [[nodiscard]] bool hasLines(Address address) {
+        return m_image.functionAt(liveAddress(address)) != nullptr;
+    }
+    [[nodiscard]] debuginfo::CodeLine lineAt(Address address) {
+        return m_image.files().lineAt(liveAddress(address)).value_or(debuginfo::CodeLine());
+    }
 
   private:
     void refresh() { m_present = debuginfo::mapsOf(m_pid); }

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/seeker/memory/access_search.h"
+#include "replay/seeker/memory/race_search.h"
 #include "replay/seeker/memory/unset_search.h"
 
 #include <algorithm>
@@ -66,6 +67,25 @@ Baseline searchAccesses(Stretch& stretch, const Publish& publish, Summary& summa
     return baseline;
 }
 
+/// `publish` sets `hasDamage`.
+Ending searchErrors(Stretch& stretch, const Publish& publish, const bool& hasDamage, Summary& summary) {
+    if (stretch.root.firstSegment != 0) {
+        summary.gaps.push_back("was searched from event " + std::to_string(stretch.root.info.event) +
+                               ", and older blocks only for overruns into their neighbours");
+    }
+    stretch.inquiry.activity =
+        stretch.received.empty() ? "checking accesses" : "following unset bytes in messages";
+    Baseline baseline =
+        stretch.received.empty() ? searchAccesses(stretch, publish, summary) : recordBaseline(stretch, false);
+    Ending ending = baseline.ending;
+    if (hasDamage) {
+        summary.gaps.emplace_back("was not searched for unset values, because it damages its heap");
+    } else {
+        UnsetSearch(stretch, std::move(baseline), publish, summary).run();
+    }
+    return ending;
+}
+
 /// Where a replay ends early, the search goes on from the next checkpoint.
 Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vector<seek::Root>& roots,
                       const Request& request) {
@@ -85,23 +105,13 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
          ++count) {
         Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, request.endsByItself),
                         request.received};
-        if (root->firstSegment != 0) {
-            summary.gaps.push_back("was searched from event " + std::to_string(root->info.event) +
-                                   ", and older blocks only for overruns into their neighbours");
-        }
-        inquiry.activity =
-            request.received.empty() ? "checking accesses" : "following unset bytes in messages";
-        Baseline baseline = request.received.empty() ? searchAccesses(stretch, publish, summary)
-                                                     : recordBaseline(stretch, false);
-        const Ending ending = baseline.ending;
-        if (hasDamage) {
-            summary.gaps.emplace_back("was not searched for unset values, because it damages its heap");
-        } else {
-            UnsetSearch(stretch, std::move(baseline), publish, summary).run();
-        }
+        const auto [ending, hasOmissions] =
+            request.subject == Subject::Threads
+                ? searchRaces(stretch, publish, summary)
+                : StretchResult{searchErrors(stretch, publish, hasDamage, summary)};
         const std::string shortfall = shortfallOf(ending, inquiry, request.endsByItself);
         summary.lastEvent = ending.event;
-        summary.complete = shortfall.empty() && count == 0;
+        summary.complete = shortfall.empty() && count == 0 && !hasOmissions;
         if (shortfall.empty()) {
             break;
         }

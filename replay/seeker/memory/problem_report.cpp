@@ -56,11 +56,16 @@ void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& pr
     problem.access = replay.stretch().layout.liveStack(stack);
     problem.event = replay.probe().event();
     problem.inWorker = replay.probe().tracee().followsWorker();
-    if (seek::programFrame(stack) != nullptr) {
-        problem.sighting = wire::encode(Sighting{
-            replay.stretch().root.firstSegment, replay.setup().plan.checks, replay.setup().selection,
-            replay.stretch().received, replay.calls(), stack.front().pc, authorsInstruction(replay, stack)});
+    problem.sighting = sightingOf(replay, stack);
+}
+
+std::string sightingOf(CheckedReplay& replay, const seek::Stack& stack, std::vector<races::Watch> watches) {
+    if (seek::programFrame(stack) == nullptr) {
+        return {};
     }
+    return wire::encode(Sighting{replay.stretch().root.firstSegment, replay.setup().plan.checks,
+                                 replay.setup().selection, replay.stretch().received, replay.calls(),
+                                 stack.front().pc, authorsInstruction(replay, stack), std::move(watches)});
 }
 
 void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
@@ -83,8 +88,10 @@ void describeMemory(CheckedReplay& replay, Address address, const std::optional<
 }
 
 seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays) {
-    auto replay = std::make_unique<CheckedReplay>(
-        stretch, Setup{{sighting.checks, sighting.instruction}, sighting.selection});
+    auto replay =
+        std::make_unique<CheckedReplay>(stretch, Setup{.plan = {sighting.checks, sighting.instruction},
+                                                       .selection = sighting.selection,
+                                                       .watches = sighting.watches});
     replay->pauseAfterCalls(sighting.calls);
     for (bool found = false; !found;) {
         const Pause pause = replay->next();

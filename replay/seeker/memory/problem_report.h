@@ -10,6 +10,9 @@ using Publish = std::function<void(Problem)>;
 
 /// The instruction of the program's author that has led to the pause: the access itself, or a call.
 [[nodiscard]] Address authorsInstruction(CheckedReplay& replay, const seek::Stack& stack);
+/// The encoded Sighting of the pause; empty outside the program.
+[[nodiscard]] std::string sightingOf(CheckedReplay& replay, const seek::Stack& stack,
+                                     std::vector<races::Watch> watches = {});
 /// Sets the access, its event and its sighting.
 void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& problem);
 /// Sets the block, the offset and the names. Without a block, `address` lies on the stack.
@@ -25,7 +28,10 @@ struct Sighting {
     std::uint64_t calls = 0;
     Address pc = 0;
     Address instruction = 0; ///< as by authorsInstruction()
-    auto fields() { return std::tie(firstSegment, checks, selection, received, calls, pc, instruction); }
+    std::vector<races::Watch> watches = {};
+    auto fields() {
+        return std::tie(firstSegment, checks, selection, received, calls, pc, instruction, watches);
+    }
 };
 /// Counts the visits of the instruction, which names the moment in ordinary replays too.
 [[nodiscard]] seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays);

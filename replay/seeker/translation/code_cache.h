@@ -4,6 +4,7 @@
 
 #include "gdbmi/base/processor/registers.h"
 #include "replay/seeker/probe/process_memory.h"
+#include "replay/seeker/translation/thread_stream.h"
 #include "tracelib/format/control/memory_control.h"
 
 #include <map>
@@ -19,6 +20,7 @@ enum class Checks : std::uint8_t {
     None,
     Bounds,     ///< of accesses, by the shadow
     UnsetReads, ///< loads of trace::kUnsetByte
+    Threads,    ///< each thread writes a ThreadStream
 };
 
 enum class CodeKind : std::uint8_t {
@@ -61,6 +63,7 @@ struct Host {
     const seek::ProcessMemory* memory = nullptr;
     std::function<CodeFacts(Address)> factsAt;
     std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
+    std::function<Logging(const InstructionFacts&)> loggingOf = {}; ///< for Checks::Threads
 };
 
 /// A check that has failed. The instruction has not been executed yet.
@@ -72,6 +75,7 @@ struct Alarm {
     bool mayOverread = false; ///< a wide load, which correct code lets reach into the rest of an aligned word
     CodeKind code = CodeKind::Own;
     Address site = 0;
+    std::uint32_t watch = 0; ///< of Checks::Threads
 };
 
 struct Served {
@@ -80,9 +84,18 @@ struct Served {
         Done,    ///< the thread can go on with the changed registers
         Alarm,   ///< it can go on too
         Untranslatable,
+        Stream, ///< the thread's stream must be emptied
+        BeforeClone,
+        AfterClone, ///< in the creating thread
+    };
+    struct NewThread {
+        Address stackBegin = 0; ///< 0: unknown
+        Address stackEnd = 0;
+        int id = 0;
     };
     Kind kind = Kind::Done;
     Alarm alarm = {};
+    NewThread thread = {};
 };
 
 /// Why this processor cannot run translated code; empty if it can.
@@ -107,6 +120,10 @@ class CodeCache {
     Served serve(Registers& registers);
     /// In this probe, the check raises no further alarm.
     void silence(const Alarm& alarm);
+
+    /// These two are for Checks::Threads, after enter().
+    static void setStream(Registers& registers, Address stream);
+    [[nodiscard]] static Address streamOf(const Registers& registers);
 
     [[nodiscard]] static bool holds(Address pc) {
         return pc - machine::kCodeCacheBegin < machine::kCodeCacheBytes;

@@ -37,6 +37,7 @@ FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEviden
         m_timedOut = false;
         m_all.clear();
         m_memory.clear();
+        m_ofThreads = 0;
         publish();
         m_rest.start();
     });
@@ -160,8 +161,13 @@ void FindingMonitor::work() {
     }
 }
 
-void FindingMonitor::setMemoryFindings(std::vector<Finding> findings) {
-    m_memory = std::move(findings);
+void FindingMonitor::setMemoryFindings(memory::Subject subject, std::vector<Finding> findings) {
+    const bool ofThreads = subject == memory::Subject::Threads;
+    const auto border = m_memory.begin() + m_ofThreads;
+    const auto place =
+        ofThreads ? m_memory.erase(m_memory.begin(), border) : m_memory.erase(border, m_memory.end());
+    m_ofThreads = ofThreads ? std::ssize(findings) : m_ofThreads;
+    std::ranges::move(findings, std::inserter(m_memory, place));
     publish();
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/memory_protocol.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
 #include "replay/session/api/finding_api.h"
@@ -46,7 +47,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] QString suppress(const QString& rule, bool keep) override;
 
     /// They stay until the recording is replaced.
-    void setMemoryFindings(std::vector<Finding> findings);
+    void setMemoryFindings(memory::Subject subject, std::vector<Finding> findings);
     void dropSightings();
 
   signals:
@@ -84,6 +85,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     QStringList m_unchecked;
     std::vector<Finding> m_all;
     std::vector<Finding> m_memory;
+    std::ptrdiff_t m_ofThreads = 0; ///< so many at its start come from the search for data races
     std::vector<Finding> m_findings;
     Suppressions m_suppressions; ///< of this session, without those of the file
     QString m_lastProblem;

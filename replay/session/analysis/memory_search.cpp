@@ -41,26 +41,29 @@ MemorySearch::MemorySearch(Core& core, RecordSystem& record, SearchOperation& se
 }
 
 const Finding* MemorySearch::offer() const {
-    return m_results.empty() && !m_ranks.isExternal() ? unexplainedCrash(m_findings.findings()) : nullptr;
+    const bool isSearched = !m_results.empty() && m_subject == memory::Subject::Memory;
+    return !isSearched && !m_ranks.isExternal() ? unexplainedCrash(m_findings.findings()) : nullptr;
 }
 
-Status MemorySearch::start() {
+Status MemorySearch::start(memory::Subject subject) {
     // A re-execution for a search would stop before the last calls, and so before a crash.
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Replay, searchAll());
+    return m_search.begin(Verb::Replay, searchAll(subject));
 }
 
-Task<Destinations> MemorySearch::searchAll() {
+Task<Destinations> MemorySearch::searchAll(memory::Subject subject) {
+    m_subject = subject;
     m_searching = true;
     m_results.clear();
     m_asksReceivers = false;
     std::vector<RankId> all;
     for (std::int32_t i = 0; i < m_ranks.count(); ++i) {
         m_results.push_back({all.emplace_back(i)});
+        m_results.back().subject = subject;
     }
-    m_findings.setMemoryFindings({});
+    m_findings.setMemoryFindings(subject, {});
     co_await askRanks(all);
     const std::vector<RankId> receivers = findReceivers();
     if (!receivers.empty()) {
@@ -154,6 +157,7 @@ Task<> MemorySearch::askInTurn(std::shared_ptr<std::vector<RankId>> queue) {
         queue->pop_back();
         const RankProcess* live = m_ranks.live(rank);
         memory::Request request;
+        request.subject = m_subject;
         request.endsByItself = live == nullptr || live->ended() || stoppedByFailure(live->view()) ||
                                live->link()->status().insideCall;
         std::ranges::transform(m_results.at(std::size_t(rank.value())).received,
@@ -215,8 +219,9 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
 void MemorySearch::showProgress() {
     const bool hasErrors = std::ranges::any_of(
         m_results, [](const RankMemory& rank) { return !std::ranges::all_of(rank.problems, isGrowth); });
-    m_search.setTitle((m_asksReceivers ? tr("Checking memory in messages, %1 of %2 ranks done%3")
-                                       : tr("Checking memory, %1 of %2 ranks done%3"))
+    m_search.setTitle((m_subject == memory::Subject::Threads ? tr("Checking threads, %1 of %2 ranks done%3")
+                       : m_asksReceivers ? tr("Checking memory in messages, %1 of %2 ranks done%3")
+                                         : tr("Checking memory, %1 of %2 ranks done%3"))
                           .arg(m_answered)
                           .arg(m_asked)
                           .arg(hasErrors ? tr(", errors found") : QString()));
@@ -246,7 +251,7 @@ Task<> MemorySearch::findLoops() {
 
 void MemorySearch::publish() {
     m_searching = false;
-    m_findings.setMemoryFindings(memoryFindings(m_evidence.collect(), m_results));
+    m_findings.setMemoryFindings(m_subject, memoryFindings(m_evidence.collect(), m_results));
 }
 
 Status MemorySearch::goTo(const FindingSide& side) {

@@ -12,21 +12,21 @@ class FindingMonitor;
 class RankTable;
 class RecordSystem;
 
-/// Has each rank's seeker search for memory errors, a few ranks per host at a time, and hands the findings to
-/// the monitor.
+/// Has each rank's seeker search for memory errors or data races, a few ranks per host at a time, and hands
+/// the findings to the monitor.
 class MemorySearch final : public QObject, public MemoryApi {
   public:
     MemorySearch(Core& core, RecordSystem& record, SearchOperation& search, ExecutionEvidence& evidence,
                  FindingMonitor& findings);
 
-    Status start() override;
+    Status start(memory::Subject subject) override;
     [[nodiscard]] bool searching() const override { return m_searching; }
     [[nodiscard]] const std::vector<RankMemory>& ranks() const override { return m_results; }
     [[nodiscard]] const Finding* offer() const override;
     Status goTo(const FindingSide& side) override;
 
   private:
-    Task<Destinations> searchAll();
+    Task<Destinations> searchAll(memory::Subject subject);
     Task<Destinations> findAccess(RankId rank, seek::Query query) const;
     Task<> askRanks(const std::vector<RankId>& ranks);
     /// Gives the ranks the unset bytes that they have received, and returns those to ask again.
@@ -46,6 +46,7 @@ class MemorySearch final : public QObject, public MemoryApi {
     FindingMonitor& m_findings;
 
     std::vector<RankMemory> m_results;
+    memory::Subject m_subject = memory::Subject::Memory; ///< of those results
     bool m_searching = false;
     std::size_t m_answered = 0; ///< in this round, as the next one
     std::size_t m_asked = 0;

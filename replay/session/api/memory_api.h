@@ -10,12 +10,12 @@ namespace stopline::replay {
 inline constexpr QStringView kMemoryOffer =
     u"An earlier memory error may be the cause of the crash. `check-memory` searches for it.";
 
-/// The search for memory errors. The commands begin a search, as those of SearchApi do. Its findings are
-/// among those of FindingApi, also after a cancel.
+/// The search for memory errors or data races. The commands begin a search, as those of SearchApi do. Its
+/// findings are among those of FindingApi, also after a cancel.
 class MemoryApi : public Interface {
   public:
     /// Searches the history of all ranks. It needs the checkpoints of a job.
-    virtual Status start() = 0;
+    virtual Status start(memory::Subject subject) = 0;
     [[nodiscard]] virtual bool searching() const = 0;
     /// Of the last search in this execution, by rank. Empty if there was none.
     [[nodiscard]] virtual const std::vector<RankMemory>& ranks() const = 0;

@@ -21,6 +21,7 @@ struct MemoryOperand {
     std::uint8_t segment = 0; ///< its prefix
     bool relative = false;    ///< to the instruction pointer
 
+    friend bool operator==(const MemoryOperand&, const MemoryOperand&) = default;
     [[nodiscard]] static MemoryOperand near(std::uint64_t address) {
         return {NoRegister, std::int64_t(address), NoRegister, 0, 0, true};
     }

@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <deque>
+#include <sched.h>
 #include <set>
 #include <stdexcept>
 #include <sys/reg.h>
+#include <sys/syscall.h>
 #include <sys/ucontext.h>
 #include <unordered_map>
 #include <utility>
@@ -19,6 +21,20 @@ namespace {
 auto& valueOf(auto& registers, Register reg) {
     constexpr int kPlaces[] = {RAX, RCX, RDX, RBX, RSP, RBP, RSI, RDI, R8, R9, R10, R11, R12, R13, R14, R15};
     return registers.words[kPlaces[reg]];
+}
+
+/// Before clone or clone3. The latter takes a structure.
+Served beforeClone(const Registers& registers, const seek::ProcessMemory& memory) {
+    constexpr Address kStackField = 40;
+    const bool isOld = registers.words[RAX] == SYS_clone;
+    const Address first = registers.words[RDI];
+    if (((isOld ? first : memory.word(first)) & CLONE_THREAD) == 0) {
+        return {};
+    }
+    const Address begin = isOld ? 0 : memory.word(first + kStackField);
+    return {Served::Kind::BeforeClone,
+            {},
+            {begin, isOld ? registers.words[RSI] : begin + memory.word(first + kStackField + 8)}};
 }
 
 } // namespace
@@ -37,6 +53,12 @@ class CodeCache::State {
             translation.code.number(routine, 8);
         }
         translation.code.emit(std::string(kFirstCode - translation.code.here(), '\0'));
+        if (translation.plan.checks == Checks::Threads) {
+            constexpr Address kBucket = kBuckets + 8 * kHandleBucket;
+            translation.code.emit(streamRoutines());
+            link(kBucket, translation.code.here());
+            m_lastLinks[kBucket] = StreamWriter(translation).writeHandlePad();
+        }
     }
 
     void install() {
@@ -267,6 +289,9 @@ Served CodeCache::serve(Registers& registers) {
     State& state = *m_state;
     const seek::ProcessMemory& memory = *state.host.memory;
     const Address at = registers.pc() - processor::kTrapDistance;
+    if (state.translation.plan.checks == Checks::Threads && at - kFirstCode < streamRoutines().size()) {
+        return {Served::Kind::Stream};
+    }
     const auto found = state.translation.traps.find(at);
     if (found == state.translation.traps.end() && (at < kBuckets || at >= kSlots)) {
         return {Served::Kind::Foreign};
@@ -298,6 +323,10 @@ Served CodeCache::serve(Registers& registers) {
     case TrapSite::Kind::Unload:
         state.hasUnloaded = true;
         break;
+    case TrapSite::Kind::BeforeClone:
+        return beforeClone(registers, memory);
+    case TrapSite::Kind::AfterClone:
+        return {Served::Kind::AfterClone, {}, {.id = int(registers.words[RAX])}};
     case TrapSite::Kind::Untranslatable:
         return {Served::Kind::Untranslatable};
     case TrapSite::Kind::Alarm:
@@ -308,6 +337,14 @@ Served CodeCache::serve(Registers& registers) {
     }
     state.flush();
     return {};
+}
+
+void CodeCache::setStream(Registers& registers, Address stream) {
+    registers.words[GS_BASE] = stream;
+}
+
+Address CodeCache::streamOf(const Registers& registers) {
+    return registers.words[GS_BASE];
 }
 
 void CodeCache::silence(const Alarm& alarm) {

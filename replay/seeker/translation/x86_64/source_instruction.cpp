@@ -63,6 +63,7 @@ class EncodingReader {
             m_shortAddress = m_shortAddress || byte == 0x67;
             m_result.shortOperand = m_result.shortOperand || byte == 0x66;
             m_result.repeats = m_result.repeats || byte == 0xf3;
+            m_result.isLocked = m_result.isLocked || byte == 0xf0;
         }
     }
 
@@ -99,6 +100,7 @@ class EncodingReader {
             return;
         }
         MemoryOperand& memory = m_result.memory.emplace();
+        m_result.isLocked = m_result.isLocked || (m_result.opcode | 1) == 0x87; // xchg
         memory.segment = std::uint8_t(m_segment);
         memory.relative = mode == 0 && base == Rbp;
         if (base == Rsp) {
@@ -167,12 +169,15 @@ void findAccess(SourceInstruction& one, const flow::Instruction& decoded, const 
         std::ranges::find(decoded.arguments, flow::Argument::Kind::Memory, &flow::Argument::kind);
     const std::string_view name =
         std::string_view(decoded.name).substr(decoded.name.starts_with('v') ? 1 : 0);
+    one.selectsLanes =
+        one.memory && name != "lea" &&
+        (encoding.isIrregular() || name.find("gather") != std::string_view::npos ||
+         name.find("scatter") != std::string_view::npos || name.find("maskmov") != std::string_view::npos ||
+         startsWithAny(name, {"compress", "pcompress", "expand", "pexpand"}));
     if (operand == decoded.arguments.end() || !(operand->reads || operand->writes) || name == "pop" ||
-        !one.memory || one.memory->segment != 0 || encoding.isIrregular() || one.memory->relative ||
-        one.memory->displacement > INT32_MAX - 64 || name.find("gather") != std::string_view::npos ||
-        name.find("scatter") != std::string_view::npos || name.find("maskmov") != std::string_view::npos ||
-        startsWithAny(name, {"xsave", "xrstor", "fxsave", "fxrstor", "bt", "compress", "pcompress", "expand",
-                             "pexpand"})) {
+        !one.memory || one.memory->segment != 0 || one.selectsLanes ||
+        (!one.memory->relative && one.memory->displacement > INT32_MAX - 64) ||
+        startsWithAny(name, {"xsave", "xrstor", "fxsave", "fxrstor", "bt"})) {
         return;
     }
     const bool isOneElement = encoding.broadcasts() || startsWithAny(name, {"cvtsi2", "cvtusi2"});

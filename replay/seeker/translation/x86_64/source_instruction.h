@@ -36,6 +36,7 @@ struct SourceInstruction {
     int opcode = 0;               ///< with 0x100 for the two-byte map; -1: it is in another map or has VEX
     bool wide = false;
     bool repeats = false;
+    bool isLocked = false;
     bool shortOperand = false;
     Register reg = NoRegister;    ///< the fields of the encoding, which can also name vector registers
     Register source = NoRegister; ///< VEX.vvvv
@@ -47,6 +48,7 @@ struct SourceInstruction {
     // Of the access to `memory`.
     std::uint64_t accessBytes = 0; ///< 0: there is none that can be checked
     bool undecoded = false;
+    bool selectsLanes = false; ///< by a mask or by indices, so it has no `accessBytes`
     bool reads = false;
     bool writes = false;
     bool assumesNoAlignment = false;
@@ -56,6 +58,12 @@ struct SourceInstruction {
                                                   std::uint64_t address);
     [[nodiscard]] std::uint64_t next() const { return address + bytes.size(); }
     [[nodiscard]] bool fallsThrough() const { return flow < Flow::Jump; }
+    /// rep movs and rep stos, whose elements have 2 to the power of elementBits() bytes.
+    [[nodiscard]] bool copiesBlock() const { return repeats && (opcode | 1) == 0xa5; }
+    [[nodiscard]] bool fillsBlock() const { return repeats && (opcode | 1) == 0xab; }
+    [[nodiscard]] std::uint8_t elementBits() const {
+        return opcode % 2 == 0 ? 0 : wide ? 3 : shortOperand ? 1 : 2;
+    }
     /// The signed number in its last bytes.
     [[nodiscard]] std::int64_t immediate(std::size_t size) const;
     /// The same instruction, with its relative operand at the address in a register.

@@ -45,6 +45,15 @@ LandingPad writeLandingPad(Translation& translation, Address target) {
     return pad;
 }
 
+void writeLookup(Translation& translation) {
+    Assembler& code = translation.code;
+    code.store(branchTarget(translation), Rcx);
+    code.emit({0x0f, 0xb7, 0xc9}); // movzx ecx, cx
+    code.address(Rax, MemoryOperand::near(kBuckets));
+    code.address(Rcx, {Rax, 0, Rcx, 3});
+    code.emit({0xff, 0xe1}); // jmp rcx
+}
+
 std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
     STOPLINE_ASSERT(!trace.empty(), "a trace has an instruction");
     const Checks checks = m_translation.plan.checks;
@@ -55,6 +64,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         }
         m_translation.origins.push_back({m_code.here(), one.address, m_scratch});
         instrumentEntry();
+        const Logging logging = checks == Checks::Threads ? logInstruction(trace) : Logging();
         if (isChecked()) {
             checks == Checks::Bounds ? checkAccess()
                                      : checkUnsetRead(one.memory.value(), one.accessBytes, one.accessBytes);
@@ -64,6 +74,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         }
         if (one.flow == Transfer::Plain) {
             copy();
+            m_stream.after(logging);
         } else {
             releaseScratch();
             branch();
@@ -76,7 +87,25 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         m_exits.push_back({m_code.jump(), trace.back().next()});
     }
     std::ranges::for_each(m_stubs, [this](const Stub& stub) { writeStub(stub); });
+    m_stream.writeStubs();
     return std::move(m_exits);
+}
+
+Logging TraceWriter::logInstruction(std::span<const SourceInstruction> trace) {
+    Logging logging = m_host.loggingOf(factsOf(trace, trace.size() - m_rest.size(), m_facts.hasFramePointer));
+    if (logging.call != kNoSite) { // it takes the arguments from their registers
+        releaseScratch();
+        m_stream.logCall(logging);
+    }
+    if (logging.binds || logging.access != kNoSite || logging.before != kNoSite || logging.after != kNoSite ||
+        !logging.watches.empty()) {
+        acquireScratch();
+        m_stream.before(current(), logging, m_scratch, flagsAreLive());
+    }
+    if (current().flow == Transfer::Return) {
+        m_stream.beforeReturn();
+    }
+    return logging;
 }
 
 bool TraceWriter::flagsAreLive() const {
@@ -160,7 +189,8 @@ void TraceWriter::instrumentEntry() {
         trap(address == control.loadLibrary ? TrapSite::Kind::Load : TrapSite::Kind::Unload);
     }
     const auto* function = std::ranges::find(control.functions, address, &trace::CheckedFunction::address);
-    if (function == std::end(control.functions) || m_translation.plan.checks == Checks::None) {
+    if (function == std::end(control.functions) || m_translation.plan.checks == Checks::None ||
+        m_translation.plan.checks == Checks::Threads) {
         return;
     }
     if (m_translation.plan.checks == Checks::UnsetReads) {
@@ -248,7 +278,7 @@ void TraceWriter::fillDynamicFrame() {
 
 bool TraceWriter::isChecked() const {
     const SourceInstruction& one = current();
-    if (one.accessBytes == 0 || !one.memory || m_facts.kind == CodeKind::Unchecked) {
+    if (one.accessBytes == 0 || !one.memory || one.memory->relative || m_facts.kind == CodeKind::Unchecked) {
         return false;
     }
     if (m_translation.plan.checks == Checks::UnsetReads) {
@@ -335,13 +365,12 @@ void TraceWriter::writeStub(const Stub& stub) {
 /// rep movs and rep stos.
 void TraceWriter::checkString() {
     const SourceInstruction& one = current();
-    const bool copies = (one.opcode | 1) == 0xa5;
-    if (!one.repeats || (!copies && (one.opcode | 1) != 0xab)) {
+    const bool copies = one.copiesBlock();
+    if (!copies && !one.fillsBlock()) {
         return;
     }
-    const std::uint8_t scaleBits = one.opcode % 2 == 0 ? 0 : one.wide ? 3 : one.shortOperand ? 1 : 2;
     acquireScratch();
-    m_code.address(m_scratch, {NoRegister, 0, Rcx, scaleBits});
+    m_code.address(m_scratch, {NoRegister, 0, Rcx, one.elementBits()});
     for (const Register pointer : {Rsi, Rdi}) {
         TrapSite site = alarmFor(one, m_scratch);
         site.address = pointer;
@@ -462,9 +491,18 @@ void TraceWriter::systemCall() {
     if (m_systemCall == SYS_rt_sigreturn) {
         trap(TrapSite::Kind::SignalReturn);
     }
+    const bool clones = m_systemCall == SYS_clone || m_systemCall == kClone3;
+    if (clones && m_translation.plan.checks == Checks::Threads) {
+        trap(TrapSite::Kind::BeforeClone);
+        m_code.emit(one.bytes);
+        m_code.move(Rcx, Rax);
+        const Address inChild = m_code.shortJump(kJumpIfRcxZero);
+        trap(TrapSite::Kind::AfterClone);
+        return m_code.aimShort(inChild);
+    }
     if (std::ranges::count(m_translation.control.exemptCalls, one.next()) == 0) {
         m_code.emit(one.bytes);
-        if (!m_translation.plan.records.empty() && (m_systemCall == SYS_clone || m_systemCall == kClone3)) {
+        if (!m_translation.plan.records.empty() && clones) {
             m_code.move(Rcx, Rax);
             const Address inChild = m_code.shortJump(kJumpIfRcxZero);
             const Address inParent = m_code.shortJump(kShortJump);
@@ -497,12 +535,8 @@ void TraceWriter::indirectBranch() {
         m_code.load(Rcx, *one.memory);
     }
     const Address pushEnd = one.flow == Transfer::IndirectCall ? pushReturnAddress() : 0;
-    m_code.store(branchTarget(m_translation), Rcx);
     m_code.store(m_translation.spill(Spill::Second), Rax);
-    m_code.emit({0x0f, 0xb7, 0xc9}); // movzx ecx, cx
-    m_code.address(Rax, MemoryOperand::near(kBuckets));
-    m_code.address(Rcx, {Rax, 0, Rcx, 3});
-    m_code.emit({0xff, 0xe1}); // jmp rcx
+    writeLookup(m_translation);
     if (pushEnd != 0) {
         placeReturnAddress(pushEnd);
     }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/seeker/translation/code_cache.h"
-#include "replay/seeker/translation/x86_64/source_instruction.h"
+#include "replay/seeker/translation/x86_64/stream_writer.h"
 
 #include <map>
 
@@ -18,7 +18,17 @@ inline constexpr Address kFirstCode = kSlots + 8 * kSlotCount;
 
 /// A breakpoint instruction of the cache.
 struct TrapSite {
-    enum class Kind : std::uint8_t { Link, Lookup, Alarm, SignalReturn, Load, Unload, Untranslatable };
+    enum class Kind : std::uint8_t {
+        Link,
+        Lookup,
+        Alarm,
+        SignalReturn,
+        Load,
+        Unload,
+        BeforeClone,
+        AfterClone,
+        Untranslatable
+    };
     Kind kind = Kind::Link;
     Address source = 0; ///< the instruction, or the target of a link
     Register scratch = NoRegister;
@@ -67,6 +77,8 @@ struct LandingPad {
 };
 /// The code that an indirect branch passes on its way to `target`. The target's translation must follow.
 LandingPad writeLandingPad(Translation& translation, Address target);
+/// Jumps to the landing pads for the target in rcx. The first two spills have rcx and rax.
+void writeLookup(Translation& translation);
 
 class TraceWriter {
   public:
@@ -90,6 +102,7 @@ class TraceWriter {
     void trap(TrapSite::Kind kind);
 
     void instrumentEntry();
+    Logging logInstruction(std::span<const SourceInstruction> trace);
     void record(Record::When when);
     [[nodiscard]] Address frameSlot();
     void fillFrame();
@@ -117,6 +130,7 @@ class TraceWriter {
     std::span<const SourceInstruction> m_rest; ///< from the current instruction on
     std::int64_t m_systemCall = -1;            ///< that the instruction before has chosen
     Register m_scratch = NoRegister;
+    StreamWriter m_stream{m_translation};
     std::vector<Stub> m_stubs;
     std::vector<Exit> m_exits;
 };

@@ -136,7 +136,8 @@ class DecoderTables : public testing::Test {
         if (memory != operands.end()) {
             compareDirection(ours, *memory);
             expect(ours.accessBytes <= memory->size / 8U &&
-                       ours.memory->displacement == memory->mem.disp.value,
+                       ours.memory->displacement - std::int64_t(ours.memory->relative ? ours.next() : 0) ==
+                           memory->mem.disp.value,
                    "has " + std::to_string(memory->size / 8) + " bytes, not " +
                        std::to_string(ours.accessBytes));
         }

@@ -1,0 +1,138 @@
+#include "replay/seeker/memory/race_report.h"
+
+#include "replay/seeker/flow/instruction.h"
+#include "replay/seeker/verify/memory_names.h"
+
+namespace stopline::memory {
+
+namespace {
+
+/// Two for each race.
+std::vector<races::Watch> watchesOf(std::span<const races::Verdict> verdicts) {
+    std::vector<races::Watch> watches;
+    for (const races::Verdict& verdict : verdicts) {
+        for (const auto& [access, site] : verdict.sides) {
+            watches.push_back({site.facts.address, site.range.pointer, site.range.count, access.thread,
+                               access.steps, verdict.conflict.address});
+        }
+    }
+    return watches;
+}
+
+/// Empty unless the paused thread is about to store a constant or a register.
+std::string storedValue(CheckedReplay& replay, std::uint64_t bytes) {
+    const Address pc = replay.registers().pc();
+    const auto store =
+        flow::Decoder().decode(replay.probe().memory().read(pc, processor::kLongestInstruction), pc);
+    if (!store || store->arguments.size() != 2 || store->name.find("mov") > 1 ||
+        store->name.find("movh") <= 1) {
+        return {};
+    }
+    const flow::Argument& source = store->arguments.back();
+    return source.kind == flow::Argument::Kind::Immediate
+               ? std::string(reinterpret_cast<const char*>(&source.constant),
+                             std::min(bytes, sizeof source.constant))
+               : replay.probe().tracee().machine().read(source.base, bytes);
+}
+
+} // namespace
+
+RaceReport::RaceReport(Stretch& stretch, std::span<const races::Verdict> verdicts, Publish publish)
+    : m_verdicts(verdicts),
+      m_replay(stretch, {.plan = {translation::Checks::Threads}, .watches = watchesOf(verdicts)}),
+      m_publish(std::move(publish)) {
+    for (const races::Verdict& verdict : verdicts) {
+        Race race{{}, verdict.pattern, verdict.conflict.inTask};
+        if (verdict.conflict.region != 0) {
+            race.region = {verdict.conflict.region + 1};
+        }
+        for (const auto& [access, site] : verdict.sides) {
+            race.accesses.push_back({{site.caller != 0 ? site.caller : site.facts.address + 1},
+                                     0,
+                                     access.thread,
+                                     access.writes,
+                                     access.isAtomic,
+                                     site.function.name});
+        }
+        m_entries.push_back({{.kind = Problem::Kind::DataRace, .race = std::move(race)}});
+    }
+}
+
+void RaceReport::run() {
+    while (!std::ranges::all_of(m_entries, &Entry::isPublished)) {
+        const Pause pause = m_replay.next();
+        if (pause.kind == Pause::Kind::End) {
+            std::ranges::for_each(m_entries, [this](Entry& entry) { publish(entry); });
+        } else if (pause.kind == Pause::Kind::Alarm) {
+            onHit(pause.alarm.watch);
+        }
+    }
+}
+
+/// Optimised code often describes a shared variable only in the frame of the thread that owns it.
+void RaceReport::name(Problem& problem, Address address) {
+    const std::optional<HeapBlock> block = m_replay.heap().blockHolding(address);
+    describeMemory(m_replay, address, block, problem);
+    seek::Tracee& tracee = m_replay.probe().tracee();
+    if (!problem.element.empty() || !tracee.followsWorker()) {
+        return;
+    }
+    if (const std::optional<seek::Registers> main = tracee.stopOther(tracee.pid())) {
+        problem.element =
+            verify::nameMemory(tracee.pid(), m_replay.original(*main).inDwarfOrder(), address,
+                               block ? block->range : verify::Range(), m_replay.stretch().inquiry.tick)
+                .element;
+    }
+}
+
+void RaceReport::onHit(std::uint32_t watch) {
+    constexpr int kSampledStores = 256;
+    const std::size_t side = watch % 2;
+    const races::Verdict& verdict = m_verdicts[watch / 2];
+    const races::Site& site = verdict.sides[side].site;
+    Entry& entry = m_entries[watch / 2];
+    Race& race = entry.problem.race;
+    if (entry.hits[side] == 0) {
+        const seek::Stack stack = m_replay.stack();
+        if (site.caller != 0 && std::ranges::count(stack, site.caller, &seek::StackFrame::pc) == 0) {
+            return;
+        }
+        RacingAccess& access = race.accesses[side];
+        access.stack = m_replay.stretch().layout.liveStack(stack);
+        access.event = m_replay.probe().event();
+        access.sighting = sightingOf(m_replay, stack, {m_replay.setup().watches[watch]});
+        if (entry.problem.element.empty()) {
+            name(entry.problem, verdict.conflict.address);
+        }
+    }
+    if (race.pattern == Race::Pattern::EqualStores) {
+        entry.values.insert(storedValue(m_replay, site.facts.bytes));
+        race.pattern =
+            entry.values.size() == 1 && !entry.values.contains({}) ? race.pattern : Race::Pattern::Other;
+    }
+    const int wanted = race.pattern == Race::Pattern::EqualStores ? kSampledStores : 1;
+    if (++entry.hits[side] >= wanted) {
+        m_replay.threads().endWatch(watch, m_replay.probe().registers());
+    }
+    if (std::ranges::min(entry.hits) >= wanted) {
+        publish(entry);
+    }
+}
+
+void RaceReport::publish(Entry& entry) {
+    if (std::exchange(entry.isPublished, true)) {
+        return;
+    }
+    Race& race = entry.problem.race;
+    CodeLayout& layout = m_replay.stretch().layout;
+    race.region = layout.liveStack(race.region);
+    for (std::size_t side = 0; side < entry.hits.size(); ++side) {
+        if (entry.hits[side] == 0) {
+            race.accesses[side].stack = layout.liveStack(race.accesses[side].stack);
+            race.pattern = race.pattern == Race::Pattern::EqualStores ? Race::Pattern::Other : race.pattern;
+        }
+    }
+    m_publish(entry.problem);
+}
+
+} // namespace stopline::memory

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "replay/seeker/memory/problem_report.h"
+#include "replay/seeker/races/race_verdicts.h"
+
+namespace stopline::memory {
+
+/// A replay that stops at both accesses of each race, for their stacks, the variable and the stored values.
+/// An access that it does not repeat keeps only its line.
+class RaceReport {
+  public:
+    RaceReport(Stretch& stretch, std::span<const races::Verdict> verdicts, Publish publish);
+    void run();
+
+  private:
+    struct Entry {
+        Problem problem;
+        std::array<int, 2> hits = {};
+        std::set<std::string> values = {};
+        bool isPublished = false;
+    };
+    void onHit(std::uint32_t watch);
+    void name(Problem& problem, Address address);
+    void publish(Entry& entry);
+
+    std::span<const races::Verdict> m_verdicts;
+    CheckedReplay m_replay;
+    Publish m_publish;
+    std::vector<Entry> m_entries;
+};
+
+} // namespace stopline::memory

@@ -1,0 +1,30 @@
+// Turns the conflicts of a replay into the races that a user should see.
+#pragma once
+
+#include "gdbmi/agent/protocol/memory_protocol.h"
+#include "replay/seeker/races/race_detector.h"
+
+namespace stopline::races {
+
+struct Verdict {
+    struct Side {
+        Access access;
+        Site site;
+    };
+    std::array<Side, 2> sides; ///< a write first
+    Conflict conflict;
+    /// EqualStores is only a possibility, since the values are not known yet.
+    memory::Race::Pattern pattern = memory::Race::Pattern::Other;
+};
+
+struct Verdicts {
+    std::vector<Verdict> races; ///< one for each address in a region, and for each pair of lines
+    std::vector<Verdict> flags;
+    /// The loads and stores of those flags. If there are any, the races may be ordered by them.
+    std::set<Address> flagInstructions;
+    std::set<std::string> unreadableFiles;
+};
+
+[[nodiscard]] Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& sites);
+
+} // namespace stopline::races

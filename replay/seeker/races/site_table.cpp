@@ -1,0 +1,99 @@
+#include "replay/seeker/races/site_table.h"
+
+#include <stdexcept>
+
+namespace stopline::races {
+
+using translation::InstructionFacts;
+using translation::Logging;
+
+SiteId SiteTable::add(Site site) {
+    if (m_sites.size() == translation::kMostSites) {
+        throw std::runtime_error("its code has too many accesses");
+    }
+    const auto [entry, isNew] = m_ids.try_emplace(
+        {site.facts.address, site.kind, site.caller, site.range.pointer}, SiteId(m_sites.size()));
+    if (isNew) {
+        m_sites.push_back(std::make_unique<Site>(std::move(site)));
+    }
+    return entry->second;
+}
+
+void SiteTable::locate(Site& site, Address code) {
+    const debuginfo::CodeLine line = m_program.lineAt(code);
+    site.line = {&*m_files.insert(line.file).first, line.line};
+    site.mark = line.line != 0 ? m_marks.at(line.file, line.line) : LineMark::Plain;
+}
+
+Logging SiteTable::callLogging(const InstructionFacts& facts) {
+    const LoadedCode::Function* function = m_code->functionAt(facts.address);
+    if (function == nullptr || function->known.meaning == Meaning::Binds) {
+        return {.binds = function != nullptr};
+    }
+    return {add({Site::Kind::Call, {facts.address}, false, *function}), function->known.options()};
+}
+
+Logging SiteTable::logging(const InstructionFacts& facts) {
+    Logging result = callLogging(facts);
+    if ((facts.bytes == 0 && !facts.usesThreadStorage && !facts.isUndecoded) ||
+        m_code->partAt(facts.address).role != LoadedCode::Role::Other) {
+        return result;
+    }
+    const bool isOwn = m_program.hasLines(facts.address);
+    result.binds = result.binds || facts.usesThreadStorage;
+    if (facts.usesThreadStorage || !(isOwn || (facts.isLocked && facts.bytes != 0))) {
+        return result;
+    }
+    if (facts.block != InstructionFacts::Block::None) {
+        const Meaning meaning = facts.block == InstructionFacts::Block::Copy ? Meaning::Copy : Meaning::Fill;
+        return {add({Site::Kind::Call, facts, false, {{meaning, 4}, {}}})};
+    }
+    if (facts.fixedAddress != 0 && !m_code->partAt(facts.fixedAddress).mapping.writable) {
+        return result;
+    }
+    Site site{Site::Kind::Access, facts};
+    if (isOwn) {
+        locate(site, facts.address);
+    }
+    if (facts.isLocked && site.line.second != 0) {
+        m_lockedLines.insert(site.line);
+    }
+    const bool isFlag = m_flags.contains(facts.address);
+    const bool isMarked =
+        site.mark >= LineMark::OpenMpUpdate && facts.bytes != 0 && facts.bytes <= sizeof(Address);
+    site.isAtomic = facts.isLocked || facts.startsUpdate || isMarked || isFlag;
+    const bool orders =
+        isFlag || (facts.isLocked ? !facts.updatesFloat : isMarked && site.mark != LineMark::OpenMpUpdate);
+    const bool onlyCounts =
+        facts.ignoresResult || site.mark == LineMark::OpenMpUpdate || site.mark == LineMark::Directive;
+    if (orders && facts.writes) {
+        result.before = add({Site::Kind::Release});
+    }
+    if (orders && facts.reads && (isFlag || !onlyCounts)) {
+        result.after = add({Site::Kind::Acquire});
+    }
+    if (isOwn) {
+        result.access = add(std::move(site));
+    }
+    return result;
+}
+
+SiteId SiteTable::accessIn(SiteId call, std::uint8_t argument, SiteId named, Address caller) {
+    const Site& function = *m_sites[call];
+    if (const auto known = m_ids.find({function.facts.address, Site::Kind::Access, caller, argument});
+        known != m_ids.end()) {
+        return known->second;
+    }
+    Site site{Site::Kind::Access,
+              {function.facts.address},
+              false,
+              m_sites[named]->function,
+              caller,
+              {0, argument, function.function.known.a}};
+    site.facts.writes = argument == 1 && function.function.known.meaning <= Meaning::Fill;
+    site.facts.reads = !site.facts.writes;
+    locate(site, caller != 0 ? caller - 1 : function.facts.address);
+    return add(std::move(site));
+}
+
+} // namespace stopline::races

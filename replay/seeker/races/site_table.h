@@ -1,0 +1,69 @@
+#pragma once
+
+#include "gdbmi/debuginfo/code_line.h"
+#include "replay/seeker/races/access_history.h"
+#include "replay/seeker/races/loaded_code.h"
+#include "replay/seeker/races/source_marks.h"
+
+namespace stopline::races {
+
+struct Site {
+    enum class Kind : std::uint8_t { Access, Acquire, Release, Call };
+    Kind kind = Kind::Access;
+    translation::InstructionFacts facts = {};
+    bool isAtomic = false;
+    LoadedCode::Function function = {};
+    // Of an access.
+    Address caller = 0; ///< the program's return address, if a function makes it
+    translation::Logging::Watch range = {};
+    std::pair<const std::string*, int> line = {};
+    LineMark mark = LineMark::Plain;
+};
+
+/// Decides what each instruction of one replay logs.
+class SiteTable {
+  public:
+    struct Program {
+        std::function<bool(Address)> hasLines;
+        std::function<debuginfo::CodeLine(Address)> lineAt;
+    };
+    /// `flags` are ordinary loads and stores that count as synchronisation.
+    SiteTable(Program program, std::set<Address> flags)
+        : m_program(std::move(program)), m_flags(std::move(flags)) {}
+
+    /// For each probe, before it runs.
+    void start(int pid, const trace::MemoryControl& control) {
+        m_code = std::make_unique<LoadedCode>(pid, control);
+    }
+    /// Only the calls of known functions.
+    [[nodiscard]] translation::Logging callLogging(const translation::InstructionFacts& facts);
+    [[nodiscard]] translation::Logging logging(const translation::InstructionFacts& facts);
+    /// The access of the function or block instruction `call` through one argument. `named` is the function
+    /// that the program has called.
+    [[nodiscard]] SiteId accessIn(SiteId call, std::uint8_t argument, SiteId named, Address caller);
+
+    [[nodiscard]] const Site& operator[](SiteId id) const { return *m_sites[id]; }
+    [[nodiscard]] bool has(SiteId id) const { return id < m_sites.size(); }
+    [[nodiscard]] LoadedCode& code() { return *m_code; }
+    [[nodiscard]] bool isChecked(Address address) {
+        return m_code->partAt(address).role == LoadedCode::Role::Other && m_program.hasLines(address);
+    }
+    [[nodiscard]] bool sharesLineWithLock(const Site& site) const {
+        return m_lockedLines.contains(site.line);
+    }
+
+  private:
+    SiteId add(Site site);
+    void locate(Site& site, Address code);
+
+    Program m_program;
+    std::set<Address> m_flags;
+    std::unique_ptr<LoadedCode> m_code;
+    SourceMarks m_marks;
+    std::set<std::string> m_files;
+    std::set<std::pair<const std::string*, int>> m_lockedLines;
+    std::vector<std::unique_ptr<Site>> m_sites{translation::kFirstSite};
+    std::map<std::tuple<Address, Site::Kind, Address, std::uint8_t>, SiteId> m_ids;
+};
+
+} // namespace stopline::races
