@@ -230,6 +230,18 @@ std::optional<CodeLine> ProcessImage::lineAt(std::uint64_t code) {
     return lines != nullptr ? lines->at(code) : std::nullopt;
 }
 
+CodeLine ProcessImage::innermostLineAt(std::uint64_t code) {
+    DwarfLines* lines = linesOf(code);
+    std::optional<Dwarf_Die> unit = lines != nullptr ? lines->unitOf(code) : std::nullopt;
+    Dwarf_Line* row = unit ? dwarf_getsrc_die(&*unit, code) : nullptr;
+    CodeLine found;
+    if (const char* file = dwarf_linesrc(row, nullptr, nullptr); unit && file != nullptr) {
+        found.file = sourcePath(&*unit, file);
+        dwarf_lineno(row, &found.line);
+    }
+    return found;
+}
+
 std::vector<std::uint64_t> ProcessImage::inlinedCalls(std::uint64_t code) {
     std::uint64_t linked = code;
     DwarfLines* lines = linesOf(linked);

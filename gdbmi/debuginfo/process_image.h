@@ -70,6 +70,8 @@ class ProcessImage {
     [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);
     [[nodiscard]] std::string variableInRegister(std::uint64_t code, unsigned number);
     [[nodiscard]] std::optional<Dwarf_Die> functionAt(std::uint64_t code);
+    /// The line table's own entry, also in a header that lineAt() passes over.
+    [[nodiscard]] CodeLine innermostLineAt(std::uint64_t code);
     /// Innermost first. If it is empty, lastError() says why.
     [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
     [[nodiscard]] std::vector<FrameState> frameStates(const ThreadState& thread, std::size_t most);

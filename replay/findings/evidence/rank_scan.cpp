@@ -29,6 +29,9 @@ RankScan::RankScan(const Evidence& evidence, RankId rank, const CheckResults& re
             m_overwrites.push_back({*victim, *by, record.count});
         }
     }
+    if (!results.notes(trace::CheckRecord::Kind::Threaded).empty()) {
+        m_unchecked.add(UncheckedFeatures::DataRaces);
+    }
     if (m_hiddenCalls) {
         m_unchecked.add(UncheckedFeatures::Callbacks);
     }

@@ -101,10 +101,9 @@ void CheckedReplay::start() {
     m_stretch.layout.start(m_probe.tracee().pid());
     auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
     if (m_setup.plan.checks == translation::Checks::Threads) {
-        const races::SiteTable::Program program{std::bind_front(&CodeLayout::hasLines, &m_stretch.layout),
-                                                std::bind_front(&CodeLayout::lineAt, &m_stretch.layout)};
-        m_threads = std::make_unique<races::ObservedThreads>(races::SiteTable(program, m_setup.flags),
-                                                             m_setup.watches);
+
+        m_threads = std::make_unique<races::ObservedThreads>(
+            races::SiteTable(m_stretch.layout.program(), m_setup.flags), m_setup.watches);
         m_threads->start(m_probe.tracee().pid(), facts);
         cache.reset(); // each of these replays logs other things
     }

@@ -68,6 +68,17 @@ translation::CodeFacts CodeLayout::factsAt(Address address) {
             initial == nullptr, 0, initial != nullptr ? initial->end : address + kUnknownExtent};
 }
 
+races::SiteTable::Program CodeLayout::program() {
+    return {[this](Address code) { return m_image.functionAt(liveAddress(code)) != nullptr; },
+            [this](Address code) {
+                return m_image.files().lineAt(liveAddress(code)).value_or(debuginfo::CodeLine());
+            },
+            [this](Address code) { return m_image.files().innermostLineAt(liveAddress(code)); },
+            [this](Address data) {
+                return m_image.moduleAt(data) == seek::Module::Stopline && m_image.files().isInSegment(data);
+            }};
+}
+
 Stack CodeLayout::liveStack(std::span<const Address> returnAddresses) {
     Stack stack;
     for (const Address address : returnAddresses) {
@@ -83,6 +94,12 @@ Stack CodeLayout::liveStack(const seek::Stack& frames) {
     std::ranges::transform(frames, std::back_inserter(own),
                            [](const seek::StackFrame& one) { return one.code + 1; });
     return liveStack(own);
+}
+
+void CodeLayout::addTailCaller(seek::Stack& stack, Address jump) {
+    const auto outer =
+        std::ranges::find_if(stack, [](const seek::StackFrame& one) { return one.function != nullptr; });
+    stack.insert(outer, {jump, jump, 0, m_image.functionAt(liveAddress(jump))});
 }
 
 seek::Stack CodeLayout::unwind(const seek::Tracee& tracee, const seek::Registers& registers) {

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/protocol/memory_protocol.h"
 #include "gdbmi/debuginfo/process_maps.h"
 #include "replay/seeker/probe/program_image.h"
+#include "replay/seeker/races/site_table.h"
 #include "replay/seeker/translation/code_cache.h"
 
 namespace stopline::memory {
@@ -23,13 +24,10 @@ class CodeLayout {
     [[nodiscard]] Stack liveStack(const seek::Stack& frames);
     /// The frames have the probe's addresses and the live rank's functions.
     [[nodiscard]] seek::Stack unwind(const seek::Tracee& tracee, const seek::Registers& registers);
+    /// Adds the frame that the program has left by this jump. Its `pc` is the jump itself.
+    void addTailCaller(seek::Stack& stack, Address jump);
     [[nodiscard]] std::string functionName(Address address) { return m_image.nameAt(liveAddress(address)); }
-    [[nodiscard]] bool hasLines(Address address) {
-        return m_image.functionAt(liveAddress(address)) != nullptr;
-    }
-    [[nodiscard]] debuginfo::CodeLine lineAt(Address address) {
-        return m_image.files().lineAt(liveAddress(address)).value_or(debuginfo::CodeLine());
-    }
+    [[nodiscard]] races::SiteTable::Program program();
 
   private:
     void refresh() { m_present = debuginfo::mapsOf(m_pid); }

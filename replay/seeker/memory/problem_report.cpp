@@ -46,6 +46,9 @@ Address authorsInstruction(CheckedReplay& replay, const seek::Stack& stack) {
     if (frame == nullptr || frame == &stack.front()) {
         return stack.front().pc;
     }
+    if (frame->pc == frame->code) { // it has made no call
+        return frame->pc;
+    }
     const std::uint64_t size = processor::kLongestInstruction;
     const Address call =
         flow::Decoder().callBefore(replay.probe().memory().read(frame->pc - size, size), frame->pc);
@@ -92,6 +95,12 @@ seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays&
         std::make_unique<CheckedReplay>(stretch, Setup{.plan = {sighting.checks, sighting.instruction},
                                                        .selection = sighting.selection,
                                                        .watches = sighting.watches});
+    // A tail call leaves no frame.
+    const auto counted = flow::Decoder().decode(
+        replay->probe().memory().read(sighting.instruction, processor::kLongestInstruction),
+        sighting.instruction);
+    const bool isWatchedJump =
+        !sighting.watches.empty() && counted && counted->branch == flow::Instruction::Branch::Jump;
     replay->pauseAfterCalls(sighting.calls);
     for (bool found = false; !found;) {
         const Pause pause = replay->next();
@@ -106,7 +115,8 @@ seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays&
         const bool isThere =
             seek::DetourView(replay->probe().memory()).siteOf(replay->registers().pc()) == sighting.pc;
         found = isThere && replay->calls() == sighting.calls &&
-                authorsInstruction(*replay, replay->stack()) == sighting.instruction;
+                (isWatchedJump ? replay->thread().visits != 0
+                               : authorsInstruction(*replay, replay->stack()) == sighting.instruction);
         if (!found && (pause.kind == Pause::Kind::End || replay->calls() > sighting.calls)) {
             throw seek::SearchError(kNotAgain);
         }

@@ -93,8 +93,11 @@ void RaceReport::onHit(std::uint32_t watch) {
     Entry& entry = m_entries[watch / 2];
     Race& race = entry.problem.race;
     if (entry.hits[side] == 0) {
-        const seek::Stack stack = m_replay.stack();
-        if (site.caller != 0 && std::ranges::count(stack, site.caller, &seek::StackFrame::pc) == 0) {
+        seek::Stack stack = m_replay.stack();
+        if (site.isTailCall) {
+            m_replay.stretch().layout.addTailCaller(stack, site.caller - 1);
+        }
+        if (site.caller != 0 && std::ranges::count(stack, site.caller - 1, &seek::StackFrame::code) == 0) {
             return;
         }
         RacingAccess& access = race.accesses[side];

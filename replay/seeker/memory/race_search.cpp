@@ -24,12 +24,14 @@ Detection detectRaces(Stretch& stretch, const std::set<Address>& flags) {
     Detection found{{ending, !detector.omissions().empty()},
                     races::judgeConflicts(detector.conflicts(), replay.threads().sites()),
                     detector.caveats()};
-    found.gaps.insert(detector.omissions().begin(), detector.omissions().end());
+    found.gaps.merge(detector.omissions());
     if (const trace::ReplayControl& control = replay.probe().replay();
         control.differs.load() != 0 && ending.kind != Ending::Kind::Failed) {
-        const auto& cause = control.difference.cause;
-        found.gaps.insert("was checked on another path than it took live: it " +
-                          std::string(cause, ::strnlen(cause, sizeof cause)));
+        const std::string cause(control.difference.cause,
+                                ::strnlen(control.difference.cause, sizeof control.difference.cause));
+        if (found.verdicts.races.empty() || !cause.starts_with("prints")) { // a race explains other output
+            found.gaps.insert("was checked in a replay that differs from the live run: it " + cause);
+        }
     }
     for (const std::string& file : found.verdicts.unreadableFiles) {
         found.gaps.insert("cannot read " + file + ", so atomic loads and stores there may count as races");

@@ -65,7 +65,7 @@ std::vector<std::pair<std::string, KnownFunction>> functionPatterns() {
         {"__kmpc_fork_call __kmpc_fork_call_if __kmpc_fork_teams", {Region, 3}},
         {"__kmpc_serialized_parallel", {BeginSerialRegion}},
         {"__kmpc_end_serialized_parallel", {EndSerialRegion}},
-        {"GOMP_loop_end_nowait GOMP_sections_end_nowait", {EndShares}},
+        {"GOMP_loop_end_nowait GOMP_sections_end_nowait __kmpc_end_single", {EndShares}},
         {"GOMP_barrier* GOMP_loop_end* GOMP_sections_end* GOMP_single_copy_end __kmpc_barrier "
          "__kmpc_cancel_barrier "
          "__kmpc_copyprivate GOMP_workshare_task_reduction_unregister",
@@ -77,8 +77,8 @@ std::vector<std::pair<std::string, KnownFunction>> functionPatterns() {
         {"__kmpc_end_reduce_nowait", {EndReduce}},
         {"GOMP_ordered_start GOMP_doacross*_wait __kmpc_ordered __kmpc_doacross_wait", {BeginOrdered}},
         {"GOMP_ordered_end GOMP_doacross*_post __kmpc_end_ordered __kmpc_doacross_post", {EndOrdered}},
-        {"GOMP_sections*_start GOMP_sections_next __kmpc_dispatch_next_*", {NextShare, 4}},
-        {"GOMP_loop_*dynamic_* GOMP_loop_*guided_*", {NextShare, 1}},
+        {"GOMP_sections*_start GOMP_sections_next __kmpc_dispatch_next_* __kmpc_single", {NextShare, 4}},
+        {"GOMP_loop_*dynamic_* GOMP_loop_*guided_* GOMP_single_start", {NextShare, 1}},
         {"GOMP_loop_*", {EndShares}},
 
         {"GOMP_task", {GnuTask, 1, 8}},

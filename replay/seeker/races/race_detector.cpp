@@ -4,6 +4,8 @@
 #include "replay/seeker/races/team_order.h"
 #include "tracelib/machine/machine.h"
 
+#include <utility>
+
 namespace stopline::races {
 
 namespace {
@@ -16,6 +18,11 @@ bool isLibraryMemory(Address address) {
 /// Its return address lies in the runtime, although the program has made it.
 bool isTailCall(const Thread& thread, const CallRecord& record) {
     return !thread.calls.empty() && thread.calls.back().record.stackPointer == record.stackPointer;
+}
+
+std::string withoutLines(const std::string& file) {
+    return "runs code of " + file +
+           " in threads, which was not checked because it has no source lines (compile it with -g)";
 }
 
 } // namespace
@@ -33,10 +40,7 @@ void RaceDetector::addThread(std::uint32_t number, Address stackBegin, Address s
 }
 
 bool RaceDetector::checks(const Thread& thread) {
-    if (!thread.activations.back().isChecked && !thread.hasEnded) {
-        m_omissions.emplace("runs code in a thread that was not checked, because it is older than the "
-                            "searched history or belongs to an unknown runtime");
-    }
+    m_hasUnknownThread = m_hasUnknownThread || (!thread.activations.back().isChecked && !thread.hasEnded);
     return thread.activations.back().isChecked && !m_tasks.isSerial() && thread.initialisations == 0;
 }
 
@@ -45,7 +49,6 @@ void RaceDetector::access(Thread& thread, SiteId site, AccessHistory::Pieces pie
     const Strand& strand = *activation.strand;
     const Site& facts = m_sites[site];
     thread.noteUse(pieces.first);
-    m_isScalar = pieces.count == 1;
     const bool isShared = strand.share != 0 && !strand.mayOwnMemory && activation.ownsStrand &&
                           (pieces.first < thread.stackBegin || pieces.first >= activation.stackTop);
     m_history.add(strand,
@@ -57,32 +60,38 @@ void RaceDetector::access(Thread& thread, SiteId site, AccessHistory::Pieces pie
                   pieces, isShared);
 }
 
+void RaceDetector::addRun(Thread& thread, const translation::RunRecord& run) {
+    const std::uint64_t bytes = m_sites[run.site].facts.bytes;
+    const auto [low, high] = std::minmax(run.first, run.last);
+    const auto stride = std::uint64_t(std::abs(run.stride));
+    m_isScalar = stride == 0;
+    if (bytes == 0) {
+        m_undecoded.insert(run.site);
+    } else if (stride == 0) {
+        access(thread, run.site, {low, bytes});
+    } else if (high - low == stride) { // any two addresses form a run, also on and off the stack
+        access(thread, run.site, {run.first, bytes});
+        access(thread, run.site, {run.last, bytes});
+    } else {
+        access(thread, run.site, {low, bytes, (high - low) / stride + 1, stride});
+    }
+}
+
 void RaceDetector::onRuns(std::uint32_t number, std::span<const translation::RunRecord> runs) {
     Thread& thread = m_threads.at(number);
-    const auto binds = [](const translation::RunRecord& run) {
-        return run.site == translation::kBindingSite;
-    };
-    if (thread.isInRuntime() || (!std::ranges::all_of(runs, binds) && !checks(thread))) {
+    if (thread.isInRuntime()) {
         return;
     }
     for (const translation::RunRecord& run : runs) {
         STOPLINE_ASSERT(m_sites.has(run.site), "a stream has only known sites");
-        if (binds(run)) {
+        if (run.site == translation::kBindingSite) {
             thread.strand().isBound = true;
-            continue;
-        }
-        const std::uint64_t bytes = m_sites[run.site].facts.bytes;
-        const auto [low, high] = std::minmax(run.first, run.last);
-        const auto stride = std::uint64_t(std::abs(run.stride));
-        if (bytes == 0) {
-            m_undecoded.insert(run.site);
-        } else if (low == high) {
-            access(thread, run.site, {low, bytes});
-        } else if (high - low == stride) { // any two addresses form a run, also on and off the stack
-            access(thread, run.site, {run.first, bytes});
-            access(thread, run.site, {run.last, bytes});
-        } else {
-            access(thread, run.site, {low, bytes, (high - low) / stride + 1, stride});
+        } else if (const Site& site = m_sites[run.site]; site.kind == Site::Kind::TailCall) {
+            thread.tailCall = site.facts.address + 1;
+        } else if (site.kind == Site::Kind::Access && checks(thread)) {
+            addRun(thread, run);
+        } else if (site.kind == Site::Kind::LibraryStore && number != 0) {
+            m_libraries.insert(run.site);
         }
     }
 }
@@ -95,8 +104,7 @@ void RaceDetector::accessArguments(Thread& thread, const CallRecord& record) {
     const bool isInstruction = site.facts.block != translation::InstructionFacts::Block::None;
     const bool inMpi = thread.isInRuntime() && thread.calls.back().function.meaning == Meaning::MpiCall;
     const CallRecord& outer = inMpi ? thread.calls.back().record : record;
-    const bool isOwn = !thread.isInRuntime() &&
-                       (isInstruction || isTailCall(thread, record) || m_sites.isChecked(record.words[0]));
+    const bool isOwn = !thread.isInRuntime() && (isInstruction || m_sites.isChecked(record.words[0]));
     const std::uint64_t bytes = record.words[function.a] * (isInstruction ? site.facts.bytes : 1);
     if (!(isOwn || inMpi) || !checks(thread) || bytes > kMostBytes) {
         return;
@@ -157,16 +165,18 @@ void RaceDetector::noteStart(const Thread& thread, const OpenCall& call) {
     if (call.function.meaning == Meaning::CreateThread) {
         m_tasks.createThread(thread, call.record, isKnown && thread.activations.back().isChecked);
     }
-    if (!isKnown && !isFromRuntime(thread, call.record)) {
-        (file.find(".so") == std::string::npos ? m_omissions : m_caveats)
-            .insert("runs threads in " + file +
-                    ", whose code was not checked because it has no source lines (compile it with -g)");
+    if (!isKnown && file.find(".so") == std::string::npos) {
+        m_omissions.insert(withoutLines(file));
     }
 }
 
-void RaceDetector::onCall(std::uint32_t number, const CallRecord& record) {
+void RaceDetector::onCall(std::uint32_t number, const CallRecord& logged) {
+    CallRecord record = logged;
     Thread& thread = resume(number, record);
     thread.noteUse(record.stackPointer);
+    if (const Address jump = std::exchange(thread.tailCall, 0); jump != 0 && isTailCall(thread, record)) {
+        record.words[0] = jump;
+    }
     if (record.site == translation::kCallbackSite) {
         thread.calls.push_back({.record = record, .activations = thread.activations.size()});
         return m_tasks.onCallback(thread, record);
@@ -255,9 +265,21 @@ void RaceDetector::onConflict(const Access& earlier, const Access& later, Addres
                                                                                      : nullptr};
 }
 
+std::set<std::string> RaceDetector::omissions() const {
+    std::set<std::string> all = m_omissions;
+    if (m_hasUnknownThread) {
+        all.emplace("runs code in a thread that was not checked, because it is older than the searched "
+                    "history or belongs to an unknown runtime");
+    }
+    return all;
+}
+
 std::set<std::string> RaceDetector::caveats() const {
-    std::set<std::string> all = m_caveats;
-    if (!m_tasks.hasBeenParallel() && m_omissions.empty()) {
+    std::set<std::string> all;
+    for (const SiteId library : m_libraries) {
+        all.insert(withoutLines(m_sites[library].function.name));
+    }
+    if (!m_tasks.hasBeenParallel() && omissions().empty()) {
         all.emplace("ran its code in only one thread, so no race could show (set OMP_NUM_THREADS)");
     }
     if (m_strands.hasMergedChains()) {

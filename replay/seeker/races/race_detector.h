@@ -30,12 +30,12 @@ class RaceDetector final : public StreamReader {
     void addThread(std::uint32_t number, Address stackBegin, Address stackPointer);
     void onRuns(std::uint32_t number, std::span<const translation::RunRecord> runs) override;
     void onEvent(std::uint32_t number, const translation::EventRecord& event) override;
-    void onCall(std::uint32_t number, const CallRecord& record) override;
+    void onCall(std::uint32_t number, const CallRecord& logged) override;
 
     /// In the order of their discovery.
     [[nodiscard]] const std::vector<Conflict>& conflicts() const { return m_conflicts; }
     /// Code that ran without checks. These complete "rank N ...", as the next ones.
-    [[nodiscard]] const std::set<std::string>& omissions() const { return m_omissions; }
+    [[nodiscard]] std::set<std::string> omissions() const;
     /// Limits of the checks.
     [[nodiscard]] std::set<std::string> caveats() const;
     [[nodiscard]] std::uint64_t bytes() const { return m_history.bytes() + m_locks.bytes(); }
@@ -44,6 +44,7 @@ class RaceDetector final : public StreamReader {
     [[nodiscard]] Thread& resume(std::uint32_t number, const translation::EventRecord& event);
     [[nodiscard]] bool checks(const Thread& thread);
     void access(Thread& thread, SiteId site, AccessHistory::Pieces pieces);
+    void addRun(Thread& thread, const translation::RunRecord& run);
     void accessArguments(Thread& thread, const CallRecord& record);
     [[nodiscard]] bool isFromRuntime(const Thread& thread, const CallRecord& record);
     void noteStart(const Thread& thread, const OpenCall& call);
@@ -61,8 +62,9 @@ class RaceDetector final : public StreamReader {
     std::vector<Conflict> m_conflicts;
     std::map<std::tuple<SiteId, SiteId, bool>, std::size_t> m_known;
     std::set<std::string> m_omissions;
-    std::set<std::string> m_caveats;
+    bool m_hasUnknownThread = false;
     std::set<SiteId> m_undecoded;
+    std::set<SiteId> m_libraries;
 };
 
 } // namespace stopline::races

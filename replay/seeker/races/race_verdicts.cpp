@@ -12,18 +12,29 @@ Verdict verdictOf(const Conflict& conflict, const SiteTable& sites) {
     return {{{{write, sites[write.site]}, {other, sites[other.site]}}}, conflict};
 }
 
+bool isAtomicOutsideOpenMp(const Site& site) {
+    return site.isAtomic && (site.mark < LineMark::Directive || site.mark == LineMark::Atomic);
+}
+
+bool releasesSpinLock(const Site& store, const Site& exchange) {
+    return !store.facts.reads && exchange.facts.isLocked && !exchange.facts.ignoresResult &&
+           !exchange.facts.updatesFloat && isAtomicOutsideOpenMp(exchange);
+}
+
 bool mayBeFlag(const Verdict& verdict) {
     const Site& store = verdict.sides[0].site;
     const Site& load = verdict.sides[1].site;
     const auto isWord = [](const Site& site) {
         return site.facts.bytes != 0 && site.facts.bytes <= sizeof(Address);
     };
-    if (load.facts.writes || !isWord(load) || !isWord(store) || verdict.conflict.teamSize) {
+    if (!isWord(load) || !isWord(store) || verdict.conflict.teamSize) {
         return false;
     }
+    if (load.facts.writes) {
+        return releasesSpinLock(store, load) || releasesSpinLock(load, store);
+    }
     // A variable of type _Atomic is read like any other one.
-    const bool isOpenMp = store.mark >= LineMark::Directive && store.mark <= LineMark::OpenMpAtomic;
-    return (store.isAtomic && !isOpenMp) ||
+    return isAtomicOutsideOpenMp(store) ||
            (load.facts.isTested && verdict.conflict.isScalar &&
             (load.mark == LineMark::Polls || load.mark == LineMark::Unreadable));
 }
@@ -57,39 +68,52 @@ Pattern patternOf(const std::vector<Verdict>& group, const SiteTable& sites) {
                                                  : Pattern::Other;
 }
 
+/// Optimised code reads only some of the elements that a line stores.
+void dropImpliedStores(std::vector<Verdict>& races) {
+    std::set<decltype(Site::line)> read;
+    for (const Verdict& one : races) {
+        if (hasRead(one)) {
+            read.insert(one.sides[0].site.line);
+        }
+    }
+    std::erase_if(races, [&](const Verdict& one) {
+        return !hasRead(one) && isOnOneLine(one) && read.contains(one.sides[0].site.line);
+    });
+}
+
 } // namespace
 
 Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& sites) {
     Verdicts result;
     std::vector<std::vector<Verdict>> groups;
     std::map<std::pair<Address, Address>, std::size_t> groupAt;
-    std::set<SiteId> contested; // stores that race with stores
+
     for (const Conflict& conflict : conflicts) {
         Verdict verdict = verdictOf(conflict, sites);
         const auto& [store, other] = verdict.sides;
         const bool startsUpdate =
             store.site.isAtomic && !other.access.writes && sites.sharesLineWithLock(other.site);
-        if (!conflict.isPossible() || startsUpdate) {
+        if (!conflict.isPossible() || startsUpdate || sites.program().isPreloadedData(conflict.address)) {
             continue;
         }
-        if (other.access.writes) {
-            contested.insert({store.access.site, other.access.site});
-        }
+
         const auto [entry, isNew] = groupAt.try_emplace({conflict.address, conflict.region}, groups.size());
         (isNew ? groups.emplace_back() : groups[entry->second]).push_back(std::move(verdict));
     }
-    std::set<std::set<decltype(Site::line)>> lines;
+    std::set<std::tuple<decltype(Site::line), bool, Address>> lines;
     for (const std::vector<Verdict>& group : groups) {
         Verdict best = std::ranges::max(group, {}, [](const Verdict& one) {
             return std::tuple(hasRead(one), !one.conflict.teamSize, isOnOneLine(one));
         });
         best.pattern = patternOf(group, sites);
+        // A loop's condition also tests a counter that the threads should not share.
+        const bool isCounter = std::ranges::any_of(group, [](const Verdict& one) {
+            return isOnOneLine(one) && hasRead(one) && !one.sides[0].site.isAtomic;
+        });
         for (const Verdict& one : group) {
-            const Verdict::Side& store = one.sides[0];
-            // Several threads that run one store form a counter rather than a handshake.
-            const bool isCounter = best.pattern == Pattern::Accumulator || best.pattern == Pattern::Temporary;
-            if (mayBeFlag(one) && !(isCounter && contested.contains(store.access.site))) {
-                result.flagInstructions.insert({store.site.facts.address, one.sides[1].site.facts.address});
+            if (!isCounter && mayBeFlag(one)) {
+                result.flagInstructions.insert(
+                    {one.sides[0].site.facts.address, one.sides[1].site.facts.address});
                 best = one;
                 best.pattern = Pattern::Flag;
             }
@@ -99,11 +123,14 @@ Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& si
                 result.unreadableFiles.insert(*side.site.line.first);
             }
         }
-        if (lines.insert({best.sides[0].site.line, best.sides[1].site.line}).second ||
+        // Optimised code stores all the scalars of a loop after its end, under one line.
+        const Address scalar = best.conflict.isScalar && !hasRead(best) ? best.conflict.address : 0;
+        if (lines.emplace(best.sides[0].site.line, hasRead(best), scalar).second ||
             best.pattern == Pattern::Flag) {
             (best.pattern == Pattern::Flag ? result.flags : result.races).push_back(std::move(best));
         }
     }
+    dropImpliedStores(result.races);
     return result;
 }
 

@@ -18,7 +18,7 @@ struct Verdict {
 };
 
 struct Verdicts {
-    std::vector<Verdict> races; ///< one for each address in a region, and for each pair of lines
+    std::vector<Verdict> races; ///< one for each address in a region, and for each line that writes
     std::vector<Verdict> flags;
     /// The loads and stores of those flags. If there are any, the races may be ordered by them.
     std::set<Address> flagInstructions;

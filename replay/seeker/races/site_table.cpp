@@ -21,26 +21,49 @@ SiteId SiteTable::add(Site site) {
 
 void SiteTable::locate(Site& site, Address code) {
     const debuginfo::CodeLine line = m_program.lineAt(code);
-    site.line = {&*m_files.insert(line.file).first, line.line};
-    site.mark = line.line != 0 ? m_marks.at(line.file, line.line) : LineMark::Plain;
+    const debuginfo::CodeLine inner = m_program.innermostLineAt(code);
+    std::shared_ptr<const std::string>& file = m_files[line.file];
+    file = file ? file : std::make_shared<const std::string>(line.file);
+    site.line = {file, line.line};
+    site.mark = std::max(m_marks.at(line.file, line.line), m_marks.at(inner.file, inner.line));
 }
 
 Logging SiteTable::callLogging(const InstructionFacts& facts) {
     const LoadedCode::Function* function = m_code->functionAt(facts.address);
     if (function == nullptr || function->known.meaning == Meaning::Binds) {
-        return {.binds = function != nullptr};
+        return {.mark = function != nullptr ? translation::kBindingSite : translation::kNoSite};
     }
     return {add({Site::Kind::Call, {facts.address}, false, *function}), function->known.options()};
 }
 
+SiteId SiteTable::markOf(const InstructionFacts& facts) {
+    constexpr std::string_view kStandard[] = {"libm.",     "libm-",     "libmvec", "libquadmath",
+                                              "libatomic", "libstdc++", "libc++"};
+    if (facts.usesThreadStorage) {
+        return translation::kBindingSite;
+    }
+    if (facts.jumpTarget != 0 && m_program.hasLines(facts.address) && !m_program.hasLines(facts.jumpTarget)) {
+        return add({Site::Kind::TailCall, facts});
+    }
+    if (!facts.writes || facts.isInFrame || m_program.hasLines(facts.address)) {
+        return translation::kNoSite;
+    }
+    const LoadedCode::Part& part = m_code->partAt(facts.address);
+    const std::string file = part.fileName();
+    return part.mapping.isFile() &&
+                   std::ranges::none_of(kStandard,
+                                        [&](std::string_view one) { return file.starts_with(one); })
+               ? add({Site::Kind::LibraryStore, {part.mapping.begin}, false, {{}, file}})
+               : translation::kNoSite;
+}
+
 Logging SiteTable::logging(const InstructionFacts& facts) {
     Logging result = callLogging(facts);
-    if ((facts.bytes == 0 && !facts.usesThreadStorage && !facts.isUndecoded) ||
-        m_code->partAt(facts.address).role != LoadedCode::Role::Other) {
+    if (m_code->partAt(facts.address).role != LoadedCode::Role::Other) {
         return result;
     }
-    const bool isOwn = m_program.hasLines(facts.address);
-    result.binds = result.binds || facts.usesThreadStorage;
+    result.mark = result.mark != translation::kNoSite ? result.mark : markOf(facts);
+    const bool isOwn = (facts.bytes != 0 || facts.isUndecoded) && m_program.hasLines(facts.address);
     if (facts.usesThreadStorage || !(isOwn || (facts.isLocked && facts.bytes != 0))) {
         return result;
     }
@@ -89,6 +112,7 @@ SiteId SiteTable::accessIn(SiteId call, std::uint8_t argument, SiteId named, Add
               false,
               m_sites[named]->function,
               caller,
+              m_ids.contains({caller - 1, Site::Kind::TailCall, 0, 0}),
               {0, argument, function.function.known.a}};
     site.facts.writes = argument == 1 && function.function.known.meaning <= Meaning::Fill;
     site.facts.reads = !site.facts.writes;

@@ -8,15 +8,23 @@
 namespace stopline::races {
 
 struct Site {
-    enum class Kind : std::uint8_t { Access, Acquire, Release, Call };
+    enum class Kind : std::uint8_t {
+        Access,
+        Acquire,
+        Release,
+        Call,
+        TailCall,     ///< a jump from the program into a library
+        LibraryStore, ///< any store of the file in `function`, which has no source lines
+    };
     Kind kind = Kind::Access;
     translation::InstructionFacts facts = {};
     bool isAtomic = false;
     LoadedCode::Function function = {};
     // Of an access.
-    Address caller = 0; ///< the program's return address, if a function makes it
+    Address caller = 0;      ///< the program's return address, if a function makes it
+    bool isTailCall = false; ///< `caller` is the address of a jump, plus 1
     translation::Logging::Watch range = {};
-    std::pair<const std::string*, int> line = {};
+    std::pair<std::shared_ptr<const std::string>, int> line = {};
     LineMark mark = LineMark::Plain;
 };
 
@@ -26,6 +34,8 @@ class SiteTable {
     struct Program {
         std::function<bool(Address)> hasLines;
         std::function<debuginfo::CodeLine(Address)> lineAt;
+        std::function<debuginfo::CodeLine(Address)> innermostLineAt;
+        std::function<bool(Address)> isPreloadedData;
     };
     /// `flags` are ordinary loads and stores that count as synchronisation.
     SiteTable(Program program, std::set<Address> flags)
@@ -44,6 +54,7 @@ class SiteTable {
 
     [[nodiscard]] const Site& operator[](SiteId id) const { return *m_sites[id]; }
     [[nodiscard]] bool has(SiteId id) const { return id < m_sites.size(); }
+    [[nodiscard]] const Program& program() const { return m_program; }
     [[nodiscard]] LoadedCode& code() { return *m_code; }
     [[nodiscard]] bool isChecked(Address address) {
         return m_code->partAt(address).role == LoadedCode::Role::Other && m_program.hasLines(address);
@@ -53,6 +64,7 @@ class SiteTable {
     }
 
   private:
+    [[nodiscard]] SiteId markOf(const translation::InstructionFacts& facts);
     SiteId add(Site site);
     void locate(Site& site, Address code);
 
@@ -60,8 +72,8 @@ class SiteTable {
     std::set<Address> m_flags;
     std::unique_ptr<LoadedCode> m_code;
     SourceMarks m_marks;
-    std::set<std::string> m_files;
-    std::set<std::pair<const std::string*, int>> m_lockedLines;
+    std::map<std::string, std::shared_ptr<const std::string>> m_files;
+    std::set<decltype(Site::line)> m_lockedLines;
     std::vector<std::unique_ptr<Site>> m_sites{translation::kFirstSite};
     std::map<std::tuple<Address, Site::Kind, Address, std::uint8_t>, SiteId> m_ids;
 };

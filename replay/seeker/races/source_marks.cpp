@@ -24,7 +24,8 @@ bool hasWord(const source::Statement& statement, const char* word) {
 bool namesAtomicAccess(const source::Token& token) {
     return token.text == "__sync_lock_release" ||
            (containsAny(token.text, {token.isLiteral ? "omp atomic" : "atomic"}) &&
-            containsAny(token.text, {"load", "store", "read", "write", "clear"}));
+            containsAny(token.text, {"load", "store", "read", "write", "clear"}) &&
+            !containsAny(token.text, {"thread"}));
 }
 
 } // namespace
@@ -67,6 +68,9 @@ std::map<int, LineMark> markLines(std::string_view text, source::Form form) {
 }
 
 LineMark SourceMarks::at(const std::string& file, int line) {
+    if (line == 0) {
+        return LineMark::Plain;
+    }
     const auto [entry, isNew] = m_files.try_emplace(file);
     File& marks = entry->second;
     if (isNew && containsAny(file, {"/c++/"})) {

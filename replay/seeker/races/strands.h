@@ -16,7 +16,8 @@ struct Strand {
     /// It has allocated memory or taken a lock in this region, so it may own more than its stack.
     bool mayOwnMemory = false;
     Time lastAcquire = 0;
-    /// The begin of its section or dynamic chunk, which another thread could have got; 0 outside one.
+    /// The begin of its section, `single` or dynamic chunk, which another thread could have got; 0 outside
+    /// one.
     Time share = 0;
 };
 

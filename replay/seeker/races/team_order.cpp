@@ -17,7 +17,7 @@ void enterTeamCall(const Thread& thread, KnownFunction function) {
         Strands::release(strand, task.team->reduction);
     } else if (meaning == EndOrdered) {
         Strands::release(strand, task.team->ordered);
-    } else if (meaning == Barrier || meaning == EndShares) {
+    } else if (meaning == Barrier || meaning == CopyStart || meaning == EndShares) {
         strand.share = 0;
     }
 }

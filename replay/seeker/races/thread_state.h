@@ -62,6 +62,7 @@ struct Thread {
     Address stackUsed = 0;   ///< no access below it has a history
     int initialisations = 0; ///< of static variables; later uses test only an ordinary flag
     bool hasEnded = false;   ///< only the destructors of its storage are left
+    Address tailCall = 0;    ///< its latest jump into a library, plus 1
     std::vector<OpenCall> calls = {};
     std::vector<Activation> activations = {};
 

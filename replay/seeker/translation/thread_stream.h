@@ -100,6 +100,7 @@ struct InstructionFacts {
     std::uint64_t address = 0;
     std::uint64_t bytes = 0;        ///< of its access, or of an element of its block
     std::uint64_t fixedAddress = 0; ///< 0: registers choose it
+    std::uint64_t jumpTarget = 0;   ///< of an unconditional direct jump
     Block block = Block::None;
     bool reads = false;
     bool writes = false;
@@ -122,7 +123,7 @@ struct Logging {
     };
     SiteId call = kNoSite;
     CallOptions options = {};
-    bool binds = false;
+    SiteId mark = kNoSite; ///< a run without an address
     SiteId access = kNoSite;
     SiteId before = kNoSite; ///< events with the accessed address
     SiteId after = kNoSite;

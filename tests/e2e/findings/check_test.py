@@ -108,7 +108,8 @@ class Tests(CheckCase):
 
     def test_late_thread(self):
         self.check("lawful", 2, "threads", code=0)
-        self.assertEqual(self.text, "sum 1\nstopline: not checked: deadlocks of ranks with several MPI threads.\n"
+        self.assertEqual(self.text, "sum 1\nstopline: not checked: deadlocks of ranks with several MPI threads; "
+                                    "data races between threads (see --threads).\n"
                                     "stopline: no findings.\n")
 
     def test_suppressions(self):

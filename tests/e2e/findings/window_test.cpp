@@ -114,6 +114,23 @@ class FindingsWindowTest : public QObject {
         QCOMPARE(m_session->rank(RankId(1)).location.function, u"fill");
     }
 
+    void goesToTheSelectedAccessOfARace() {
+        qputenv("OMP_NUM_THREADS", "2");
+        open(u"../data_races/tasks"_s);
+        m_session->run();
+        SOON(m_session->rankCount() == 2 && m_session->rank(RankId(0)).phase == RankPhase::Exited &&
+             m_session->rank(RankId(1)).phase == RankPhase::Exited);
+        qunsetenv("OMP_NUM_THREADS");
+        click(m_dock, u"Check threads"_s);
+        SOON(m_dock->windowTitle() == u"Findings (2)" && m_session->operation().isEmpty());
+        auto* view = m_dock->findChild<QTreeView*>();
+        QCOMPARE(view->currentIndex().data().toString(), u"data-race");
+        view->setCurrentIndex(view->model()->index(1, 0, view->currentIndex()));
+        click(m_dock, u"Go to just before this"_s);
+        SOON(m_session->rank(RankId(0)).past && m_session->operation().isEmpty() && m_session->allStopped());
+        QCOMPARE(m_session->rank(RankId(0)).location.line, 14);
+    }
+
     void anExitedRankHasNoLine() {
         open(u"isend_buffer_reused"_s);
         m_session->addBreakpoint(u"isend_buffer_reused.c:18"_s);

@@ -130,8 +130,9 @@ struct CheckRecord {
         Communicator,
         CommunicatorName, ///< of the one with the index `count`, in `text`
         // These need the checks again.
-        Unfreed, ///< the call's request still exists after MPI_Finalize
-        Members, ///< of the call's datatype for sending, or with `count` 1 for receiving; see MemberField
+        Unfreed,  ///< the call's request still exists after MPI_Finalize
+        Members,  ///< of the call's datatype for sending, or with `count` 1 for receiving; see MemberField
+        Threaded, ///< the program has started a thread, at any thread level
         Count
     };
     Kind kind = Kind::Started;

@@ -44,6 +44,7 @@ InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t i
         facts.block = one.copiesBlock() ? InstructionFacts::Block::Copy : InstructionFacts::Block::Fill;
         facts.bytes = std::uint64_t{1} << one.elementBits();
     }
+    facts.jumpTarget = one.flow == SourceInstruction::Flow::Jump ? one.target : 0;
     if (!one.memory) {
         return facts;
     }
@@ -100,10 +101,10 @@ void StreamWriter::before(const SourceInstruction& one, const Logging& logging, 
     for (const Logging::Watch& each : logging.watches) {
         watch(one, each, scratch);
     }
-    if (logging.binds) {
+    if (logging.mark != kNoSite) {
         m_code.set(scratch, 0);
         m_code.store(streamOperand(), scratch);
-        call(StreamRoutine::Access, kBindingSite);
+        call(StreamRoutine::Access, logging.mark);
     }
     const bool hasEvent = logging.before != kNoSite || logging.after != kNoSite;
     if (logging.access != kNoSite && !flagsAreLive && !hasEvent) {

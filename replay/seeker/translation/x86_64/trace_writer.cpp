@@ -97,8 +97,8 @@ Logging TraceWriter::logInstruction(std::span<const SourceInstruction> trace) {
         releaseScratch();
         m_stream.logCall(logging);
     }
-    if (logging.binds || logging.access != kNoSite || logging.before != kNoSite || logging.after != kNoSite ||
-        !logging.watches.empty()) {
+    if (logging.mark != kNoSite || logging.access != kNoSite || logging.before != kNoSite ||
+        logging.after != kNoSite || !logging.watches.empty()) {
         acquireScratch();
         m_stream.before(current(), logging, m_scratch, flagsAreLive());
     }

@@ -51,11 +51,11 @@ static void stores_equal_values(void) {
 }
 
 static void shares_between_sections(void) {
-#pragma omp parallel sections FIX(lastprivate(status))
+#pragma omp parallel sections FIX(reduction(+ : status))
     {
-        status = 1; /* first */
+        status = width; /* first */
 #pragma omp section
-        status = 2; /* second */
+        chain[0] = status; /* second */
     }
 }
 
@@ -65,18 +65,18 @@ static void synchronises(void) {
     omp_lock_t lock;
     omp_init_lock(&lock);
     int locked = 0, counted = 0, tickets = 0, ready = 0, message = 0, low = N, high = 0;
-    double sum = 0;
+    double sum = 0, bins[8] = {0};
 #pragma omp parallel
     {
         int own;
         letters[omp_get_thread_num()] = 'x';
 #pragma omp single copyprivate(own)
         own = 3;
-#pragma omp for reduction(min : low) reduction(max : high) reduction(+ : partial[ : 8])
+#pragma omp for reduction(min : low) reduction(max : high) reduction(+ : bins)
         for (int i = 0; i < N; i++) {
             low = i < low ? i : low;
             high = i > high ? i : high;
-            partial[i % 8] += own;
+            bins[i % 8] += own;
 #pragma omp atomic
             sum += i;
         }

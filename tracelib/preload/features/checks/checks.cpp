@@ -241,6 +241,9 @@ class RankChecker {
 
     void onThread() {
         if (!std::exchange(m_hasThreads, true)) {
+            CheckRecord record;
+            record.kind = CheckRecord::Kind::Threaded;
+            Reporter::write(record);
             logThreads();
         }
     }
