@@ -77,7 +77,8 @@ std::vector<std::pair<std::string, KnownFunction>> functionPatterns() {
         {"__kmpc_end_reduce_nowait", {EndReduce}},
         {"GOMP_ordered_start GOMP_doacross*_wait __kmpc_ordered __kmpc_doacross_wait", {BeginOrdered}},
         {"GOMP_ordered_end GOMP_doacross*_post __kmpc_end_ordered __kmpc_doacross_post", {EndOrdered}},
-        {"GOMP_sections*_start GOMP_sections_next __kmpc_dispatch_next_* __kmpc_single", {NextShare, 4}},
+        {"GOMP_sections*_start GOMP_sections_next", {NextSection, 4}},
+        {"__kmpc_dispatch_next_* __kmpc_single", {NextShare, 4}},
         {"GOMP_loop_*dynamic_* GOMP_loop_*guided_* GOMP_single_start", {NextShare, 1}},
         {"GOMP_loop_*", {EndShares}},
 

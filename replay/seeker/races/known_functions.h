@@ -48,6 +48,7 @@ enum class Meaning : std::uint8_t {
     BeginOrdered,
     EndOrdered,
     NextShare, ///< its result has `a` bytes, and is 0 at the end of the work
+    NextSection,
     EndShares,
 
     GnuTask,

@@ -17,7 +17,7 @@ Address readersOf(Address lock) {
 } // namespace
 
 void LockOrder::acquire(Strand& strand, Address object) {
-    strand.mayOwnMemory = true;
+    strand.mayOwnMemory = strand.mayOwnMemory || !strand.isInSection();
     if (const auto found = m_clocks.find(object); found != m_clocks.end()) {
         m_strands.acquire(strand, found->second);
     }

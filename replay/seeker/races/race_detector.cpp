@@ -85,7 +85,8 @@ void RaceDetector::onRuns(std::uint32_t number, std::span<const translation::Run
     for (const translation::RunRecord& run : runs) {
         STOPLINE_ASSERT(m_sites.has(run.site), "a stream has only known sites");
         if (run.site == translation::kBindingSite) {
-            thread.strand().isBound = true;
+            bool& isBound = thread.strand().isBound;
+            isBound = isBound || !isSystemCode(run.first) || !isSystemCode(run.last);
         } else if (const Site& site = m_sites[run.site]; site.kind == Site::Kind::TailCall) {
             thread.tailCall = site.facts.address + 1;
         } else if (site.kind == Site::Kind::Access && checks(thread)) {
@@ -216,7 +217,10 @@ void RaceDetector::onReturn(Thread& thread, std::uint64_t result) {
     if (function.managesMemory()) {
         const std::uint64_t bytes = words[function.a] * (function.b != 0 ? words[function.b] : 1);
         m_history.clear(result, result != 0 ? result + bytes : 0);
-        thread.strand().mayOwnMemory = thread.strand().mayOwnMemory || !thread.isInRuntime();
+        Strand& strand = thread.strand();
+        if (!thread.isInRuntime() && !(strand.isInSection() && isSystemCode(words[0]))) {
+            strand.mayOwnMemory = true;
+        }
         return;
     }
     const bool wasSerial = m_tasks.isSerial();

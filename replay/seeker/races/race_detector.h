@@ -47,6 +47,9 @@ class RaceDetector final : public StreamReader {
     void addRun(Thread& thread, const translation::RunRecord& run);
     void accessArguments(Thread& thread, const CallRecord& record);
     [[nodiscard]] bool isFromRuntime(const Thread& thread, const CallRecord& record);
+    [[nodiscard]] bool isSystemCode(Address code) {
+        return code != 0 && m_sites.code().partAt(code).role != LoadedCode::Role::Other;
+    }
     void noteStart(const Thread& thread, const OpenCall& call);
     void onReturn(Thread& thread, std::uint64_t result);
     void onConflict(const Access& earlier, const Access& later, Address address);

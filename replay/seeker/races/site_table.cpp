@@ -31,7 +31,8 @@ void SiteTable::locate(Site& site, Address code) {
 Logging SiteTable::callLogging(const InstructionFacts& facts) {
     const LoadedCode::Function* function = m_code->functionAt(facts.address);
     if (function == nullptr || function->known.meaning == Meaning::Binds) {
-        return {.mark = function != nullptr ? translation::kBindingSite : translation::kNoSite};
+        return {.mark = function != nullptr ? translation::kBindingSite : translation::kNoSite,
+                .marksCaller = true};
     }
     return {add({Site::Kind::Call, {facts.address}, false, *function}), function->known.options()};
 }
@@ -62,7 +63,10 @@ Logging SiteTable::logging(const InstructionFacts& facts) {
     if (m_code->partAt(facts.address).role != LoadedCode::Role::Other) {
         return result;
     }
-    result.mark = result.mark != translation::kNoSite ? result.mark : markOf(facts);
+    if (result.mark == translation::kNoSite) {
+        result.mark = markOf(facts);
+        result.marksCaller = false;
+    }
     const bool isOwn = (facts.bytes != 0 || facts.isUndecoded) && m_program.hasLines(facts.address);
     if (facts.usesThreadStorage || !(isOwn || (facts.isLocked && facts.bytes != 0))) {
         return result;

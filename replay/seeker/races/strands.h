@@ -19,6 +19,10 @@ struct Strand {
     /// The begin of its section, `single` or dynamic chunk, which another thread could have got; 0 outside
     /// one.
     Time share = 0;
+    bool sharesSections = false;
+
+    /// The first chunk of a loop may fetch a buffer for the later ones, but a section does not.
+    [[nodiscard]] bool isInSection() const { return share != 0 && sharesSections; }
 };
 
 /// Advances the strands, and gives them their chains.

@@ -41,7 +41,8 @@ void leaveTeamCall(Strands& strands, const Thread& thread, KnownFunction functio
         strands.acquire(strand, task.team->reduction);
     } else if (meaning == BeginOrdered) {
         strands.acquire(strand, task.team->ordered);
-    } else if (meaning == NextShare) {
+    } else if (meaning == NextShare || meaning == NextSection) {
+        strand.sharesSections = meaning == NextSection;
         strands.tick(strand);
         strand.share = result << (64 - 8 * function.a) != 0 ? strand.now : 0;
     }

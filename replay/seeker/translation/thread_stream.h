@@ -123,7 +123,8 @@ struct Logging {
     };
     SiteId call = kNoSite;
     CallOptions options = {};
-    SiteId mark = kNoSite; ///< a run without an address
+    SiteId mark = kNoSite;    ///< a run with the address 0
+    bool marksCaller = false; ///< with the return address instead
     SiteId access = kNoSite;
     SiteId before = kNoSite; ///< events with the accessed address
     SiteId after = kNoSite;

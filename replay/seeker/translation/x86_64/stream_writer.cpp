@@ -102,7 +102,7 @@ void StreamWriter::before(const SourceInstruction& one, const Logging& logging, 
         watch(one, each, scratch);
     }
     if (logging.mark != kNoSite) {
-        m_code.set(scratch, 0);
+        logging.marksCaller ? m_code.load(scratch, {Rsp}) : m_code.set(scratch, 0);
         m_code.store(streamOperand(), scratch);
         call(StreamRoutine::Access, logging.mark);
     }
