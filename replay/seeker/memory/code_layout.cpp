@@ -69,14 +69,17 @@ translation::CodeFacts CodeLayout::factsAt(Address address) {
 }
 
 races::SiteTable::Program CodeLayout::program() {
-    return {[this](Address code) { return m_image.functionAt(liveAddress(code)) != nullptr; },
-            [this](Address code) {
-                return m_image.files().lineAt(liveAddress(code)).value_or(debuginfo::CodeLine());
-            },
-            [this](Address code) { return m_image.files().innermostLineAt(liveAddress(code)); },
-            [this](Address data) {
-                return m_image.moduleAt(data) == seek::Module::Stopline && m_image.files().isInSegment(data);
-            }};
+    return {
+        [this](Address code) { return m_image.functionAt(liveAddress(code)) != nullptr; },
+        [this](Address code) {
+            const seek::Function* function = m_image.functionAt(liveAddress(code));
+            const seek::Row* row = function != nullptr ? &function->rowAt(liveAddress(code)) : nullptr;
+            return row != nullptr ? debuginfo::CodeLine{*row->file, row->line, {}} : debuginfo::CodeLine();
+        },
+        [this](Address code) { return m_image.files().innermostLineAt(liveAddress(code)); },
+        [this](Address data) {
+            return m_image.moduleAt(data) == seek::Module::Stopline && m_image.files().isInSegment(data);
+        }};
 }
 
 Stack CodeLayout::liveStack(std::span<const Address> returnAddresses) {

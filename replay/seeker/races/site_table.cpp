@@ -20,8 +20,9 @@ SiteId SiteTable::add(Site site) {
 }
 
 void SiteTable::locate(Site& site, Address code) {
-    const debuginfo::CodeLine line = m_program.lineAt(code);
+    const debuginfo::CodeLine step = m_program.lineAt(code);
     const debuginfo::CodeLine inner = m_program.innermostLineAt(code);
+    const debuginfo::CodeLine& line = inner.file == step.file && inner.line != 0 ? inner : step;
     std::shared_ptr<const std::string>& file = m_files[line.file];
     file = file ? file : std::make_shared<const std::string>(line.file);
     site.line = {file, line.line};

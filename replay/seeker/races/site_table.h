@@ -33,7 +33,8 @@ class SiteTable {
   public:
     struct Program {
         std::function<bool(Address)> hasLines;
-        std::function<debuginfo::CodeLine(Address)> lineAt;
+        std::function<debuginfo::CodeLine(Address)>
+            lineAt; ///< as a step shows it, so outside the C++ library
         std::function<debuginfo::CodeLine(Address)> innermostLineAt;
         std::function<bool(Address)> isPreloadedData;
     };
