@@ -219,8 +219,7 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     report.unchecked = session.findings().unchecked();
     const bool threads = line.check.threads;
     const QString subject = threads ? u"threads"_s : u"memory"_s;
-    report.unchecked.removeIf(
-        [threads](const QString& one) { return threads && one.endsWith(u"(see --threads)"); });
+    report.unchecked.removeIf([](const QString& one) { return one.endsWith(u"(see --threads)"); });
     if (!refusal.isEmpty()) {
         report.unchecked << u"%1 (%2)"_s.arg(subject, refusal);
     }

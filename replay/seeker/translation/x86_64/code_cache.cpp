@@ -1,6 +1,7 @@
 #include "replay/seeker/translation/code_cache.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/translation/x86_64/trace_writer.h"
 
 #include <algorithm>
@@ -149,7 +150,11 @@ class CodeCache::State {
 
     [[nodiscard]] std::vector<SourceInstruction> decodeTrace(Address source, Address end) const {
         constexpr std::uint64_t kMostBytes = 768;
-        const std::string code = host.memory->read(source, kMostBytes + processor::kLongestInstruction);
+        const std::uint64_t bytes = kMostBytes + processor::kLongestInstruction;
+        // The detour of an atomic instruction would hide its failed attempts, which order threads too.
+        const std::string code = translation.plan.checks == Checks::Threads
+                                     ? seek::DetourView(*host.memory).code(source, bytes)
+                                     : host.memory->read(source, bytes);
         std::vector<SourceInstruction> trace;
         for (Address at = source; at - source < std::min(code.size(), kMostBytes); at = trace.back().next()) {
             trace.push_back(

@@ -59,7 +59,8 @@ void pollsFlag() {
     inTwoThreads([](int number) {
         if (number == 0) {
             message = 7;
-            ready = 1; /* raise */
+            std::atomic_signal_fence(std::memory_order_seq_cst); // or the compiler may swap the stores
+            ready = 1;                                           /* raise */
         }
         while (ready == 0) { /* poll */
         }
