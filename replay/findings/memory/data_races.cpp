@@ -1,5 +1,6 @@
 #include "replay/findings/memory/data_races.h"
 
+#include "replay/describe/words.h"
 #include "replay/findings/memory/memory_place.h"
 
 #include <QRegularExpression>

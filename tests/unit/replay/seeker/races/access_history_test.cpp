@@ -35,7 +35,7 @@ class CompleteHistory {
 
 TEST(AccessHistory, AgreesWithACompleteHistory) {
     constexpr Address kNearPageEnd = 0x10'0000 - 200;
-    std::mt19937 random(1); // NOLINT(cert-msc32-c, cert-msc51-cpp)
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed, cert-msc32-c, cert-msc51-cpp)
     std::set<SiteId> reported;
     AccessHistory history(
         [&](const Access& earlier, const Access&, Address) { reported.insert(earlier.site); });
