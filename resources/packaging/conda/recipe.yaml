@@ -1,7 +1,7 @@
 # Stopline without the window, for rattler-build. conda-forge has no QScintilla for Qt 6.
 package:
   name: stopline
-  version: 0.2.0
+  version: 0.3.0
 
 source:
   path: ../../..
