@@ -94,7 +94,8 @@ class Listing {
             return std::nullopt;
         }
         std::optional<std::size_t> load;
-        for (std::size_t index = exchange; index-- > 0 && index + kMostBeforeLoop >= *head;) {
+        for (std::size_t end = exchange; end > 0 && end + kMostBeforeLoop > *head; --end) {
+            const std::size_t index = end - 1;
             const Encoding one = at(index);
             if (one.leaves() || one.locked ||
                 ((one.branches() || one.jumps()) &&
