@@ -25,7 +25,7 @@ constinit std::optional<bool> ordersAtomics; ///< decided when the first module 
 void decideAboutAtomics() {
     const auto isWanted = [] {
         const char* setting = std::getenv("STOPLINE_ATOMICS");
-        return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off");
+        return !rank.replays() && setting != nullptr && std::string_view(setting) == "on";
     };
     InputCall input("the setting STOPLINE_ATOMICS");
     ordersAtomics = input.active() && input.run(isWanted) != 0;

@@ -94,6 +94,7 @@ void aimAtCell(const Arena& arena, AtomicInstruction::Operand operand, AtomicByt
 
 TEST(AtomicDetour, HasTheEffectOfItsInstruction) {
     constexpr std::uint64_t kArithmeticFlags = 0x8d5;
+    // NOLINTNEXTLINE(clang-analyzer-security.MmapWriteExec): the test runs the code that it writes
     void* memory = mmap(nullptr, sizeof(Arena), PROT_READ | PROT_WRITE | PROT_EXEC,
                         MAP_PRIVATE | MAP_ANONYMOUS | MAP_32BIT, -1, 0);
     ASSERT_NE(memory, MAP_FAILED);
