@@ -32,6 +32,7 @@ static void spin(int me) {
     spinLock.clear(std::memory_order_release);
 }
 
+// NOLINTBEGIN(performance-*): the copies count references
 static void work(int me, std::shared_ptr<long> factor, int spins) {
     unsigned long& trail = trails[me];
     delay(me);
@@ -87,3 +88,4 @@ int main(int argc, char** argv) {
     }
     return MPI_Finalize();
 }
+// NOLINTEND(performance-*)

@@ -30,8 +30,8 @@ struct Solver {
     turn = int(factor[5]) - 2; /* FILLED */
 }
 
-inline void show(int given) { // its variables take the registers in which main() has the argument
-    const int a = turn, b = turn, c = turn; /* FIRST */
+inline void show([[maybe_unused]] int given) { // its variables take the registers of the argument in main()
+    const int a = turn, b = turn, c = turn;    /* FIRST */
     std::puts("first");
     std::puts("second"); /* INLINED */
     turn = a + b - c;
