@@ -38,6 +38,7 @@ struct AtomicSite {
     std::optional<std::size_t> load;
     AtomicInstruction instruction;
     bool isTested = false;   ///< a comparison or a branch follows at once
+    bool isStore = false;    ///< an exchange whose old value appears to be unused
     bool decrements = false; ///< it appears to add the constant -1 to 4 bytes
 };
 /// `starts` has the offsets of all instructions of the function. Nothing unless number `index` is an atomic

@@ -21,10 +21,6 @@ def line(marker):
 
 
 class Tests(Case):
-    def setUp(self):
-        super().setUp()
-        self.environment["STOPLINE_ATOMICS"] = "on"
-
     def build(self, source, *options, compiler="gcc", output="program"):
         wrapper = {".f90": "mpifort", ".cpp": "mpicxx"}.get(Path(source).suffix, "mpicc")
         compilers = {"OMPI_CC": compiler, "OMPI_CXX": {"gcc": "g++", "clang": "clang++"}[compiler]}
@@ -96,7 +92,7 @@ class Tests(Case):
         command = self.build("atomic_effects.c", "-O2")
         expected = "count 240000, guarded 14, exact faults 2, leaf 4124, "
         self.assertIn(expected + "patched\n", self.stopline(*RECORD, *command))
-        del self.environment["STOPLINE_ATOMICS"]
+        self.environment["STOPLINE_ATOMICS"] = "off"
         self.assertIn(expected + "original\n", self.stopline(*RECORD, *command))
 
     def test_program_without_threads_is_not_patched(self):

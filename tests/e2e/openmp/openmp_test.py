@@ -185,7 +185,7 @@ class Tests(Case):
         environment = self.environment
         for seed in seeds:
             program = Program(seed)
-            self.environment = environment | program.settings | {"STOPLINE_ATOMICS": "on"}
+            self.environment = environment | program.settings
             for toolchain in GCC, CLANG:
                 with self.subTest(seed=seed, toolchain=toolchain):
                     self.expect_random_program(program, toolchain)

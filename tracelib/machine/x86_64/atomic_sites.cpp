@@ -12,6 +12,10 @@ namespace {
 constexpr std::uint8_t kLockPrefix = 0xf0;
 constexpr std::uint8_t kRsp = 4;
 constexpr std::uint8_t kRbp = 5;
+constexpr std::uint8_t kRsi = 6;
+constexpr std::uint8_t kRdi = 7;
+
+enum class RegisterUse : std::uint8_t { None, Read, Replaced };
 
 /// The first instruction of some code. With a segment or address prefix, that prefix is its opcode.
 struct Encoding {
@@ -53,6 +57,36 @@ struct Encoding {
     }
     [[nodiscard]] bool loads() const {
         return hasMemory && (is({0x8a, 0x8b, 0x1b6, 0x1b7, 0x16e}) || (repeats && is({0x110, 0x17e})));
+    }
+
+    /// Only for the common integer instructions.
+    [[nodiscard]] RegisterUse useOf(int number) const {
+        const int inOpcode = (opcode & 7) | (rex & 1) << 3;
+        if ((opcode & ~15) == 0x50 || (opcode & ~15) == 0xb0) { // push, pop, and a move of a constant
+            return inOpcode != number ? RegisterUse::None
+                   : opcode < 0x58    ? RegisterUse::Read
+                                      : RegisterUse::Replaced;
+        }
+        if (shape.modRmOffset == 0 || opcode == 0x11f) {
+            const bool takesRax = (opcode < 0x40 && (opcode & 6) == 4) || is({0x98, 0x99, 0xa8, 0xa9});
+            return takesRax && number == 0 ? RegisterUse::Read : RegisterUse::None;
+        }
+        const auto memory = memoryOperandOf(bytes);
+        const bool sets = (opcode & ~15) == 0x190;
+        const bool isInteger =
+            opcode < 0x100 || (opcode & ~15) == 0x140 || is({0x1af, 0x1b6, 0x1b7, 0x1be, 0x1bf});
+        const bool isFirst =
+            isInteger && (extension() | (rex & 4) << 1) == number &&
+            !is({0x80, 0x81, 0x83, 0xc0, 0xc1, 0xc6, 0xc7, 0xd1, 0xd3, 0xf6, 0xf7, 0xfe, 0xff});
+        const bool isSecond = !memory && (isInteger || sets || is({0x12a, 0x16e})) &&
+                              ((byte(shape.modRmOffset) & 7) | (rex & 1) << 3) == number;
+        const bool clears = isFirst && isSecond && is({0x31, 0x33});
+        const bool reads = (memory && (memory->base == number || memory->index == number)) ||
+                           (isFirst && !is({0x63, 0x8a, 0x8b, 0x8d, 0x1b6, 0x1b7, 0x1be, 0x1bf})) ||
+                           (isSecond && !sets && !is({0x88, 0x89, 0xc6, 0xc7}));
+        return reads && !clears      ? RegisterUse::Read
+               : isFirst || isSecond ? RegisterUse::Replaced
+                                     : RegisterUse::None;
     }
 
     InstructionShape shape;
@@ -112,6 +146,24 @@ class Listing {
             }
         }
         return load;
+    }
+
+    /// Whether one of the next instructions reads a register. A wrong guess affects only the log.
+    [[nodiscard]] bool isRead(int number, std::size_t index, int left = 12) const {
+        for (; left > 0 && index < m_starts.size(); --left) {
+            const Encoding one = at(index);
+            if (const RegisterUse use = one.useOf(number); use != RegisterUse::None) {
+                return use == RegisterUse::Read;
+            }
+            if (one.leaves()) { // as the result, or as one of the first two arguments
+                return one.is({0xc2, 0xc3}) ? number == 0 : number == kRdi || number == kRsi;
+            }
+            if (one.branches() && isRead(number, targetOf(index), left / 2)) {
+                return true;
+            }
+            index = one.jumps() ? targetOf(index) : index + 1;
+        }
+        return false;
     }
 
   private:
@@ -228,6 +280,8 @@ std::optional<AtomicSite> examineAtomic(Code function, std::span<const std::uint
         return std::nullopt;
     }
     AtomicSite site{starts[index], std::nullopt, *instruction};
+    site.isStore = instruction->kind == AtomicInstruction::Kind::Exchange &&
+                   !listing.isRead(instruction->source, index + 1);
     for (std::size_t distance = 1; distance <= 2; ++distance) {
         const Encoding before = listing.at(index - distance);
         const Encoding after = listing.at(index + distance);

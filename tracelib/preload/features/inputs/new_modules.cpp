@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -23,12 +24,19 @@ constinit std::optional<bool> ordersAtomics; ///< decided when the first module 
 
 /// A replay takes the switch from the log.
 void decideAboutAtomics() {
-    const auto isWanted = [] {
+    constexpr long kOff = 0; // logs have these numbers
+    constexpr long kWithStores = 1;
+    constexpr long kOn = 2;
+    const auto wanted = [] {
         const char* setting = std::getenv("STOPLINE_ATOMICS");
-        return !rank.replays() && setting != nullptr && std::string_view(setting) == "on";
+        return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off") ? kOn : kOff;
     };
     InputCall input("the setting STOPLINE_ATOMICS");
-    ordersAtomics = input.active() && input.run(isWanted) != 0;
+    const long mode = input.active() ? input.run(wanted) : kOff;
+    ordersAtomics = mode != kOff;
+    if (mode == kWithStores) {
+        atomicPatches.includeStores();
+    }
     if (ordersAtomics == true) {
         atomicOrder.start();
     }

@@ -147,7 +147,8 @@ void AtomicPatches::examine(const Module& module, machine::Code function) {
     }
     for (std::size_t index = count, lowest = SIZE_MAX; index-- > 0 && m_count < kMostAtomicSites;) {
         const auto found = machine::examineAtomic(original, {m_starts.data(), count}, index);
-        if (!found || found->offset > lowest || (found->decrements && module.imports.countsReferences)) {
+        if (!found || found->offset > lowest || (found->isStore && !m_includesStores) ||
+            (found->decrements && module.imports.countsReferences)) {
             continue;
         }
         PatchedAtomic& site = m_sites[m_count];

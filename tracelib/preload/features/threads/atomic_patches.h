@@ -25,6 +25,9 @@ class AtomicPatches {
     static bool startsThreads(const LoadedModule& module);
     /// Call it for each new module, under the loader's lock, and after the search for cycle readings.
     void examine(const LoadedModule& module);
+    /// For the logs that have them. The value of a store often comes from a plain load, and a replay that
+    /// waits between the two would store an old value.
+    void includeStores() { m_includesStores = true; }
     /// The program is about to start a thread.
     void beforeThread();
     /// True if the program has started a thread since the loader counted so many loads.
@@ -43,6 +46,7 @@ class AtomicPatches {
 
     PatchedAtomic* m_sites = nullptr;
     std::uint32_t m_count = 0;
+    bool m_includesStores = false;
     std::uint64_t m_searchedBytes = 0;
     Pool<std::uint32_t, 1024> m_starts; ///< of the instructions of one function
     std::atomic<unsigned long long> m_loadsAtThread{0};

@@ -173,6 +173,21 @@ TEST(AtomicSites, HaveALoadOnlyIfTheLoopMustSucceed) {
     EXPECT_TRUE(atomicSitesIn(loop).empty());
 }
 
+TEST(AtomicSites, AreStoresIfTheOldValueIsUnused) {
+    const auto isStore = [](AtomicBytes code) {
+        code.insert(code.begin(), {0x87, 0x17}); // xchg %edx, (%rdi)
+        code.push_back(0xc3);
+        return atomicSitesIn(code).at(0).isStore;
+    };
+    EXPECT_TRUE(isStore({0x90}));
+    EXPECT_TRUE(isStore({0x8b, 0x16, 0x85, 0xd2})); // mov (%rsi), %edx; test %edx, %edx
+    EXPECT_TRUE(isStore({0x31, 0xd2, 0x89, 0xd0})); // xor %edx, %edx; mov %edx, %eax
+    EXPECT_TRUE(isStore({0xf7, 0xd0}));             // not %eax
+    EXPECT_FALSE(isStore({0x85, 0xd2}));
+    EXPECT_FALSE(isStore({0x8b, 0x12}));                   // mov (%rdx), %edx
+    EXPECT_FALSE(isStore({0x74, 0x01, 0xc3, 0x89, 0xd0})); // je 1f; ret; 1: mov %edx, %eax
+}
+
 TEST(AtomicSites, InRandomCodeAreFoundByTheQuickTest) {
     std::mt19937_64 random(4); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 5000; ++round) {
