@@ -1,5 +1,6 @@
 #include "replay/seeker/description/questions.h"
 
+#include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/description/code_description.h"
 #include "replay/seeker/description/json.h"
 #include "replay/seeker/expression/statement_order.h"
@@ -49,21 +50,10 @@ Json describeName(const expression::Scope& scope, const std::string& name) {
 
 Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file, int line) {
     std::vector<Json> addresses;
-    Dwarf_Lines* table = nullptr;
-    std::size_t count = 0;
-    dwarf_getsrclines(&unit, &table, &count);
-    for (std::size_t i = 0; i < count; ++i) {
-        Dwarf_Line* row = dwarf_onesrcline(table, i);
-        const char* source = dwarf_linesrc(row, nullptr, nullptr);
-        Dwarf_Addr address = 0;
-        int number = 0;
-        bool begins = false;
-        dwarf_lineaddr(row, &address);
-        dwarf_lineno(row, &number);
-        dwarf_linebeginstatement(row, &begins);
-        if (begins && number == line && source != nullptr &&
-            std::filesystem::path(source).filename() == file) {
-            addresses.push_back(jsonNumber(address + bias));
+    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+        if (row.statement && row.line == line && row.file != nullptr &&
+            std::filesystem::path(row.file).filename() == file) {
+            addresses.push_back(jsonNumber(row.address + bias));
         }
     }
     return jsonList(addresses);

@@ -1,5 +1,6 @@
 #include "replay/seeker/expression/statement_order.h"
 
+#include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/expression/assignments.h"
 #include "replay/seeker/expression/unused_arguments.h"
 #include "replay/seeker/flow/flow.h"
@@ -119,22 +120,13 @@ StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
 
 void StatementOrder::readRows(const Scope& scope) {
     Dwarf_Die unit = scope.unit;
-    Dwarf_Lines* table = nullptr;
-    std::size_t count = 0;
-    dwarf_getsrclines(&unit, &table, &count);
-    for (std::size_t i = 0; i < count; ++i) {
-        Dwarf_Line* entry = dwarf_onesrcline(table, i);
-        const char* file = dwarf_linesrc(entry, nullptr, nullptr);
-        Dwarf_Addr address = 0;
-        int line = 0;
-        dwarf_lineaddr(entry, &address);
-        dwarf_lineno(entry, &line);
-        bool begins = false;
-        dwarf_linebeginstatement(entry, &begins);
-        address += scope.point.bias;
-        if (file != nullptr && m_steps.contains(address)) {
-            m_rows.emplace(address, Row{file, line, begins});
-            m_file = line == scope.line && (m_file.empty() || address <= scope.point.address) ? file : m_file;
+    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+        const std::uint64_t address = row.address + scope.point.bias;
+        if (row.file != nullptr && m_steps.contains(address)) {
+            m_rows.emplace(address, Row{row.file, row.line, row.statement});
+            if (row.line == scope.line && (m_file.empty() || address <= scope.point.address)) {
+                m_file = row.file;
+            }
         }
     }
     for (auto& [address, step] : m_steps) {

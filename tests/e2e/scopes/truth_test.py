@@ -59,6 +59,8 @@ class Tests(Case):
         self.check(140, "-O2")  # an array of a region's host, which has no frame
         self.check(165, "-O2")  # an operand in a register, which an inlining caller calls by the same name
         self.check(174, "-O2")  # a delayed assignment without a store of its own line
+        self.check(345, "-O0")  # an inherited member in a lambda, with a name of libc
+        self.check(221, "-O2")  # a line of a region that begins with the code of an inlined call
 
     def test_seeds(self):
         first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))

@@ -100,7 +100,7 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
     if meaning.kind == "member" and meaning.displaced:
         return f'$_stopline_named("this", $pc)->{name}'
     if meaning.kind == "member":
-        return None if is_member or taken is None else f"this->{name}"
+        return None if is_member else f"this->{name}"  # gdb does not look into the `this` of a lambda
     meant = _symbol_of(view, name, meaning) if meaning.kind != "dropped" else None
     if meant is None:
         if (is_called and (taken is None or taken.is_function)) or (

@@ -1,7 +1,7 @@
 """The line from which names are looked up."""
 import contextlib
 import re
-from typing import Any, Optional
+from typing import Any, Iterator, Optional
 
 import gdb  # type: ignore
 
@@ -28,6 +28,24 @@ def select_frame_of(*lines: int) -> None:
     while frames[-1].type() == gdb.INLINE_FRAME:
         frames.append(frames[-1].older())
     min(reversed(frames), key=lambda frame: min(abs(int(frame.find_sal().line) - line) for line in lines)).select()
+
+
+@contextlib.contextmanager
+def in_shown_frame() -> Iterator[None]:
+    """gdb can stop in an inlined call whose code still has the caller's line. The user sees only the caller."""
+    def position(frame: Any) -> Any:
+        found = frame.find_sal()
+        return found.line, found.symtab and found.symtab.filename
+
+    selected = shown = gdb.selected_frame()
+    while shown.type() == gdb.INLINE_FRAME and position(shown) == position(shown.older()):
+        shown = shown.older()
+    shown.select()
+    try:
+        yield
+    finally:
+        if selected.is_valid():
+            selected.select()
 
 
 class Viewpoint:

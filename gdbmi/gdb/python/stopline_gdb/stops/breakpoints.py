@@ -8,7 +8,7 @@ import gdb  # type: ignore
 from stopline_gdb.expressions.evaluation import evaluate, qualify, refuse_assignment, remembering
 from stopline_gdb.expressions.scopes import resolve_together
 from stopline_gdb.frames.statement_order import doubts
-from stopline_gdb.frames.viewpoint import Viewpoint, select_frame_of
+from stopline_gdb.frames.viewpoint import Viewpoint, in_shown_frame, select_frame_of
 from stopline_gdb.machine.processor import RED_ZONE, argument, place_of_argument
 
 # An element of the array viewer, in any language.
@@ -147,13 +147,15 @@ def _decide(rule: Dict[str, Any], peers: int, tags: int, *lines: int) -> Optiona
             _select_program_frame()
             if lines and gdb.newest_frame().type() == gdb.INLINE_FRAME:
                 select_frame_of(*lines)
-            if not evaluate(rule["condition"]):
-                return None
+            with in_shown_frame():
+                if not evaluate(rule["condition"]):
+                    return None
         except (gdb.error, ValueError) as error:
             raise gdb.GdbError(str(error)) from error
         finally:
             gdb.newest_frame().select()
-    return "" if rule["ignore"] > 0 else _message(rule["message"])
+    with in_shown_frame():
+        return "" if rule["ignore"] > 0 else _message(rule["message"])
 
 
 def hit(number: int, peers: int, tags: int, *lines: int) -> bool:

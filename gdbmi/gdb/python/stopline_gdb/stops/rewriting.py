@@ -12,7 +12,7 @@ from stopline_gdb.expressions.locals import may_be_misread, may_recover
 from stopline_gdb.expressions.reductions import with_reductions
 from stopline_gdb.expressions.scopes import (RESERVED, has_default_real, meanings, names_in, respelled,
                                              with_fetched_pieces)
-from stopline_gdb.frames.viewpoint import Viewpoint, function_block
+from stopline_gdb.frames.viewpoint import Viewpoint, function_block, in_shown_frame
 
 _conditions: List[str] = []
 _prepared: Set[Tuple[int, str]] = set()  # addresses with the conditions that suit them
@@ -70,7 +70,9 @@ def _begins_with_inlined_call(place: Any) -> bool:
         if begins or block.function.line == place.line:
             return True
         block = function_block(block.superblock)
-    return False
+    # gdb can lose the OpenMP region around the call.
+    return block is not None and "._omp_fn." not in block.function.name and (
+        "._omp_fn." in gdb.execute(f"info symbol {place.pc}", to_string=True))
 
 
 def prepare(location: str, condition: str) -> str:
@@ -106,4 +108,5 @@ def original(condition: str) -> str:
 
 
 def holds(number: Any) -> int:
-    return int(bool(evaluate(_conditions[int(number)])))
+    with in_shown_frame():
+        return int(bool(evaluate(_conditions[int(number)])))
