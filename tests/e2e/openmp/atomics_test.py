@@ -53,6 +53,9 @@ class Tests(Case):
     def test_reductions_and_queue(self):
         self.expect_exact(*self.build("atomics.c", "-O2"))
 
+    def test_shared_random_numbers(self):
+        self.expect_exact(*self.build("shared_rand.c", "-O2"))
+
     def test_gcc(self):
         self.expect_exact_builds("atomics.c", "gcc")
 

@@ -40,6 +40,15 @@ class Tests(OutsideCase):
     def test_helpers_started_in_the_past(self):
         self.searchable("helpers")
 
+    def test_finalize_in_an_exit_handler(self):
+        self.build("late_finalize.c")
+        output = self.script("run; wait exited; rollback; verify all", *NO_RERUN, *job("./program", "call"))
+        self.assertNotIn("without MPI_Finalize", output)
+        self.assertIn("[0] is verified between event 0 and the exit", output)
+        output = self.script("run; wait; ranks; rollback; expect print forgets = 1", *NO_RERUN,
+                             *job("./program", "forget", ranks=1))
+        self.assertIn("[0] stopped before the job ends (exits with code 0 without MPI_Finalize)", output)
+
     def test_callbacks(self):
         self.searchable("callbacks")
 

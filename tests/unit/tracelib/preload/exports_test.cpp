@@ -176,7 +176,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "pthread_barrier_wait", "pthread_cond_broadcast",
         "pthread_cond_signal", "pthread_cond_wait", "pthread_mutex_lock", "pthread_mutex_trylock",
         "pthread_rwlock_rdlock", "pthread_rwlock_tryrdlock", "pthread_rwlock_trywrlock", "pthread_rwlock_wrlock",
-        "pthread_spin_lock", "pthread_spin_trylock", "sem_trywait", "sem_wait"});
+        "pthread_spin_lock", "pthread_spin_trylock", "rand", "random", "sem_trywait", "sem_wait"});
     for (const std::string& name : definedIn(STOPLINE_PRELOAD)) {
         if (name.starts_with("GOMP_") || name.starts_with("__kmpc_") || name.starts_with("omp_")) {
             allowed.insert(name);

@@ -3,6 +3,7 @@
 
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/thread_state.h"
+#include "tracelib/preload/entry/stages/late_finalize.h"
 #include "tracelib/preload/entry/stages/session.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/view.h"
@@ -30,6 +31,7 @@ __attribute__((constructor)) static void load() {
 
 __attribute__((destructor)) static void unload() {
     endSession();
+    scheduleDeferredStop();
     files::endAllWrites();
 }
 

@@ -2,6 +2,7 @@
 #include "tracelib/preload/entry/wrappers/wrappers.h"
 
 #include "tracelib/preload/rank/process/segments.h"
+#include "tracelib/preload/entry/stages/late_finalize.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/python/script_end.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
@@ -18,7 +19,7 @@ namespace {
 void onExit(int code, void*) {
     replayLayer.beforeExit();
     if (rank.phase == Phase::Live) {
-        stopBeforeEnd(trace::StopReason::ExitNoFinalize, code);
+        stopAfterMain(code);
     }
 }
 

@@ -23,7 +23,15 @@ struct Filled {
 };
 
 /// Additions to version 3 of the data log, each with all earlier ones. A replay of an older log does without.
-enum class LogRevision : std::int32_t { First, Semaphores, Tasks, ObservedTasks, Atomics, Latest = Atomics };
+enum class LogRevision : std::int32_t {
+    First,
+    Semaphores,
+    Tasks,
+    ObservedTasks,
+    Atomics,
+    Draws,
+    Latest = Draws
+};
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.
 class InputCall {

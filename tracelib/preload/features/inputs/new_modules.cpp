@@ -24,17 +24,13 @@ constinit std::optional<bool> ordersAtomics; ///< decided when the first module 
 
 /// A replay takes the switch from the log.
 void decideAboutAtomics() {
-    constexpr long kOff = 0; // logs have these numbers
-    constexpr long kWithStores = 1;
-    constexpr long kOn = 2;
-    const auto wanted = [] {
+    const auto isWanted = [] {
         const char* setting = std::getenv("STOPLINE_ATOMICS");
-        return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off") ? kOn : kOff;
+        return !rank.replays() && (setting == nullptr || std::string_view(setting) != "off");
     };
     InputCall input("the setting STOPLINE_ATOMICS");
-    const long mode = input.active() ? input.run(wanted) : kOff;
-    ordersAtomics = mode != kOff;
-    if (mode == kWithStores) {
+    ordersAtomics = input.active() && input.run(isWanted) != 0;
+    if (!InputCall::logHas(LogRevision::Draws)) {
         atomicPatches.includeStores();
     }
     if (ordersAtomics == true) {

@@ -1,0 +1,11 @@
+// A program may call MPI_Finalize after main has returned, from a static destructor or an exit handler.
+#pragma once
+
+namespace stopline::preload {
+
+/// Main has returned this code without MPI_Finalize. Stops, unless that call can still come.
+void stopAfterMain(int code);
+/// For the library's destructor. A deferred stop then follows the destructors of all other libraries.
+void scheduleDeferredStop();
+
+} // namespace stopline::preload
