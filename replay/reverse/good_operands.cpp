@@ -13,7 +13,7 @@ namespace {
 /// The address in the name of nameless memory differs between runs.
 QString keyOf(const OriginChoice& choice) {
     const bool inTerm = choice.remark.startsWith(u"in term") || choice.remark.endsWith(u"previous value") ||
-                        choice.remark == u"before the first term";
+                        choice.remark.startsWith(u"before ");
     return (choice.scalar.expression.startsWith(u"*(") ? QString() : choice.scalar.expression) + u' ' +
            (inTerm ? QString() : choice.remark);
 }

@@ -68,7 +68,8 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
     qsizetype number = 0;
     for (const seek::Operand& operand : computation.operands) {
         if (auto choice = choiceOf(chain.links.last().rank, operand, names.at(++number), kind)) {
-            if (operand.cell.address == answer.address && operand.atLink && choice->remark.isEmpty()) {
+            if (operand.cell.address == answer.address && operand.atLink &&
+                (choice->remark.isEmpty() || choice->remark.startsWith(u"before line"))) {
                 choice->remark = u"its previous value"_s;
             }
             (choice->isIndex ? indices : values) << *std::move(choice);

@@ -153,5 +153,6 @@ class Agreement:
                 wanted = self.truth[site, one["expression"], ROUNDS]
                 # Optimised code loads a variable once, before the statement that adds the round to it.
                 adds = one["expression"] in own.changed or "turn = " in str(reply["text"])
-                is_earlier = adds and float(one["value"]) == wanted - ROUNDS
+                additions = (1, 2, 3) if one["remark"].startswith("before line") else (1,)  # under several names
+                is_earlier = adds and (wanted - float(one["value"])) / ROUNDS in additions
                 self._count("operand", site, one["expression"], one["value"], wanted, is_earlier)

@@ -61,6 +61,7 @@ class Tests(Case):
         self.check(174, "-O2")  # a delayed assignment without a store of its own line
         self.check(345, "-O0")  # an inherited member in a lambda, with a name of libc
         self.check(221, "-O2")  # a line of a region that begins with the code of an inlined call
+        self.check(357, "-O2")  # an operand that was loaded before two assignments to it
 
     def test_seeds(self):
         first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))

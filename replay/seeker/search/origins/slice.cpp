@@ -4,6 +4,7 @@
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/search/origins/merged_updates.h"
 
 #include <algorithm>
 #include <sstream>
@@ -221,6 +222,7 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     if (!m_arguments && (!bytewise || (want.pc == 0 && !flow::isRegister(one.to.at)))) {
         m_arguments.emplace(m_image.files(), step.frame.code);
         m_argumentFrame = step.frame.cfa;
+        m_statementCode = step.frame.code;
     }
     if (!isIndex(want) && flow::exceptionOf(one) != 0) {
         const Function* function = m_image.functionAt(step.frame.code);
@@ -322,7 +324,25 @@ void Slice::request(const Step& step, Want want) {
             noteGap("the value that was read at " + hexText(part.at) + " is unknown");
         }
     } else if (part.size != 0) {
+        remarkOnUpdate(step, want);
         requestMemory(step, std::move(want));
+    }
+}
+
+void Slice::remarkOnUpdate(const Step& step, Want& want) {
+    if (m_compares || isIndex(want) || !want.leaf.path || step.frame.cfa != m_argumentFrame) {
+        return;
+    }
+    const auto own = m_image.files().lineAt(m_statementCode);
+    const auto load = m_image.files().lineAt(step.frame.code);
+    if (!own || !load || load->file != own->file || load->line >= own->line) {
+        return;
+    }
+    if (!m_updates) {
+        m_updates = updatesBefore(own->file, own->line);
+    }
+    if (m_updates->contains(load->line)) {
+        want.leaf.operand.remark = "before line " + std::to_string(load->line);
     }
 }
 

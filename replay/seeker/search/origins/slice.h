@@ -85,6 +85,8 @@ class Slice {
     [[nodiscard]] bool isArgument(const Step& step, const Want& want) const;
     /// True if it lies in the stack.
     bool requestLocal(const Step& step, Want& want);
+    /// See merged_updates.h.
+    void remarkOnUpdate(const Step& step, Want& want);
     void push(Want want);
     /// True if the want's path passes this input for the second time.
     bool closesCycle(const Want& want, const Input& input);
@@ -110,6 +112,8 @@ class Slice {
     /// Of the instruction that has stored or computed the value, with its frame.
     std::optional<debuginfo::StatementArguments> m_arguments;
     Address m_argumentFrame = 0;
+    Address m_statementCode = 0;
+    std::optional<std::set<int>> m_updates; ///< on demand
 };
 
 } // namespace stopline::seek
