@@ -2,10 +2,14 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
+#include <stdexcept>
 
 namespace stopline::verify {
 
 namespace {
+
+constexpr std::uint64_t kHalf = 4; // the halves of a word can belong to different threads
 
 std::uint8_t byteOf(std::uint64_t word, unsigned number) {
     return std::uint8_t(word >> 8 * number);
@@ -105,16 +109,18 @@ void MemoryDifferences::excuseUnset(ProcessView& filled, const std::vector<Root>
     });
 }
 
-void MemoryDifferences::excuseEqual(ProcessView& later) {
+void MemoryDifferences::excuseEqual(const seek::ProcessMemory& later) {
     constexpr std::uint64_t kPiece = 256 << 10;
-    constexpr std::uint64_t kHalf = 4; // the halves of a word can belong to different threads
     for (auto& [key, entry] : m_entries) {
         const Object& object = m_objects[entry.object];
         for (std::uint64_t start = 0; start < 8 * entry.masks.size(); start += kPiece) {
             m_tick();
             const std::uint64_t size = std::min(kPiece, 8 * entry.masks.size() - start);
+            if (std::ranges::none_of(std::span(entry.masks).subspan(start / 8, size / 8), std::identity())) {
+                continue;
+            }
             const std::string live = m_live.space.read(object.live + start, size);
-            const std::string replayed = later.space.read(object.replayed + start, size);
+            const std::string replayed = later.read(object.replayed + start, size);
             for (std::uint64_t at = 0; at + kHalf <= std::min(live.size(), replayed.size()); at += kHalf) {
                 std::uint8_t& mask = entry.masks[(start + at) / 8];
                 if (mask != 0 && live.compare(at, kHalf, replayed, at, kHalf) == 0) {
@@ -127,14 +133,41 @@ void MemoryDifferences::excuseEqual(ProcessView& later) {
     std::erase_if(m_entries, [](const auto& one) { return one.second.words == 0; });
 }
 
-bool MemoryDifferences::areCounters() const {
-    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
+std::uint64_t MemoryDifferences::words() const {
+    std::uint64_t sum = 0;
+    for (const auto& [key, entry] : m_entries) {
+        sum += entry.words;
+    }
+    return sum;
+}
+
+seek::Cell MemoryDifferences::liveCell(std::uint64_t number) const {
     for (const auto& [key, entry] : m_entries) {
         for (std::size_t word = 0; word < entry.masks.size(); ++word) {
-            const auto sample = entry.masks[word] != 0 ? entry.samples.find(word) : entry.samples.end();
-            if (entry.masks[word] != 0 &&
-                (sample == entry.samples.end() ||
-                 ((sample->second | m_live.space.word(key.first + 8 * word)) & kHighBytes) != 0)) {
+            if (entry.masks[word] != 0 && number-- == 0) {
+                const Object& object = m_objects[entry.object];
+                const std::uint64_t offset = 8 * word + ((entry.masks[word] & 0xfU) != 0 ? 0 : kHalf);
+                return {object.replayed + offset, m_live.space.read(object.live + offset, kHalf)};
+            }
+        }
+    }
+    throw std::logic_error("the count of differing words is wrong");
+}
+
+bool MemoryDifferences::areCounters(bool orAddresses) const {
+    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
+    const auto isAddress = [&](std::uint64_t value) {
+        return orAddresses && m_live.space.mappingAt(value) != nullptr;
+    };
+    for (const auto& [key, entry] : m_entries) {
+        for (std::size_t word = 0; word < entry.masks.size(); ++word) {
+            if (entry.masks[word] == 0) {
+                continue;
+            }
+            const auto sample = entry.samples.find(word);
+            const std::uint64_t live = m_live.space.word(key.first + 8 * word);
+            if (sample == entry.samples.end() || (((sample->second | live) & kHighBytes) != 0 &&
+                                                  !isAddress(live) && !isAddress(sample->second))) {
                 return false;
             }
         }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/mark.h"
 #include "replay/seeker/verify/paired_walk.h"
 #include "replay/seeker/verify/unstable_memory.h"
 
@@ -23,10 +24,14 @@ class MemoryDifferences {
     /// Forgets the bytes that are unset in another replay, which has filled such memory with `fill`.
     void excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill);
     /// Forgets the bytes that have their live values at a later moment of the replay.
-    void excuseEqual(ProcessView& later);
+    void excuseEqual(const seek::ProcessMemory& later);
 
-    /// All differing words hold small whole numbers on both sides.
-    [[nodiscard]] bool areCounters() const;
+    /// That differ.
+    [[nodiscard]] std::uint64_t words() const;
+    /// The address in the replay and the live bytes, of a differing half of one of those words.
+    [[nodiscard]] seek::Cell liveCell(std::uint64_t number) const;
+    /// All differing words hold small whole numbers on both sides, or else an address on one.
+    [[nodiscard]] bool areCounters(bool orAddresses) const;
     /// In the order of the walk.
     [[nodiscard]] std::vector<const Entry*> entries() const;
     [[nodiscard]] const std::deque<Object>& objects() const { return m_objects; }

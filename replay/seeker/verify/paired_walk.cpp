@@ -101,11 +101,7 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
         if (live != replayed && live != block->begin && !m_live.space.looksLikePointer(live)) {
             return false;
         }
-        auto& tried = m_pairings[block->begin].replayed;
-        if (auto* place =
-                std::ranges::find_if(tried, [&](Address one) { return one == 0 || one == other->begin; });
-            place != tried.end() && std::exchange(*place, other->begin) == 0 &&
-            !belongsToRuntime(*block, m_roots[m_objects[parent].root])) {
+        if (admit(*block, other->begin) && !belongsToRuntime(*block, m_roots[m_objects[parent].root])) {
             if (const std::uint64_t size = claim(*block, *other); size != 0) {
                 m_objects.push_back(
                     {block->begin, other->begin, size, m_objects[parent].root, parent, slot, live});
@@ -132,6 +128,29 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
     };
     return (isPointer(live) && isPointer(replayed)) ||
            (isInHeap(m_live.space, live) && isInHeap(m_replayed.space, replayed));
+}
+
+bool PairedWalk::admit(Range block, Address counterpart) {
+    constexpr std::uint64_t kSampleBytes = 128;
+    Pairings& known = m_pairings[block.begin];
+    if (auto* place =
+            std::ranges::find_if(known.replayed, [&](Address one) { return one == 0 || one == counterpart; });
+        place != known.replayed.end()) {
+        return std::exchange(*place, counterpart) == 0;
+    }
+    const auto differingWords = [&](Address replayed) {
+        int count = 0;
+        for (std::uint64_t at = 0; !known.equal && at + kWord <= std::min(block.size(), kSampleBytes);
+             at += kWord) {
+            const Address one = m_live.space.word(block.begin + at);
+            const Address other = m_replayed.space.word(replayed + at);
+            count += one == other || (m_live.space.blockAt(one) && m_replayed.space.blockAt(other)) ? 0 : 1;
+        }
+        return count;
+    };
+    Address& worst = *std::ranges::max_element(known.replayed, {}, differingWords);
+    worst = differingWords(counterpart) < differingWords(worst) ? counterpart : worst;
+    return worst == counterpart;
 }
 
 std::uint64_t PairedWalk::claim(Range live, Range replayed) {

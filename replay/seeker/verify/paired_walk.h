@@ -50,6 +50,9 @@ class PairedWalk {
     void visit(std::size_t number);
     /// False if the values are no corresponding pointers.
     bool follow(std::size_t parent, Address slot, Address live, Address replayed);
+    /// Notes a new counterpart of a block. Stale pointers give it many, so only the closest ones are
+    /// compared.
+    bool admit(Range block, Address counterpart);
     /// The bytes at the start of a block that no object covers yet. The blocks in a mapping of the program
     /// overlap.
     std::uint64_t claim(Range live, Range replayed);

@@ -32,10 +32,28 @@ std::optional<PausedRegion> PausedRegion::find(const seek::HistorySearch& search
     std::optional<seek::Mark> start;
     while (const std::optional<seek::Hit> hit = walk.next()) {
         if (start && hit->trigger.kind == seek::Trigger::Kind::Code) {
-            return PausedRegion{*start, hit->position.at};
+            return PausedRegion{*start, start->then(hit->trigger)};
         }
         if (!start && regionsOf(probe->memory()) == wanted) {
             start = hit->position.at;
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<PausedRegion> PausedRegion::ofLoop(const seek::HistorySearch& search,
+                                                 const seek::Mark& present) {
+    if (present.pending().empty() || present.stops.back().thread.pointer != 0 ||
+        !present.stops.back().state.isKnown()) {
+        return std::nullopt;
+    }
+    const seek::Stop& stop = present.stops.back();
+    const seek::Mark segment{present.calls};
+    const auto probe = search.replays().reach(segment);
+    seek::Walk walk(*probe, seek::Position::on(segment), seek::Mark::endOf(present.calls), {{stop.pc}});
+    while (const std::optional<seek::Hit> hit = walk.next()) {
+        if (probe->registers().sp() == stop.state.registers.at(processor::kSp)) {
+            return PausedRegion{hit->position.at, hit->position.at.then({seek::Trigger::Kind::End}), false};
         }
     }
     return std::nullopt;

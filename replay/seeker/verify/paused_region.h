@@ -5,14 +5,17 @@
 
 namespace stopline::verify {
 
-/// The parallel region in which the main thread of the live rank stands. No replay has all threads at their
-/// live places, but each finished store is in the memory at the region's end, and each other word at its
-/// start.
+/// Stands for a place of the live rank that no replay can find. Each word has its live value at some moment
+/// of a faithful replay of this stretch.
 struct PausedRegion {
     seek::Mark start;
-    seek::Mark end;
+    seek::Mark end; ///< one hop after the start
+    bool isParallel = true;
 
-    /// Nothing unless the whole region lies in the segment of `present`.
+    /// From the first visit of the main thread's instruction to the end of its segment.
+    [[nodiscard]] static std::optional<PausedRegion> ofLoop(const seek::HistorySearch& search,
+                                                            const seek::Mark& present);
+    /// The parallel region of the main thread. Nothing unless it lies in the segment of `present`.
     [[nodiscard]] static std::optional<PausedRegion> find(const seek::HistorySearch& search,
                                                           ProcessView& live, const seek::Mark& present);
 };

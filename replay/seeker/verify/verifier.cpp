@@ -6,6 +6,7 @@
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/verify/frame_filler.h"
+#include "replay/seeker/verify/passing_values.h"
 #include "replay/seeker/verify/python_objects.h"
 #include "replay/seeker/verify/thread_rest.h"
 #include "replay/seeker/verify/variable_names.h"
@@ -93,8 +94,9 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
     }
     return !std::ranges::all_of(variables, isUntyped, &Variable::name) ? ""
            : isPython                                                  ? "the private state of Python"
-           : differences.areCounters() ? "counters of a library without debug information"
-                                       : "";
+           : differences.areCounters(false) ? "counters of a library without debug information"
+           : differences.areCounters(true)  ? "an unset value that code without debug information has copied"
+                                            : "";
 }
 
 /// A walk ends with the thread that has made the last call, but the interval goes on in the others.
@@ -237,25 +239,44 @@ Verdict Verifier::run() {
     }
 }
 
-Verdict Verifier::judgeAroundRegion(const seek::Root& start, const Verdict& failed) {
+std::shared_ptr<void> Verifier::limitTime() {
     using Clock = std::chrono::steady_clock;
-    // The rank may have been paused because its region never ends.
     const std::function<void()> tick = m_inquiry.tick;
-    m_inquiry.tick = [&tick,
+    m_inquiry.tick = [tick,
                       deadline = Clock::now() + std::chrono::seconds(10) + 2 * (Clock::now() - m_began)] {
         tick();
         if (Clock::now() > deadline) {
-            throw SearchError("does not end its parallel region");
+            throw SearchError("does not end its region in time");
         }
     };
-    std::shared_ptr<void> limit(nullptr, [&](void*) { m_inquiry.tick = tick; });
+    return {nullptr, [this, tick](void*) { m_inquiry.tick = tick; }};
+}
+
+void Verifier::excusePassing(const seek::Root& start, MemoryDifferences& differences) {
+    const std::shared_ptr<void> limit = limitTime();
+    m_inquiry.order = {::getpid(), !m_request.awaited};
+    try {
+        for (unsigned pass = 0;
+             excusePassingValues(*runTo(start, m_region->start, {}), *m_region, differences, pass); ++pass) {
+            STOPLINE_LOG(differences.words(), " words still differ");
+        }
+    } catch (const SearchError& error) {
+        STOPLINE_LOG("in the search for passing values, the rank ", error.what());
+    }
+}
+
+Verdict Verifier::judgeAroundRegion(const seek::Root& start, const Verdict& failed) {
+    std::shared_ptr<void> limit = limitTime();
     Verdict verdict = failed;
     try {
         m_inquiry.doubts.clear();
         m_region = PausedRegion::find(m_search, *viewOfLive(), m_present);
+        if (!m_region && failed.reason.starts_with("stands in a loop")) {
+            m_region = PausedRegion::ofLoop(m_search, m_present);
+        }
         limit.reset();
-        if (m_region) {
-            judge(start, nullptr, verdict);
+        if (m_region && !judge(start, nullptr, verdict) && !m_region->isParallel) {
+            return failed;
         }
     } catch (const SearchError& error) {
         STOPLINE_LOG("around its parallel region, the rank ", error.what());
@@ -278,7 +299,8 @@ std::unique_ptr<seek::Probe> Verifier::fork(const seek::Root& checkpoint) {
     return probe;
 }
 
-RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const FrameFiller& filler) {
+std::unique_ptr<seek::Probe> Verifier::runTo(const seek::Root& start, const Mark& end,
+                                             const FrameFiller& filler) {
     std::unique_ptr<seek::Probe> probe = fork(start);
     trace::ReplayControl& control = probe->replay();
     try {
@@ -309,7 +331,11 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const Fr
         }
         throw;
     }
-    return bringToRest(std::move(probe), m_inquiry);
+    return probe;
+}
+
+RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const FrameFiller& filler) {
+    return bringToRest(runTo(start, end, filler), m_inquiry);
 }
 
 bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& verdict) {
@@ -361,8 +387,8 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     unstable.addOpenCalls(*replayed.view, sides.roots);
     MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
     replayed = {};
-    if (m_region && !differences.entries().empty()) {
-        differences.excuseEqual(*replay(start, m_region->end, {}).view);
+    if (m_region && m_region->isParallel && !differences.entries().empty()) {
+        differences.excuseEqual(runTo(start, m_region->end, {})->memory());
     }
     STOPLINE_LOG("segments ", verdict.firstSegment, " to ", verdict.lastSegment, ": ",
                  differences.comparedBytes(), " bytes in ", differences.objects().size(),
@@ -384,6 +410,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         } catch (const SearchError& error) {
             STOPLINE_LOG("with unset memory filled, the replay ", error.what());
         }
+    }
+    if (m_region && !differences.entries().empty()) {
+        excusePassing(start, differences);
     }
     logDifferences(differences, view);
     verdict.comparedBytes = differences.comparedBytes() + (sides.python ? sides.python->comparedBytes() : 0);

@@ -10,6 +10,7 @@
 namespace stopline::verify {
 
 class FrameFiller;
+class MemoryDifferences;
 struct RestingProbe;
 
 class Verifier {
@@ -29,7 +30,12 @@ class Verifier {
     [[nodiscard]] Verdict judgeAroundRegion(const seek::Root& start, const Verdict& failed);
     [[nodiscard]] std::unique_ptr<ProcessView> viewOfLive() const;
     [[nodiscard]] std::unique_ptr<seek::Probe> fork(const seek::Root& checkpoint);
-    /// Throws a SearchError if the replay does not get there.
+    /// While the result lives, a search that takes too long throws. The paused code may never end.
+    [[nodiscard]] std::shared_ptr<void> limitTime();
+    void excusePassing(const seek::Root& start, MemoryDifferences& differences);
+    [[nodiscard]] std::unique_ptr<seek::Probe> runTo(const seek::Root& start, const seek::Mark& end,
+                                                     const FrameFiller& filler);
+    /// The same, with the threads at rest. Throws a SearchError if the replay does not get there.
     [[nodiscard]] RestingProbe replay(const seek::Root& start, const seek::Mark& end,
                                       const FrameFiller& filler);
 

@@ -134,6 +134,16 @@ class Tests(Case):
                     f"break {line('SUM', 'noisy.cpp')} rank 1; continue; wait stopped 1; wait events 0 43; pause; "
                     "verify all", *NEVER, *job(PROGRAMS / "noisy"))
 
+    def test_stale_pointers(self) -> None:
+        self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "stale"))
+
+    def test_pause_in_a_long_loop_over_an_array(self) -> None:
+        self.environment["STOPLINE_CONDITIONS"] = "gdb"
+        verbs = "run; wait events 0 12; sleep 0.1; pause; verify all"
+        self.assertRegex(self.script(verbs, *NEVER, *job(PROGRAMS / "paused_stripped", ranks=1)),
+                         r"\[0\] is verified between events 0 and \d\d")
+        self.script(verbs, *NEVER, *job(PROGRAMS / "paused_stripped", "chance", ranks=1), code=1)
+
     def test_growing_heap(self) -> None:
         self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "growing"))
         self.expect_names({"blocks[99][7]"}, TO_EXIT, *NEVER, *job(PROGRAMS / "growing", "chance"))

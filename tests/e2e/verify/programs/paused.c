@@ -1,7 +1,7 @@
 /* It spends nearly all its time in parallel regions. With an argument, the first value depends on chance. */
 #include <mpi.h>
 
-enum { CELLS = 60000 };
+enum { CELLS = 6000, BLOCK = 100, VISITS = 10 }; /* each thread has a block of partial sums */
 double u[CELLS];
 long chance(void);
 
@@ -12,7 +12,8 @@ int main(int argc, char** argv) {
     for (;;) {
         for (int sweep = 0; sweep < 3; ++sweep) {
 #pragma omp parallel for num_threads(4)
-            for (int i = 0; i < CELLS; ++i) {
+            for (int visit = 0; visit < CELLS * VISITS; ++visit) {
+                const int i = visit / (BLOCK * VISITS) * BLOCK + visit % BLOCK;
                 double term = sweep;
                 for (int k = 0; k < 40; ++k) {
                     term = (term + i) / (k + 2.0);
