@@ -45,9 +45,10 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
         ::kill(pid, SIGKILL);
         fail();
     }
-    m_tracee.emplace(pid, inquiry.writeFilter, [this] {
+    m_tracee.emplace(pid, inquiry.writeFilter, [this, pid] {
         m_inquiry.event = event();
         m_inquiry.tick();
+        m_polling.look(pid, replay().calls.load());
     });
     m_tracee->setRestServer([this](int thread) { return serveRest(thread); });
     m_tracee->adoptThreads();
@@ -76,7 +77,8 @@ void Probe::awaitWhile(const std::function<bool()>& condition) const {
     }
 }
 
-Trap Probe::run(const Resumption& how) {
+Trap Probe::run(const Resumption& how, bool isNative) {
+    m_polling.reset(isNative);
     Trap trap = m_tracee->run(how);
     m_inquiry.passes += trap.counted + 1;
     m_beginsSegment = trap.kind == Trap::Kind::Library && replay().probe.trap == trace::ProbeTrap::AfterCall;
@@ -219,7 +221,8 @@ void Probe::publishCheckpoint(std::uint64_t stop) {
 std::shared_ptr<CheckpointSlot> Probe::snapshot() {
     CheckpointSlot& slot = replay().ownSlot;
     replay().probe.privateCheckpoint = 1;
-    if (!takeCheckpoint([&slot] { return slot.state.load() == CheckpointSlot::State::Ready; })) {
+    if (!takeCheckpoint([&slot] { return slot.state.load() != CheckpointSlot::State::Claimed; }) ||
+        slot.state.load() != CheckpointSlot::State::Ready) {
         return nullptr;
     }
     const pid_t pid = slot.pid.load();

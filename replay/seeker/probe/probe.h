@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/shared_block.h"
 #include "replay/seeker/probe/inquiry.h"
+#include "replay/seeker/probe/polling_watch.h"
 #include "replay/seeker/probe/rest_watch.h"
 
 #include <memory>
@@ -23,7 +24,8 @@ class Probe {
     [[nodiscard]] trace::ReplayControl& replay() const { return (*m_block)->replay; }
     [[nodiscard]] std::uint64_t event() const { return (*m_block)->header.eventCount.load(); }
 
-    Trap run(const Resumption& how);
+    /// `isNative`: it runs no translated code, and so is about as fast as the live rank.
+    Trap run(const Resumption& how, bool isNative = false);
     /// From now on, each call waits until the other threads have got as far as they can without it.
     void holdCallsForThreads(bool holds);
     /// The same for the call that began the segment, if the probe has just come there. False if a thread of
@@ -59,6 +61,7 @@ class Probe {
 
     Inquiry& m_inquiry;
     std::shared_ptr<agent::SharedBlock<trace::PastControl>> m_block;
+    PollingWatch m_polling{m_inquiry};
     std::optional<Tracee> m_tracee;
     std::optional<RestWatch> m_restWatch; ///< for the call that waits
     bool m_beginsSegment = false;         ///< and its threads have not been settled

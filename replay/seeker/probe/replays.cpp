@@ -165,7 +165,12 @@ bool Replays::keep(Probe& probe, const Mark& moment) {
     if (!probe.tracee().hasThreads()) {
         probe.tracee().adoptThreads(); // a new one may not have had its first stop
     }
-    if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
+    // Threads that work would stand at other places in a snapshot than in the probes that have counted their
+    // hits.
+    const bool othersRest =
+        !probe.tracee().hasThreads() ||
+        (moment.hops.empty() && probe.callsBesideThreads() == 0 && !probe.tracee().followsWorker());
+    if (!othersRest || !canAfford(probe) || moment.endsWith(Trigger::Kind::End) ||
         moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
         return false;
     }

@@ -199,8 +199,9 @@ void Walk::advance() {
     const std::optional<Trigger> shared = sharedGoal();
     const std::string old = shared ? m_probe.memory().read(shared->address, shared->size) : std::string();
     const Address before = m_probe.registers().pc();
-    const Trap trap =
-        how.follow == m_probe.registers().threadPointer() ? Trap{Trap::Kind::Followed} : m_probe.run(how);
+    const Trap trap = how.follow == m_probe.registers().threadPointer()
+                          ? Trap{Trap::Kind::Followed}
+                          : m_probe.run(how, !m_observed.servesTrap);
     if (trap.countedBeside > 0) { // m_counts still hold, so `at` stays
         m_hops.front().count -= trap.countedBeside;
         m_base.passed = m_base.passed.then(m_hops.front().trigger, trap.countedBeside);

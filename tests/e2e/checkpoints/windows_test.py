@@ -105,6 +105,11 @@ class Tests(Case):
                              "--checkpoint-interval", "100s", *job(TABLE, 40, "bare"))
         self.assertIn("may poll a shared window without MPI_Win_sync", output)
 
+    def test_search_across_polling(self):
+        output = self.script(f"break {at('PRINT', 'shared_table.c')}; run; wait; -verify all; {FINISH}", *NO_RERUN,
+                             "--checkpoint-interval", "100s", *job(TABLE, 40, "bare"))
+        self.assertRegex(output, r"it stays in a loop after event \d+ that it left in the live run")
+
     def test_coarrays(self):
         if MPI != "openmpi":
             self.skipTest("with Debian's MPICH 4.0.2 this program gives a wrong result in a plain run")

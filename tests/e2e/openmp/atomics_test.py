@@ -56,6 +56,13 @@ class Tests(Case):
     def test_shared_random_numbers(self):
         self.expect_exact(*self.build("shared_rand.c", "-O2"))
 
+    def test_reverse_steps_replay_the_history_once(self):
+        source = SOURCES.parents[1] / "verify/programs/paused.c"
+        self.debug("run; wait events 0 80; pause; rollback; reverse-step; reverse-next", "--debug-log", "log",
+                   "--checkpoint-interval", "1000000events", *self.build(source, "-O2", "-Dchance=clock"))
+        starts = re.findall(r"probe \d+ goes from call (\d+)", (self.folder / "log").read_text(errors="replace"))
+        self.assertEqual(starts.count("1"), 1, starts)
+
     def test_gcc(self):
         self.expect_exact_builds("atomics.c", "gcc")
 
