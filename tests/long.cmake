@@ -13,7 +13,7 @@ set(STOPLINE_REPETITIONS
     "^RacesOracle.(SynchronousSendsToReceivesThatAreFreed|MoreMessagesOfFourRanks)$" "^e2e.python.env$"
     "^e2e.on_demand.(default_threshold|re_execution|wrapper_script|optimised|fortran|names_of_fortran_intrinsics|uncertain_return|other_expressions)$"
     # Further kinds of findings, and programs that need Debian's libraries.
-    "^e2e.memory_(kinds|replay)[.]" "^e2e.data_races.([^l]|languages|libomp)"
+    "^e2e.memory_(kinds|replay)[.]" "^e2e.memory_arrays[.]([^o]|origin)" "^e2e.data_races.([^l]|languages|libomp)"
     "^e2e.libraries[.]" "^e2e.stacks.(other_crashes|own_handler|exit|heap_damage|sarif_without_lines|cplusplus)$"
     "^e2e.hangs.(spin_in_the_debugger|probes|work_between_polls|unstarted_receive|persistent_tag|same_counts)$"
     "^e2e.causes.(sleeping_polls|polls_at_the_time_limit|branches_are_no_cause|open_wildcard|(fortran|python)_communicators)$"

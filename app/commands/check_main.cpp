@@ -225,6 +225,9 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     }
     report.program = line.launch.program.isEmpty() ? report.command.first() : line.launch.program;
     const std::vector<RankMemory>& ranks = session.memory().ranks();
+    if (const QString kinds = memoryUncheckedText(ranks); !kinds.isEmpty()) {
+        report.unchecked << kinds;
+    }
     const int code = presentReport(
         line, report, run.interrupted(), refusal.isEmpty() ? memoryCoverageText(ranks) + u'.' : QString(),
         hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-%1`."_s.arg(subject)

@@ -214,7 +214,11 @@ void FindingsDock::updateControls() {
     m_threads->setEnabled(m_memory->isEnabled());
     const QString coverage =
         m_session.memory().searching() ? QString() : memoryCoverageText(m_session.memory().ranks());
-    m_coverage->setText(coverage.isEmpty() ? QString() : coverage.left(1).toUpper() + coverage.mid(1) + u'.');
+    const QString kinds = memoryUncheckedText(m_session.memory().ranks());
+    m_coverage->setText(coverage.isEmpty()
+                            ? QString()
+                            : coverage.left(1).toUpper() + coverage.mid(1) + u'.' +
+                                  (kinds.isEmpty() ? QString() : tr(" Not checked: %1.").arg(kinds)));
     m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));

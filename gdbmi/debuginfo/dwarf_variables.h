@@ -13,8 +13,19 @@ namespace stopline::debuginfo {
 /// describes the elements that the pointer is declared to point to. Not thread-safe.
 class DwarfVariables {
   public:
+    struct Static {
+        Dwarf_Die die;
+        std::uint64_t address;
+        std::uint64_t bytes;
+        bool inCommonBlock;
+    };
+
     explicit DwarfVariables(Dwarf* dwarf) : m_dwarf(dwarf) {}
 
+    [[nodiscard]] const std::vector<Static>& statics() {
+        index();
+        return m_statics;
+    }
     /// Several variables can share memory, through optimisation or EQUIVALENCE.
     [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
     /// The entry and the start of the variable that holds an address.
@@ -29,13 +40,6 @@ class DwarfVariables {
     [[nodiscard]] static std::string mergedName(const std::vector<std::string>& names);
 
   private:
-    struct Static {
-        Dwarf_Die die;
-        std::uint64_t address;
-        std::uint64_t bytes;
-        bool inCommonBlock;
-    };
-
     void index();
     void indexStatics(Dwarf_Die parent, int depth);
 

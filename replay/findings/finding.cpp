@@ -42,6 +42,8 @@ std::span<const FindingRule> findingRules() {
          u"Give each thread its own copy, or order the accesses with a barrier, a lock or a dependence."},
         {u"heap-overrun", Error, u"The program reads or writes outside a heap block.",
          u"Go to the access, and compare its index with the size at the allocation."},
+        {u"array-overrun", Error, u"The program reads or writes outside a static, local or member array.",
+         u"Go to the access, and compare its subscripts with the declaration."},
         {u"use-after-free", Error, u"The program reads or writes a block that it has freed.",
          u"Look for a pointer, reference or iterator that outlives the release or a resize."},
         {u"double-free", Error, u"A block is freed twice.",

@@ -16,6 +16,7 @@ enum class FindingLevel { Error, Warning, Note };
 enum class FindingKind {
     DataRace,
     HeapOverrun,
+    ArrayOverrun,
     UseAfterFree,
     DoubleFree,
     InvalidFree,

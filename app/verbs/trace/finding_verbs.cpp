@@ -211,6 +211,9 @@ Task<> searchHistoryFor(Context& c, memory::Subject subject) {
     co_await updateFindings(c, monitor);
     const std::vector<RankMemory>& ranks = c.session.memory().ranks();
     c.print(memoryCoverageText(ranks));
+    if (const QString kinds = memoryUncheckedText(ranks); !kinds.isEmpty()) {
+        c.print(u"not checked: "_s + kinds);
+    }
     std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);
     listFindings(c);
     co_return Unit{};

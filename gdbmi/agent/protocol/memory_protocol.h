@@ -96,6 +96,7 @@ struct Problem {
         UnsetMessage, ///< `offset` lies in the message
         Growth,       ///< of the blocks of `block.allocation`
         DataRace,     ///< `race` has the accesses
+        ArrayOverrun, ///< at `element`; `block.variable` has the declared shape
     };
     Kind kind = Kind::Overrun;
     Stack access = {};       ///< or the call of free, or the first read of an unset value; empty: not found
@@ -106,7 +107,7 @@ struct Problem {
     std::int64_t offset = 0; ///< of the first wrong or unset byte, from the start of the block
     Block block = {};
     std::string element = {}; ///< the unset variable, member or element; empty: it has no known name
-    std::string file = {};    ///< of a stack variable's declaration, as the next one
+    std::string file = {};    ///< of the declaration of an array or a stack variable, as the next one
     int line = 0;
     std::string function = {}; ///< whose frame has that variable
     Effect effect = {};
@@ -114,6 +115,10 @@ struct Problem {
     std::string sighting = {};        ///< empty: there is no place to go to
     std::uint64_t received = 0;       ///< the index of that message in the request
     Race race = {};
+
+    [[nodiscard]] bool damagesHeap() const {
+        return (writes && kind != Kind::ArrayOverrun) || kind == Kind::InvalidFree;
+    }
     auto fields() {
         return std::tie(kind, access, event, inWorker, writes, bytes, offset, block, element, file, line,
                         function, effect, samples, sighting, received, race);

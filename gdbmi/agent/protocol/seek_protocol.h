@@ -176,7 +176,7 @@ struct Link {
         Sent,
         Copied,
         // These end a search.
-        Assigned,
+        Assigned,  ///< `by` describes an overrun, if the store is one
         Passed,    ///< as an argument of `by`
         Produced,  ///< by the library or MPI function `by`
         Decided,   ///< a branch; the value is the text of its outcome

@@ -18,6 +18,10 @@ QString byteCountText(std::uint64_t bytes) {
     return bytes == 1 ? u"1 byte"_s : u"%1 bytes"_s.arg(bytes);
 }
 
+bool isDeclared(const memory::Problem& problem) {
+    return problem.kind == ProblemKind::UnsetStack || problem.kind == ProblemKind::ArrayOverrun;
+}
+
 } // namespace
 
 MemoryError::MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem,
@@ -30,7 +34,7 @@ MemoryError::MemoryError(const Evidence& evidence, RankId rank, const memory::Pr
         m_send = evidence.side(*send);
         m_allocation.known = false; // of the receiver's buffer
     }
-    if (problem.kind == ProblemKind::UnsetStack && problem.line > 0) {
+    if (isDeclared(problem) && problem.line > 0) {
         m_allocation.known = true;
         m_allocation.side.source = {fromNative(problem.file), problem.line,
                                     QString::fromStdString(problem.function)};
@@ -43,6 +47,8 @@ FindingKind MemoryError::kind() const {
     switch (m_problem.kind) {
     case ProblemKind::Overrun:
         return FindingKind::HeapOverrun;
+    case ProblemKind::ArrayOverrun:
+        return FindingKind::ArrayOverrun;
     case ProblemKind::UseAfterFree:
         return FindingKind::UseAfterFree;
     case ProblemKind::DoubleFree:
@@ -57,12 +63,12 @@ FindingKind MemoryError::kind() const {
 QString MemoryError::key() const {
     // The ranks can differ in the effect of an unset value, and in its index.
     const bool unplaced = !m_access.known && !m_allocation.known;
-    const bool onStack = m_problem.kind == ProblemKind::UnsetStack;
     static const QRegularExpression index(uR"([[(].*)"_s);
     return QStringList{QString::number(int(kind())),
                        m_access.side.site,
                        m_allocation.side.site,
-                       onStack ? QString::fromStdString(m_problem.element).remove(index) : QString(),
+                       isDeclared(m_problem) ? QString::fromStdString(m_problem.element).remove(index)
+                                             : QString(),
                        unplaced ? m_effect.side.site : QString(),
                        m_send ? m_send->site : QString()}
         .join(u'\n');
@@ -136,6 +142,11 @@ QString MemoryError::text() const {
     case ProblemKind::Overrun:
         return u"%1 %2 outside %3%4: at offset %5, %6."_s.arg(who, verb, blockText(), inside, offset,
                                                               distanceText());
+    case ProblemKind::ArrayOverrun:
+        return u"%1 %2 `%3`%4, %5 of an array that is declared as `%6`."_s.arg(
+            who, verb, QString::fromStdString(m_problem.element), inside,
+            m_problem.offset < 0 ? u"before the start"_s : u"after the end"_s,
+            QString::fromStdString(m_problem.block.variable));
     case ProblemKind::UseAfterFree:
         return u"%1 %2 at offset %3 of %4%5 after it was freed."_s.arg(who, verb, offset, blockText(),
                                                                        inside);
@@ -186,7 +197,7 @@ std::vector<FindingSide> MemoryError::sides() const {
     const QString named = owner.isEmpty() || owner.toStdString() == m_problem.block.variable
                               ? QString()
                               : u" for `%1`"_s.arg(owner);
-    add(m_allocation, m_problem.kind == ProblemKind::UnsetStack
+    add(m_allocation, isDeclared(m_problem)
                           ? u"declaration"_s
                           : u"allocation of "_s + byteCountText(m_problem.block.bytes) + named);
     add(m_effect, u"the value "_s + effectText());

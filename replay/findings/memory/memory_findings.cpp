@@ -123,6 +123,20 @@ QString memoryCoverageText(std::span<const RankMemory> ranks) {
                : u"the %1 has covered %2"_s.arg(searchNameOf(ranks.front()), parts.join(u", and "));
 }
 
+QString memoryUncheckedText(std::span<const RankMemory> ranks) {
+    const bool isClean = std::ranges::all_of(ranks, [](const RankMemory& rank) {
+        return rank.subject == memory::Subject::Memory &&
+               std::ranges::all_of(rank.problems, [](const memory::Problem& one) {
+                   return one.kind == memory::Problem::Kind::Growth;
+               });
+    });
+    return ranks.empty() || !isClean
+               ? QString()
+               : u"each subscript by itself, indices between a container's size and capacity, pointers to "
+                 u"dead locals, and some "
+                 u"overruns of static, stack and member arrays (see `stopline check --memory --debug-build FILE`)"_s;
+}
+
 const Finding* unexplainedCrash(const std::vector<Finding>& findings) {
     // glibc also aborts in the functions that call malloc for the program, so the deliberate ends are listed.
     static const QRegularExpression suspect(

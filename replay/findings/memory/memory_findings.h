@@ -29,6 +29,9 @@ struct RankMemory {
                                                   std::span<const RankMemory> ranks);
 /// "the memory search has covered the whole history of ranks 0-2, and nothing of rank 3"; empty for no ranks.
 [[nodiscard]] QString memoryCoverageText(std::span<const RankMemory> ranks);
+/// The kinds of errors that a memory search without a finding leaves open, and the command for them.
+/// Otherwise empty.
+[[nodiscard]] QString memoryUncheckedText(std::span<const RankMemory> ranks);
 /// The crash that a memory error may have caused, or null. There is none once such an error is known.
 [[nodiscard]] const Finding* unexplainedCrash(const std::vector<Finding>& findings);
 

@@ -16,6 +16,7 @@
 #include "gdbmi/debuginfo/function_labels.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/seeker/bounds/store_remark.h"
 #include "replay/seeker/condition/condition_compiler.h"
 #include "replay/seeker/description/questions.h"
 #include "replay/seeker/expression/line_code.h"
@@ -143,6 +144,7 @@ void serve(trace::DataControl& control, const char* gdb) {
         mode == nullptr || std::string_view(mode) != "gdb") {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());
     }
+    inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);

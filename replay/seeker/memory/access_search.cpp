@@ -41,6 +41,8 @@ Baseline AccessSearch::run() {
     for (Pause pause = m_replay.next(); pause.kind != Pause::Kind::End; pause = m_replay.next()) {
         if (pause.kind == Pause::Kind::Alarm) {
             onAlarm(pause);
+        } else if (pause.kind == Pause::Kind::Array) {
+            onArray(pause);
         } else if (pause.kind == Pause::Kind::DoubleFree) {
             report({Problem::Kind::DoubleFree}, pause.address,
                    m_replay.heap().blockStartingAt(pause.address));
@@ -53,12 +55,31 @@ Baseline AccessSearch::run() {
             report({Problem::Kind::InvalidFree}, freed, m_replay.heap().blockHolding(freed));
         }
     }
-    if (const std::uint64_t count = m_replay.uncheckedInstructions(); count != 0) {
-        m_summary.gaps.push_back("has " + std::to_string(count) +
-                                 " instructions whose accesses could not be decoded");
-    }
+    reportGaps();
     reportGrowth();
     return m_replay.baseline();
+}
+
+void AccessSearch::reportGaps() {
+    using trace::MemoryArea;
+    std::vector<std::string>& gaps = m_summary.gaps;
+    if (const std::uint64_t count = m_replay.cache().uncheckedInstructions(); count != 0) {
+        gaps.push_back("has " + std::to_string(count) + " instructions whose accesses could not be decoded");
+    }
+    if (const std::set<Address>& unfilled = m_replay.cache().unfilledFunctions(); !unfilled.empty()) {
+        gaps.push_back(
+            "was searched for unset values in at most 1 MiB of the stack frame of " +
+            m_replay.stretch().layout.functionName(*unfilled.begin()) +
+            (unfilled.size() > 1 ? " and of " + std::to_string(unfilled.size() - 1) + " more" : ""));
+    }
+    if (m_replay.control().sites == MemoryArea::kMostSites) {
+        gaps.push_back("was searched for unset values and growth only at its first " +
+                       std::to_string(MemoryArea::kMostSites) + " allocation stacks");
+    }
+    if (m_replay.ending().observations > MemoryArea::kMostDigests) {
+        gaps.push_back("was searched for the effects of unset values only in its first " +
+                       std::to_string(MemoryArea::kMostDigests) + " messages and writes");
+    }
 }
 
 /// A loop that has left one block reaches the near side of its neighbour, which is no further error.
@@ -88,7 +109,7 @@ void AccessSearch::onAlarm(const Pause& pause) {
 }
 
 void AccessSearch::report(Problem problem, Address address, const std::optional<HeapBlock>& block) {
-    if (m_reported.size() >= kMostProblems) {
+    if (m_published >= kMostProblems) {
         return;
     }
     const seek::Stack stack = m_replay.stack();
@@ -98,8 +119,40 @@ void AccessSearch::report(Problem problem, Address address, const std::optional<
     }
     describeAccess(m_replay, stack, problem);
     describeMemory(m_replay, address, block, problem);
-    m_publish(std::move(problem));
-    if (m_reported.size() == kMostProblems) {
+    publish(std::move(problem));
+}
+
+void AccessSearch::onArray(const Pause& pause) {
+    using Kind = bounds::Verdict::Kind;
+    const bounds::Array& array = pause.verdict.array;
+    if (pause.verdict.kind == Kind::Confirmed) {
+        if (auto suspect = m_suspects.extract(pause.verdict.key)) {
+            publish(std::move(suspect.mapped()));
+        }
+        return;
+    }
+    Problem problem{.kind = Problem::Kind::ArrayOverrun,
+                    .writes = pause.alarm.writes,
+                    .bytes = pause.alarm.bytes,
+                    .offset = std::int64_t(pause.address - array.range.begin),
+                    .block = {array.range.size(), array.shape()},
+                    .element = array.elementAt(pause.address),
+                    .file = names::fileOf(array.declaration),
+                    .line = array.line()};
+    describeAccess(m_replay, m_replay.stack(), problem);
+    if (pause.verdict.kind == Kind::Suspect) {
+        m_suspects[pause.verdict.key] = std::move(problem);
+    } else {
+        m_replay.silence(pause.alarm);
+        publish(std::move(problem));
+    }
+}
+
+void AccessSearch::publish(Problem problem) {
+    if (m_published < kMostProblems) {
+        m_publish(std::move(problem));
+    }
+    if (++m_published == kMostProblems) {
         m_summary.gaps.push_back("has more wrong accesses than the first " + std::to_string(kMostProblems));
     }
 }

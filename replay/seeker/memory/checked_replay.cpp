@@ -101,11 +101,15 @@ void CheckedReplay::start() {
     m_stretch.layout.start(m_probe.tracee().pid());
     auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
     if (m_setup.plan.checks == translation::Checks::Threads) {
-
         m_threads = std::make_unique<races::ObservedThreads>(
             races::SiteTable(m_stretch.layout.program(), m_setup.flags), m_setup.watches);
         m_threads->start(m_probe.tracee().pid(), facts);
         cache.reset(); // each of these replays logs other things
+    }
+    if (m_setup.guardsArrays) {
+        STOPLINE_ASSERT(!cache, "the guard knows all checks of its cache");
+        m_arrays = std::make_unique<bounds::ArrayGuard>(m_stretch.layout.image(), m_probe.memory(),
+                                                        facts.slotOffset);
     }
     if (!cache) {
         cache = std::make_unique<translation::CodeCache>(facts, m_setup.plan);
@@ -143,7 +147,11 @@ void CheckedReplay::enterCache() {
              return std::ranges::binary_search(m_setup.selection.sources,
                                                Source{Source::Kind::Frame, function});
          },
-         [this](const translation::InstructionFacts& facts) { return m_threads->logging(facts); }});
+         [this](const translation::InstructionFacts& facts) { return m_threads->logging(facts); },
+         [this](Address code) {
+             return m_arrays && m_stretch.layout.liveAddress(code) == code ? m_arrays->checksAt(code)
+                                                                           : nullptr;
+         }});
     seek::Tracee& tracee = m_probe.tracee();
     tracee.awaitRestoredThreads();
     for (const int thread : tracee.otherThreads()) {
@@ -253,6 +261,7 @@ void CheckedReplay::checkUse() {
 
 Pause CheckedReplay::next() {
     STOPLINE_ASSERT(!m_ended, "a replay ends once");
+    m_verdict = {};
     seek::Resumption how;
     how.anyThread = true;
     try {
@@ -289,6 +298,9 @@ std::optional<Pause> CheckedReplay::onTrap() {
     case Served::Kind::Untranslatable:
         return end(Ending::Kind::Failed, "executes an instruction that cannot be translated");
     case Served::Kind::Alarm:
+        if (served.alarm.array != 0) {
+            return onArrayAlarm(served.alarm);
+        }
         if (const std::optional<Address> address = judge(served.alarm)) {
             return Pause{Pause::Kind::Alarm, served.alarm, *address};
         }
@@ -304,6 +316,20 @@ std::optional<Pause> CheckedReplay::onTrap() {
         break;
     }
     return std::nullopt;
+}
+
+std::optional<Pause> CheckedReplay::onArrayAlarm(translation::Alarm alarm) {
+    if (!m_arrays) {
+        silence(alarm);
+        return std::nullopt;
+    }
+    const bounds::Verdict verdict = m_arrays->serve(alarm, registers(), *m_cache);
+    m_verdict = verdict.kind;
+    const verify::Range array = verdict.array.range;
+    return verdict.kind != bounds::Verdict::Kind::Lawful
+               ? std::optional(Pause{Pause::Kind::Array, alarm,
+                                     array.holds(alarm.address) ? array.end : alarm.address, verdict})
+               : std::nullopt;
 }
 
 std::optional<Address> CheckedReplay::judge(const translation::Alarm& alarm) {

@@ -1,6 +1,7 @@
 // One replay of the memory search, from a checkpoint to its end. See resources/docs/internals/memory.md.
 #pragma once
 
+#include "replay/seeker/bounds/array_guard.h"
 #include "replay/seeker/memory/code_layout.h"
 #include "replay/seeker/memory/heap_view.h"
 #include "replay/seeker/probe/replays.h"
@@ -77,6 +78,7 @@ struct Setup {
     std::optional<Use> limit = {};      ///< in place of the stretch's
     std::set<Address> flags = {};       ///< see SiteTable
     std::vector<races::Watch> watches = {};
+    bool guardsArrays = false; ///< with Checks::Bounds; only the first such replay of a stretch can
 };
 
 /// The part of a rank's history that begins at one checkpoint, and what its replays share.
@@ -93,10 +95,11 @@ struct Stretch {
 };
 
 struct Pause {
-    enum class Kind : std::uint8_t { Alarm, DoubleFree, AfterCalls, End };
+    enum class Kind : std::uint8_t { Alarm, Array, DoubleFree, AfterCalls, End };
     Kind kind = Kind::End;
     translation::Alarm alarm = {};
-    Address address = 0; ///< the first bad or unset byte, or the freed block
+    Address address = 0;          ///< the first bad or unset byte, or the freed block
+    bounds::Verdict verdict = {}; ///< about an array
 };
 
 class CheckedReplay {
@@ -120,12 +123,13 @@ class CheckedReplay {
     [[nodiscard]] const HeapView& heap() const { return m_heap; }
     [[nodiscard]] std::uint64_t calls() const { return m_probe.replay().calls.load(); }
     [[nodiscard]] trace::MemoryControl control() const;
-    [[nodiscard]] std::uint64_t uncheckedInstructions() const { return m_cache->uncheckedInstructions(); }
+    [[nodiscard]] const translation::CodeCache& cache() const { return *m_cache; }
 
     // These are about the thread that has paused. After a hang, none has.
     [[nodiscard]] seek::Registers registers() const { return m_cache->original(m_probe.registers()); }
     [[nodiscard]] seek::Stack stack();
     [[nodiscard]] trace::MemoryThread thread() const;
+    [[nodiscard]] bounds::Verdict::Kind verdict() const { return m_verdict; }
     /// Of any thread, as the next one.
     [[nodiscard]] seek::Registers original(const seek::Registers& thread) const {
         return m_cache->original(thread);
@@ -147,6 +151,7 @@ class CheckedReplay {
     [[nodiscard]] std::optional<Pause> onTrap();
     [[nodiscard]] std::optional<Pause> onLibraryTrap();
     [[nodiscard]] std::optional<Address> judge(const translation::Alarm& alarm);
+    [[nodiscard]] std::optional<Pause> onArrayAlarm(translation::Alarm alarm);
     Pause end(Ending::Kind kind, std::string reason = {});
 
     Stretch& m_stretch;
@@ -156,6 +161,8 @@ class CheckedReplay {
     HeapView m_heap{m_probe.memory()};
     translation::CodeCache* m_cache = nullptr;
     std::unique_ptr<races::ObservedThreads> m_threads;
+    std::unique_ptr<bounds::ArrayGuard> m_arrays;
+    bounds::Verdict::Kind m_verdict = {};
     std::int64_t m_threadOffset = 0;
     std::map<Address, int> m_alarms; ///< by site
     Ending m_ending;

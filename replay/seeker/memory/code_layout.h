@@ -27,6 +27,7 @@ class CodeLayout {
     /// Adds the frame that the program has left by this jump. Its `pc` is the jump itself.
     void addTailCaller(seek::Stack& stack, Address jump);
     [[nodiscard]] std::string functionName(Address address) { return m_image.nameAt(liveAddress(address)); }
+    [[nodiscard]] seek::ProgramImage& image() const { return m_image; }
     [[nodiscard]] races::SiteTable::Program program();
 
   private:

@@ -92,7 +92,7 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
     constexpr int kMostStretches = 8;
     bool hasDamage = false;
     const Publish publish = [&](Problem problem) {
-        hasDamage = hasDamage || problem.writes || problem.kind == Problem::Kind::InvalidFree;
+        hasDamage = hasDamage || problem.damagesHeap();
         seek::Answer part;
         part.partial = true;
         part.data = wire::encode(std::move(problem));
@@ -118,6 +118,10 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
         summary.gaps.push_back(shortfall);
         root = std::ranges::upper_bound(std::next(root), roots.end(), ending.calls, {},
                                         &seek::Root::firstSegment);
+        if (root != roots.end() && count + 1 == kMostStretches) {
+            summary.gaps.push_back("was not searched after event " + std::to_string(ending.event) +
+                                   ", because too many replays have ended early");
+        }
     }
     return summary;
 }

@@ -68,7 +68,8 @@ std::string sightingOf(CheckedReplay& replay, const seek::Stack& stack, std::vec
     }
     return wire::encode(Sighting{replay.stretch().root.firstSegment, replay.setup().plan.checks,
                                  replay.setup().selection, replay.stretch().received, replay.calls(),
-                                 stack.front().pc, authorsInstruction(replay, stack), std::move(watches)});
+                                 stack.front().pc, authorsInstruction(replay, stack), std::move(watches),
+                                 replay.verdict()});
 }
 
 void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
@@ -91,10 +92,11 @@ void describeMemory(CheckedReplay& replay, Address address, const std::optional<
 }
 
 seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays) {
-    auto replay =
-        std::make_unique<CheckedReplay>(stretch, Setup{.plan = {sighting.checks, sighting.instruction},
-                                                       .selection = sighting.selection,
-                                                       .watches = sighting.watches});
+    auto replay = std::make_unique<CheckedReplay>(
+        stretch, Setup{.plan = {sighting.checks, sighting.instruction},
+                       .selection = sighting.selection,
+                       .watches = sighting.watches,
+                       .guardsArrays = sighting.verdict != bounds::Verdict::Kind::Lawful});
     // A tail call leaves no frame.
     const auto counted = flow::Decoder().decode(
         replay->probe().memory().read(sighting.instruction, processor::kLongestInstruction),
@@ -114,7 +116,7 @@ seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays&
         }
         const bool isThere =
             seek::DetourView(replay->probe().memory()).siteOf(replay->registers().pc()) == sighting.pc;
-        found = isThere && replay->calls() == sighting.calls &&
+        found = isThere && replay->verdict() == sighting.verdict && replay->calls() == sighting.calls &&
                 (isWatchedJump ? replay->thread().visits != 0
                                : authorsInstruction(*replay, replay->stack()) == sighting.instruction);
         if (!found && (pause.kind == Pause::Kind::End || replay->calls() > sighting.calls)) {

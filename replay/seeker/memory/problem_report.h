@@ -29,8 +29,9 @@ struct Sighting {
     Address pc = 0;
     Address instruction = 0; ///< as by authorsInstruction()
     std::vector<races::Watch> watches = {};
+    bounds::Verdict::Kind verdict = {}; ///< about an array
     auto fields() {
-        return std::tie(firstSegment, checks, selection, received, calls, pc, instruction, watches);
+        return std::tie(firstSegment, checks, selection, received, calls, pc, instruction, watches, verdict);
     }
 };
 /// Counts the visits of the instruction, which names the moment in ordinary replays too.

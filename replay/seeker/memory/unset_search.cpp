@@ -133,6 +133,10 @@ void UnsetSearch::run() {
             return;
         }
     }
+    if (std::max(m_carried.size(), m_stretch.received.size()) >= trace::MemoryArea::kMostMessages) {
+        m_summary.gaps.push_back("has more messages with unset bytes than the " +
+                                 std::to_string(trace::MemoryArea::kMostMessages) + " that were followed");
+    }
     std::ranges::move(m_carried, std::back_inserter(m_summary.sent));
     if (found.size() == kMostFound) {
         m_summary.gaps.push_back("may have more unset values than the first " + std::to_string(kMostFound));

@@ -24,6 +24,8 @@ inline constexpr const char* kRestlessThread =
     "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
     "ended in another iteration; with OpenMP, try --serial-threads";
 
+class Probe;
+
 struct Inquiry {
     trace::DataControl& control;
     /// Called often. It reports progress, and throws if the query has been cancelled.
@@ -36,6 +38,8 @@ struct Inquiry {
     std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
     trace::VerifyOrder order = {};                   ///< for the next probes
     std::uint64_t mostVisits = UINT64_MAX; ///< at which a probe stops, in the search for a stop in a loop
+    std::function<std::string(Probe&, const Mark&, Address)> remarkOnStore =
+        {}; ///< see bounds/store_remark.h
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;

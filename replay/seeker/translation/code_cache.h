@@ -4,6 +4,7 @@
 
 #include "gdbmi/base/processor/registers.h"
 #include "replay/seeker/probe/process_memory.h"
+#include "replay/seeker/translation/array_check.h"
 #include "replay/seeker/translation/thread_stream.h"
 #include "tracelib/format/control/memory_control.h"
 
@@ -64,6 +65,7 @@ struct Host {
     std::function<CodeFacts(Address)> factsAt;
     std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
     std::function<Logging(const InstructionFacts&)> loggingOf = {}; ///< for Checks::Threads
+    std::function<const ArrayChecks*(Address)> arrayChecksAt = {};  ///< for Checks::Bounds
 };
 
 /// A check that has failed. The instruction has not been executed yet.
@@ -76,6 +78,8 @@ struct Alarm {
     CodeKind code = CodeKind::Own;
     Address site = 0;
     std::uint32_t watch = 0; ///< of Checks::Threads
+    std::uint32_t array = 0; ///< ArrayCheck::id
+    Address bypass = 0;      ///< the byte that turns that check off
 };
 
 struct Served {
@@ -120,6 +124,8 @@ class CodeCache {
     Served serve(Registers& registers);
     /// In this probe, the check raises no further alarm.
     void silence(const Alarm& alarm);
+    /// Sets the window of an ArrayCheck in this probe.
+    void grant(const Alarm& alarm, const Window& window);
 
     /// These two are for Checks::Threads, after enter().
     static void setStream(Registers& registers, Address stream);
@@ -134,6 +140,8 @@ class CodeCache {
     [[nodiscard]] std::vector<Address> filledFunctions() const;
     /// The number of translated instructions whose accesses could not be decoded.
     [[nodiscard]] std::uint64_t uncheckedInstructions() const;
+    /// The translated functions whose frames are too large or too many to be filled.
+    [[nodiscard]] const std::set<Address>& unfilledFunctions() const;
 
   private:
     class State;

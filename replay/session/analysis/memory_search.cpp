@@ -93,7 +93,7 @@ std::vector<RankId> MemorySearch::findReceivers() {
     for (RankMemory& result : m_results) {
         std::ranges::stable_sort(result.received, {},
                                  [](const CarriedMessage& one) { return one.bytes.event; });
-        const bool damagesHeap = std::ranges::any_of(result.problems, &memory::Problem::writes);
+        const bool damagesHeap = std::ranges::any_of(result.problems, &memory::Problem::damagesHeap);
         if (result.summary && !result.received.empty() && !damagesHeap) {
             receivers.push_back(result.rank);
         }

@@ -149,6 +149,11 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
             shown.target = m_search.targetOf(link.spot, StopWhy::Step);
         }
         draft.chain.links << shown;
+        if (link.kind == LinkKind::Assigned && !link.by.empty()) {
+            draft.addNote(tr("link %1 is an overrun: %2")
+                              .arg(draft.chain.links.size())
+                              .arg(QString::fromStdString(link.by)));
+        }
     }
 }
 

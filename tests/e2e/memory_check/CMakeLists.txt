@@ -12,6 +12,7 @@ foreach(source IN LISTS sources)
 endforeach()
 add_custom_target(stopline_memory_check_programs ALL DEPENDS ${built})
 
+stopline_python_tests(memory_arrays TIMEOUT 300)
 stopline_python_tests(memory_check TIMEOUT 180)
 stopline_python_tests(memory_kinds TIMEOUT 600)
 stopline_python_tests(memory_replay TIMEOUT 600)

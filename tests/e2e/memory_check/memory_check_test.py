@@ -33,7 +33,11 @@ class Tests(MemoryCase):
 
     def test_correct_program(self):
         self.assertEqual(self.search("lawful.c", level="O3", stdin="4 6\n", code=0), [])
-        self.assertEqual(self.text, f"mass 90 letters 2416\nstopline: {COVERED}.\nstopline: no findings.\n")
+        self.assertEqual(self.text.splitlines(), [
+            "mass 90 letters 2416",
+            "stopline: not checked: each subscript by itself, indices between a container's size and capacity, "
+            "pointers to dead locals, and some overruns of static, stack and member arrays "
+            "(see `stopline check --memory --debug-build FILE`).", f"stopline: {COVERED}.", "stopline: no findings."])
 
     def test_wrong_options(self):
         for options, error in ((("--memory", "--deep"), "--deep needs a recording file"),

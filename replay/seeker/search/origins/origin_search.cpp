@@ -275,7 +275,12 @@ bool OriginSearch::followOnce() {
     if (frame != &write->stack.front()) {
         return explainLibrary(*write, *frame);
     }
+    const std::string remark =
+        m_inquiry.remarkOnStore ? m_inquiry.remarkOnStore(*probe, write->moment(), m_address) : "";
     explainAssignment(*write);
+    if (Link& link = m_answer.links.back(); link.kind == Link::Kind::Assigned) {
+        link.by = remark;
+    }
     return false;
 }
 

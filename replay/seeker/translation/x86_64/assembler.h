@@ -10,6 +10,11 @@ namespace stopline::translation {
 /// As instructions number them. The upper eight have no names here.
 enum Register : std::uint8_t { Rax, Rcx, Rdx, Rbx, Rsp, Rbp, Rsi, Rdi, NoRegister = 16 };
 
+[[nodiscard]] constexpr Register fromDwarf(unsigned number) {
+    constexpr Register kLower[] = {Rax, Rdx, Rcx, Rbx, Rsi, Rdi, Rbp, Rsp};
+    return number < std::size(kLower) ? kLower[number] : Register(number);
+}
+
 struct MemoryOperand {
     static constexpr std::uint8_t kFs = 0x64;
     static constexpr std::uint8_t kGs = 0x65;

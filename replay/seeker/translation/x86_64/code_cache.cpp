@@ -354,7 +354,14 @@ Address CodeCache::streamOf(const Registers& registers) {
 
 void CodeCache::silence(const Alarm& alarm) {
     constexpr std::uint64_t kNop = 0x90;
-    std::ignore = m_state->host.memory->write(alarm.site, bytesOf(kNop, 1));
+    constexpr std::uint64_t kSkip = 0xeb;
+    std::ignore = alarm.bypass != 0 ? m_state->host.memory->write(alarm.bypass, bytesOf(kSkip, 1))
+                                    : m_state->host.memory->write(alarm.site, bytesOf(kNop, 1));
+}
+
+void CodeCache::grant(const Alarm& alarm, const Window& window) {
+    std::ignore = m_state->host.memory->write(alarm.site + ArrayWriter::kWindowDistance,
+                                              bytesOf(window.begin, 8) + bytesOf(window.bytes, 8));
 }
 
 Registers CodeCache::original(const Registers& registers) const {
@@ -377,6 +384,10 @@ std::vector<Address> CodeCache::filledFunctions() const {
     std::ranges::transform(m_state->translation.frameSlots, std::back_inserter(functions),
                            [](const auto& one) { return one.first; });
     return functions;
+}
+
+const std::set<Address>& CodeCache::unfilledFunctions() const {
+    return m_state->translation.unfilled;
 }
 
 std::uint64_t CodeCache::uncheckedInstructions() const {

@@ -65,6 +65,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         m_translation.origins.push_back({m_code.here(), one.address, m_scratch});
         instrumentEntry();
         const Logging logging = checks == Checks::Threads ? logInstruction(trace) : Logging();
+        checkArrays(false);
         if (isChecked()) {
             checks == Checks::Bounds ? checkAccess()
                                      : checkUnsetRead(one.memory.value(), one.accessBytes, one.accessBytes);
@@ -75,6 +76,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         if (one.flow == Transfer::Plain) {
             copy();
             m_stream.after(logging);
+            checkArrays(true);
         } else {
             releaseScratch();
             branch();
@@ -88,6 +90,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
     }
     std::ranges::for_each(m_stubs, [this](const Stub& stub) { writeStub(stub); });
     m_stream.writeStubs();
+    m_arrays.writeStubs();
     return std::move(m_exits);
 }
 
@@ -226,10 +229,13 @@ Address TraceWriter::frameSlot() {
 
 void TraceWriter::fillFrame() {
     constexpr std::int64_t kMostUnrolled = 256;
-    const auto bytes = std::int64_t(std::min<std::uint64_t>(
-        frameBytesOf(m_host.memory->read(m_facts.function, m_facts.end - m_facts.function)),
-        trace::MemoryArea::kFrameBytes - 8));
+    const std::uint64_t whole =
+        frameBytesOf(m_host.memory->read(m_facts.function, m_facts.end - m_facts.function));
+    const auto bytes = std::int64_t(std::min<std::uint64_t>(whole, trace::MemoryArea::kFrameBytes - 8));
     const Address slot = bytes != 0 ? frameSlot() : 0;
+    if (whole > (slot != 0 ? std::uint64_t(bytes) : 0)) {
+        m_translation.unfilled.insert(m_facts.function);
+    }
     if (slot == 0) {
         return;
     }
@@ -360,6 +366,28 @@ void TraceWriter::writeStub(const Stub& stub) {
     m_code.address(stub.scratch, stub.instruction->memory.value());
     checkRange(alarmFor(*stub.instruction, stub.scratch), stub.flagsAreLive);
     m_code.aim(m_code.jump(), stub.jumpEnd);
+}
+
+void TraceWriter::checkArrays(bool isAfter) {
+    const SourceInstruction& one = current();
+    const bool isWanted =
+        m_translation.plan.checks == Checks::Bounds && m_facts.kind == CodeKind::Own && m_host.arrayChecksAt;
+    const ArrayChecks* all = isWanted ? m_host.arrayChecksAt(one.address) : nullptr;
+    if (all == nullptr) {
+        return;
+    }
+    for (const PointerSave& save : all->saves) {
+        if (save.isAfter == isAfter) {
+            releaseScratch();
+            m_arrays.save(save);
+        }
+    }
+    for (const ArrayCheck& check : all->checks) {
+        if (!isAfter && (check.block || (one.accessBytes != 0 && one.memory && !one.memory->relative))) {
+            acquireScratch();
+            m_arrays.check(check, one, alarmFor(one, m_scratch), flagsAreLive());
+        }
+    }
 }
 
 /// rep movs and rep stos.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/seeker/translation/code_cache.h"
+#include "replay/seeker/translation/x86_64/array_writer.h"
 #include "replay/seeker/translation/x86_64/stream_writer.h"
 
 #include <map>
@@ -52,6 +53,7 @@ struct Translation {
     std::vector<Origin> origins = {};           ///< ascending
     std::map<Address, Address> frameSlots = {}; ///< by function
     std::uint64_t unchecked = 0;
+    std::set<Address> unfilled = {};
 
     /// Of MemoryThread::spills.
     enum Spill : std::uint8_t { Scratch, First, Second, Third };
@@ -110,6 +112,7 @@ class TraceWriter {
     [[nodiscard]] bool isChecked() const;
     void checkAccess();
     void checkString();
+    void checkArrays(bool isAfter);
     void checkUnsetRead(const MemoryOperand& memory, std::uint64_t compared, std::uint64_t bytes);
     [[nodiscard]] TrapSite alarmFor(const SourceInstruction& instruction, Register scratch) const;
     void checkRange(const TrapSite& site, bool keepsFlags);
@@ -131,6 +134,7 @@ class TraceWriter {
     std::int64_t m_systemCall = -1;            ///< that the instruction before has chosen
     Register m_scratch = NoRegister;
     StreamWriter m_stream{m_translation};
+    ArrayWriter m_arrays{m_translation};
     std::vector<Stub> m_stubs;
     std::vector<Exit> m_exits;
 };

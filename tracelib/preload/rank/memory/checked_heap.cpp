@@ -6,6 +6,7 @@
 #include "tracelib/preload/base/stack_walker.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/rank/memory/memory_area.h"
+#include "tracelib/preload/rank/memory/unset_fill.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -127,12 +128,11 @@ std::uint32_t CheckedHeap::siteOf(const void* frame) {
 }
 
 void CheckedHeap::fill(std::byte* block, std::size_t bytes, HeapSite& site) {
-    constexpr std::size_t kMostFilled = std::size_t{64} << 20; // programs reserve more than they touch
+
     const trace::MemoryOrder& order = m_control.order;
-    site.largest = std::max<std::uint64_t>(site.largest, std::min(bytes, kMostFilled));
-    if (const std::size_t to = std::min({bytes, order.to, kMostFilled});
-        site.selected != 0 && order.from < to) {
-        std::memset(block + order.from, trace::kUnsetByte, to - order.from);
+    site.largest = std::max<std::uint64_t>(site.largest, bytes);
+    if (const std::size_t to = std::min(bytes, order.to); site.selected != 0 && order.from < to) {
+        fillUnset(block + order.from, to - order.from);
         m_control.lastSelected = reinterpret_cast<std::uint64_t>(block);
     }
 }
@@ -214,6 +214,7 @@ void CheckedHeap::release(void* pointer, const void* frame) {
     while (HeapHeader* oldest = evict()) {
         std::byte* const begin = reinterpret_cast<std::byte*>(oldest + 1) - oldest->before;
         markShadow(begin, oldest->before + extentOf(oldest->bytes), Shadow::Accessible);
+        dropUnsetFill(begin + oldest->before, oldest->bytes);
         STOPLINE_NEXT(free)(begin);
     }
 }
