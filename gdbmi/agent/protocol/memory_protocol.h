@@ -82,7 +82,18 @@ struct Race {
     Pattern pattern = Pattern::Other;
     bool inTask = false; ///< if one thread has made both accesses: in tasks, and not in sections or chunks
     Stack region = {};   ///< the entry of the parallel region's code, plus 1; empty outside a region
-    auto fields() { return std::tie(accesses, pattern, inTask, region); }
+    std::vector<RacingAccess> further = {}; ///< in other lines, to the same memory
+    std::string expression =
+        {}; ///< the written element as the source has it, if its subscripts are not known
+    /// Of a scalar that optimised code keeps in a register, and stores at another line; 0: none.
+    int assignmentLine = 0;
+    int readLine = 0;
+    /// From 1, it numbers the interim results of a search. Each replaces those before it.
+    std::uint32_t draft = 0;
+    auto fields() {
+        return std::tie(accesses, pattern, inTask, region, further, expression, assignmentLine, readLine,
+                        draft);
+    }
 };
 
 struct Problem {

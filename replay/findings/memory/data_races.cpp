@@ -14,6 +14,9 @@ namespace {
 using RacePattern = memory::Race::Pattern;
 
 QString racedMemoryText(const memory::Problem& problem, const MemoryPlace& allocation) {
+    if (!problem.race.expression.empty()) {
+        return u"`%1`"_s.arg(QString::fromStdString(problem.race.expression));
+    }
     if (!problem.element.empty()) {
         return u"`%1`"_s.arg(QString::fromStdString(problem.element));
     }
@@ -64,9 +67,21 @@ Finding dataRaceFinding(const Evidence& evidence, RankId rank, const memory::Pro
             access.isAtomic ? u"atomic "_s : QString(), access.writes ? u"write"_s : u"read"_s,
             QString::number(access.thread),
             QString::fromStdString(access.function.empty() ? "" : " in " + access.function));
+        side.source.line = race.assignmentLine != 0 ? race.assignmentLine : side.source.line;
+    }
+    if (race.readLine != 0) {
+        FindingSide& read = sides.emplace_back(sides.back());
+        read.source.line = race.readLine;
+        read.stack = {read.source};
+        read.sighting.clear();
+        read.action = u"read, which this build takes from a register"_s;
     }
     if (const MemoryPlace region(evidence, rank, race.region); region.known) {
         sides.emplace_back(region.side).action = u"parallel region"_s;
+    }
+    for (const memory::RacingAccess& access : race.further) {
+        sides.emplace_back(MemoryPlace(evidence, rank, access.stack).side).action =
+            access.writes ? u"another racing write"_s : u"another racing read"_s;
     }
     const MemoryPlace allocation(evidence, rank, problem.block.allocation);
     if (allocation.known && problem.element.empty()) {
@@ -82,31 +97,54 @@ Finding dataRaceFinding(const Evidence& evidence, RankId rank, const memory::Pro
             .strictLevel = {}};
 }
 
-QString dataRaceKey(const Finding& finding, const memory::Problem& problem) {
-    static const QRegularExpression subscripts(uR"([\[(][-\d, ]*[\])])"_s);
-    QStringList parts{finding.sides[0].source.shortText(), finding.sides[1].source.shortText()};
-    parts.sort();
-    parts << QString::fromStdString(problem.element).remove(subscripts)
-          << QString::number(int(finding.level));
-    return parts.join(u'\n');
+/// Tells whether two ranks, or two replays, have found the same race.
+struct RaceKey {
+    RaceKey(const Finding& finding, const memory::Problem& problem)
+        : lines{finding.sides[0].source.shortText(), finding.sides[1].source.shortText()} {
+        static const QRegularExpression subscripts(uR"([\[(][-\d, ]*[\])])"_s);
+        lines.sort();
+        variable = QString::fromStdString(problem.element).remove(subscripts);
+    }
+    QStringList lines;
+    QString variable; ///< empty: any
+};
+
+/// The best description of a race speaks for the others.
+auto raceFlawsOf(const memory::Problem& problem) {
+    return std::tuple(problem.race.draft != 0, problem.race.pattern >= RacePattern::EqualStores,
+                      problem.element.empty());
 }
 
 } // namespace
 
 std::vector<Finding> dataRaceFindings(const Evidence& evidence, std::span<const RankMemory> ranks) {
     std::vector<Finding> findings;
-    std::map<QString, std::size_t> known;
+    std::vector<std::pair<RaceKey, const memory::Problem*>> known;
     for (const RankMemory& rank : ranks) {
         for (const memory::Problem& problem : rank.problems) {
             if (problem.race.accesses.size() != 2) {
                 continue;
             }
             Finding finding = dataRaceFinding(evidence, rank.rank, problem);
-            const auto [entry, isNew] = known.try_emplace(dataRaceKey(finding, problem), findings.size());
-            if (isNew) {
+            const RaceKey key(finding, problem);
+            const auto same = std::ranges::find_if(known, [&key](const auto& one) {
+                return one.first.lines == key.lines &&
+                       (one.first.variable == key.variable || one.first.variable.isEmpty() ||
+                        key.variable.isEmpty());
+            });
+            if (same == known.end()) {
+                known.emplace_back(key, &problem);
                 findings.push_back(std::move(finding));
-            } else if (findings[entry->second].ranks.last() != rank.rank) {
-                findings[entry->second].ranks << rank.rank;
+                continue;
+            }
+            Finding& merged = findings[std::size_t(same - known.begin())];
+            if (merged.ranks.last() != rank.rank) {
+                merged.ranks << rank.rank;
+            }
+            if (raceFlawsOf(problem) < raceFlawsOf(*same->second)) {
+                *same = {key, &problem};
+                finding.ranks = merged.ranks;
+                merged = std::move(finding);
             }
         }
     }

@@ -102,7 +102,8 @@ void CheckedReplay::start() {
     auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
     if (m_setup.plan.checks == translation::Checks::Threads) {
         m_threads = std::make_unique<races::ObservedThreads>(
-            races::SiteTable(m_stretch.layout.program(), m_setup.flags), m_setup.watches);
+            races::SiteTable(m_stretch.layout.program(), m_setup.flags, m_setup.skipsOwnStacks),
+            m_setup.watches);
         m_threads->start(m_probe.tracee().pid(), facts);
         cache.reset(); // each of these replays logs other things
     }
@@ -307,6 +308,8 @@ std::optional<Pause> CheckedReplay::onTrap() {
         dismiss(served.alarm);
         break;
     case Served::Kind::Stream:
+        m_threads->serve(served, changed);
+        return m_setup.watches.empty() ? std::optional(Pause{Pause::Kind::Analysed}) : std::nullopt;
     case Served::Kind::BeforeClone:
     case Served::Kind::AfterClone:
         m_threads->serve(served, changed);

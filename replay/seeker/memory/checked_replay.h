@@ -78,7 +78,8 @@ struct Setup {
     std::optional<Use> limit = {};      ///< in place of the stretch's
     std::set<Address> flags = {};       ///< see SiteTable
     std::vector<races::Watch> watches = {};
-    bool guardsArrays = false; ///< with Checks::Bounds; only the first such replay of a stretch can
+    bool skipsOwnStacks = false; ///< see SiteTable
+    bool guardsArrays = false;   ///< with Checks::Bounds; only the first such replay of a stretch can
 };
 
 /// The part of a rank's history that begins at one checkpoint, and what its replays share.
@@ -95,7 +96,14 @@ struct Stretch {
 };
 
 struct Pause {
-    enum class Kind : std::uint8_t { Alarm, Array, DoubleFree, AfterCalls, End };
+    enum class Kind : std::uint8_t {
+        Alarm,
+        Array,
+        DoubleFree,
+        AfterCalls,
+        Analysed, ///< the race detector has read more of the threads' logs
+        End
+    };
     Kind kind = Kind::End;
     translation::Alarm alarm = {};
     Address address = 0;          ///< the first bad or unset byte, or the freed block

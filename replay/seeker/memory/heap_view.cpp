@@ -78,7 +78,12 @@ std::optional<HeapBlock> HeapView::blockBefore(Address address, std::uint64_t re
 
 std::optional<HeapBlock> HeapView::blockHolding(Address address) const {
     constexpr std::uint64_t kReach = std::uint64_t{128} << 20;
-    const std::optional<HeapBlock> block = blockBefore(address, kReach);
+    std::optional<HeapBlock> block = blockBefore(address, kReach);
+    std::uint64_t largest = 0;
+    for (std::uint32_t index = 1; !block && site(index).key != 0; ++index) {
+        largest = std::max(largest, site(index).bytes);
+    }
+    block = largest > kReach ? blockBefore(address, largest + kGranule) : block;
     return block && block->range.holds(address) ? block : std::nullopt;
 }
 
@@ -102,6 +107,13 @@ std::optional<HeapBlock> HeapView::blockNear(Address bad) const {
     const std::optional<HeapBlock> previous =
         shadowAt(neighbour) == Shadow::AfterBlock ? blockBefore(neighbour, kLargestBlock) : std::nullopt;
     return previous && (!next || bad - previous->range.end < next->range.begin - bad) ? previous : next;
+}
+
+verify::Range HeapView::blockInChunk(verify::Range chunk) const {
+    constexpr std::uint64_t kLongestZone = 2048;
+    const std::size_t zone =
+        m_memory.read(shadowOf(chunk.begin), kLongestZone).find_first_not_of(char(Shadow::BeforeBlock));
+    return blockStartingAt(chunk.begin + zone * kGranule).value_or(HeapBlock{chunk}).range;
 }
 
 trace::HeapSite HeapView::site(std::uint32_t index) const {

@@ -36,6 +36,8 @@ class HeapView {
     [[nodiscard]] std::optional<HeapBlock> blockHolding(Address address) const;
     /// Nothing if its header is damaged.
     [[nodiscard]] std::optional<HeapBlock> blockStartingAt(Address begin) const;
+    /// A chunk of malloc without its red zones, if it has any.
+    [[nodiscard]] verify::Range blockInChunk(verify::Range chunk) const;
     [[nodiscard]] trace::HeapSite site(std::uint32_t index) const;
     [[nodiscard]] std::vector<trace::HeapSite> sites(std::uint64_t count) const;
 

@@ -3,7 +3,6 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/seeker/flow/instruction.h"
 #include "replay/seeker/probe/detour_view.h"
-#include "replay/seeker/verify/memory_names.h"
 
 namespace stopline::memory {
 
@@ -72,12 +71,18 @@ std::string sightingOf(CheckedReplay& replay, const seek::Stack& stack, std::vec
                                  replay.verdict()});
 }
 
+verify::MemoryName nameFromThread(CheckedReplay& replay, const seek::Registers& thread, Address address,
+                                  const std::optional<HeapBlock>& block) {
+    return verify::nameMemory(
+        replay.probe().tracee().pid(),
+        seek::DetourView(replay.probe().memory()).inProgram(replay.original(thread)).inDwarfOrder(), address,
+        block ? block->range : verify::Range(), replay.stretch().inquiry.tick,
+        std::bind_front(&HeapView::blockInChunk, &replay.heap()));
+}
+
 void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
                     Problem& problem) {
-    const verify::MemoryName name = verify::nameMemory(
-        replay.probe().tracee().pid(),
-        seek::DetourView(replay.probe().memory()).inProgram(replay.registers()).inDwarfOrder(), address,
-        block ? block->range : verify::Range(), replay.stretch().inquiry.tick);
+    const verify::MemoryName name = nameFromThread(replay, replay.probe().registers(), address, block);
     problem.element = name.element;
     problem.file = name.file;
     problem.line = name.line;

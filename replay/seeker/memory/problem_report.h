@@ -3,6 +3,7 @@
 
 #include "replay/seeker/memory/checked_replay.h"
 #include "replay/seeker/search/history_search.h"
+#include "replay/seeker/verify/memory_names.h"
 
 namespace stopline::memory {
 
@@ -15,6 +16,9 @@ using Publish = std::function<void(Problem)>;
                                      std::vector<races::Watch> watches = {});
 /// Sets the access, its event and its sighting.
 void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& problem);
+/// By the variables of any stopped thread.
+[[nodiscard]] verify::MemoryName nameFromThread(CheckedReplay& replay, const seek::Registers& thread,
+                                                Address address, const std::optional<HeapBlock>& block);
 /// Sets the block, the offset and the names. Without a block, `address` lies on the stack.
 void describeMemory(CheckedReplay& replay, Address address, const std::optional<HeapBlock>& block,
                     Problem& problem);

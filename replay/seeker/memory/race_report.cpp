@@ -1,7 +1,7 @@
 #include "replay/seeker/memory/race_report.h"
 
 #include "replay/seeker/flow/instruction.h"
-#include "replay/seeker/verify/memory_names.h"
+#include "replay/seeker/races/race_sources.h"
 
 namespace stopline::memory {
 
@@ -37,24 +37,67 @@ std::string storedValue(CheckedReplay& replay, std::uint64_t bytes) {
 
 } // namespace
 
+Problem outlineOf(const races::Verdict& verdict, CodeLayout& layout) {
+    const auto accessOf = [&layout](const races::Verdict::Side& side) {
+        const auto& [access, site] = side;
+        return RacingAccess{{layout.liveAddress(site.caller != 0 ? site.caller : site.facts.address + 1)},
+                            0,
+                            access.thread,
+                            access.writes,
+                            access.isAtomic,
+                            site.function.name};
+    };
+    Race race{{}, verdict.pattern, verdict.conflict.inTask};
+    if (verdict.conflict.region != 0) {
+        race.region = {layout.liveAddress(verdict.conflict.region + 1)};
+    }
+    std::ranges::transform(verdict.sides, std::back_inserter(race.accesses), accessOf);
+    std::ranges::transform(verdict.further, std::back_inserter(race.further), accessOf);
+    return {.kind = Problem::Kind::DataRace, .race = std::move(race)};
+}
+
+void consultSource(const races::Verdict& verdict, CodeLayout& layout, Problem& problem) {
+    const races::Site& store = verdict.sides[0].site;
+    const races::Site& other = verdict.sides[1].site;
+    if (!store.line.first || problem.element.find_first_of("[(") != std::string::npos) {
+        return;
+    }
+    const std::string& path = *store.line.first;
+    const std::string text = source::readText(path);
+    const source::SourceFile file(text, source::formOf(path, text));
+    Race& race = problem.race;
+    const bool mayBeMoved =
+        verdict.conflict.isScalar && problem.block.bytes == 0 && !store.facts.reads && !other.facts.reads;
+    const std::string element = races::assignedElement(file, store.line.second);
+    if (problem.element.empty() ? !mayBeMoved && store.caller == 0
+                                : element.substr(0, element.find_first_of("[( ")) == problem.element) {
+        race.expression = element;
+        return;
+    }
+    const seek::Function* region = layout.image().functionAt(layout.liveAddress(verdict.conflict.region));
+    if (!mayBeMoved || region == nullptr || store.line != other.line || *region->rows.front().file != path ||
+        region != layout.image().functionAt(layout.liveAddress(store.facts.address))) {
+        return;
+    }
+    int last = 0;
+    for (const seek::Row& row : region->rows) {
+        last = *row.file == path ? std::max(last, row.line) : last;
+    }
+    const auto use = races::useOfScalar(file, problem.element, region->rows.front().line, last);
+    if (use && use->read != 0) {
+        race.assignmentLine = use->assignment;
+        race.readLine = use->read;
+        race.pattern =
+            use->varies || race.pattern == Race::Pattern::Other ? Race::Pattern::Temporary : race.pattern;
+    }
+}
+
 RaceReport::RaceReport(Stretch& stretch, std::span<const races::Verdict> verdicts, Publish publish)
     : m_verdicts(verdicts),
       m_replay(stretch, {.plan = {translation::Checks::Threads}, .watches = watchesOf(verdicts)}),
       m_publish(std::move(publish)) {
     for (const races::Verdict& verdict : verdicts) {
-        Race race{{}, verdict.pattern, verdict.conflict.inTask};
-        if (verdict.conflict.region != 0) {
-            race.region = {verdict.conflict.region + 1};
-        }
-        for (const auto& [access, site] : verdict.sides) {
-            race.accesses.push_back({{site.caller != 0 ? site.caller : site.facts.address + 1},
-                                     0,
-                                     access.thread,
-                                     access.writes,
-                                     access.isAtomic,
-                                     site.function.name});
-        }
-        m_entries.push_back({{.kind = Problem::Kind::DataRace, .race = std::move(race)}});
+        m_entries.push_back({outlineOf(verdict, stretch.layout)});
     }
 }
 
@@ -62,7 +105,9 @@ void RaceReport::run() {
     while (!std::ranges::all_of(m_entries, &Entry::isPublished)) {
         const Pause pause = m_replay.next();
         if (pause.kind == Pause::Kind::End) {
-            std::ranges::for_each(m_entries, [this](Entry& entry) { publish(entry); });
+            for (std::size_t index = 0; index < m_entries.size(); ++index) {
+                publish(index);
+            }
         } else if (pause.kind == Pause::Kind::Alarm) {
             onHit(pause.alarm.watch);
         }
@@ -78,10 +123,7 @@ void RaceReport::name(Problem& problem, Address address) {
         return;
     }
     if (const std::optional<seek::Registers> main = tracee.stopOther(tracee.pid())) {
-        problem.element =
-            verify::nameMemory(tracee.pid(), m_replay.original(*main).inDwarfOrder(), address,
-                               block ? block->range : verify::Range(), m_replay.stretch().inquiry.tick)
-                .element;
+        problem.element = nameFromThread(m_replay, *main, address, block).element;
     }
 }
 
@@ -109,7 +151,10 @@ void RaceReport::onHit(std::uint32_t watch) {
         }
     }
     if (race.pattern == Race::Pattern::EqualStores) {
-        entry.values.insert(storedValue(m_replay, site.facts.bytes));
+        const std::string value = storedValue(m_replay, site.facts.bytes);
+        entry.values.insert(verdict.lane && !value.empty()
+                                ? value.substr(*verdict.lane * sizeof(Address), sizeof(Address))
+                                : value);
         race.pattern =
             entry.values.size() == 1 && !entry.values.contains({}) ? race.pattern : Race::Pattern::Other;
     }
@@ -118,23 +163,27 @@ void RaceReport::onHit(std::uint32_t watch) {
         m_replay.threads().endWatch(watch, m_replay.probe().registers());
     }
     if (std::ranges::min(entry.hits) >= wanted) {
-        publish(entry);
+        publish(watch / 2);
     }
 }
 
-void RaceReport::publish(Entry& entry) {
+void RaceReport::publish(std::size_t index) {
+    Entry& entry = m_entries[index];
     if (std::exchange(entry.isPublished, true)) {
         return;
     }
     Race& race = entry.problem.race;
     CodeLayout& layout = m_replay.stretch().layout;
-    race.region = layout.liveStack(race.region);
+    const Race outline = outlineOf(m_verdicts[index], layout).race; // its libraries are loaded by now
+    race.region = outline.region;
+    race.further = outline.further;
     for (std::size_t side = 0; side < entry.hits.size(); ++side) {
         if (entry.hits[side] == 0) {
-            race.accesses[side].stack = layout.liveStack(race.accesses[side].stack);
+            race.accesses[side].stack = outline.accesses[side].stack;
             race.pattern = race.pattern == Race::Pattern::EqualStores ? Race::Pattern::Other : race.pattern;
         }
     }
+    consultSource(m_verdicts[index], layout, entry.problem);
     m_publish(entry.problem);
 }
 

@@ -5,6 +5,11 @@
 
 namespace stopline::memory {
 
+/// The race with its lines only, and with the live rank's addresses.
+[[nodiscard]] Problem outlineOf(const races::Verdict& verdict, CodeLayout& layout);
+/// Adds the element's expression, or the lines of a scalar in a register. For a problem that has its name.
+void consultSource(const races::Verdict& verdict, CodeLayout& layout, Problem& problem);
+
 /// A replay that stops at both accesses of each race, for their stacks, the variable and the stored values.
 /// An access that it does not repeat keeps only its line.
 class RaceReport {
@@ -21,7 +26,7 @@ class RaceReport {
     };
     void onHit(std::uint32_t watch);
     void name(Problem& problem, Address address);
-    void publish(Entry& entry);
+    void publish(std::size_t index);
 
     std::span<const races::Verdict> m_verdicts;
     CheckedReplay m_replay;

@@ -1,8 +1,11 @@
 #include "replay/seeker/memory/race_search.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/memory/race_report.h"
 
 #include <cstring>
+#include <ranges>
+#include <utility>
 
 namespace stopline::memory {
 
@@ -14,13 +17,82 @@ struct Detection {
     std::set<std::string> gaps;
 };
 
-Detection detectRaces(Stretch& stretch, const std::set<Address>& flags) {
-    CheckedReplay replay(stretch, {.plan = {translation::Checks::Threads}, .flags = flags});
-    const Ending ending = replay.finish();
+constexpr std::size_t kMostRaces = 100;
+
+/// Publishes interim results, so that a cancelled search has them.
+class RaceDrafts {
+  public:
+    explicit RaceDrafts(Publish publish) : m_publish(std::move(publish)) {}
+
+    /// It takes a tenth of the time at most, unless the replay has ended.
+    void update(CheckedReplay& replay, bool isLast) {
+        constexpr int kShare = 10;
+        const std::vector<races::Conflict>& conflicts = replay.threads().detector().conflicts();
+        const auto begin = std::chrono::steady_clock::now();
+        if ((begin < m_due && !isLast) || std::exchange(m_conflicts, conflicts.size()) == conflicts.size()) {
+            return;
+        }
+        const races::Verdicts verdicts = races::judgeConflicts(conflicts, replay.threads().sites());
+        withdraw();
+        // A flag may order the other accesses, and equal stores need their values.
+        for (const races::Verdict& verdict :
+             verdicts.races | std::views::take(verdicts.flags.empty() ? kMostRaces : 0)) {
+            if (verdict.pattern < Race::Pattern::EqualStores) {
+                publish(replay, verdict, isLast);
+            }
+        }
+        m_due = begin + kShare * (std::chrono::steady_clock::now() - begin);
+    }
+
+    void withdraw() {
+        if (std::exchange(m_hasRaces, false)) {
+            m_publish({.kind = Problem::Kind::DataRace, .race = {.draft = ++m_number}});
+        }
+    }
+
+  private:
+    /// The replay has gone on since the accesses, so only a static variable is still the same.
+    void publish(CheckedReplay& replay, const races::Verdict& verdict, bool isLast) {
+        CodeLayout& layout = replay.stretch().layout;
+        const Address address = verdict.conflict.address;
+        Problem problem = outlineOf(verdict, layout);
+        const auto [name, isNew] = m_names.try_emplace(address);
+        if (isNew && !isLast && layout.image().files().isInSegment(address)) {
+            name->second = nameFromThread(replay, replay.probe().registers(), address, {}).element;
+        }
+        problem.element = name->second;
+        consultSource(verdict, layout, problem);
+        problem.race.draft = m_number;
+        m_hasRaces = true;
+        m_publish(std::move(problem));
+    }
+
+    Publish m_publish;
+    std::uint32_t m_number = 1;
+    bool m_hasRaces = false;
+    std::size_t m_conflicts = 0;
+    std::chrono::steady_clock::time_point m_due;
+    std::map<Address, std::string> m_names;
+};
+
+/// Nothing if the setup skips stacks that turn out to be shared.
+std::optional<Detection> tryToDetect(Stretch& stretch, const Setup& setup, RaceDrafts& drafts) {
+    CheckedReplay replay(stretch, setup);
+    while (replay.next().kind != Pause::Kind::End) {
+        if (replay.threads().detector().lacksStackAccesses()) {
+            return std::nullopt;
+        }
+        drafts.update(replay, false);
+    }
+    const Ending ending = replay.ending();
     for (const int thread : replay.probe().tracee().otherThreads()) {
         replay.probe().tracee().stopOther(thread);
     }
     const races::RaceDetector& detector = replay.threads().finish();
+    if (detector.lacksStackAccesses()) {
+        return std::nullopt;
+    }
+    drafts.update(replay, true);
     Detection found{{ending, !detector.omissions().empty()},
                     races::judgeConflicts(detector.conflicts(), replay.threads().sites()),
                     detector.caveats()};
@@ -39,18 +111,28 @@ Detection detectRaces(Stretch& stretch, const std::set<Address>& flags) {
     return found;
 }
 
+Detection detectRaces(Stretch& stretch, Setup& setup, RaceDrafts& drafts) {
+    while (true) {
+        if (std::optional<Detection> found = tryToDetect(stretch, setup, drafts)) {
+            return *std::move(found);
+        }
+        STOPLINE_ASSERT(setup.skipsOwnStacks, "a replay that logs all accesses lacks none");
+        setup.skipsOwnStacks = false;
+    }
+}
+
 } // namespace
 
 StretchResult searchRaces(Stretch& stretch, const Publish& publish, Summary& summary) {
     constexpr int kMostRounds = 4;
-    constexpr std::size_t kMostRaces = 32;
-    std::set<Address> flagInstructions;
+    Setup setup{.plan = {translation::Checks::Threads}, .skipsOwnStacks = true};
+    RaceDrafts drafts(publish);
     std::vector<races::Verdict> flags;
     stretch.inquiry.activity = "checking accesses";
-    Detection found = detectRaces(stretch, flagInstructions);
+    Detection found = detectRaces(stretch, setup, drafts);
     for (int round = 1; !found.verdicts.flags.empty(); ++round) {
         std::ranges::move(found.verdicts.flags, std::back_inserter(flags));
-        flagInstructions.merge(found.verdicts.flagInstructions);
+        setup.flags.merge(found.verdicts.flagInstructions);
         if (found.verdicts.races.empty()) {
             break;
         }
@@ -59,7 +141,7 @@ StretchResult searchRaces(Stretch& stretch, const Publish& publish, Summary& sum
             break;
         }
         stretch.inquiry.activity = "checking accesses again, with flags as synchronisation";
-        found = detectRaces(stretch, flagInstructions);
+        found = detectRaces(stretch, setup, drafts);
     }
     std::vector<races::Verdict> all = std::move(found.verdicts.races);
     std::ranges::move(flags, std::back_inserter(all));
@@ -73,6 +155,7 @@ StretchResult searchRaces(Stretch& stretch, const Publish& publish, Summary& sum
         stretch.inquiry.activity = "naming the racing variables";
         RaceReport(stretch, all, publish).run();
     }
+    drafts.withdraw();
     std::ranges::copy(found.gaps, std::back_inserter(summary.gaps));
     return found.result;
 }

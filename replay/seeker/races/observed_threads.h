@@ -32,6 +32,7 @@ class ObservedThreads {
     /// Reads the rest of the streams.
     const RaceDetector& finish();
 
+    [[nodiscard]] const RaceDetector& detector() const { return *m_detector; }
     [[nodiscard]] const SiteTable& sites() const { return m_sites; }
     [[nodiscard]] std::uint64_t bytes() const { return m_detector ? m_detector->bytes() : 0; }
 

@@ -37,6 +37,7 @@ void RaceDetector::addThread(std::uint32_t number, Address stackBegin, Address s
         .stackBegin = stackBegin,
         .stackUsed = stackPointer,
         .activations = {{.strand = number == 0 ? m_strands.begin({}) : m_unknown, .isChecked = number == 0}}};
+    m_stacks.setTop(m_threads[number], stackPointer);
 }
 
 bool RaceDetector::checks(const Thread& thread) {
@@ -49,6 +50,8 @@ void RaceDetector::access(Thread& thread, SiteId site, AccessHistory::Pieces pie
     const Strand& strand = *activation.strand;
     const Site& facts = m_sites[site];
     thread.noteUse(pieces.first);
+    m_stacks.noteAccess(thread, pieces.first,
+                        pieces.first + (pieces.count - 1) * pieces.stride + pieces.bytes);
     const bool isShared = strand.share != 0 && !strand.mayOwnMemory && activation.ownsStrand &&
                           (pieces.first < thread.stackBegin || pieces.first >= activation.stackTop);
     m_history.add(strand,
@@ -143,6 +146,7 @@ void RaceDetector::onEvent(std::uint32_t number, const translation::EventRecord&
     if (m_tasks.isSerial()) {
         return;
     }
+    m_stacks.noteAccess(thread, event.value, event.value + 1);
     if (m_sites[event.site].kind == Site::Kind::Acquire) {
         m_locks.acquire(thread.strand(), event.value);
     } else {
@@ -165,6 +169,11 @@ void RaceDetector::noteStart(const Thread& thread, const OpenCall& call) {
         hasLines || file.find("c++") != std::string::npos || file.find("python") != std::string::npos;
     if (call.function.meaning == Meaning::CreateThread) {
         m_tasks.createThread(thread, call.record, isKnown && thread.activations.back().isChecked);
+        if (isKnown) {
+            m_stacks.notePosixThread();
+        }
+    } else if (thread.number == 0 && m_tasks.isSerial()) {
+        m_stacks.setTop(thread, call.record.stackPointer);
     }
     if (!isKnown && file.find(".so") == std::string::npos) {
         m_omissions.insert(withoutLines(file));

@@ -3,6 +3,7 @@
 
 #include "replay/seeker/races/lock_order.h"
 #include "replay/seeker/races/site_table.h"
+#include "replay/seeker/races/skipped_stacks.h"
 #include "replay/seeker/races/task_order.h"
 #include "replay/seeker/races/thread_streams.h"
 
@@ -34,6 +35,8 @@ class RaceDetector final : public StreamReader {
 
     /// In the order of their discovery.
     [[nodiscard]] const std::vector<Conflict>& conflicts() const { return m_conflicts; }
+    /// The replay must be repeated with all accesses.
+    [[nodiscard]] bool lacksStackAccesses() const { return m_sites.skipsOwnStacks() && m_stacks.areShared(); }
     /// Code that ran without checks. These complete "rank N ...", as the next ones.
     [[nodiscard]] std::set<std::string> omissions() const;
     /// Limits of the checks.
@@ -59,6 +62,7 @@ class RaceDetector final : public StreamReader {
     AccessHistory m_history;
     LockOrder m_locks{m_strands};
     TaskOrder m_tasks;
+    SkippedStacks m_stacks;
     std::unordered_map<std::uint32_t, Thread> m_threads;
     std::shared_ptr<Strand> m_unknown = m_strands.begin({}); ///< of the threads that are not checked
     bool m_isScalar = false;                                 ///< of the access that is being added

@@ -1,5 +1,7 @@
 #include "replay/seeker/races/race_verdicts.h"
 
+#include <utility>
+
 namespace stopline::races {
 
 namespace {
@@ -81,6 +83,35 @@ void dropImpliedStores(std::vector<Verdict>& races) {
     });
 }
 
+void addFurtherLines(Verdict& best, const std::vector<Verdict>& group) {
+    constexpr std::size_t kMostLines = 4;
+    std::set lines{best.sides[0].site.line, best.sides[1].site.line};
+    for (const bool writes : {true, false}) {
+        for (const Verdict& one : group) {
+            for (const Verdict::Side& side : one.sides) {
+                if (side.access.writes == writes && best.further.size() < kMostLines &&
+                    lines.insert(side.site.line).second) {
+                    best.further.push_back(side);
+                }
+            }
+        }
+    }
+}
+
+/// Optimised code stores neighbouring scalars as one vector.
+void splitVectors(std::vector<Verdict>& races) {
+    for (const Verdict& one : std::exchange(races, {})) {
+        const translation::InstructionFacts& store = one.sides[0].site.facts;
+        const bool isSplit = one.conflict.isScalar && !hasRead(one) && store.bytes > sizeof(Address) &&
+                             store.address == one.sides[1].site.facts.address;
+        for (std::size_t lane = 0; lane < (isSplit ? store.bytes / sizeof(Address) : 1); ++lane) {
+            races.push_back(one);
+            races.back().conflict.address += lane * sizeof(Address);
+            races.back().lane = isSplit ? std::optional(lane) : std::nullopt;
+        }
+    }
+}
+
 } // namespace
 
 Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& sites) {
@@ -106,6 +137,7 @@ Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& si
             return std::tuple(hasRead(one), !one.conflict.teamSize, isOnOneLine(one));
         });
         best.pattern = patternOf(group, sites);
+        addFurtherLines(best, group);
         // A loop's condition also tests a counter that the threads should not share.
         const bool isCounter = std::ranges::any_of(group, [](const Verdict& one) {
             return isOnOneLine(one) && hasRead(one) && !one.sides[0].site.isAtomic;
@@ -131,6 +163,7 @@ Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& si
         }
     }
     dropImpliedStores(result.races);
+    splitVectors(result.races);
     return result;
 }
 

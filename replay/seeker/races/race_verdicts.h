@@ -15,6 +15,8 @@ struct Verdict {
     Conflict conflict;
     /// EqualStores is only a possibility, since the values are not known yet.
     memory::Race::Pattern pattern = memory::Race::Pattern::Other;
+    std::vector<Side> further = {};       ///< one for each other line that races at the address
+    std::optional<std::size_t> lane = {}; ///< of a vector that stores several scalars of 8 bytes
 };
 
 struct Verdicts {

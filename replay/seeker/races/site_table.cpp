@@ -79,6 +79,10 @@ Logging SiteTable::logging(const InstructionFacts& facts) {
     if (facts.fixedAddress != 0 && !m_code->partAt(facts.fixedAddress).mapping.writable) {
         return result;
     }
+    if (m_skipsOwnStacks && facts.isInFrame && !facts.isLocked) {
+        return result;
+    }
+    result.skipsOwnStack = m_skipsOwnStacks;
     Site site{Site::Kind::Access, facts};
     if (isOwn) {
         locate(site, facts.address);

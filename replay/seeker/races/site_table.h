@@ -38,9 +38,10 @@ class SiteTable {
         std::function<debuginfo::CodeLine(Address)> innermostLineAt;
         std::function<bool(Address)> isPreloadedData;
     };
-    /// `flags` are ordinary loads and stores that count as synchronisation.
-    SiteTable(Program program, std::set<Address> flags)
-        : m_program(std::move(program)), m_flags(std::move(flags)) {}
+    /// `flags` are ordinary loads and stores that count as synchronisation. `skipsOwnStacks` leaves out the
+    /// accesses of each task to its own frames.
+    SiteTable(Program program, std::set<Address> flags, bool skipsOwnStacks)
+        : m_program(std::move(program)), m_flags(std::move(flags)), m_skipsOwnStacks(skipsOwnStacks) {}
 
     /// For each probe, before it runs.
     void start(int pid, const trace::MemoryControl& control) {
@@ -56,6 +57,7 @@ class SiteTable {
     [[nodiscard]] const Site& operator[](SiteId id) const { return *m_sites[id]; }
     [[nodiscard]] bool has(SiteId id) const { return id < m_sites.size(); }
     [[nodiscard]] const Program& program() const { return m_program; }
+    [[nodiscard]] bool skipsOwnStacks() const { return m_skipsOwnStacks; }
     [[nodiscard]] LoadedCode& code() { return *m_code; }
     [[nodiscard]] bool isChecked(Address address) {
         return m_code->partAt(address).role == LoadedCode::Role::Other && m_program.hasLines(address);
@@ -71,6 +73,7 @@ class SiteTable {
 
     Program m_program;
     std::set<Address> m_flags;
+    bool m_skipsOwnStacks;
     std::unique_ptr<LoadedCode> m_code;
     SourceMarks m_marks;
     std::map<std::string, std::shared_ptr<const std::string>> m_files;

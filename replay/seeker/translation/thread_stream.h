@@ -126,7 +126,8 @@ struct Logging {
     SiteId mark = kNoSite;    ///< a run with the address 0
     bool marksCaller = false; ///< with the return address instead
     SiteId access = kNoSite;
-    SiteId before = kNoSite; ///< events with the accessed address
+    bool skipsOwnStack = false; ///< it may be left out if it lies below the latest callback's return address
+    SiteId before = kNoSite;    ///< events with the accessed address
     SiteId after = kNoSite;
     std::vector<Watch> watches = {};
 };

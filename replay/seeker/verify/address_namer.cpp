@@ -29,7 +29,7 @@ bool isUsersVariable(const Root& root) {
 
 AddressNamer::AddressNamer(ProcessView& process, debuginfo::ProcessImage& image, std::vector<Root> roots,
                            Reach reach, std::function<void()> tick)
-    : m_process(process), m_roots(std::move(roots)), m_reach(reach), m_tick(std::move(tick)),
+    : m_process(process), m_roots(std::move(roots)), m_reach(std::move(reach)), m_tick(std::move(tick)),
       m_names(process, image, m_roots, m_objects) {
     for (std::size_t i = 0; i < m_roots.size(); ++i) {
         m_objects.push_back({m_roots[i].live, m_roots[i].live, m_roots[i].size, i});
@@ -135,8 +135,9 @@ AddressNamer::Pointee AddressNamer::follow(const Piece& piece, Slot slot, Addres
     if ((!heap && (!m_reach.leavesHeap || !mapping.writable)) || m_reached.contains(key)) {
         return Pointee::Skipped;
     }
-    const Range block = heap.value_or(Range{slot.value, mapping.end});
-    if (!addPointee(piece.object, slot, block)) {
+    const Range block =
+        heap && m_reach.inChunk ? m_reach.inChunk(*heap) : heap.value_or(Range{slot.value, mapping.end});
+    if (!block.holds(slot.value) || !addPointee(piece.object, slot, block)) {
         return Pointee::Other;
     }
     const std::size_t number = m_objects.size() - 1;

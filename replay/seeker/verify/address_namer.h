@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/verify/memory_names.h"
 #include "replay/seeker/verify/variable_names.h"
 
 #include <set>
@@ -35,6 +36,7 @@ class AddressNamer {
         bool leavesHeap = false; ///< follows pointers into stacks, statics and unknown allocators
         std::size_t mostPerPiece =
             SIZE_MAX; ///< pointers followed from a block, besides those that are targets
+        BlockInChunk inChunk = {};
     };
 
     AddressNamer(ProcessView& process, debuginfo::ProcessImage& image, std::vector<Root> roots, Reach reach,

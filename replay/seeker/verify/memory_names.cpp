@@ -110,11 +110,11 @@ MemoryName nameBlock(AddressNamer& namer, const AddressNamer::Target& target) {
 } // namespace
 
 MemoryName nameMemory(int pid, const std::vector<std::uint64_t>& registers, Address address, Range block,
-                      const std::function<void()>& tick) {
+                      const std::function<void()>& tick, BlockInChunk inChunk) {
     ProcessView process(pid, {registers});
     debuginfo::ProcessImage image;
     image.map(pid);
-    AddressNamer namer(process, image, findRoots(process, image), {}, tick);
+    AddressNamer namer(process, image, findRoots(process, image), {.inChunk = std::move(inChunk)}, tick);
     return block.end == 0 ? nameVariable(namer, address)
                           : nameBlock(namer, {address, block, block.begin,
                                               process.space.blockAt(block.begin).value_or(block)});

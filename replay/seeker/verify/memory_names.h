@@ -16,10 +16,14 @@ struct MemoryName {
     std::string function; ///< whose frame has that variable, or the variable that leads to the block
 };
 
+/// The program's block in a chunk of malloc, which a checked replay surrounds with unused bytes.
+using BlockInChunk = std::function<Range(Range chunk)>;
+
 /// `registers` (as Registers::inDwarfOrder()) are those of the thread that accesses `address`. `block` is the
 /// heap block, or empty for stack memory and statics. The block may lie inside a larger chunk of malloc, and
 /// the address may lie outside the block. The search takes about a second at most. Only `tick` throws.
 [[nodiscard]] MemoryName nameMemory(int pid, const std::vector<std::uint64_t>& registers, Address address,
-                                    Range block, const std::function<void()>& tick);
+                                    Range block, const std::function<void()>& tick,
+                                    BlockInChunk inChunk = {});
 
 } // namespace stopline::verify

@@ -386,6 +386,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     unstable.addOpenCalls(*replayed.view, sides.roots);
     MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
+    const bool hasThreads = replayed.probe->tracee().hasThreads();
     replayed = {};
     if (m_region && m_region->isParallel && !differences.entries().empty()) {
         differences.excuseEqual(runTo(start, m_region->end, {})->memory());
@@ -450,9 +451,11 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         verdict.moreVariables = false;
         throw SearchError("has other bytes in " + first + ", which may be " + owner);
     }
-    verdict.reason = !verdict.variables.empty() ? std::string()
-                     : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
-                                     : view.files.blindSpot();
+    verdict.reason =
+        !verdict.variables.empty()
+            ? (hasThreads ? "has several threads, so look for a data race with `check-threads`" : "")
+        : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
+                        : view.files.blindSpot();
     verdict.state = !verdict.variables.empty() ? State::Differs
                     : verdict.reason.empty()   ? State::Verified
                                                : State::Impossible;

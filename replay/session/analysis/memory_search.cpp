@@ -179,7 +179,13 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
     const std::string unreadable = "sent an answer that cannot be read";
     if (answer.partial) {
         if (auto problem = wire::decode<memory::Problem>(answer.data)) {
-            result.problems.push_back(*std::move(problem));
+            const std::uint32_t draft = problem->race.draft;
+            std::erase_if(result.problems, [draft](const memory::Problem& one) {
+                return draft != 0 && one.race.draft != 0 && one.race.draft != draft;
+            });
+            if (draft == 0 || !problem->race.accesses.empty()) {
+                result.problems.push_back(*std::move(problem));
+            }
         } else {
             result.error = QString::fromStdString(unreadable);
         }

@@ -1,6 +1,11 @@
 """`stopline check --threads` on programs with races, and on their corrected forms."""
 import json
+import os
+import pty
 import re
+import select
+import signal
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -70,6 +75,52 @@ class Tests(MarkedCase):
             self.environment["OMP_NUM_THREADS"] = threads
             for source in ("loops.c", "tasks.c", "posix.cpp"):
                 self.assert_races(source, level)
+
+    def test_hidden_variables(self):
+        self.build("optimised.c", "-O2")
+        text = self.search()
+        self.assertCountEqual(self.races(text), [
+            "error bump bump bump private", "error work[i][i] work copy private",
+            "error blocks[7].rows[70][2] deep deep reduction", "error own own borrow",
+            "note height height height same value"], text)
+        self.assertIn("add: note: rank 0: read, which this build takes from a register", self.marked(text))
+
+    def test_order_of_atomics(self):
+        self.build("queue.c")
+        text = self.search()
+        self.assertEqual(self.races(text), ["error total sum sum reduction"], text)
+        self.assertNotIn("[incomplete]", text)
+
+    def test_cancelled_search(self):
+        """Only a terminal gets the progress."""
+        self.build("endless.c")
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
+
+        def read_until(words):
+            text = ""
+            while words not in text:
+                self.assertTrue(select.select([ours], [], [], 100)[0], text)
+                text += os.read(ours, 4096).decode()
+            return re.sub("\r|\033\\[K", "\n", text)
+
+        check = subprocess.Popen([self.stopline, "check", "--threads", "--timeout", "8", "-n", "1", "./app", "forever"],
+                                 cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stderr=theirs)
+        self.addCleanup(check.kill)
+        read_until("errors found")
+        check.send_signal(signal.SIGINT)
+        text = read_until("interrupted; so far")
+        self.assertEqual(check.wait(60), 2)
+        self.assertEqual(self.races(text), ["error visits visit visit reduction"], text)
+        self.assertIn("rank 0 was not searched to its end", text)
+
+    def test_offer_after_a_difference(self):
+        if "rdrand" not in Path("/proc/cpuinfo").read_text():
+            self.skipTest("the processor lacks rdrand")
+        self.build("endless.c")
+        text = self.script("run; wait exited; verify all", "-n", 1, "./app", code=1)
+        self.assertIn("visits; it has several threads, so look for a data race with `check-threads`", text)
 
     def test_buffers_of_messages(self):
         self.build("messages.c")

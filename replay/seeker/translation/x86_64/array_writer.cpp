@@ -105,10 +105,7 @@ void ArrayWriter::check(const ArrayCheck& check, const SourceInstruction& instru
     site.size = check.block ? fromDwarf(check.block->count) : NoRegister;
     site.alarm.array = check.id;
     if (keepsFlags) {
-        code.move(site.scratch, Rax);
-        code.emit({0x9f, 0x0f, 0x90, 0xc0}); // lahf; seto al
-        code.store(m_translation.spill(Translation::Third), Rax);
-        code.move(Rax, site.scratch);
+        m_translation.saveFlags(site.scratch);
     }
     site.alarm.bypass = code.here();
     const Address bypassEnd = code.shortJump(0xa8); // test al, which one byte turns into a jump
@@ -117,10 +114,7 @@ void ArrayWriter::check(const ArrayCheck& check, const SourceInstruction& instru
     stub.jumpEnd = code.jump({0x0f, 0x83}); // jae
     code.aimShort(bypassEnd);
     if (keepsFlags) {
-        code.move(site.scratch, Rax);
-        code.load(Rax, m_translation.spill(Translation::Third));
-        code.emit({0x04, 0x7f, 0x9e}); // add al, 127; sahf
-        code.move(Rax, site.scratch);
+        m_translation.restoreFlags(site.scratch);
     }
     m_translation.traps[stub.start] = site;
     m_stubs.push_back(std::move(stub));

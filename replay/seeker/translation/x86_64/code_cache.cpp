@@ -151,7 +151,7 @@ class CodeCache::State {
     [[nodiscard]] std::vector<SourceInstruction> decodeTrace(Address source, Address end) const {
         constexpr std::uint64_t kMostBytes = 768;
         const std::uint64_t bytes = kMostBytes + processor::kLongestInstruction;
-        // The detour of an atomic instruction would hide its failed attempts, which order threads too.
+        // An atomic instruction is classified by its neighbours, which its detour lacks.
         const std::string code = translation.plan.checks == Checks::Threads
                                      ? seek::DetourView(*host.memory).code(source, bytes)
                                      : host.memory->read(source, bytes);

@@ -16,6 +16,12 @@ MemoryOperand streamOperand() {
     return streamField(offsetof(ThreadStream, state.operand));
 }
 
+/// The address is the low half of the position in rcx.
+void withRunField(Assembler& code, int opcode, int reg, std::size_t field) {
+    code.emit({0x67});
+    code.withMemory(true, {opcode}, reg, streamField(field, Rcx));
+}
+
 bool exchangesIfEqual(const SourceInstruction& one) {
     return one.isLocked && (one.opcode | 1) == 0x1b1;
 }
@@ -107,8 +113,15 @@ void StreamWriter::before(const SourceInstruction& one, const Logging& logging, 
         call(StreamRoutine::Access, logging.mark);
     }
     const bool hasEvent = logging.before != kNoSite || logging.after != kNoSite;
-    if (logging.access != kNoSite && !flagsAreLive && !hasEvent) {
-        return extendRun(one, logging.access, scratch);
+    if (logging.access != kNoSite && !hasEvent) {
+        if (flagsAreLive) {
+            m_translation.saveFlags(scratch);
+        }
+        extendRun(one, logging, scratch);
+        if (flagsAreLive) {
+            m_translation.restoreFlags(scratch);
+        }
+        return;
     }
     if (logging.access != kNoSite || hasEvent) {
         setOperand(one, scratch);
@@ -121,6 +134,12 @@ void StreamWriter::before(const SourceInstruction& one, const Logging& logging, 
     }
 }
 
+void StreamWriter::beforeCopy(const SourceInstruction& original, const Logging& events) {
+    m_code.store(m_translation.spill(Translation::First), Rcx);
+    before(original, events, Rcx, true);
+    m_code.load(Rcx, m_translation.spill(Translation::First));
+}
+
 void StreamWriter::after(const Logging& logging) {
     if (logging.after != kNoSite) {
         call(StreamRoutine::Event, logging.after);
@@ -128,11 +147,9 @@ void StreamWriter::after(const Logging& logging) {
 }
 
 /// The common cases of StreamRoutine::Access.
-void StreamWriter::extendRun(const SourceInstruction& one, SiteId site, Register scratch) {
-    const auto withRun = [&](int opcode, std::size_t field) {
-        m_code.emit({0x67}); // the address is the low half of the position
-        m_code.withMemory(true, {opcode}, scratch, streamField(field, Rcx));
-    };
+void StreamWriter::extendRun(const SourceInstruction& one, const Logging& logging, Register scratch) {
+    const SiteId site = logging.access;
+    const auto withRun = [&](int opcode, std::size_t field) { withRunField(m_code, opcode, scratch, field); };
     loadAddress(one, scratch);
     m_code.store(m_translation.spill(Translation::First), Rcx);
     m_code.load(Rcx, streamField(offsetof(ThreadStream, runs) + sizeof(std::uint64_t) * site));
@@ -144,21 +161,59 @@ void StreamWriter::extendRun(const SourceInstruction& one, SiteId site, Register
     const Address isElsewhere = m_code.jump({0x0f, 0x85});                                        // jne
     withRun(0x01, offsetof(RunRecord, last));                                                     // add
     m_code.aimShort(isSame);
+    const Address restore = m_code.here();
     m_code.load(Rcx, m_translation.spill(Translation::First));
-    m_stubs.push_back({{isSettled, isElsewhere}, m_code.here(), &one, scratch, site});
+    m_stubs.push_back({{isSettled, isElsewhere}, restore, &one, scratch, site, logging.skipsOwnStack});
+}
+
+/// Gives a run its stride, or starts a new one. Only a full buffer needs the routine.
+void StreamWriter::writeStub(const Stub& stub) {
+    constexpr std::uint64_t kLargestFrames = 1 << 20;
+    const MemoryOperand end = streamField(offsetof(ThreadStream, positions.end));
+    m_translation.origins.push_back({m_code.here(), stub.instruction->address, stub.scratch});
+    m_code.aim(stub.jumpEnds[1], m_code.here());
+    withRunField(m_code, 0x83, 7, offsetof(RunRecord, stride)); // cmp
+    m_code.emit({0});
+    const Address hasStride = m_code.shortJump(0x75);                      // jne
+    withRunField(m_code, 0x89, stub.scratch, offsetof(RunRecord, stride)); // mov
+    m_code.aim(m_code.jump(), stub.jumpEnds[1]);
+    m_code.aimShort(hasStride);
+    m_code.aim(stub.jumpEnds[0], m_code.here());
+    m_code.load(Rcx, m_translation.spill(Translation::First));
+    loadAddress(*stub.instruction, stub.scratch);
+    if (stub.skipsOwnStack) {
+        m_code.address(Rcx, {stub.scratch, std::int64_t(processor::kRedZone)});
+        m_code.withRegisters({0x2b}, Rcx, Rsp); // sub
+        m_code.withRegisters({0x81}, 7, Rcx);   // cmp
+        m_code.number(kLargestFrames, 4);
+        const Address isFar = m_code.shortJump(0x73); // jae
+        m_code.load(Rcx, streamField(offsetof(ThreadStream, state.awaited)));
+        m_code.withRegisters({0x03}, Rcx, stub.scratch);     // add
+        m_code.aim(m_code.jump({0x0f, 0x88}), stub.restore); // js
+        m_code.aimShort(isFar);
+    }
+    m_code.load(Rcx, end);
+    m_code.emit({0x81, 0xf9}); // cmp ecx
+    m_code.number(sizeof(ThreadStream) - sizeof(CallRecord), 4);
+    const Address isFull = m_code.shortJump(0x77); // ja
+    m_code.store(streamField(offsetof(ThreadStream, runs) + sizeof(std::uint64_t) * stub.site), Rcx);
+    withRunField(m_code, 0xc7, 0, offsetof(RunRecord, site)); // mov, with the kind
+    m_code.number(stub.site, 4);
+    withRunField(m_code, 0x89, stub.scratch, offsetof(RunRecord, first));
+    withRunField(m_code, 0x89, stub.scratch, offsetof(RunRecord, last));
+    withRunField(m_code, 0xc7, 0, offsetof(RunRecord, stride));
+    m_code.number(0, 4);
+    m_code.address(Rcx, {Rcx, sizeof(RunRecord)});
+    m_code.store(end, Rcx);
+    m_code.aim(m_code.jump(), stub.restore);
+    m_code.aimShort(isFull);
+    m_code.store(streamOperand(), stub.scratch);
+    call(StreamRoutine::Access, stub.site);
+    m_code.aim(m_code.jump(), stub.restore);
 }
 
 void StreamWriter::writeStubs() {
-    for (const Stub& stub : m_stubs) {
-        m_translation.origins.push_back({m_code.here(), stub.instruction->address, stub.scratch});
-        for (const Address jumpEnd : stub.jumpEnds) {
-            m_code.aim(jumpEnd, m_code.here());
-        }
-        m_code.load(Rcx, m_translation.spill(Translation::First));
-        setOperand(*stub.instruction, stub.scratch);
-        call(StreamRoutine::Access, stub.site);
-        m_code.aim(m_code.jump(), stub.resume);
-    }
+    std::ranges::for_each(m_stubs, [this](const Stub& stub) { writeStub(stub); });
 }
 
 void StreamWriter::watch(const SourceInstruction& one, const Logging::Watch& watch, Register scratch) {

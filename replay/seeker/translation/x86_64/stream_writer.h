@@ -22,6 +22,8 @@ class StreamWriter {
     void logCall(const Logging& logging) { call(StreamRoutine::Call, logging.call, logging.options); }
     /// `scratch` is a free register.
     void before(const SourceInstruction& one, const Logging& logging, Register scratch, bool flagsAreLive);
+    /// For the events of an instruction, in its detour. No scratch register may be held.
+    void beforeCopy(const SourceInstruction& original, const Logging& events);
     void after(const Logging& logging);
     void beforeReturn();
     /// After the trace.
@@ -32,15 +34,17 @@ class StreamWriter {
   private:
     struct Stub {
         std::uint64_t jumpEnds[2];
-        std::uint64_t resume;
+        std::uint64_t restore; ///< of rcx
         const SourceInstruction* instruction;
         Register scratch;
         SiteId site;
+        bool skipsOwnStack;
     };
     void call(StreamRoutine routine, std::uint32_t number, CallOptions options = {});
     void loadAddress(const SourceInstruction& one, Register to);
     void setOperand(const SourceInstruction& one, Register scratch);
-    void extendRun(const SourceInstruction& one, SiteId site, Register scratch);
+    void extendRun(const SourceInstruction& one, const Logging& logging, Register scratch);
+    void writeStub(const Stub& stub);
     void watch(const SourceInstruction& one, const Logging::Watch& watch, Register scratch);
     /// Jumps if rcx is an address, and not negative. It changes rcx, but no flags.
     std::uint64_t jumpIfAddress();

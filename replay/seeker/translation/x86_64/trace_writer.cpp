@@ -29,6 +29,20 @@ MemoryOperand branchTarget(const Translation& translation) {
 
 } // namespace
 
+void Translation::saveFlags(Register scratch) {
+    code.move(scratch, Rax);
+    code.emit({0x9f, 0x0f, 0x90, 0xc0}); // lahf; seto al
+    code.store(spill(Third), Rax);
+    code.move(Rax, scratch);
+}
+
+void Translation::restoreFlags(Register scratch) {
+    code.move(scratch, Rax);
+    code.load(Rax, spill(Third));
+    code.emit({0x04, 0x7f, 0x9e}); // add al, 127; sahf
+    code.move(Rax, scratch);
+}
+
 LandingPad writeLandingPad(Translation& translation, Address target) {
     Assembler& code = translation.code;
     LandingPad pad{code.here()};
@@ -57,6 +71,10 @@ void writeLookup(Translation& translation) {
 std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
     STOPLINE_ASSERT(!trace.empty(), "a trace has an instruction");
     const Checks checks = m_translation.plan.checks;
+    if (checks == Checks::Threads && m_facts.kind >= CodeKind::Library) {
+        m_patches = seek::DetourView(*m_host.memory)
+                        .patchesIn(trace.front().address, trace.back().next() - trace.front().address);
+    }
     for (m_rest = trace; !m_rest.empty(); m_rest = m_rest.subspan(1)) {
         const SourceInstruction& one = current();
         if (m_scratch != NoRegister && (one.usedRegisters >> m_scratch & 1) != 0) {
@@ -73,7 +91,9 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
             checkString();
             m_translation.unchecked += one.undecoded && m_facts.kind == CodeKind::Own ? 1 : 0;
         }
-        if (one.flow == Transfer::Plain) {
+        if (const seek::DetourView::Patch* patch = patchOfCurrent()) {
+            enterDetour(*patch);
+        } else if (one.flow == Transfer::Plain) {
             copy();
             m_stream.after(logging);
             checkArrays(true);
@@ -95,7 +115,20 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
 }
 
 Logging TraceWriter::logInstruction(std::span<const SourceInstruction> trace) {
+    if (const auto events = m_translation.detouredEvents.find(current().address);
+        events != m_translation.detouredEvents.end()) {
+        const auto& [original, moved] = events->second;
+        releaseScratch();
+        m_stream.beforeCopy(original, moved);
+        if (current().flow != Transfer::Plain) {
+            m_stream.after(moved);
+        }
+        return moved;
+    }
     Logging logging = m_host.loggingOf(factsOf(trace, trace.size() - m_rest.size(), m_facts.hasFramePointer));
+    if (const seek::DetourView::Patch* patch = patchOfCurrent()) {
+        moveEvents(*patch, logging);
+    }
     if (logging.call != kNoSite) { // it takes the arguments from their registers
         releaseScratch();
         m_stream.logCall(logging);
@@ -109,6 +142,32 @@ Logging TraceWriter::logInstruction(std::span<const SourceInstruction> trace) {
         m_stream.beforeReturn();
     }
     return logging;
+}
+
+const seek::DetourView::Patch* TraceWriter::patchOfCurrent() const {
+    const auto patch = std::ranges::find(m_patches, current().address, &seek::DetourView::Patch::site);
+    return patch != m_patches.end() ? &*patch : nullptr;
+}
+
+/// The events belong after the thread's wait for its turn. A failed attempt goes on behind the first copy,
+/// and orders threads too.
+void TraceWriter::moveEvents(const seek::DetourView::Patch& patch, Logging& logging) {
+    const Address copy =
+        Address(machine::DetourBody::around(std::intptr_t(patch.lockedCopy))) + machine::Detour::kBypass;
+    const Logging events{.before = std::exchange(logging.before, kNoSite),
+                         .after = std::exchange(logging.after, kNoSite)};
+    m_translation.detouredEvents[copy] = m_translation.detouredEvents[patch.lockedCopy] = {current(), events};
+    m_translation.detouredEvents[copy + current().bytes.size()] = {
+        current(), {.after = current().isLocked ? events.after : kNoSite}};
+}
+
+void TraceWriter::enterDetour(const seek::DetourView::Patch& patch) {
+    releaseScratch();
+    m_code.store(m_translation.spill(Spill::First), Rcx);
+    m_code.store(m_translation.spill(Spill::Second), Rax);
+    m_code.set(Rcx, patch.pad + offsetof(machine::DetourPad, entry));
+    m_code.load(Rcx, {Rcx});
+    writeLookup(m_translation);
 }
 
 bool TraceWriter::flagsAreLive() const {

@@ -1,6 +1,7 @@
 // Translates one trace: the instructions from an address up to the first one that does not fall through.
 #pragma once
 
+#include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/translation/code_cache.h"
 #include "replay/seeker/translation/x86_64/array_writer.h"
 #include "replay/seeker/translation/x86_64/stream_writer.h"
@@ -54,6 +55,8 @@ struct Translation {
     std::map<Address, Address> frameSlots = {}; ///< by function
     std::uint64_t unchecked = 0;
     std::set<Address> unfilled = {};
+    /// The events of atomic instructions, by the places in their detours that log them.
+    std::map<Address, std::pair<SourceInstruction, Logging>> detouredEvents = {};
 
     /// Of MemoryThread::spills.
     enum Spill : std::uint8_t { Scratch, First, Second, Third };
@@ -63,6 +66,9 @@ struct Translation {
     [[nodiscard]] MemoryOperand spill(Spill which) const {
         return threadField(offsetof(trace::MemoryThread, spills) + 8 * std::size_t(which));
     }
+    /// The flags go into the third spill. Both change `scratch`.
+    void saveFlags(Register scratch);
+    void restoreFlags(Register scratch);
 };
 
 /// A jump to a source address, which the cache aims.
@@ -105,6 +111,9 @@ class TraceWriter {
 
     void instrumentEntry();
     Logging logInstruction(std::span<const SourceInstruction> trace);
+    [[nodiscard]] const seek::DetourView::Patch* patchOfCurrent() const;
+    void moveEvents(const seek::DetourView::Patch& patch, Logging& logging);
+    void enterDetour(const seek::DetourView::Patch& patch);
     void record(Record::When when);
     [[nodiscard]] Address frameSlot();
     void fillFrame();
@@ -135,6 +144,7 @@ class TraceWriter {
     Register m_scratch = NoRegister;
     StreamWriter m_stream{m_translation};
     ArrayWriter m_arrays{m_translation};
+    std::vector<seek::DetourView::Patch> m_patches; ///< of a trace that was decoded without them
     std::vector<Stub> m_stubs;
     std::vector<Exit> m_exits;
 };

@@ -150,8 +150,11 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     if (how == PastEnd::Failed && m_data->alone == 0 && std::strstr(format, "diverged after") == format &&
         hasOtherThreads()) {
         const std::size_t used = std::strlen(m_control->reason);
-        std::snprintf(m_control->reason + used, sizeof m_control->reason - used,
-                      "; if its OpenMP threads race or share atomic counters, use --serial-threads");
+        std::snprintf(
+            m_control->reason + used, sizeof m_control->reason - used,
+            memoryCheck.isOn()
+                ? "; if its threads race, use --serial-threads"
+                : "; if its threads race, find the race with `check-threads`, or use --serial-threads");
     }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
