@@ -216,7 +216,7 @@ class Tour:
 
         failed, repeated, marked = names("failures"), names("re_executions"), names("marks")
         differing, unverified = names("differences"), names("unverified")
-        verifies = any(stage.name.startswith("verify") and not stage.failures for stage in self.stages)
+        verifies = any(stage.name.startswith("verify") for stage in self.stages) and "verify" not in failed
         verdicts = [f"{word} in {stages}" for word, stages in (("DIFFERS", differing), ("not verified", unverified))
                     if stages]
         print(f"{self.options.name}: " + "; ".join([
