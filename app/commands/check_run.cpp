@@ -3,6 +3,7 @@
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/files/journal_archive.h"
 #include "replay/findings/analysis.h"
+#include "replay/findings/evidence/check_results.h"
 #include "replay/findings/hangs/deadlocks.h"
 #include "replay/job/recorder/recording_job.h"
 
@@ -14,6 +15,17 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
+
+namespace {
+
+/// Open MPI repeats a transfer from a null pointer for ever.
+bool hangsInInvalidCall(const Evidence& evidence, RankId rank) {
+    const MaybeCall call =
+        evidence.activity(rank) == Evidence::Activity::Stuck ? evidence.lastCall(rank) : MaybeCall();
+    return call && !evidence.finished(*call) && CheckResults(evidence, rank).rejected(*call);
+}
+
+} // namespace
 
 CheckRun::CheckRun(QString file, std::chrono::milliseconds timeout, Output output)
     : m_file(std::move(file)), m_timeout(timeout), m_outputMode(output) {}
@@ -78,6 +90,13 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
     const Deadlock deadlock = findDeadlock(evidence, unused);
     m_nextSearch.setRemainingTime(kPausePerWork * work.elapsed());
     if (deadlock.ranks.isEmpty()) {
+        for (std::int32_t i = 0; m_stalls.allStuck() && i < evidence.timeline.rankCount(); ++i) {
+            if (hangsInInvalidCall(evidence, RankId(i))) {
+                return waited(RankId(i)) < kPollPatienceMs
+                           ? m_repeatSearch.setRemainingTime(StallTracker::kStuckMs)
+                           : endJob(job, "killed by stopline in a call with an invalid argument");
+            }
+        }
         // A rank says in its check records that it only polls, which makes no event.
         if (m_stalls.allStuck() && m_stalls.anyPolls()) {
             m_repeatSearch.setRemainingTime(std::max(StallTracker::kStuckMs, kPausePerWork * work.elapsed()));

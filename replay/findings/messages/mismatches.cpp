@@ -9,11 +9,17 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+/// A predefined type, or one half of a pair type such as MPI_DOUBLE_INT.
+struct Representation {
+    trace::ValueClass values;
+    std::uint64_t bytes;
+    bool matchesAnything = false;
+};
+
 /// Names for the same representation, such as MPI_LONG and MPI_INT64_T, count as equal.
-bool sameRepresentation(const trace::TypeSignature::Run& one, const trace::TypeSignature::Run& other) {
-    const bool sameClass = one.basic().values == other.basic().values;
-    return one.basic().matchesAnything || other.basic().matchesAnything ||
-           (one.bytes == other.bytes && (sameClass || one.bytes == 1));
+bool sameRepresentation(Representation one, Representation other) {
+    return one.matchesAnything || other.matchesAnything ||
+           (one.bytes == other.bytes && (one.values == other.values || one.bytes == 1));
 }
 
 struct SignatureCursor {
@@ -29,6 +35,21 @@ struct SignatureCursor {
     }
     [[nodiscard]] std::uint64_t end() const {
         return signature.uniform() ? UINT64_MAX : begin + std::uint64_t{run().count} * run().bytes;
+    }
+    /// The value at this offset of the current run, and the end of the values like it.
+    [[nodiscard]] std::pair<Representation, std::uint64_t> at(std::uint64_t offset) const {
+        using Shape = trace::BasicType::Shape;
+        const trace::BasicType& type = run().basic();
+        const std::uint64_t bytes = run().bytes;
+        if (type.shape == Shape::WithIndex && bytes > sizeof(int)) {
+            const std::uint64_t element = offset - (offset - begin) % bytes;
+            const std::uint64_t value = bytes - sizeof(int);
+            return offset < element + value
+                       ? std::pair(Representation{type.values, value}, element + value)
+                       : std::pair(Representation{trace::ValueClass::Signed, sizeof(int)}, element + bytes);
+        }
+        const bool isPair = type.shape == Shape::Two && type.values != trace::ValueClass::Complex;
+        return {{type.values, isPair ? bytes / 2 : bytes, type.matchesAnything && !isPair}, end()};
     }
     void moveTo(std::uint64_t offset) {
         if (end() == offset) {
@@ -48,14 +69,36 @@ typeDifference(const trace::TypeSignature& one, const trace::TypeSignature& othe
     SignatureCursor b{other};
     std::uint64_t offset = 0;
     for (int step = 0; step < steps && offset < bytes && a.known() && b.known(); ++step) {
-        if (!sameRepresentation(a.run(), b.run())) {
+        const auto [first, firstEnd] = a.at(offset);
+        const auto [second, secondEnd] = b.at(offset);
+        if (!sameRepresentation(first, second)) {
             return std::pair(a.run(), b.run());
         }
-        offset = std::min(a.end(), b.end());
+        const bool inStep = a.run().type == b.run().type || first.matchesAnything || second.matchesAnything;
+        offset = inStep ? std::min(a.end(), b.end()) : std::min(firstEnd, secondEnd);
         a.moveTo(offset);
         b.moveTo(offset);
     }
     return std::nullopt;
+}
+
+void compareTransfer(const Evidence& evidence, const CheckResults& results, CallRef call,
+                     FindingList& findings) {
+    const trace::CallClass kind = evidence.classOf(call);
+    if ((kind != trace::CallClass::Rma && kind != trace::CallClass::RmaRequest) || results.rejected(call)) {
+        return;
+    }
+    const trace::EventDetails arguments = evidence.arguments(call);
+    const CheckResults::Types& types = results.typesOf(call);
+    if (const auto runs =
+            typeDifference(types.sent, types.received, std::max(arguments.sendBytes, arguments.recvBytes))) {
+        findings.add(
+            FindingKind::TypeMismatch,
+            u"The datatypes of origin and target differ: %1 on rank %2 reads %3, but stores %4."_s.arg(
+                evidence.nameOf(call), rankText(call.rank), basicTypeName(runs->first),
+                basicTypeName(runs->second)),
+            {evidence.side(call)});
+    }
 }
 
 void compareMessage(const Evidence& evidence, const std::vector<CheckResults>& results,

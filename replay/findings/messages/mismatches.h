@@ -10,6 +10,10 @@ namespace stopline::replay {
 [[nodiscard]] std::optional<std::pair<trace::TypeSignature::Run, trace::TypeSignature::Run>>
 typeDifference(const trace::TypeSignature& one, const trace::TypeSignature& other, std::uint64_t bytes);
 
+/// Does nothing unless the call is a one-sided transfer.
+void compareTransfer(const Evidence& evidence, const CheckResults& results, CallRef call,
+                     FindingList& findings);
+
 /// `results` and the finished `scans` are by rank.
 void compareMessage(const Evidence& evidence, const std::vector<CheckResults>& results,
                     const std::vector<RankScan>& scans, const Message& message, FindingList& findings);

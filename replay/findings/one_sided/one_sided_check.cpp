@@ -1,5 +1,6 @@
 #include "replay/findings/one_sided/one_sided_check.h"
 
+#include "replay/findings/messages/mismatches.h"
 #include "replay/findings/one_sided/rma_epochs.h"
 #include "replay/findings/one_sided/rma_walk.h"
 #include "replay/findings/one_sided/watched_accesses.h"
@@ -24,6 +25,7 @@ void OneSidedCheck::checkEpochs(FindingList& findings) {
     const std::uint32_t stop = std::min(count, m_next.call.value() + kCallsAtOnce);
     for (std::uint32_t i = m_next.call.value(); i < stop; ++i) {
         m_epochs->examine({rank, CallIndex(i)}, findings);
+        compareTransfer(m_evidence, m_results[std::size_t(rank.value())], {rank, CallIndex(i)}, findings);
     }
     m_next = stop < count ? CallRef{rank, CallIndex(stop)} : CallRef{RankId(rank.value() + 1), CallIndex(0)};
 }

@@ -21,7 +21,7 @@ foreach(source IN LISTS sources shared ITEMS ../../../resources/demo/nan_through
 endforeach()
 
 stopline_python_tests(cases TIMEOUT 120)
-foreach(topic check stacks hangs data causes)
+foreach(topic check stacks hangs data causes transfers)
     stopline_python_tests(${topic} TIMEOUT 120)
 endforeach()
 stopline_python_tests(libraries TIMEOUT 600)

@@ -168,7 +168,15 @@ void CallBuffers::examine(const CheckedCall& call) {
     forEachTransfer(
         call, [&](const Transfer& transfer) { extend(transfer.output() ? received : sent, call, transfer); });
     const bool inPlace = sendsInPlace(call);
-    logTypes(call, {(inPlace ? received : sent).signature, received.signature, operationOf(call), 0, true});
+    LoggedTypes types{(inPlace ? received : sent).signature, received.signature, operationOf(call), 0, true};
+    if (const auto type = call.get<MPI_Datatype>(Role::TargetType);
+        call.get(Role::TargetCount) > 0 && keyOf(type) != 0 && type != mpi.predefined.datatypeNull) {
+        // The target is the other end of the transfer. MPI_Get_accumulate has two, of which the doubtful one
+        // counts.
+        const trace::TypeSignature& target = m_types.factsOf(type).signature;
+        (types.sent.length == 0 || types.sent == target ? types.sent : types.received) = target;
+    }
+    logTypes(call, types);
     checkPythonArray(call, call.get(Role::SendBuffer), sent.signature, m_reporter);
     checkPythonArray(call, call.get(Role::RecvBuffer), received.signature, m_reporter);
     const bool sentFits = checkSize(call, sent, false);
