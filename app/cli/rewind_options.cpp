@@ -1,6 +1,7 @@
 #include "app/cli/rewind_options.h"
 
 #include "app/cli/launch_options.h"
+#include "replay/session/api/debug_build_api.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>
@@ -19,8 +20,29 @@ QList<QCommandLineOption> rewindOptions() {
                 u"all|domino"_s, u"all"_s},
                {u"checkpoint-interval"_s,
                 u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
-                u"interval"_s}} +
+                u"interval"_s},
+               debugBuildOption()} +
            budgetOptions();
+}
+
+QCommandLineOption debugBuildOption() {
+    return {
+        u"debug-build"_s,
+        u"A second build of the program, without optimisation or with run-time checks, in which ranks are replayed."_s,
+        u"file"_s};
+}
+
+QString readDebugBuildOption(const QCommandLineParser& parser, replay::RewindSettings& settings) {
+    if (!parser.isSet(debugBuildOption())) {
+        return {};
+    }
+    const QString path = parser.value(debugBuildOption());
+    if (settings.domino || settings.mode == replay::RewindMode::Rerun) {
+        return u"--debug-build needs the whole data log; use it without --data=domino and --rewind rerun."_s;
+    }
+    settings.debugBuild = QFileInfo(path).absoluteFilePath();
+    const QString why = replay::whyNotDebugBuild(path);
+    return why.isEmpty() ? why : why + u'.';
 }
 
 QList<QCommandLineOption> budgetOptions() {
@@ -66,7 +88,8 @@ QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettin
             settings.interval = std::chrono::milliseconds(count) * (parts.captured(2) == u"s" ? 1000 : 1);
         }
     }
-    return readBudgetOptions(parser, settings);
+    const QString wrong = readDebugBuildOption(parser, settings);
+    return wrong.isEmpty() ? readBudgetOptions(parser, settings) : wrong;
 }
 
 QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings) {

@@ -9,6 +9,9 @@
 namespace stopline::app {
 
 [[nodiscard]] QList<QCommandLineOption> rewindOptions();
+[[nodiscard]] QCommandLineOption debugBuildOption();
+[[nodiscard]] QString readDebugBuildOption(const QCommandLineParser& parser,
+                                           replay::RewindSettings& settings);
 /// Returns an error message, or an empty string.
 [[nodiscard]] QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 

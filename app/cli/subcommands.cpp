@@ -244,6 +244,7 @@ CommandLine parseCheck(const QStringList& arguments) {
         "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
     acceptJobCommand(parser);
     CheckOptions::declare(parser);
+    parser.addOption(debugBuildOption());
     parser.addOptions(budgetOptions());
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
@@ -263,6 +264,12 @@ CommandLine parseCheck(const QStringList& arguments) {
         }
     }
     result.rewind.mode = replay::RewindMode::Checkpoint;
+    if (parser.isSet(debugBuildOption()) && !result.check.memory) {
+        return only(RunMode::Invalid, QStringLiteral("--debug-build needs --memory."));
+    }
+    if (const QString wrong = readDebugBuildOption(parser, result.rewind); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
     for (const QCommandLineOption& option : budgetOptions()) {
         if (parser.isSet(option) && !result.check.searchesHistory()) {
             return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory. It also applies to --threads.").arg(option.names().first()));

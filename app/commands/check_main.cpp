@@ -8,6 +8,7 @@
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/report/report.h"
+#include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QCoreApplication>
@@ -76,17 +77,17 @@ bool hasFailed(const CheckReport& report) {
     return hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
 }
 
-/// `remark` goes before the totals, and `advice` after them.
-int presentReport(const CommandLine& line, const CheckReport& report, bool interrupted, const QString& remark,
-                  const QString& advice) {
+/// `remarks` go before the totals, and `advice` after them.
+int presentReport(const CommandLine& line, const CheckReport& report, bool interrupted,
+                  const QStringList& remarks, const QString& advice) {
     for (const QString& text : findingLines(report.findings, true)) {
         std::fprintf(stderr, "%s\n", text.toUtf8().constData());
     }
     if (!report.unchecked.isEmpty()) {
         say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
     }
-    if (!remark.isEmpty()) {
-        say(remark);
+    for (const QString& remark : remarks) {
+        say(remark + u'.');
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
@@ -108,8 +109,8 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
     return presentReport(
         line, report, interrupted,
         unexplainedCrash(report.findings) != nullptr
-            ? u"an earlier memory error may be the cause of the crash. `stopline check --memory` searches for it."_s
-            : QString(),
+            ? QStringList{u"an earlier memory error may be the cause of the crash. `stopline check --memory` searches for it"_s}
+            : QStringList(),
         report.recording.isEmpty() ? QString() : u"To debug this run: stopline open "_s + report.recording);
 }
 
@@ -225,17 +226,22 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     }
     report.program = line.launch.program.isEmpty() ? report.command.first() : line.launch.program;
     const std::vector<RankMemory>& ranks = session.memory().ranks();
-    if (const QString kinds = memoryUncheckedText(ranks); !kinds.isEmpty()) {
+    const std::vector<RankBuildResult>& builds = session.memory().debugBuild().results();
+    if (const QString kinds = uncheckedKinds(session.memory()); !kinds.isEmpty()) {
         report.unchecked << kinds;
     }
     const int code = presentReport(
-        line, report, run.interrupted(), refusal.isEmpty() ? memoryCoverageText(ranks) + u'.' : QString(),
+        line, report, run.interrupted(),
+        refusal.isEmpty() ? coverageSentences(session.memory()) : QStringList(),
         hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-%1`."_s.arg(subject)
                           : QString());
     const bool searched = refusal.isEmpty() && std::ranges::all_of(ranks, [threads](const RankMemory& one) {
                               return one.summary && (one.summary->complete || !threads);
                           });
-    return code == kScriptOk && !searched ? kScriptWrong : code;
+    return code == kScriptOk &&
+                   !(searched && std::ranges::all_of(builds, &QString::isEmpty, &RankBuildResult::gap))
+               ? kScriptWrong
+               : code;
 }
 
 } // namespace stopline::app

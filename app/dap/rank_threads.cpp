@@ -27,7 +27,9 @@ QString threadState(const RankView& view) {
     if (view.thread != 1) {
         state += u", thread %1"_s.arg(view.thread);
     }
-    if (view.past) {
+    if (view.build != 0) {
+        state += u" (past, debug build)"_s;
+    } else if (view.past) {
         state += view.verdict && view.verdict->state == Verdict::State::Differs ? u" (past, differs)"_s
                  : mayDiffer(view)                                              ? u" (past, may differ)"_s
                                                                                 : u" (past)"_s;

@@ -77,6 +77,9 @@ void JobReporter::flush() {
         if (view.phase == RankPhase::Stopped && view.location.known()) {
             state += u"  %1 %2"_s.arg(lineText(view.location), replay::functionLabel(view.location.function));
         }
+        if (view.build != 0) {
+            state += u"  (debug build)"_s;
+        }
         if (!view.difference.isEmpty()) {
             state += u"  (may differ from the live run)"_s;
         }

@@ -203,6 +203,9 @@ QJsonObject rankJson(const Timeline& timeline, const RankView& view) {
     } else if (view.phase == RankPhase::Exited && view.exitCode >= 0) {
         object.insert(u"exitCode", view.exitCode);
     }
+    if (view.build != 0) {
+        object.insert(u"debugBuild", true);
+    }
     if (view.verdict) {
         object.insert(u"verification", toJson(*view.verdict));
     }

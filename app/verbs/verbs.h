@@ -33,6 +33,7 @@ void addPastValueVerbs(Registry& registry);
 void addDiffVerbs(Registry& registry);
 void addCheckpointVerbs(Registry& registry);
 void addVerifyVerb(Registry& registry);
+void addDebugBuildVerb(Registry& registry);
 void addHistoryVerbs(Registry& registry);
 void addWaitVerbs(Registry& registry);
 void addExpectVerbs(Registry& registry);

@@ -5,6 +5,7 @@
 #include "app/widgets/note_view.h"
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/findings/suppressions.h"
+#include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 #include "replay/symbols/function_label.h"
 
@@ -212,13 +213,15 @@ void FindingsDock::updateControls() {
                      m_session.control().operation().isEmpty());
     m_memory->setEnabled(m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
     m_threads->setEnabled(m_memory->isEnabled());
-    const QString coverage =
-        m_session.memory().searching() ? QString() : memoryCoverageText(m_session.memory().ranks());
-    const QString kinds = memoryUncheckedText(m_session.memory().ranks());
-    m_coverage->setText(coverage.isEmpty()
-                            ? QString()
-                            : coverage.left(1).toUpper() + coverage.mid(1) + u'.' +
-                                  (kinds.isEmpty() ? QString() : tr(" Not checked: %1.").arg(kinds)));
+    QStringList sentences = coverageSentences(m_session.memory());
+    if (const QString kinds = uncheckedKinds(m_session.memory()); !kinds.isEmpty()) {
+        sentences << tr("not checked: %1").arg(kinds);
+    }
+    for (QString& sentence : sentences) {
+        sentence = sentence.left(1).toUpper() + sentence.mid(1) + u'.';
+    }
+    const QString coverage = m_session.memory().searching() ? QString() : sentences.join(u' ');
+    m_coverage->setText(coverage);
     m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));

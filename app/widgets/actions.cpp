@@ -1,6 +1,7 @@
 #include "app/widgets/actions.h"
 
 #include "app/widgets/command_launcher.h"
+#include "app/widgets/debug_build_choice.h"
 #include "app/widgets/discard_guard.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
@@ -75,6 +76,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     crashOrigin = add(tr("Go to the ori&gin of the crash"), {}, {}, tr("Follow the bad pointer or index of the shown rank's crash to where it came from"));
     checkMemory = add(tr("Check &memory"), {}, {}, tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth"));
     checkThreads = add(tr("Check threads"), {}, {}, tr("Replay all ranks to find data races between their threads"));
+    debugBuild = add(tr("Show in debug bu&ild"), {}, {}, tr("Recompute the shown rank up to its last MPI call in a build without optimisation"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
@@ -216,6 +218,12 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(crashOrigin, "origin", Verb::Origin);
     bind(checkMemory, "check-memory", Verb::Values);
     bind(checkThreads, "check-threads", Verb::Values);
+    connect(debugBuild, &QAction::triggered, this, [this] {
+        chooseDebugBuild(m_session, m_window, [this](const QStringList& words) {
+            emit commandGiven(Verb::Go);
+            m_commands->start(QStringLiteral("debug-build"), words);
+        });
+    });
     bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
@@ -257,6 +265,7 @@ void Actions::nameAll() {
         {crashOrigin, "crashOrigin"},
         {checkMemory, "checkMemory"},
         {checkThreads, "checkThreads"},
+        {debugBuild, "debugBuild"},
         {openRecording, "openRecording"},
         {openSource, "openSource"},
         {palette, "palette"},
@@ -382,6 +391,7 @@ void Actions::update() {
     runOrContinue->setText(job ? tr("&Continue %1").arg(who) : tr("&Run"));
     runOrContinue->setIconText(job ? tr("Continue") : tr("Run"));
     setWhyNot(runOrContinue, m_commands->whyNot(job ? QStringLiteral("continue") : QStringLiteral("run")));
+    setWhyNot(debugBuild, m_commands->whyNot(QStringLiteral("check-memory"))); // both replay the data log
     for (const auto& [action, command, verb] : std::as_const(m_bindings)) {
         QString text = action->text();
         QString why = m_commands->whyNot(command);

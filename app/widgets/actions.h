@@ -53,6 +53,7 @@ class Actions : public QObject {
     QAction* firstNan;
     QAction* crashOrigin;
     QAction* checkMemory;
+    QAction* debugBuild;
     QAction* checkThreads;
     QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram

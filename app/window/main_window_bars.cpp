@@ -122,7 +122,7 @@ void MainWindow::buildMenus() {
     for (QAction* check : {a.checkMemory, a.checkThreads}) {
         connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     }
-    fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, nullptr, a.pointBefore, a.pointAfter,
+    fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, a.debugBuild, nullptr, a.pointBefore, a.pointAfter,
                          a.pastFrontier, a.futureFrontier, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
     QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank});
     ranks->addMenu(m_inspection->groupsMenu());

@@ -20,7 +20,10 @@ enum class FindingKind {
     UseAfterFree,
     DoubleFree,
     InvalidFree,
+    FailedCheck,
     UninitialisedValue,
+    UndefinedBehaviour,
+    BuildDifference,
     InvalidArgument,
     OutsideMpi,
     BufferTooSmall,
@@ -80,14 +83,15 @@ struct FindingRule {
 /// One of the places that take part in a finding.
 struct FindingSide {
     QVector<RankId> ranks;
-    MaybeCall call;       ///< of the first rank
-    bool after = false;   ///< the place is not a traced call, and `call` is the one before it
-    FindingSource source; ///< the innermost frame in the user's sources, if there is one
-    CallStack stack;      ///< of the first rank
-    QString library;      ///< the system library that has made the call, if one has
-    QString site;         ///< equal for the same place in the user's sources on all ranks
-    QString action;       ///< "MPI_Send to 1 tag 3 4 B"
-    std::string sighting; ///< of a memory error: it lets the first rank's seeker find the access again
+    MaybeCall call;            ///< of the first rank
+    bool after = false;        ///< the place is not a traced call, and `call` is the one before it
+    FindingSource source;      ///< the innermost frame in the user's sources, if there is one
+    CallStack stack;           ///< of the first rank
+    QString library;           ///< the system library that has made the call, if one has
+    QString site;              ///< equal for the same place in the user's sources on all ranks
+    QString action;            ///< "MPI_Send to 1 tag 3 4 B"
+    std::string sighting;      ///< of a memory error: it lets the first rank's seeker find the access again
+    bool inDebugBuild = false; ///< the sighting is a debug_build::Report
 };
 
 struct Finding {

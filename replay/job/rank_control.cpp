@@ -318,7 +318,7 @@ quint64 newStopNumber() {
 
 bool Target::operator==(const Target& other) const {
     const auto key = [](const Target& one) {
-        return std::tuple(one.place, one.mark.kind, one.why, one.stop, one.alone,
+        return std::tuple(one.place, one.mark.kind, one.why, one.stop, one.alone, one.mark.build,
                           one.mark.kind == Mark::Kind::Code ? one.mark.stops.back().assignment : 0);
     };
     return key(*this) == key(other);
@@ -339,7 +339,8 @@ void RankProcess::markStop(const Target& stop) {
     m_link->markStop(restorable ? stop.stop : 0, worker);
 }
 
-void RankProcess::becomePast(const Place& place) {
+void RankProcess::becomePast(const Place& place, int build) {
+    m_view.build = build;
     m_view.past = true;
     m_view.place = place;
 }

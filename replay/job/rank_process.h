@@ -136,7 +136,7 @@ class RankProcess : public QObject {
     void markStop(const Target& stop);
     [[nodiscard]] bool pausing() const { return m_pauseWanted; }
     /// This is a past process on its way to `place`.
-    void becomePast(const Place& place);
+    void becomePast(const Place& place, int build = 0);
     /// This past process counts as stopped once it holds at its event. gdb joins it when somebody needs that.
     void deferGdb(const QVector<mi::Library>& libraries);
     /// Calls `then` when gdb has joined and has the user's breakpoints; at once unless gdb was deferred.

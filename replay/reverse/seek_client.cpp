@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "replay/describe/words.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/reverse/rank_debug_build.h"
 #include "replay/symbols/code_owner.h"
 
 #include <QFile>
@@ -43,6 +44,7 @@ void SeekClient::ask(seek::Query query, Handler handler) {
             query.libraries.push_back(QFile::encodeName(library.path).toStdString());
         }
     }
+    RankDebugBuild::of(m_live).route(query);
     m_open[++m_asked] = std::move(handler);
     if (m_live.link()->connected()) {
         m_live.link()->sendData({DataHeader::Kind::Query, m_asked}, wire::encode(std::move(query)));

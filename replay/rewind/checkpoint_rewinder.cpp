@@ -5,6 +5,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/reverse/rank_debug_build.h"
 #include "replay/reverse/seek_client.h"
 #include "replay/rewind/cuts.h"
 
@@ -23,6 +24,9 @@ Relation relationOf(const Target& target, const RankProcess& live, const Target&
     using Kind = Mark::Kind;
     const RankView& view = live.view();
     const Kind kind = target.mark.kind;
+    if (isInDebugBuild(target)) {
+        return Relation::Behind;
+    }
     if (kind == Kind::Exit) {
         return live.ended() ? Relation::Present : Relation::Ahead;
     }
@@ -85,7 +89,7 @@ QString whyNoCheckpoint(const RankProcess& live, const Target& target) {
         target.mark.kind == Mark::Kind::Abort) {
         return rank + QObject::tr("has to fail again");
     }
-    if (needsItsCheckpoint(target)) {
+    if (needsItsCheckpoint(target) || isInDebugBuild(target)) {
         return {};
     }
     const bool isStart = target.place.event.value() == 0 && target.mark.kind == Mark::Kind::Event;
@@ -166,6 +170,16 @@ void CheckpointRewinder::enter(Stage stage) {
 void CheckpointRewinder::start(const RewindRequest& request) {
     m_request = request;
     m_note.clear();
+    for (RankProcess* live : m_ranks.liveProcesses()) {
+        // The history of commands outlasts a debug build and its job.
+        Target& target = m_request.to[std::size_t(live->rank().value())];
+        const int build = RankDebugBuild::of(*live).number();
+        if (isInDebugBuild(target) && target.mark.build != build) {
+            target = sameCallIn(target.place.event <= live->view().place.event ? build : 0, target);
+            addNote(m_note, tr("rank %1 is at its last MPI call, because that debug build is gone")
+                                .arg(rankText(live->rank())));
+        }
+    }
     m_cancelled = false;
     m_advanced = false;
     if (std::ranges::any_of(request.to, needsItsCheckpoint)) {
@@ -325,8 +339,8 @@ bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& targe
     if (mark.endsInKnownWorker()) {
         return mark.stops.back().assignment == 0;
     }
-    return mark.kind == Mark::Kind::Code && mark.job == m_searchedJob && mark.isTraceable() &&
-           (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End));
+    return mark.kind == Mark::Kind::Code && (mark.job == m_searchedJob || isInDebugBuild(target)) &&
+           mark.isTraceable() && (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End));
 }
 
 void CheckpointRewinder::startPast(RankId rank) {
@@ -338,7 +352,8 @@ void CheckpointRewinder::startPast(RankId rank) {
             m_pasts.start(rank, targetOf(rank), stateOf(rank).present,
                           (m_ranks.count() > PastProcesses::kMostRanksWithGdb ||
                            m_ranks.live(rank)->tracer() != nullptr) &&
-                              kind != Mark::Kind::Start && kind != Mark::Kind::Signal);
+                              kind != Mark::Kind::Start && kind != Mark::Kind::Signal &&
+                              !isInDebugBuild(targetOf(rank)));
         }
     };
     if (RankProcess& live = *m_ranks.live(rank); asksSeeker(live, targetOf(rank))) {
@@ -481,7 +496,8 @@ void CheckpointRewinder::onRanOn(const RewindOutcome& result) {
 }
 
 void CheckpointRewinder::giveUp(const QString& why) {
-    const bool restartHelps = std::ranges::none_of(m_request.to, needsItsCheckpoint);
+    const bool restartHelps = std::ranges::none_of(m_request.to, needsItsCheckpoint) &&
+                              std::ranges::none_of(m_request.to, isInDebugBuild);
     if (!restartHelps || !m_services.mayRestart()) {
         stopShort(why, restartHelps);
         return;

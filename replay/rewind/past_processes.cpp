@@ -6,6 +6,7 @@
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/reverse/rank_debug_build.h"
 
 #include <QTimer>
 
@@ -17,6 +18,9 @@ RankArrival unrememberedStop(const RankProcess& process) {
 
 PastProcesses::PastProcesses(RankTable& ranks) : m_ranks(ranks) {
     connect(&ranks, &RankTable::currentChanged, this, [this](RankId rank, RankProcess* previous) {
+        if (RankProcess* live = m_ranks.live(rank)) {
+            RankDebugBuild::of(*live).setShown(m_ranks.current(rank)->view().build != 0);
+        }
         if (previous == nullptr || !previous->view().past) {
             return;
         }
@@ -33,9 +37,9 @@ RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankA
     agent::AgentLink* live = m_ranks.live(rank)->link();
     agent::RankConfig config;
     config.incarnation = Incarnation(0);
-    auto* past =
-        new RankProcess(rank, live->openPast(target.place.event, target.stop, deferGdb), config, this);
-    past->becomePast(target.place);
+    auto* past = new RankProcess(
+        rank, live->openPast(target.place.event, target.stop, deferGdb, target.mark.build), config, this);
+    past->becomePast(target.place, target.mark.build);
     past->gdb()->setProperty(kRunsPythonProperty, runsPython(*m_ranks.live(rank)->gdb()));
     if (target.mark.kind == Mark::Kind::Code) {
         StatementFrames::of(*past).expect(target.mark.stops.back().pc, target.mark.stops.back().line);

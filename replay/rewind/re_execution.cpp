@@ -4,6 +4,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
+#include "replay/reverse/rank_debug_build.h"
 #include "replay/rewind/cuts.h"
 
 #include <QPointer>
@@ -25,6 +26,14 @@ QString ReExecution::whyNot(const RewindRequest& request) const {
 }
 
 void ReExecution::start(const RewindRequest& request) {
+    if (std::ranges::any_of(request.to, isInDebugBuild)) { // its addresses mean nothing in a live process
+        RewindRequest plain = request;
+        for (Target& target : plain.to) {
+            target = isInDebugBuild(target) ? sameCallIn(0, target) : target;
+        }
+        start(plain);
+        return;
+    }
     if (std::ranges::any_of(request.to, &Target::alone) && !canContinue(request)) {
         RewindRequest closed = request;
         for (Target& target : closed.to) {

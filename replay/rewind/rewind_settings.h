@@ -32,6 +32,7 @@ struct RewindSettings {
     quint64 memoryBytes = 0;                 ///< per host, as the next one; 0: the default
     quint64 logBytes = 0;
     QString logDirectory;
+    QString debugBuild; ///< an absolute path; it can be named at any time
 };
 
 } // namespace stopline::replay

@@ -19,6 +19,7 @@ stopline_component(stopline_bounds bounds USES stopline_translation stopline_ver
 stopline_component(stopline_memory memory USES stopline_data_races stopline_bounds)
 stopline_component(stopline_condition condition USES stopline_translation stopline_expression PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_peek peek USES stopline_probe stopline_expression PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_debug_build debug_build USES stopline_probe PRIVATE PkgConfig::LIBDW)
 add_executable(stopline-seeker main/seeker_main.cpp)
-target_link_libraries(stopline-seeker PRIVATE stopline_condition stopline_description stopline_memory stopline_path stopline_peek stopline_warnings stopline_sanitizers)
+target_link_libraries(stopline-seeker PRIVATE stopline_condition stopline_debug_build stopline_description stopline_memory stopline_path stopline_peek stopline_warnings stopline_sanitizers)
 add_dependencies(stopline-agent stopline-seeker)

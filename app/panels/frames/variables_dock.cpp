@@ -1,5 +1,6 @@
 #include "app/panels/frames/variables_dock.h"
 
+#include "app/widgets/debug_build_choice.h"
 #include "replay/job/verdicts.h"
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
@@ -51,7 +52,8 @@ void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, c
 
 VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Variables"), parent), m_session(session), m_look(look), m_model(new VariablesModel(this)),
-      m_view(new NoteView(this)), m_lastValues(new LastValuesButton(session, m_model, this)) {
+      m_view(new NoteView(this)), m_lastValues(new LastValuesButton(session, m_model, this)),
+      m_debugBuild(new QPushButton(tr("Show in debug build"), this)) {
     setObjectName(QStringLiteral("variables"));
     setWidget(new QWidget(this));
     widget()->setFocusProxy(m_view);
@@ -59,7 +61,17 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     column->setContentsMargins({});
     column->setSpacing(0);
     column->addWidget(m_view, 1);
-    column->addWidget(m_lastValues);
+    auto* offers = new QHBoxLayout;
+    offers->addWidget(m_lastValues);
+    offers->addWidget(m_debugBuild);
+    column->addLayout(offers);
+    m_debugBuild->setObjectName(QStringLiteral("debugBuildOffer"));
+    m_debugBuild->setToolTip(tr("Recompute this rank up to its last MPI call in a build without optimisation, which has all variables"));
+    m_debugBuild->setSizePolicy(m_lastValues->sizePolicy());
+    m_debugBuild->hide();
+    connect(m_debugBuild, &QPushButton::clicked, this, [this] {
+        chooseDebugBuild(m_session, this, [this](const QStringList& words) { emit m_look->commandWanted(QStringLiteral("debug-build"), words); });
+    });
     m_view->setModel(m_model);
     m_view->setRootIsDecorated(true);
     m_view->setIndentation(m_view->fontMetrics().height());
@@ -207,6 +219,7 @@ void VariablesDock::answered(const QString& note) {
 void VariablesDock::reload() {
     const quint64 request = ++m_request;
     m_lastValues->withdraw();
+    m_debugBuild->hide();
     const int level = m_look->frame();
     if (!m_look->reading() && (level < 0 || m_look->stale())) {
         answered();
@@ -250,6 +263,7 @@ void VariablesDock::reload() {
                 const replay::RankView view = self->m_session.ranks().rank(rank);
                 self->m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
                 self->m_lastValues->offer(rank, frame, answer.value());
+                self->m_debugBuild->setHidden(self->m_lastValues->isHidden() || self->m_session.ranks().rank(rank).untraced);
                 self->update(rank);
             } else {
                 self->clearValues();

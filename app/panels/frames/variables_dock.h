@@ -14,6 +14,8 @@
 class QModelIndex;
 class QTreeView;
 
+class QPushButton;
+
 namespace stopline::app {
 
 class LastValuesButton;
@@ -26,7 +28,7 @@ class VariablesModel;
 class VariablesDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::BreakpointApi, replay::InspectorApi, replay::PastValuesApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::BreakpointApi, replay::InspectorApi, replay::PastValuesApi, replay::MemoryApi>;
 
     VariablesDock(Access session, Look* look, QWidget* parent = nullptr);
     /// The file that is run, whose watched expressions are shown from now on; empty: none is, and none are kept.
@@ -52,6 +54,7 @@ class VariablesDock : public QDockWidget {
     VariablesModel* m_model;
     NoteView* m_view;
     LastValuesButton* m_lastValues;
+    QPushButton* m_debugBuild;
     QString m_program;
     QTimer m_patience;                         ///< runs while values are awaited; then the panel says so
     QString m_scope;                           ///< rank and frame whose values are on show; empty: none are

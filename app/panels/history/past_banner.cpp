@@ -4,6 +4,8 @@
 #include "app/widgets/command_launcher.h"
 #include "replay/describe/words.h"
 #include "replay/job/verdicts.h"
+#include "replay/session/api/debug_build_api.h"
+#include "replay/session/api/memory_api.h"
 #include "replay/session/api/uses.h"
 
 #include <QHBoxLayout>
@@ -17,7 +19,9 @@ namespace {
 
 /// The verdict on the shown rank, or on the first one in the past, and the ranks with each other verdict.
 QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past) {
-    past.removeIf([session](RankId rank) { return !session.ranks().rank(rank).verdict; });
+    past.removeIf([session](RankId rank) {
+        return !session.ranks().rank(rank).verdict || session.ranks().rank(rank).build != 0;
+    });
     if (past.isEmpty()) {
         return {};
     }
@@ -39,11 +43,30 @@ QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past
     return text;
 }
 
+/// Of the shown rank, or of the first one that is in a debug build.
+QString debugBuildText(PastBanner::Access session, QVector<RankId> ranks) {
+    ranks.removeIf([session](RankId rank) { return session.ranks().rank(rank).build == 0; });
+    if (ranks.isEmpty()) {
+        return {};
+    }
+    const replay::DebugBuildApi& build = session.memory().debugBuild();
+    const RankId rank = ranks.takeAt(std::max<qsizetype>(ranks.indexOf(session.ranks().shownRank()), 0));
+    QString text = PastBanner::tr("<br><b>Rank %1 is recomputed in the debug build, %2.</b>")
+                       .arg(rankText(rank), build.nameShown(rank).toHtmlEscaped());
+    if (const QString rounding = replay::deviationText(build.resultOf(rank)); !rounding.isEmpty()) {
+        text += QStringLiteral(" %1%2.").arg(rounding.front().toUpper(), rounding.mid(1).toHtmlEscaped());
+    }
+    return ranks.isEmpty()
+               ? text
+               : text + PastBanner::tr(" Also in a debug build: %1.").arg(replay::rankListText(ranks));
+}
+
 } // namespace
 
 PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     : Banner(QColor::fromRgb(kPastTint), parent), m_session(session), m_text(new QLabel(this)),
-      m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
+      m_jobsBuild(new QToolButton(this)), m_exact(new QToolButton(this)), m_present(new QToolButton(this)),
+      m_release(new QToolButton(this)) {
     setObjectName(QStringLiteral("pastBanner"));
     m_present->setDefaultAction(actions->present);
     m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
@@ -51,6 +74,10 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
     connect(m_exact, &QToolButton::clicked, this,
             [actions] { actions->commands()->start(QStringLiteral("go exact")); });
+    m_jobsBuild->setText(tr("Leave debug build"));
+    m_jobsBuild->setToolTip(tr("Show this rank at its last MPI call in the job's own program"));
+    connect(m_jobsBuild, &QToolButton::clicked, this,
+            [actions] { actions->commands()->start(QStringLiteral("debug-build off")); });
     m_release->setText(tr("Release"));
     m_release->setToolTip(
         tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
@@ -60,7 +87,7 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);
     row->addWidget(m_text, 1);
-    for (QToolButton* button : {m_exact, m_release, m_present}) {
+    for (QToolButton* button : {m_jobsBuild, m_exact, m_release, m_present}) {
         row->addWidget(button);
     }
 
@@ -69,6 +96,7 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
     connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
+    connect(session.events(), &replay::SessionEvents::findingsChanged, due, qOverload<>(&QTimer::start));
     refresh();
 }
 
@@ -81,7 +109,7 @@ void PastBanner::refresh() {
         if (view.past) {
             past << RankId(i);
         }
-        inexact = inexact || replay::mayDiffer(view);
+        inexact = inexact || (replay::mayDiffer(view) && view.build == 0);
         if (!view.difference.isEmpty()) {
             differing << RankId(i);
         }
@@ -89,6 +117,8 @@ void PastBanner::refresh() {
     const bool retired = m_session.ranks().retired();
     setVisible(!past.isEmpty() || retired);
     m_exact->setVisible(inexact);
+    m_jobsBuild->setVisible(!past.isEmpty() &&
+                            m_session.ranks().rank(m_session.ranks().shownRank()).build != 0);
     // Release must never appear where another button has just been clicked.
     m_release->setVisible(retired);
     m_release->setEnabled(past.isEmpty());
@@ -97,7 +127,7 @@ void PastBanner::refresh() {
     text += retired                     ? tr("The checkpoints hold the job's allocation.")
             : m_session.ranks().alone() ? QString()
                                         : tr("The live job waits, and keeps its output and files.");
-    text += verdictsText(m_session, past);
+    text += debugBuildText(m_session, past) + verdictsText(m_session, past);
     if (!differing.isEmpty()) {
         const RankId rank =
             differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session.ranks().shownRank()), 0));

@@ -14,7 +14,7 @@ class Actions;
 /// job keeps its allocation.
 class PastBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::RankApi>;
+    using Access = replay::Uses<replay::RankApi, replay::MemoryApi>;
 
     PastBanner(Access session, Actions* actions, QWidget* parent);
 
@@ -23,6 +23,7 @@ class PastBanner : public Banner {
 
     Access m_session;
     QLabel* m_text;
+    QToolButton* m_jobsBuild;
     QToolButton* m_exact;
     QToolButton* m_present;
     QToolButton* m_release;

@@ -62,6 +62,11 @@ QJsonObject lastValueJson(const LastValue& last) {
     return json;
 }
 
+struct DebugBuildOffer {
+    explicit DebugBuildOffer(Dispatcher&) {}
+    bool isMade = false;
+};
+
 } // namespace
 
 Task<OptimisedByRank> askAboutPrinted(Context& c, QVector<RankId> ranks, QString expression) {
@@ -101,6 +106,11 @@ void reportOptimised(Context& c, RankId rank, const OptimisedVariables& found, c
     }
     if (!list.isEmpty()) {
         object[u"lastValues"] = list;
+    }
+    if (isLost && name.isEmpty() && c.options().interactive && !c.session.ranks().rank(rank).untraced &&
+        !std::exchange(c.dispatcher.state<DebugBuildOffer>().isMade, true)) {
+        c.print(
+            u"note: `debug-build FILE` shows this rank in a build with -O0 -g, which has all variables."_s);
     }
     if (const MergedVariable* merged =
             found.mergedOf(name.isEmpty() ? found.merged.value(0).name : name, hiddenBy)) {

@@ -55,6 +55,9 @@ QString rankStateText(const Context& c, RankId rank) {
     if (!view.host.isEmpty()) {
         text += u"  on "_s + view.host;
     }
+    if (view.build != 0) {
+        text += u"  (debug build)"_s;
+    }
     if (!view.difference.isEmpty()) {
         text += u"  (%1)"_s.arg(differenceText(view));
     }

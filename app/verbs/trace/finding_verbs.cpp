@@ -6,6 +6,7 @@
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/call_stack_reader.h"
+#include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QScopeGuard>
@@ -99,7 +100,8 @@ Task<> goToFindingVerb(Context& c) {
         const Status begun = c.session.memory().goTo(access);
         co_await awaitSearch(c, begun);
         c.print(access.ranks.first(),
-                u"is just before the %1 at %2"_s.arg(access.action, access.source.shortText()));
+                (access.inDebugBuild ? u"is at the %1 at %2"_s : u"is just before the %1 at %2"_s)
+                    .arg(access.action, access.source.shortText()));
         listRanks(c, allRanks(c.session));
         co_return Unit{};
     }
@@ -210,8 +212,10 @@ Task<> searchHistoryFor(Context& c, memory::Subject subject) {
     co_await awaitSearch(c, begun);
     co_await updateFindings(c, monitor);
     const std::vector<RankMemory>& ranks = c.session.memory().ranks();
-    c.print(memoryCoverageText(ranks));
-    if (const QString kinds = memoryUncheckedText(ranks); !kinds.isEmpty()) {
+    for (const QString& sentence : coverageSentences(c.session.memory())) {
+        c.print(sentence);
+    }
+    if (const QString kinds = uncheckedKinds(c.session.memory()); !kinds.isEmpty()) {
         c.print(u"not checked: "_s + kinds);
     }
     std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);

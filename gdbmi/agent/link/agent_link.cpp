@@ -90,7 +90,7 @@ const RewindState& AgentLink::rewindState() const {
     return m_impl->rewind;
 }
 
-AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb) {
+AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb, int build) {
     auto* link = new AgentLink;
     Impl& past = *link->m_impl;
     past.carrier = this;
@@ -99,6 +99,7 @@ AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb) {
     past.mappingWanted = false;
     past.address.incarnation = ++m_impl->pastCount;
     past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}, {"defer", deferGdb ? "1" : "0"}};
+    past.pastConfig["build"] = std::to_string(build);
     m_impl->past = link;
     return link;
 }

@@ -140,8 +140,8 @@ class AgentLink : public QObject {
     [[nodiscard]] const RewindState& rewindState() const;
     /// A link to a new past process, which replaces the previous one. configure() starts it: it holds at the marked
     /// stop or, if that is 0 or has no checkpoint, at the event. The caller owns the link. With `deferGdb`, the agent starts
-    /// no gdb for it until the request "gdb".
-    [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop, bool deferGdb = false);
+    /// no gdb for it until the request "gdb". `build` is as in seek::Mark.
+    [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop, bool deferGdb = false, int build = 0);
     /// Call it before the user's command resumes the process, so that it can be restored at this stop.
     /// `worker` is the pointer of the stopped thread of a past process, unless that is the main one.
     void markStop(quint64 stop, quint64 worker = 0);

@@ -31,7 +31,8 @@ ReplayStatus ReplayStatus::from(const Fields& fields) {
             unsignedField(fields, "since", 0),
             fieldText(fields, "differs"),
             unsignedField(fields, "origin", 0),
-            unsignedField(fields, "untouched", 0) != 0};
+            unsignedField(fields, "untouched", 0) != 0,
+            fieldText(fields, "report")};
 }
 
 QString ReplayStatus::endText(const QString& rank) const {

@@ -41,6 +41,7 @@ struct ReplayStatus {
     QString difference = {}; ///< why it may differ from the live run since that event; completes "rank N ..."
     quint64 origin = 0;      ///< see trace::VerifyControl, as the next one
     bool untouched = false;
+    QString report = {}; ///< of the check that has stopped a debug build
 
     static ReplayStatus from(const Fields& fields);
     /// A sentence about the end of a rank that replays a stored log.

@@ -276,6 +276,7 @@ void Session::loop() {
             waits.push_back(m_rewind->wait());
             waits.push_back(m_rewind->waitForSeeker());
             waits.push_back(m_rewind->waitForVerifier());
+            waits.push_back(m_rewind->waitForDebugBuild());
         }
         const auto firstOutput = waits.size();
         for (const OutputPipe& output : m_outputs) {

@@ -42,11 +42,12 @@ bool Mark::endsInKnownWorker() const {
 
 Mark Mark::trimmed() const {
     if (endsBesideCall()) {
-        Mark beside{calls};
+        Mark beside{.calls = calls, .build = build};
         beside.stops.emplace_back(stops.back());
         return beside;
     }
     Mark rest{calls, hops, {}, pending().empty() && stops.size() > 0 ? 1U : 0U};
+    rest.build = build;
     for (const Stop& stop : std::span(stops.end() - pending().size() - rest.covered, stops.end())) {
         rest.stops.emplace_back(stop);
     }

@@ -169,6 +169,9 @@ class StopList {
     std::size_t m_size = 0;
 };
 
+/// The build that this seeker searches; see Mark::build. It is 0 in other programs.
+inline int searchedBuild = 0;
+
 /// A segment is the program code between two logged calls. A mark is the start of a segment, followed by
 /// counted hops, and then by the stops that nobody has counted yet. Different marks can name one position.
 struct Mark {
@@ -188,6 +191,7 @@ struct Mark {
     std::uint64_t covered = 0; ///< so many of them lie no later than the end of the hops
     Kind kind = Kind::Event;
     int job = 0; ///< in whose replays `calls` and `hops` hold; 0: they are unknown, or the seeker's own
+    int build = searchedBuild; ///< the number of the debug build whose addresses it has; 0: the job's program
 
     /// The stops after the hops.
     [[nodiscard]] std::span<const Stop> pending() const;
@@ -223,7 +227,7 @@ struct Mark {
     [[nodiscard]] std::string text() const;
 
     friend bool operator==(const Mark&, const Mark&) = default;
-    auto fields() { return std::tie(calls, hops, stops, covered); }
+    auto fields() { return std::tie(calls, hops, stops, covered, build); }
 };
 
 } // namespace stopline::seek

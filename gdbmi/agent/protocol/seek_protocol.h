@@ -129,6 +129,9 @@ struct Query {
         Memory,  ///< see memory_protocol.h, as for the next one
         MemoryPlace,
         Block, ///< the heap block that holds the address of `cell` at `mark`
+        // See debug_build_protocol.h.
+        RunDebugBuild,
+        CompareBuilds,
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own

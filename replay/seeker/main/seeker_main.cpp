@@ -18,6 +18,7 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/bounds/store_remark.h"
 #include "replay/seeker/condition/condition_compiler.h"
+#include "replay/seeker/debug_build/build_run.h"
 #include "replay/seeker/description/questions.h"
 #include "replay/seeker/expression/line_code.h"
 #include "replay/seeker/memory/memory_search.h"
@@ -122,7 +123,12 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
     }
 }
 
-seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& query) {
+seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, debug_build::BuildRun& run,
+                         const seek::Query& query) {
+    seek::searchedBuild = query.mark.build;
+    if (query.kind == seek::Query::Kind::RunDebugBuild || query.kind == seek::Query::Kind::CompareBuilds) {
+        return run.answer(query);
+    }
     if (query.kind == seek::Query::Kind::Memory || query.kind == seek::Query::Kind::MemoryPlace) {
         return memory::answerMemoryQuery(inquiry, seeker.search(), query);
     }
@@ -145,6 +151,7 @@ void serve(trace::DataControl& control, const char* gdb) {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());
     }
     inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
+    debug_build::BuildRun run(inquiry, seeker.search().replays(), seeker.search().image());
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);
@@ -163,7 +170,7 @@ void serve(trace::DataControl& control, const char* gdb) {
             }
             setProgressTimer(true);
             sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
-                        wire::encode(answerQuery(inquiry, seeker, *query)));
+                        wire::encode(answerQuery(inquiry, seeker, run, *query)));
             setProgressTimer(false);
         }
     }

@@ -184,6 +184,9 @@ bool Replays::keep(Probe& probe, const Mark& moment) {
 }
 
 std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
+    if (moment.build != searchedBuild) {
+        throw SearchError("has found that place in another build; search again");
+    }
     for (const Hop& hop : moment.hops) {
         if (hop.trigger.lineage != 0 && hop.trigger.lineage != rootOf(moment.calls).lineage) {
             throw SearchError("no longer has the checkpoint from which that place was found");

@@ -184,6 +184,8 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Digest:
     case Kind::Memory:
     case Kind::MemoryPlace:
+    case Kind::RunDebugBuild:
+    case Kind::CompareBuilds:
         break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);

@@ -3,9 +3,11 @@
 #include "gdbmi/base/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/signals.h"
+#include "replay/findings/memory/build_findings.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/library_fault.h"
 #include "replay/job/rank_table.h"
+#include "replay/reverse/rank_debug_build.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
@@ -182,6 +184,9 @@ bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
 }
 
 CallStack ExecutionEvidence::stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const {
+    if (RankProcess* live = m_ranks.live(rank); live != nullptr && RankDebugBuild::of(*live).isShown()) {
+        return stackInBuild(RankDebugBuild::of(*live).lines(), addresses).frames;
+    }
     Evidence evidence(m_recording.timeline());
     addLinesOfJob(evidence);
     CallStack frames;

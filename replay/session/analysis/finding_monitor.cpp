@@ -37,6 +37,7 @@ FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEviden
         m_timedOut = false;
         m_all.clear();
         m_memory.clear();
+        m_ofBuild.clear();
         m_ofThreads = 0;
         publish();
         m_rest.start();
@@ -171,21 +172,29 @@ void FindingMonitor::setMemoryFindings(memory::Subject subject, std::vector<Find
     publish();
 }
 
+void FindingMonitor::setBuildFindings(std::vector<Finding> findings) {
+    m_ofBuild = std::move(findings);
+    publish();
+}
+
 void FindingMonitor::dropSightings() {
-    for (Finding& finding : m_memory) {
-        for (FindingSide& side : finding.sides) {
-            side.sighting.clear();
+    for (std::vector<Finding>* list : {&m_memory, &m_ofBuild}) {
+        for (Finding& finding : *list) {
+            for (FindingSide& side : finding.sides) {
+                side.sighting.clear();
+            }
         }
     }
-    if (!m_memory.empty()) {
+    if (!m_memory.empty() || !m_ofBuild.empty()) {
         publish();
     }
 }
 
 void FindingMonitor::publish() {
     m_findings = m_memory; // causes first
+    m_findings.insert(m_findings.end(), m_ofBuild.begin(), m_ofBuild.end());
     m_findings.insert(m_findings.end(), m_all.begin(), m_all.end());
-    if (!m_memory.empty()) {
+    if (m_findings.size() > m_all.size()) {
         std::ranges::stable_sort(m_findings, {}, &Finding::level);
     }
     Suppressions rules = m_suppressions;

@@ -35,7 +35,7 @@ class FindingMonitor final : public QObject, public FindingApi {
 
     [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
     [[nodiscard]] std::size_t suppressed() const override {
-        return m_all.size() + m_memory.size() - m_findings.size();
+        return m_all.size() + m_memory.size() + m_ofBuild.size() - m_findings.size();
     }
     [[nodiscard]] CallFacts factsOf(CallRef call) const override;
     [[nodiscard]] const CommunicatorLog& communicators(RankId rank) const override;
@@ -48,6 +48,7 @@ class FindingMonitor final : public QObject, public FindingApi {
 
     /// They stay until the recording is replaced.
     void setMemoryFindings(memory::Subject subject, std::vector<Finding> findings);
+    void setBuildFindings(std::vector<Finding> findings);
     void dropSightings();
 
   signals:
@@ -84,6 +85,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     bool m_timedOut = false;
     QStringList m_unchecked;
     std::vector<Finding> m_all;
+    std::vector<Finding> m_ofBuild;
     std::vector<Finding> m_memory;
     std::ptrdiff_t m_ofThreads = 0; ///< so many at its start come from the search for data races
     std::vector<Finding> m_findings;

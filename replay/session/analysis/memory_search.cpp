@@ -24,7 +24,7 @@ bool isGrowth(const memory::Problem& problem) {
 MemorySearch::MemorySearch(Core& core, RecordSystem& record, SearchOperation& search,
                            ExecutionEvidence& evidence, FindingMonitor& findings)
     : m_ranks(core.ranks), m_recording(record.recording), m_search(search), m_evidence(evidence),
-      m_findings(findings) {
+      m_findings(findings), m_debugBuilds(core, search, evidence, findings) {
     connect(&search, &SearchOperation::finished, this, [this] {
         if (m_searching) {
             publish();
@@ -64,6 +64,9 @@ Task<Destinations> MemorySearch::searchAll(memory::Subject subject) {
         m_results.back().subject = subject;
     }
     m_findings.setMemoryFindings(subject, {});
+    if (subject == memory::Subject::Memory) {
+        m_debugBuilds.beginCheck();
+    }
     co_await askRanks(all);
     const std::vector<RankId> receivers = findReceivers();
     if (!receivers.empty()) {
@@ -169,8 +172,12 @@ Task<> MemorySearch::askInTurn(std::shared_ptr<std::vector<RankId>> queue) {
             showProgress();
         };
         const seek::Answer last = co_await m_search.ask(rank, query, take);
-        ++m_answered;
         take(last);
+        if (m_subject == memory::Subject::Memory && !m_asksReceivers) {
+            co_await m_debugBuilds.check(rank);
+        }
+        ++m_answered;
+        showProgress();
     }
     co_return Unit{};
 }
@@ -263,6 +270,9 @@ void MemorySearch::publish() {
 Status MemorySearch::goTo(const FindingSide& side) {
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
+    }
+    if (side.inDebugBuild) {
+        return m_debugBuilds.goTo(side);
     }
     seek::Query query{seek::Query::Kind::MemoryPlace};
     query.text = side.sighting;

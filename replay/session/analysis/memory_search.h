@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/session/analysis/debug_builds.h"
 #include "replay/session/api/memory_api.h"
 #include "replay/session/search/search_operation.h"
 
@@ -24,6 +25,7 @@ class MemorySearch final : public QObject, public MemoryApi {
     [[nodiscard]] const std::vector<RankMemory>& ranks() const override { return m_results; }
     [[nodiscard]] const Finding* offer() const override;
     Status goTo(const FindingSide& side) override;
+    [[nodiscard]] DebugBuildApi& debugBuild() override { return m_debugBuilds; }
 
   private:
     Task<Destinations> searchAll(memory::Subject subject);
@@ -44,6 +46,7 @@ class MemorySearch final : public QObject, public MemoryApi {
     SearchOperation& m_search;
     ExecutionEvidence& m_evidence;
     FindingMonitor& m_findings;
+    DebugBuilds m_debugBuilds;
 
     std::vector<RankMemory> m_results;
     memory::Subject m_subject = memory::Subject::Memory; ///< of those results

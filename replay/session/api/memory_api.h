@@ -6,6 +6,8 @@
 
 namespace stopline::replay {
 
+class DebugBuildApi;
+
 /// For the prompt and scripts.
 inline constexpr QStringView kMemoryOffer =
     u"An earlier memory error may be the cause of the crash. `check-memory` searches for it.";
@@ -23,6 +25,7 @@ class MemoryApi : public Interface {
     [[nodiscard]] virtual const Finding* offer() const = 0;
     /// Takes the side's rank to just before its access. The side must have a sighting.
     virtual Status goTo(const FindingSide& side) = 0;
+    [[nodiscard]] virtual DebugBuildApi& debugBuild() = 0;
 };
 
 } // namespace stopline::replay

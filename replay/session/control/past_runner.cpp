@@ -57,6 +57,11 @@ bool PastRunner::leaveStop(RankProcess* rank, Verb verb, std::function<void()> r
     m_verbs[rank->rank()] = verb;
     m_repeat = std::move(repeat);
     const RankProcess* live = m_ranks.live(rank->rank());
+    if (rank->view().build != 0 && stoppedByFailure(rank->view())) {
+        rank->showRunning();
+        m_pasts.endLater(rank, trace::PastEnd::Failed, tr("cannot go on after its failure"));
+        return false;
+    }
     if (rank->view().past && rank->lacksGdb() && live != nullptr && live->tracer() != nullptr &&
         passesUnseen(rank->rank())) {
         rank->showRunning(); // the replay is not worth the start of a gdb
@@ -80,7 +85,15 @@ void PastRunner::onReplayEnded(RankId rank, trace::PastEnd how, const QString& w
     }
     const RankProcess* live = m_ranks.live(rank);
     const bool unseen = !past->stopped() && passesUnseen(rank);
-    if (how != trace::PastEnd::Present && !unseen) {
+    if (past->view().build != 0) { // no command in a debug build runs the live process
+        m_notices.say(Severity::Warning,
+                      (how == trace::PastEnd::Present
+                           ? tr("The debug build has reached the end of the data log, where %1.")
+                           : tr("The replay of the debug build has ended, because %1."))
+                          .arg(why),
+                      tr("The rank is back in the job's program, in the present. Undo returns."));
+        showPresent(rank);
+    } else if (how != trace::PastEnd::Present && !unseen) {
         if (how != trace::PastEnd::Gap || !crossAssignment(past)) {
             fail(past, why);
         }
@@ -185,7 +198,7 @@ void PastRunner::showPresent(RankId rank) {
 
 bool PastRunner::interceptStop(RankProcess* rank) {
     RankProcess* live = m_ranks.live(rank->rank());
-    if (!rank->view().past || live == nullptr) {
+    if (!rank->view().past || live == nullptr || rank->view().build != 0) {
         return false;
     }
     if (std::exchange(m_crossing[rank->rank()], nullptr) == rank) {

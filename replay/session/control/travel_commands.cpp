@@ -29,7 +29,8 @@ std::map<std::size_t, EventIndex> exactPlaces(const RankViews& views, const Past
     std::map<std::size_t, EventIndex> places;
     for (std::size_t i = 0, count = views.places().size(); i < count; ++i) {
         const RankId rank{int(i)};
-        if (const auto event = pasts.nearestExactEvent(rank); event && mayDiffer(views.view(rank))) {
+        if (const auto event = pasts.nearestExactEvent(rank);
+            event && mayDiffer(views.view(rank)) && views.view(rank).build == 0) {
             places.emplace(i, *event);
         }
     }
@@ -159,6 +160,15 @@ void TravelCommands::travelTo(Verb verb, std::vector<Target> to) {
 }
 
 void TravelCommands::travelOn(Verb verb, std::vector<Target> to) {
+    // A rank stays in its debug build, unless the target is a particular stop or lies beyond the data log.
+    for (std::size_t i = 0; i < to.size() && verb != Verb::Present; ++i) {
+        const RankId rank{int(i)};
+        if (const RankProcess* past = m_pasts.process(rank);
+            past != nullptr && to[i].stop == 0 && to[i].place.event.value() > 0 &&
+            to[i].mark.kind <= Mark::Kind::Inside && to[i].place < m_pasts.present(rank)->target.place) {
+            to[i].mark.build = past->view().build;
+        }
+    }
     m_operation.start(verb, std::move(to), [this](bool) { m_history.setLastResult(m_views.places()); });
 }
 

@@ -126,7 +126,8 @@ void CheckpointKeeper::warnOfDifferences() {
         return;
     }
     const RankId first = fresh.takeAt(std::max<qsizetype>(fresh.indexOf(m_focus.shown()), 0));
-    const auto exact = m_pasts.nearestExactEvent(first);
+    const auto exact =
+        m_ranks.current(first)->view().build == 0 ? m_pasts.nearestExactEvent(first) : std::nullopt;
     m_notices.say(Severity::Warning,
                   tr("Rank %1 %2.%3")
                       .arg(rankText(first), differenceText(m_ranks.current(first)->view()),

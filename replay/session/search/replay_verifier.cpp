@@ -58,6 +58,9 @@ const Target* ReplayVerifier::presentOf(RankId rank) const {
 
 std::optional<Verdict> ReplayVerifier::obviousVerdict(const RankProcess* past) const {
     const quint64 event = past != nullptr ? past->view().place.event.value() : 0;
+    if (past != nullptr && past->view().build != 0) {
+        return impossibleVerdict("is recomputed in a debug build", event);
+    }
     if (m_core.ranks.restored()) {
         return impossibleVerdict("is restored from an image, so it has no live run to compare with", event);
     }

@@ -210,7 +210,8 @@ Target SearchOperation::targetOf(const seek::Spot& spot, StopWhy why) const {
     if (spot.pc == 0) {
         return {{EventIndex(spot.event), false}, {}};
     }
-    Mark mark{spot.moment.calls, spot.moment.hops, {}, 1, Mark::Kind::Code, m_scope.serial()};
+    Mark mark{spot.moment.calls, spot.moment.hops, {}, 1, Mark::Kind::Code,
+              m_scope.serial(),  spot.moment.build};
     mark.stops.emplace_back({spot.pc, mark.threadOfHops()}).ordinal = 0;
     mark.stops.back().line = spot.line; // an address of optimised code has several
     return {{EventIndex(spot.event), false}, mark, why, newStopNumber()};

@@ -71,6 +71,11 @@ const std::vector<AssignmentLog::Assignment>& AssignmentLog::shown() const {
 }
 
 void AssignmentLog::add(const RankProcess& rank, const QString& expression, int frame) {
+    if (rank.view().build != 0) {
+        m_notices.say(Severity::Warning, tr("The assignment holds only in this replay of the debug build."),
+                      tr("Searches and the live job do not see it, and going back loses it."));
+        return;
+    }
     const auto index = std::size_t(rank.rank().value());
     const Target here = index < m_targets.all().size() ? m_targets.all()[index] : Target();
     const SourceLocation& line = rank.view().location;

@@ -64,6 +64,12 @@ bool BreakpointTable::BreakpointState::wantedOn(RankId rank) const {
     return shown.enabled && shown.appliesTo(rank) && !spent.contains(rank);
 }
 
+bool BreakpointTable::BreakpointState::fits(const RankProcess* rank) const {
+    const bool isAddress = shown.kind == BreakpointKind::Watch ? shown.location.contains(u"0x")
+                                                               : shown.location.trimmed().startsWith(u'*');
+    return wantedOn(rank->rank()) && (!isAddress || build == rank->view().build);
+}
+
 bool BreakpointTable::BreakpointState::stopped(const RankProcess* rank) const {
     const QVector<int>& numbers = on(rank->rank()).numbers;
     return std::any_of(numbers.begin(), numbers.end(),
@@ -110,6 +116,11 @@ int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, Fram
     UserBreakpoint& shown = m_breakpoints.emplace_back(m_scope).shown;
     static_cast<BreakpointSpec&>(shown) = spec;
     const int id = shown.id = m_nextBreakpoint++;
+    for (const RankProcess* rank : m_ranks.processes()) {
+        if (rank->view().build != 0 && shown.appliesTo(rank->rank())) {
+            m_breakpoints.back().build = rank->view().build;
+        }
+    }
     if (spec.ranks.size() == 1) {
         shown.onlyRank = spec.ranks.first();
     }
@@ -216,7 +227,7 @@ bool BreakpointTable::settled(int id) const {
             state->job->copies.contains(rank->rank()) && state->on(rank->rank()).request == 0;
         // A rank that has not joined gets its breakpoints then, before it goes on.
         const bool live = rank->attached() && !rank->ended() && rank->view().phase != RankPhase::Failed;
-        return !state->wantedOn(rank->rank()) || !live || answered;
+        return !state->fits(rank) || !live || answered;
     });
 }
 
@@ -227,6 +238,7 @@ void BreakpointTable::beginJob() {
     }
     for (BreakpointState& state : m_breakpoints) {
         state.watched.clear();
+        state.watchedElsewhere.clear();
         state.hit.clear();
         state.spent.clear();
         state.shown.pending = state.shown.pending || state.shown.kind == BreakpointKind::Watch;
@@ -257,8 +269,15 @@ void BreakpointTable::leaveProcess(RankId rank, RankProcess* previous) {
     if (previous != nullptr && !previous->ended()) {
         clearFrom(previous, [] {});
     }
+    const auto buildOf = [](const RankProcess* process) {
+        return process != nullptr ? process->view().build : 0;
+    };
     for (BreakpointState& state : m_breakpoints) {
         state.job->copies.erase(rank);
+        if (const int build = buildOf(m_ranks.current(rank)); build != buildOf(previous)) {
+            state.watchedElsewhere[{rank, buildOf(previous)}] =
+                std::exchange(state.watched[rank], state.watchedElsewhere[{rank, build}]);
+        }
     }
 }
 
@@ -480,12 +499,12 @@ BreakpointTable::BreakpointState* BreakpointTable::find(int id) {
 void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
                              std::optional<FrameId> frame) {
     const RankId id = rank->rank();
-    if (!state.wantedOn(id) || !state.on(id).numbers.isEmpty() || state.on(id).request != 0) {
+    if (!state.fits(rank) || !state.on(id).numbers.isEmpty() || state.on(id).request != 0) {
         done();
         return;
     }
     InsertRequest request{state.shown.id, state.shown, frame.value_or(FrameId()), state.watched[id]};
-    request.live = rank->view().past ? m_ranks.live(id) : nullptr;
+    request.live = rank->view().past && rank->view().build == 0 ? m_ranks.live(id) : nullptr;
     if (m_rewind.state() != RewindControl::State::Idle) {
         state.job->ignored.erase(id);
     }

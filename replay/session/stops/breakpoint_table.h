@@ -106,12 +106,16 @@ class BreakpointTable final : public BreakpointApi {
         PerJob<Placement> job;
         // These outlast a rewind:
         std::map<RankId, WatchedMemory> watched;
+        std::map<std::pair<RankId, int>, WatchedMemory>
+            watchedElsewhere;   ///< in the builds that are not shown
+        int build = 0;          ///< in which an address was given; see seek::Mark
         std::set<RankId> hit;   ///< their ignore counts are used up
         std::set<RankId> spent; ///< a temporary breakpoint was hit, or a watched variable has ended
 
         [[nodiscard]] const Copy& on(RankId rank) const;
         [[nodiscard]] bool isSet() const;
         [[nodiscard]] bool wantedOn(RankId rank) const;
+        [[nodiscard]] bool fits(const RankProcess* rank) const;
         [[nodiscard]] bool stopped(const RankProcess* rank) const;
     };
 

@@ -163,6 +163,7 @@ void MarkBuilder::anchor(const RankProcess& rank, Mark& mark, bool continues) co
         lead({status.calls}, stop.pc != 0 ? 1 : 0);
     }
     mark.job = m_core.job.serial();
+    mark.build = rank.view().build;
     STOPLINE_ASSERT(mark.covered <= mark.stops.size(), "hops cover only stops that the mark has");
 }
 
@@ -181,6 +182,7 @@ Mark MarkBuilder::hopsInCall(const RankProcess& rank) const {
         return Mark::endOf(calls); // in a call without events
     }
     const bool counted =
+        rank.view().build == 0 &&
         std::ranges::any_of(live.rewindState().checkpoints, [&](const trace::CheckpointInfo& one) {
             return one.kind == trace::CheckpointKind::AtEvent && one.event == event.value() &&
                    one.position.calls == calls;
@@ -248,7 +250,8 @@ void markForQuery(RankProcess* rank, const Mark& mark, const mi::GdbSession::Han
     if (mark.pending().empty() && !last.faulted && !last.besideCall) {
         const bool workerFailed =
             last.thread.pointer != 0 && (mark.kind == Mark::Kind::Signal || mark.kind == Mark::Kind::Abort);
-        handler(workerFailed ? mark.trimmed() : Mark{mark.calls, mark.hops});
+        handler(workerFailed ? mark.trimmed()
+                             : Mark{.calls = mark.calls, .hops = mark.hops, .build = mark.build});
         return;
     }
     // gdb answers in order, so the other facts of the stop are complete by then.

@@ -64,7 +64,9 @@ void RankRouter::watch(RankProcess* rank) {
         m_starter.onPhaseChanged();
     });
     listen(&RankProcess::joined, [this, rank] {
-        m_sources.loadLines(rank);
+        if (rank->view().build == 0) {
+            m_sources.loadLines(rank);
+        }
         m_starter.onJoined(rank);
     });
     listen(&RankProcess::arrived, [this, rank] { m_stopHandler.onArrived(rank); });

@@ -10,6 +10,7 @@
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/reverse/rank_debug_build.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -118,10 +119,16 @@ void StopLocator::forget(RankId rank) {
 }
 
 void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
+    if (const QString& report = rank->link()->status().replay.report;
+        !report.isEmpty() && rank->view().why == StopWhy::Signal) {
+        rank->setDetail(rank->lastStop().signalName + QStringLiteral(", ") + report);
+    }
     const RankView& view = rank->view();
     StatementFrames& statements = StatementFrames::of(*rank);
-    statements.setLookup([&sources = m_sources, id = rank->rank()](quint64 address) {
-        const SourceLines* lines = sources.linesOf(id);
+    statements.setLookup([this, id = rank->rank(), build = view.build](quint64 address) {
+        RankProcess* live = m_ranks.live(id);
+        const SourceLines* lines =
+            build != 0 && live != nullptr ? &RankDebugBuild::of(*live).lines() : m_sources.linesOf(id);
         return lines != nullptr ? lines->statementsAt(address) : debuginfo::Statements();
     });
     // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
@@ -154,7 +161,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool stoppedByWorker = rank->lastStop().threadId > 1 &&
                                  (view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ||
                                   view.why == StopWhy::Step || view.why == StopWhy::Signal);
-    if (!atPythonLine && !stoppedByWorker && known && inLibrary &&
+    if (!atPythonLine && !stoppedByWorker && view.build == 0 && known && inLibrary &&
         (rank->insideCall() || (view.past && rank->gdbDeferred())) && !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));

@@ -1,8 +1,11 @@
-// Last values and the origin of a crash, by mouse.
+// Last values, the debug build and the origin of a crash, by mouse.
 #include "app/window/main_window.h"
 #include "replay/session/session.h"
 
 #include <QDockWidget>
+#include <QFileDialog>
+#include <QLabel>
+#include <QLineEdit>
 #include <QPushButton>
 #include <QSettings>
 #include <QTemporaryDir>
@@ -66,6 +69,23 @@ class RegistersWindowTest : public QObject {
         SOON(operands->topLevelItemCount() == 1 && operands->isVisible());
         QCOMPARE(operands->topLevelItem(0)->text(0), u"offset"_s);
         SOON(shownValue(u"factor"_s) == u"<optimized out>");
+    }
+
+    void buttonShowsTheDebugBuild() {
+        m_session->undo();
+        SOON(m_session->api().searches.whyNotSearch().isEmpty() &&
+             visibleButton(u"Show in debug build"_s) != nullptr);
+        QTest::mouseClick(visibleButton(u"Show in debug build"_s), Qt::LeftButton);
+        auto* name = m_window->findChild<QFileDialog*>()->findChild<QLineEdit*>();
+        name->setText(QStringLiteral(PROGRAM "_O0"));
+        QTest::keyClick(name, Qt::Key_Return);
+        SOON(shownValue(u"factor"_s) == u"1.5");
+        SOON(std::ranges::any_of(m_window->findChildren<QLabel*>(), [](const QLabel* label) {
+            return label->isVisible() && label->text().contains(u"in the debug build, dropped_fortran_O0");
+        }));
+        QVERIFY(visibleButton(u"Show in debug build"_s) == nullptr);
+        m_session->undo();
+        SOON(visibleButton(u"Show in debug build"_s) != nullptr);
     }
 
     void cleanupTestCase() {

@@ -77,6 +77,10 @@ void PastSession::update(const OutputCopy& liveOutput) {
         m_lastCheck = monotonicNs();
         m_process->checkProgress();
     }
+    if (m_errors && (checks || !output.empty()) && !m_errors->take(m_process->pid()).empty()) {
+        const std::optional<CheckMessage> message = m_errors->lastWords();
+        m_report = message ? message->tool + ": " + message->text : "";
+    }
     const trace::MappingHeader& header = m_process->header();
     const trace::ReplayControl& replay = m_process->replay();
     if (header.inHold.load() != 0 && !std::exchange(m_hasArrived, true)) {
@@ -116,6 +120,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
                                       {"alive", "1"},
                                       {"gdb", std::to_string(std::max(m_gdb.pid(), 0))},
                                       {"gdbloss", m_gdbLoss},
+                                      {"report", m_report},
                                       {"way", std::to_string(static_cast<int>(m_way))},
                                       {"missing", text(replay.awaited)},
                                       {"origin", text(replay.verify.origin)},

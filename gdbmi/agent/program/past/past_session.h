@@ -1,6 +1,7 @@
 // Serves the past process that the user looks at, in the way Session serves the live rank.
 #pragma once
 
+#include "gdbmi/agent/host/check_messages.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
 #include "gdbmi/agent/program/logs/output_copy.h"
 #include "gdbmi/agent/program/past/busy_workers.h"
@@ -25,6 +26,8 @@ class PastSession {
     void update(const OutputCopy& liveOutput);
     /// From now on, the replay does not end at the end of the log until its threads rest.
     void awaitWorkers() { m_workers.emplace(); }
+    /// For a debug build: its state names the check that has stopped it.
+    void followChecks() { m_errors.emplace(); }
     /// Keeps the process for a new gdb, or else fails it.
     void onGdbEnded(int status);
 
@@ -38,6 +41,8 @@ class PastSession {
     std::unique_ptr<ReplayProcess> m_process;
     PastWay m_way;
     std::optional<BusyWorkers> m_workers;
+    std::optional<ErrorOutput> m_errors;
+    std::string m_report;
     std::string m_lastState;
     std::string m_lastProgress;
     std::int64_t m_lastCheck = 0;

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/program/images/image_restorer.h"
+#include "gdbmi/agent/protocol/debug_build_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 
 #include <algorithm>
@@ -78,6 +79,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
       m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
       m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
       m_verifier(m_control, m_block->descriptor()), m_digest(m_control, m_block->descriptor(), m_use),
+      m_gdbProgram(textField(config, "gdb")), m_signalMask(signalMask),
       m_localRanks(replaysStoredLog() ? std::max<std::uint64_t>(unsignedField(config, "neighbours", 1), 1)
                                       : static_cast<std::uint64_t>(launcherPlace().localSize)),
       m_budget(unsignedField(config, "memory", 0), m_localRanks),
@@ -151,11 +153,12 @@ void RewindService::measure(bool routine) {
     const bool advances = std::exchange(m_measuredCalls, calls) != calls;
     std::vector<pid_t> checkpoints = m_checkpoints.pids();
     std::ranges::copy(m_verifier.checkpoints(), std::back_inserter(checkpoints));
-    m_budget.measure({m_mapping.guard().header().pid.load(),
-                      checkpoints,
-                      m_checkpoints.all(),
-                      {m_seeker.pid(), m_gdb.pid(), m_verifier.pid()},
-                      routine && advances});
+    m_budget.measure(
+        {m_mapping.guard().header().pid.load(),
+         checkpoints,
+         m_checkpoints.all(),
+         {m_seeker.pid(), m_gdb.pid(), m_verifier.pid(), m_debugBuild ? m_debugBuild->seeker().pid() : 0},
+         routine && advances});
 }
 
 /// The program's own files and memory come before the log.
@@ -229,6 +232,9 @@ void RewindService::shareMemory() {
 void RewindService::endReplays(const std::string& reason) {
     if (m_past) {
         m_past->process().fail("lost its past process, because " + reason);
+    }
+    if (m_debugBuild) {
+        m_debugBuild->fail("lost its debug build, because " + reason);
     }
     m_follower.stop();
     m_shadow.stop();
@@ -316,7 +322,7 @@ std::string RewindService::makeRoom(std::uint64_t bytes, std::uint64_t ranks) {
 
 void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
     using Kind = seek::Query::Kind;
-    const seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
+    seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
     const Kind kind = asked.kind;
     if (kind == Kind::ReadLog) {
         sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(asked)));
@@ -330,19 +336,92 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
     }
     m_shadow.stop();
     measure();
-    const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
-                                 : kind <= Kind::Finish || kind == Kind::Checkpoint ? 2
-                                                                                    : 3;
+    const bool hasSamples = kind == Kind::RunDebugBuild || kind == Kind::CompareBuilds;
+    const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast                     ? 0
+                                 : kind <= Kind::Finish || kind == Kind::Checkpoint || hasSamples ? 2
+                                                                                                  : 3;
     const std::uint64_t bytes = probes * m_budget.rankBytes();
     seek::Answer refusal;
     refusal.error = makeRoom(bytes, 1);
+    refusal.error = refusal.error.empty() ? selectDebugBuild(asked) : refusal.error;
     if (!refusal.error.empty()) {
         sendData({DataHeader::Kind::Answer, number}, wire::encode(refusal));
         return;
     }
     m_control.searchBytes =
         m_budget.hasAmpleProcesses() ? (m_budget.roomBytes() - bytes) / 2 / m_localRanks : 0;
-    m_seeker.ask({number, m_files.flush(), live, m_past ? m_past->process().pid() : 0}, query);
+    asked.stream = hasSamples ? m_debugBuild->samplesDescriptor() : asked.stream;
+    const pid_t past = m_past && m_pastBuild == asked.mark.build ? m_past->process().pid() : 0;
+    if (asked.mark.build != 0) {
+        m_debugBuild->ask({number, m_files.flush(), 0, past}, asked);
+    } else {
+        m_seeker.ask({number, m_files.flush(), live, past}, wire::encode(std::move(asked)));
+    }
+}
+
+std::string RewindService::whyNoDebugBuild() const {
+    if (m_use == DataUse::Restored) {
+        return "lacks the start of its history, which a debug build needs (record with --data=all)";
+    }
+    if (!m_files.stillHas(trace::kCallStream, 0) || !m_files.stillHas(trace::kContentStream, 0)) {
+        return "has discarded the start of its data log, which a debug build needs (raise --log-size)";
+    }
+    if (m_mapping.guard().header().mpiLinked.load() == 0) {
+        return "runs an interpreter or loads MPI later, and a debug build needs a program that is linked "
+               "with MPI";
+    }
+    return m_control.assignments.count.load() != 0
+               ? "has been changed by your assignment, which a debug build cannot repeat"
+               : "";
+}
+
+/// Starts the build of a query, if it is new.
+std::string RewindService::selectDebugBuild(const seek::Query& query) {
+    using Kind = seek::Query::Kind;
+    const int number = query.mark.build;
+    if (number == 0 && query.kind != Kind::CompareBuilds && query.kind != Kind::RunDebugBuild) {
+        return {};
+    }
+    if (std::string why = whyNoDebugBuild(); !why.empty()) {
+        return why;
+    }
+    if (m_debugBuild && !m_debugBuild->hasFailed() && (number == 0 || m_debugBuild->number() == number)) {
+        return {};
+    }
+    const auto request = wire::decode<debug_build::Request>(query.text);
+    if (query.kind != Kind::RunDebugBuild || !request) {
+        return "no longer has that debug build";
+    }
+    const std::vector<pid_t> pids = m_checkpoints.pids();
+    if (m_checkpoints.all().empty()) {
+        return "has no checkpoints (raise --checkpoint-memory)";
+    }
+    if (m_debugBuild) {
+        m_debugBuild->fail("has got another debug build");
+        updateDebugBuild();
+    }
+    const pid_t earliest = pids[pids.size() - m_checkpoints.all().size()];
+    m_debugBuild = DebugBuild::create(number, request->path,
+                                      {m_control, m_mapping.guard().header(), earliest, m_files.flush()},
+                                      m_gdbProgram, m_signalMask);
+    return m_debugBuild ? "" : "has no memory for a debug build";
+}
+
+/// Its checkpoints get what the job's own leave, and at least the quarter that is meant for replays.
+void RewindService::updateDebugBuild() {
+    if (const std::string why = whyNoDebugBuild(); !why.empty()) {
+        m_debugBuild->fail(why);
+    }
+    RetentionLimits limits = m_limits;
+    limits.firstLogByte = 0;
+    limits.memoryBytes -= std::min(checkpointBytes(), limits.memoryBytes / 4 * 3);
+    for (const std::string& answer : m_debugBuild->update(limits)) {
+        m_window.send(Channel::Data, answer);
+    }
+}
+
+CheckpointSet& RewindService::shownCheckpoints() {
+    return m_pastBuild != 0 && m_debugBuild ? m_debugBuild->checkpoints() : m_checkpoints;
 }
 
 Fields RewindService::progress() const {
@@ -395,10 +474,14 @@ void RewindService::update() {
     std::ranges::move(m_verifier.receive(), std::back_inserter(answers));
     follow();
     m_liveProcessorTime = std::max(m_liveProcessorTime, processorTime(m_mapping.guard().header().pid.load()));
-    for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.process()}) {
+    for (ReplayProcess* replay :
+         {m_past && m_pastBuild == 0 ? &m_past->process() : nullptr, m_shadow.process()}) {
         if (replay != nullptr) {
             replay->checkForEndlessLoop(m_liveProcessorTime);
         }
+    }
+    if (m_debugBuild) {
+        updateDebugBuild();
     }
     advanceShadow();
     m_regenerators.remove_if([this](Regenerator& one) { return !one.forward(m_window); });
@@ -419,6 +502,9 @@ void RewindService::reaped(pid_t pid, int status) {
     m_verifier.reaped(pid);
     m_digest.reaped(pid);
     m_follower.reaped(pid, status);
+    if (m_debugBuild) {
+        m_debugBuild->reaped(pid, status);
+    }
     if (m_flight) {
         m_flight->reaped(pid, status);
     }
@@ -525,8 +611,8 @@ void RewindService::advanceShadow() {
 }
 
 /// A process that runs the rank's program. Checkpoints outlive the rank.
-pid_t RewindService::sampleOfRank(pid_t live) const {
-    const std::vector<pid_t> checkpoints = m_checkpoints.pids();
+pid_t RewindService::sampleOfRank(pid_t live) {
+    const std::vector<pid_t> checkpoints = shownCheckpoints().pids();
     return checkpoints.empty() ? live : checkpoints.back();
 }
 
@@ -536,6 +622,35 @@ bool RewindService::startGdb(pid_t live) {
         m_gdb.reset();
     }
     return m_gdb.pid() > 0;
+}
+
+void RewindService::startPast(std::uint32_t number, const Fields& config, pid_t live) {
+    seek::Query wanted;
+    wanted.mark.build = m_pastBuild = static_cast<int>(numberField(config, "build", 0));
+    std::string obstacle = selectDebugBuild(wanted);
+    obstacle = obstacle.empty() ? shortageForPast(unsignedField(config, "event", 0)) : obstacle;
+    auto process = !obstacle.empty()  ? nullptr
+                   : m_pastBuild != 0 ? m_debugBuild->prepareReplay(m_files.flush())
+                                      : prepareReplay();
+    m_past.reset();
+    m_destinationUntil = 0;
+    m_gdb.stopIfOutdated(sampleOfRank(live));
+    if (!process || (unsignedField(config, "defer", 0) == 0 && !m_gdb.warmUp(sampleOfRank(live)))) {
+        const Fields failure{{"alive", "1"},
+                             {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
+                             {"why", !obstacle.empty()
+                                         ? obstacle
+                                         : "cannot start a past process and its gdb (check ulimit -u)"}};
+        m_window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, encodeFields(failure)));
+        return;
+    }
+    m_gdb.reset();
+    const PastWay way = shownCheckpoints().restore(*process, unsignedField(config, "event", 0),
+                                                   unsignedField(config, "stop", 0));
+    m_past = std::make_unique<PastSession>(m_window, number, m_gdb, std::move(process), way);
+    if (m_pastBuild != 0) {
+        m_past->followChecks();
+    }
 }
 
 void RewindService::handlePast(std::string_view bytes, pid_t live) {
@@ -548,28 +663,12 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
     const std::uint32_t number = frame.header.incarnation;
     const Fields fields = frame.channel() == Channel::Mi ? Fields() : decodeFields(frame.body);
     if (frame.channel() == Channel::Config) {
-        const std::string shortage = shortageForPast(unsignedField(fields, "event", 0));
-        auto process = shortage.empty() ? prepareReplay() : nullptr;
-        m_past.reset();
-        m_destinationUntil = 0;
-        m_gdb.stopIfOutdated(sampleOfRank(live));
-        if (!process || (unsignedField(fields, "defer", 0) == 0 && !m_gdb.warmUp(sampleOfRank(live)))) {
-            const Fields failure{{"alive", "1"},
-                                 {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
-                                 {"why", !shortage.empty()
-                                             ? shortage
-                                             : "cannot start a past process and its gdb (check ulimit -u)"}};
-            m_window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, encodeFields(failure)));
-            return;
-        }
-        m_gdb.reset();
-        const PastWay way = m_checkpoints.restore(*process, unsignedField(fields, "event", 0),
-                                                  unsignedField(fields, "stop", 0));
-        m_past = std::make_unique<PastSession>(m_window, number, m_gdb, std::move(process), way);
+        startPast(number, fields, live);
     } else if (!m_past || m_past->number() != number) {
         return;
     } else if (textField(fields, "do") == "kill") {
         m_past.reset();
+        m_pastBuild = 0;
         m_gdb.reset();
     } else if (textField(fields, "do") == "gdb") {
         if (!startGdb(live)) {
@@ -581,9 +680,9 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         m_shadow.stop();
         trace::ReplayControl& replay = m_past->process().replay();
         replay.shownThread = unsignedField(fields, "worker", 0);
-        m_checkpoints.markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
-                               replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
-                               replay.shownThread != 0);
+        shownCheckpoints().markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
+                                    replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0,
+                                    replay.shownThread != 0);
         storeAndWake(replay.interactive, 1);
     } else {
         m_past->handle(frame);

@@ -6,6 +6,7 @@
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/logs/log_space.h"
 #include "gdbmi/agent/program/logs/regenerator.h"
+#include "gdbmi/agent/program/past/debug_build.h"
 #include "gdbmi/agent/program/past/idle_shadow.h"
 #include "gdbmi/agent/program/past/past_session.h"
 #include "gdbmi/agent/program/past/rewind_budget.h"
@@ -38,6 +39,9 @@ class RewindService {
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
     [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
+    [[nodiscard]] pollfd waitForDebugBuild() const {
+        return m_debugBuild ? m_debugBuild->seeker().wait() : pollfd{-1, 0, 0};
+    }
     [[nodiscard]] pollfd waitForVerifier() const {
         return m_digest.busy() ? m_digest.wait() : m_verifier.wait();
     }
@@ -66,9 +70,16 @@ class RewindService {
     [[nodiscard]] std::string shortageForPast(std::uint64_t event);
     [[nodiscard]] std::string makeRoom(std::uint64_t bytes, std::uint64_t ranks);
     void search(std::uint64_t number, std::string_view query, pid_t live);
+    /// These two complete "rank N ...", and are empty if there is no obstacle.
+    [[nodiscard]] std::string whyNoDebugBuild() const;
+    [[nodiscard]] std::string selectDebugBuild(const seek::Query& query);
+    void updateDebugBuild();
+    /// Those of the build that the past process runs.
+    [[nodiscard]] CheckpointSet& shownCheckpoints();
+    void startPast(std::uint32_t number, const Fields& config, pid_t live);
     void report();
     void obey(const Fields& command, pid_t live);
-    [[nodiscard]] pid_t sampleOfRank(pid_t live) const;
+    [[nodiscard]] pid_t sampleOfRank(pid_t live);
     bool startGdb(pid_t live);
     void handlePast(std::string_view bytes, pid_t live);
     void handleData(std::string_view body, pid_t live);
@@ -93,6 +104,10 @@ class RewindService {
     VerifyService m_verifier;
     DigestTaker m_digest;
     OutputCopy m_output{m_control};
+    std::string m_gdbProgram;
+    sigset_t m_signalMask;
+    std::unique_ptr<DebugBuild> m_debugBuild;
+    int m_pastBuild = 0; ///< as in seek::Mark
     std::unique_ptr<PastSession> m_past;
     IdleShadow m_shadow{m_control, m_checkpoints};
     std::list<Regenerator> m_regenerators;

@@ -34,7 +34,7 @@ foreach(language cpp f90)
         list(APPEND owners ${name})
     endforeach()
 endforeach()
-stopline_unit_tests(verify_tests FOLDERS verify LIBRARIES stopline_verify)
+stopline_unit_tests(verify_tests FOLDERS debug_build verify LIBRARIES stopline_debug_build stopline_verify)
 target_compile_definitions(verify_tests PRIVATE PROGRAM_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}/programs"
     $<$<TARGET_EXISTS:owners_f90_O0>:HAVE_FORTRAN>)
 add_dependencies(verify_tests ${owners})

@@ -4,6 +4,7 @@
 #include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <cstdlib>
@@ -14,6 +15,9 @@ namespace stopline::preload {
 namespace {
 
 void stopAtExit(int code) {
+    if (otherBuild.isOn() && code != 0) {
+        OtherBuild::abortAfterReport();
+    }
     if (rank.owner && rank.phase == Phase::Live) {
         stopBeforeEnd(trace::StopReason::ExitNoFinalize, code);
     }

@@ -6,8 +6,10 @@
 #include "tracelib/preload/entry/stages/late_finalize.h"
 #include "tracelib/preload/entry/stages/session.h"
 #include "tracelib/preload/features/files/own_writes.h"
+#include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/loader/exported_names.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 
 namespace stopline::preload {
@@ -25,7 +27,11 @@ __attribute__((constructor)) static void load() {
     findClocks();
     findRandom();
     findSystemCall();
-    startSession();        // takes the first checkpoint
+    otherBuild.start();
+    startSession(); // takes the first checkpoint
+    if (otherBuild.isOn() && !files::isPast()) {
+        kernel(SYS_exit_group, 0); // only the confined copies of that checkpoint may run the program
+    }
     unsetFill.afterCall(); // for the program's constructors
 }
 

@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
 #include "tracelib/preload/features/faults/library_fault.h"
+#include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/features/python/python_rank.h"
@@ -17,8 +18,10 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
+#include "tracelib/preload/logs/data/send_sampler.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
@@ -44,6 +47,11 @@ namespace {
 constexpr unsigned kMostGapCheckpoints = 8;
 
 constinit CrashCheckpoint crashCheckpoint;
+
+/// The first replay of another build takes the checkpoints of that build's history.
+bool leadsOtherBuild() {
+    return otherBuild.isOn() && (sendSampler.isOn() || !files::isPast());
+}
 
 bool keepCrash(const siginfo_t& info) {
     const KeepErrno keep;
@@ -81,6 +89,10 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         rank.logMode = LogMode::Log;
     }
     InputCall::enable();
+    if (otherBuild.isOn() && !InputCall::logHas(LogRevision::AnySite)) {
+        dataLog.replayer.end(PastEnd::Failed,
+                             "has the data log of an older Stopline (open the recording without --rank)");
+    }
     if (InputCall::isCurrentLog()) {
         threadLog.open(*m_control);
     }
@@ -309,7 +321,9 @@ bool ReplayLayer::beginCall() {
 
 void ReplayLayer::replayCall() {
     while (true) {
-        if (const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call)) {
+        const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call);
+        dataLog.replayer.adoptSite(threadCall.call);
+        if (callback) {
             void* copy = nullptr;
             int flag = 0;
             const std::uint32_t traced = threadCall.call.events != Events::None ? 1 : 0;
@@ -485,6 +499,9 @@ bool ReplayLayer::checkpointIsDue() {
     if (m_replay->laysCheckpoints == trace::ShadowKind::Approaches) {
         return m_schedule.isDueBefore(m_replay->lastEvent, dataLog.state.event, now());
     }
+    if (leadsOtherBuild()) {
+        return isDue(now());
+    }
     return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue(now());
 }
 
@@ -519,7 +536,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     trace::CheckpointInfo info;
     info.kind = kind;
     info.replayed = !rank.replays()                                            ? 0
-                    : m_replay->follows != 0                                   ? trace::kStandsInForLive
+                    : m_replay->follows != 0 || leadsOtherBuild()              ? trace::kStandsInForLive
                     : m_replay->laysCheckpoints == trace::ShadowKind::FillsGap ? trace::kFillsGap
                                                                                : 1;
     info.inexact = dataLog.replayer.differs() ? 1 : 0;
@@ -593,6 +610,7 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
     header.eventCount.store(dataLog.state.event);
     header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
     startReplay(replay);
+    sendSampler = {};
     if (replay.follows != 0) {
         leaveRanksProcessors(m_control->agent);
     }
@@ -612,12 +630,18 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
         dataLog.replayer.end(PastEnd::Failed, "%s", problem);
     }
     m_output.start(*m_control, replay);
+    if (otherBuild.isOn()) {
+        OtherBuild::captureErrors();
+    }
     checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
         replay.probe.memoryCheck = memoryCheck.controlAddress();
         workerRest.noteCall(dataLog.state.position.calls);
         startProbe(replay);
         memoryCheck.startIfWanted(replay.probe);
+        if (replay.sendsDescriptor != 0 && !sendSampler.open(m_control->agent, replay.sendsDescriptor)) {
+            dataLog.replayer.end(PastEnd::Failed, "has no memory for comparing its messages");
+        }
     }
     if (isLive()) { // restored from an image
         setState(trace::RankState::Running);
@@ -677,7 +701,8 @@ void ReplayLayer::beforeExit() {
         threadLog.flush();
     }
     // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
-    if (rank.replays() && m_control->descendsFromLive() && dataLog.replayer.atEndOfLog()) {
+    if (rank.replays() && (m_control->descendsFromLive() || otherBuild.isOn()) &&
+        dataLog.replayer.atEndOfLog()) {
         memoryCheck.flushFiles();
         dataLog.replayer.end(PastEnd::Present, "exits");
     }

@@ -30,7 +30,8 @@ enum class LogRevision : std::int32_t {
     ObservedTasks,
     Atomics,
     Draws,
-    Latest = Draws
+    AnySite,
+    Latest = AnySite
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.

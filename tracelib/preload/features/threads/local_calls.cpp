@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/logs/data/effects.h"
+#include "tracelib/preload/logs/data/other_build.h"
 
 #include <algorithm>
 
@@ -42,7 +43,7 @@ bool replayQuery(const LoggedCall& call, Word& result) {
     QueryAnswer answer{};
     std::int64_t value = 0;
     if (!replayThreadValue(kQueryValue, value, std::as_writable_bytes(std::span(&answer, 1))) ||
-        answer.key != call.key()) {
+        (answer.key != call.key() && !otherBuild.fitsAnySite(call, answer.key))) {
         return false;
     }
     result = call.spec->returns == Returns::Handle ? decodeHandle(static_cast<std::uint64_t>(value)) : value;

@@ -119,7 +119,7 @@ bool ThreadLog::findBlock(StepCursor& cursor) const {
 
 std::optional<std::uint64_t> ThreadLog::read(StepCursor& cursor) const {
     if (!hasWord(cursor.block, cursor.word) &&
-        (m_control->alone == 0 || (m_control->fromImages != 0 && cursor.word < lengthOf(thread.slot - 1U)))) {
+        (m_control->alone == 0 || cursor.word < lengthOf(thread.slot - 1U))) {
         const ThreadRing& ring = m_control->threads[thread.slot - 1];
         if (cursor.word >= ring.length.load()) {
             return std::nullopt;

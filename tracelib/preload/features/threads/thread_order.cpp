@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <cstdio>
@@ -55,8 +56,8 @@ bool needsItsKind(Kind kind) {
 }
 
 bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
-    return step.site % machine::kPageBytes == siteOf(caller) && step.kind != Kind::None &&
-           (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
+    return (step.site % machine::kPageBytes == siteOf(caller) || otherBuild.isOn()) &&
+           step.kind != Kind::None && (step.kind == kind || !(needsItsKind(step.kind) || needsItsKind(kind)));
 }
 
 /// Idle workers wait without a step for long, and must stay away from the lock.

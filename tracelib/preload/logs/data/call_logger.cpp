@@ -4,6 +4,7 @@
 #include "tracelib/preload/logs/data/annotations.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/process/library_work.h"
 
@@ -89,7 +90,7 @@ inline void CallLogger::write(std::size_t stream, const std::byte* bytes, std::s
     endOnError(m_streams[stream].append(bytes, size));
 }
 
-void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
+void CallLogger::commit(std::uint32_t function, std::uint64_t key, const LoggedCall* call) {
     const std::span<std::byte> bytes = m_record.bytes();
     if (m_record.failed() || bytes.size() > UINT32_MAX) {
         end(DataLimit::Memory);
@@ -97,13 +98,20 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
     const std::span<const std::byte> effects = bytes.subspan(sizeof(CallRecord));
     const std::uint64_t event = rank.recorder.lastEvent();
     const bool eventless = event == m_state->event;
-    const RepeatedCalls::Entry* last =
-        eventless && !RepeatedCalls::alwaysHasRecord(function) ? m_state->repeated.find(key) : nullptr;
+    const auto repeats = [&](std::uint64_t earlier) {
+        const RepeatedCalls::Entry* last = m_state->repeated.find(earlier);
+        return last != nullptr && last->size == effects.size() &&
+               std::memcmp(last->effects, effects.data(), last->size) == 0;
+    };
+    const auto repeatsAnySite = [&] {
+        const std::optional<Word> site = latestSites.siteOf(*call);
+        return site && (*site == call->site || repeats(call->keyAt(*site)));
+    };
     const SpinGuard guard(m_writesCalls);
     ++m_state->position.calls;
     m_state->event = event;
-    if (last == nullptr || last->size != effects.size() ||
-        std::memcmp(last->effects, effects.data(), last->size) != 0) {
+    if (!eventless || RepeatedCalls::alwaysHasRecord(function) || !repeats(key) ||
+        (call != nullptr && !repeatsAnySite())) {
         auto& record = *reinterpret_cast<CallRecord*>(bytes.data());
         record = {0,        static_cast<std::uint32_t>(bytes.size()), m_state->position.calls, event,
                   function, static_cast<std::uint32_t>(key)};
@@ -111,6 +119,9 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
         write(trace::kCallStream, bytes.data(), bytes.size());
         if (eventless) {
             m_state->repeated.store(key, effects);
+        }
+        if (eventless && call != nullptr) {
+            latestSites.note(*call);
         }
     }
     if (ended()) {
@@ -240,7 +251,7 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     if (call.events == Events::Call && rank.handlers.runs() != m_handlerRuns) [[unlikely]] {
         logHandlerRuns();
     }
-    commit(spec.id, call.key());
+    commit(spec.id, call.key(), &call);
     return m_replayable;
 }
 

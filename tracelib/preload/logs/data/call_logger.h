@@ -65,7 +65,7 @@ class CallLogger {
 
     void swapCall(InterruptedCall& other);
     void beginRecord();
-    void commit(std::uint32_t function, std::uint64_t key);
+    void commit(std::uint32_t function, std::uint64_t key, const LoggedCall* call = nullptr);
     void endOnError(int error);
     void write(std::size_t stream, const std::byte* bytes, std::size_t size);
 

@@ -4,9 +4,11 @@
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 #include "tracelib/preload/logs/data/send_judge.h"
+#include "tracelib/preload/logs/data/send_sampler.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
@@ -41,14 +43,6 @@ const char* gapText(GapCause cause) {
         break;
     }
     return "failed or ran an error handler";
-}
-
-/// The key of the call, if the record is the first part of a suspended one.
-std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record) {
-    const std::span<const std::byte> effects = trace::effectsOf(record);
-    return record.function == trace::kCallbackRecord && effects.size() == sizeof(Effect)
-               ? std::optional(reinterpret_cast<const Effect*>(effects.data())->value)
-               : std::nullopt;
 }
 
 bool isProcessorClock(std::uint32_t kind) {
@@ -250,7 +244,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
                    : m_next->function == trace::kCallbackRecord ? recorded
                                                                 : kValueFunction;
     } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
-        recorded = "other arguments or another call site";
+        recorded = otherBuild.isOn() ? "another count, peer or tag" : "other arguments or another call site";
     } else {
         const std::span<const std::byte> effects = trace::effectsOf(*m_next);
         m_eventAfter = m_next->event;
@@ -339,7 +333,14 @@ unsigned CallReplayer::nextCaller() {
     return m_state->caller;
 }
 
-bool CallReplayer::isNext(const LoggedCall& call, bool byCaller) {
+void CallReplayer::adoptSite(LoggedCall& call) {
+    if (otherBuild.isOn() && !atEndOfLog()) {
+        otherBuild.adoptSite(call, upcomingRecord(), m_state->event);
+    }
+}
+
+bool CallReplayer::isNext(LoggedCall call, bool byCaller) {
+    adoptSite(call);
     const trace::CallRecord* record = upcomingRecord();
     if (record == nullptr) {
         return m_state->repeated.find(call.key()) != nullptr;
@@ -542,6 +543,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
     const std::span<const std::byte> effects =
         logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
     bool ends = call.events != Events::None;
+    if (sendSampler.isOn() && logged && !call.resumed) {
+        sendSampler.note(call, effects, *m_state, m_eventAfter);
+    }
     trace::forEachEffect(effects, [&](const Effect& effect) {
         if (effect.kind == EffectKind::Sent && !call.resumed) {
             checkSent(call, effect);
@@ -575,7 +579,7 @@ Word CallReplayer::perform(const LoggedCall& call) {
 }
 
 void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
-    if (m_control->ignoresSends != 0 && !memoryCheck.isOn()) {
+    if ((m_control->ignoresSends != 0 && !memoryCheck.isOn()) || otherBuild.isOn() || sendSampler.isOn()) {
         return;
     }
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));

@@ -21,6 +21,8 @@ class CallReplayer {
     /// A replay that follows the live rank waits here until its next call is logged, and
     /// with it the inputs before that call.
     void awaitLog();
+    /// In another build, before perform() and passSuspension(); see OtherBuild::adoptSite().
+    void adoptSite(LoggedCall& call);
     Word perform(const LoggedCall& call);
     /// Replays a clock reading, or random bytes into `buffer`. `current` is what the clock shows now.
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current);
@@ -39,7 +41,7 @@ class CallReplayer {
     /// The slot of the thread that made the next call.
     unsigned nextCaller();
     /// `byCaller`: the calling thread is that one.
-    bool isNext(const LoggedCall& call, bool byCaller);
+    bool isNext(LoggedCall call, bool byCaller);
     bool nextHasRecord() { return upcomingRecord() != nullptr; }
     bool nextIsValue() { return upcomingFunction(trace::kCallbackRecord) < trace::kCallbackRecord; }
     /// True for a local call whose effects are known from an earlier one.

@@ -1,6 +1,7 @@
 #include "tracelib/preload/logs/data/effects.h"
 
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <algorithm>
@@ -46,6 +47,13 @@ void findHandleImages() {
 
 } // namespace
 
+std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record) {
+    const std::span<const std::byte> effects = trace::effectsOf(record);
+    return record.function == trace::kCallbackRecord && effects.size() == sizeof(Effect)
+               ? std::optional(reinterpret_cast<const Effect*>(effects.data())->value)
+               : std::nullopt;
+}
+
 std::uint64_t encodeHandle(Word handle) {
     findHandleImages();
     for (std::uint64_t i = 0; i < std::size(handleImages); ++i) {
@@ -56,6 +64,10 @@ std::uint64_t encodeHandle(Word handle) {
     return static_cast<std::uint64_t>(handle);
 }
 
+std::uint64_t encodeHandleInProgram(std::uint64_t offset) {
+    return std::uint64_t{1} << kImageShift | offset;
+}
+
 bool isPredefinedHandle(std::uint64_t encoded) {
     return (encoded >> kImageShift) - 1 < std::size(handleImages);
 }
@@ -63,6 +75,9 @@ bool isPredefinedHandle(std::uint64_t encoded) {
 Word decodeHandle(std::uint64_t encoded) {
     if (!isPredefinedHandle(encoded)) {
         return toWord(encoded);
+    }
+    if (const std::optional<Word> own = otherBuild.handleFor(encoded)) {
+        return *own;
     }
     findHandleImages();
     return handleImages[(encoded >> kImageShift) - 1].begin +

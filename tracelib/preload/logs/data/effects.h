@@ -5,6 +5,8 @@
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/rank/mpi/call.h"
 
+#include <optional>
+
 namespace stopline::preload {
 
 using trace::Effect;
@@ -117,9 +119,13 @@ class LogState {
     Pool<std::byte, 64> m_packed;
 };
 
+/// The key of the call, if the record is the first part of a suspended one.
+[[nodiscard]] std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record);
+
 /// Open MPI's predefined handles are addresses in its library or in the program. The encoding does not
 /// depend on where these are loaded.
 std::uint64_t encodeHandle(Word handle);
+[[nodiscard]] std::uint64_t encodeHandleInProgram(std::uint64_t offset);
 Word decodeHandle(std::uint64_t encoded);
 [[nodiscard]] bool isPredefinedHandle(std::uint64_t encoded);
 

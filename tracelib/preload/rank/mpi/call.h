@@ -158,6 +158,8 @@ const char* loggedFunctionName(std::uint32_t id);
 
 class LoggedCall {
   public:
+    static constexpr Word kSiteOffsets = 4096; ///< a key has only the offset of the site in its page
+
     const CallSpec* spec;
     Events events; ///< None also for a call that is made inside a traced one
     bool begun;    ///< a callback or another thread's call has come between, so the begin event lies behind
@@ -180,14 +182,15 @@ class LoggedCall {
     }
 
     /// Identifies the function, its caller and its integer arguments, wherever the program is loaded.
-    [[nodiscard]] std::uint64_t key() const {
-        constexpr Word kPageMask = 0xfff;
+    [[nodiscard]] std::uint64_t key() const { return keyAt(site); }
+    /// The key that the call would have at another site.
+    [[nodiscard]] std::uint64_t keyAt(Word caller) const {
         std::uint64_t hash = spec->id;
         const auto mix = [&hash](Word word) {
             hash = (hash ^ static_cast<std::uint64_t>(word)) * 0x9e3779b97f4a7c15ULL;
             hash ^= hash >> 32;
         };
-        mix(site & kPageMask);
+        mix(caller & (kSiteOffsets - 1));
         for (unsigned rest = spec->integers; rest != 0; rest &= rest - 1) {
             mix(words[__builtin_ctz(rest)]);
         }

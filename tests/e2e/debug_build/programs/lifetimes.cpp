@@ -1,0 +1,31 @@
+// Errors that leave no trace in the heap of an optimised build. Each rank makes another one.
+#include <cstdio>
+#include <mpi.h>
+#include <vector>
+
+namespace {
+
+double sumWithRemoved() {
+    std::vector<double> mass{1, 2, 3, 4};
+    mass.pop_back();
+    double sum = 0;
+    for (std::size_t i = 0; i <= mass.size(); i++) {
+        sum += mass[i]; /* CAPACITY */
+    }
+    return sum;
+}
+
+auto sourceTerm(double amplitude) {
+    const double scaled = 2 * amplitude;
+    return [&] { return scaled; }; /* DANGLING */
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+    int rank = 0;
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    std::printf("%g\n", rank == 0 ? sumWithRemoved() : sourceTerm(0.5)());
+    MPI_Finalize();
+}
