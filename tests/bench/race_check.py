@@ -1,14 +1,42 @@
 #!/usr/bin/env python3
-"""Times `stopline check --threads` beside Archer on one rank of any program. See resources/docs/performance.md.
+"""Measures `stopline check --threads` beside Archer on one rank of any program. See resources/docs/performance.md.
 
   OMP_NUM_THREADS=2 race_check.py STOPLINE ./app-with-tsan ./app args
 
-The first program is built with `clang -fopenmp -fsanitize=thread`. The search alone is the time of `check-threads`.
+The first program is built with `clang -fopenmp -fsanitize=thread`. The memory is the peak of the largest process of the
+program, plus that of the seeker.
 """
 import argparse
+import contextlib
+import os
+import re
 import statistics
+import time
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import runs
+
+
+def measure(program: str, *command: object) -> tuple[float, float, float]:
+    """Wall time, processor time and MiB. It samples the processes, because checkpoints and replays have no parent."""
+    mark = f"RACE_CHECK={uuid.uuid4()}"
+    ticks: dict[Path, int] = {}
+    peaks = {Path(program).resolve().name: 0, "stopline-seeker": 0}
+    others = set(Path("/proc").glob("[0-9]*"))
+    with ThreadPoolExecutor() as pool:
+        run = pool.submit(runs.run, "env", mark, *command)
+        while not run.done():
+            for process in set(Path("/proc").glob("[0-9]*")) - others:
+                with contextlib.suppress(OSError):
+                    if process in ticks or mark.encode() in (process / "environ").read_bytes():
+                        ticks[process] = sum(map(int, (process / "stat").read_text().rpartition(")")[2].split()[11:13]))
+                        name = (process / "exe").readlink().name
+                        if name in peaks and (peak := re.search(r"VmHWM:\s*(\d+)", (process / "status").read_text())):
+                            peaks[name] = max(peaks[name], int(peak[1]))
+            time.sleep(0.03)
+    return run.result().wall, sum(ticks.values()) / os.sysconf("SC_CLK_TCK"), sum(peaks.values()) / 1024
 
 
 def main() -> None:
@@ -20,21 +48,17 @@ def main() -> None:
     parser.add_argument("program", nargs=argparse.PARSER)
     options = parser.parse_args()
     launcher = ("mpirun", "-n", 1, "--bind-to", "none")
-    job = (*launcher, *options.program)
-    archer = ("env", "TSAN_OPTIONS=ignore_noninstrumented_modules=1", f"OMP_TOOL_LIBRARIES={options.archer}")
-    times: dict[str, list[float]] = {"plain": [], "Archer": [], "check --threads": [], "search alone": []}
-    for _ in range(options.repeat):
-        times["plain"].append(runs.run(*job).wall)
-        times["Archer"].append(runs.run(*launcher, *archer, options.sanitized, *options.program[1:]).wall)
-        checked = runs.run(options.stopline, "check", "--threads", *job)
-        times["check --threads"].append(checked.wall)
-        times["search alone"] += runs.script(options.stopline, "run; wait exited; check-threads; echo",
-                                             *job).between("check-threads")
-    medians = {name: statistics.median(seconds) for name, seconds in times.items()}
-    for name, seconds in medians.items():
-        print(f"{name}: {seconds:.2f} s, {seconds / medians['plain']:.1f} times the plain run, "
-              f"{seconds / medians['Archer']:.2f} of Archer")
-    print(checked.lines[-1][1], end="")
+    program, *arguments = options.program
+    archer = ("env", "TSAN_OPTIONS=ignore_noninstrumented_modules=1 exitcode=0", f"OMP_TOOL_LIBRARIES={options.archer}")
+    rounds = [{"plain": measure(program, *launcher, *options.program),
+               "Archer": measure(options.sanitized, *launcher, *archer, options.sanitized, *arguments),
+               "check --threads": measure(program, options.stopline, "check", "--threads", *launcher, *options.program)}
+              for _ in range(options.repeat)]
+    medians = {name: [statistics.median(column) for column in zip(*(one[name] for one in rounds))]
+               for name in rounds[0]}
+    for name, (wall, cpu, memory) in medians.items():
+        print(f"{name}: {wall:.2f} s; processors {cpu:.2f} s, {cpu / medians['Archer'][1]:.2f} of Archer; "
+              f"{memory:.0f} MiB, {memory / medians['plain'][2]:.1f} times the rank")
 
 
 if __name__ == "__main__":

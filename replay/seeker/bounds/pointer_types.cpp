@@ -203,8 +203,8 @@ std::optional<Pointee> PointerTypes::pointeeOf(BaseId base, int depth) {
                                : targetOf({statics[0].die, false}, Address(from.offset) - statics[0].address);
     }
     if (from.base == kFrame) {
-        auto local = m_inFrame.upper_bound(from.offset);
-        return local == m_inFrame.begin() || m_inFrame.count((--local)->first) != 1
+        const auto local = std::make_reverse_iterator(m_inFrame.upper_bound(from.offset));
+        return local == m_inFrame.rend() || m_inFrame.count(local->first) != 1
                    ? std::nullopt
                    : targetOf(local->second, Address(from.offset - local->first));
     }

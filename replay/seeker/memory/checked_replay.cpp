@@ -322,10 +322,7 @@ std::optional<Pause> CheckedReplay::onTrap() {
 }
 
 std::optional<Pause> CheckedReplay::onArrayAlarm(translation::Alarm alarm) {
-    if (!m_arrays) {
-        silence(alarm);
-        return std::nullopt;
-    }
+    STOPLINE_ASSERT(m_arrays != nullptr, "later probes bypass the checks of arrays");
     const bounds::Verdict verdict = m_arrays->serve(alarm, registers(), *m_cache);
     m_verdict = verdict.kind;
     const verify::Range array = verdict.array.range;

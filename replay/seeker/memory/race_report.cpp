@@ -84,11 +84,12 @@ void consultSource(const races::Verdict& verdict, CodeLayout& layout, Problem& p
         last = *row.file == path ? std::max(last, row.line) : last;
     }
     const auto use = races::useOfScalar(file, problem.element, region->rows.front().line, last);
-    if (use && use->read != 0) {
+    if (use && (use->read != 0 || store.line.second == region->rows.front().line)) {
         race.assignmentLine = use->assignment;
         race.readLine = use->read;
-        race.pattern =
-            use->varies || race.pattern == Race::Pattern::Other ? Race::Pattern::Temporary : race.pattern;
+        race.pattern = use->read != 0 && (use->varies || race.pattern == Race::Pattern::Other)
+                           ? Race::Pattern::Temporary
+                           : race.pattern;
     }
 }
 

@@ -4,7 +4,7 @@
 
 namespace stopline::races {
 
-inline AccessHistory::List* AccessHistory::cellAt(Address address) {
+[[gnu::always_inline]] inline AccessHistory::List* AccessHistory::cellAt(Address address) {
     const Address number = address / kPageBytes;
     auto& [known, cells] = m_recentPages[number & (m_recentPages.size() - 1)];
     if (known != number || cells == nullptr) [[unlikely]] {
@@ -14,18 +14,41 @@ inline AccessHistory::List* AccessHistory::cellAt(Address address) {
     return cells + address % kPageBytes / kCellBytes;
 }
 
-inline AccessHistory::List AccessHistory::changed(Visit& visit, List from, Address cell, std::uint8_t bytes) {
+[[gnu::always_inline]] inline AccessHistory::List AccessHistory::changed(Visit& visit, List from,
+                                                                         Address cell, std::uint8_t bytes) {
     const std::uint32_t key = visit.access.site << 5 | (visit.isShared ? 16U : 0U) | bytes;
     Change& change = m_changes[(key * 0x9e37'79b1U + from * 0x85eb'ca6bU) >> 16 & (m_changes.size() - 1)];
-    if (change.time != visit.access.time || change.key != key || change.from != from) {
-        visit.access.bytes = bytes;
-        change = {visit.access.time, key, from, extended(visit, from, cell)};
+    if (change.time != visit.strand.now || change.key != key || change.from != from) {
+
+        change = {visit.strand.now, key, from, extended(visit, from, cell, bytes)};
     }
     return change.to;
 }
 
-inline void AccessHistory::addPiece(Visit& visit, Address begin, Address end) {
+/// Neighbouring cells mostly have the same list, so they are compared and changed together.
+template <std::size_t Count>
+inline void AccessHistory::addCells(Visit& visit, List* cells, Address address) {
     constexpr std::uint8_t kWholeCell = (1U << kCellBytes) - 1;
+    const List first = cells[0];
+    if constexpr (Count > 1) {
+        List differences = 0;
+        for (std::size_t i = 0; i < Count; ++i) {
+            differences |= cells[i] ^ first;
+        }
+        if (differences != 0) [[unlikely]] {
+            addCells<Count / 2>(visit, cells, address);
+            return addCells<Count / 2>(visit, cells + Count / 2, address + Count / 2 * kCellBytes);
+        }
+    }
+    if (first != visit.from) [[unlikely]] {
+        visit.from = first;
+        visit.to = changed(visit, first, address, kWholeCell);
+    }
+    std::fill_n(cells, Count, visit.to);
+}
+
+void AccessHistory::addPiece(Visit& visit, Address begin, Address end) {
+    constexpr std::size_t kTogether = 16;
     while (begin < end) {
         List* cell = cellAt(begin);
         if (const Address offset = begin % kCellBytes; offset != 0 || end - begin < kCellBytes) {
@@ -35,37 +58,59 @@ inline void AccessHistory::addPiece(Visit& visit, Address begin, Address end) {
             continue;
         }
         const Address stop = std::min(end - end % kCellBytes, (begin / kPageBytes + 1) * kPageBytes);
-        List from = visit.from;
-        List to = visit.to;
-        for (; begin < stop; begin += kCellBytes, ++cell) {
-            if (*cell != from) {
-                visit.from = from = *cell;
-                visit.to = to = changed(visit, from, begin, kWholeCell);
-            }
-            *cell = to;
+        for (; stop - begin >= kTogether * kCellBytes; begin += kTogether * kCellBytes, cell += kTogether) {
+            addCells<kTogether>(visit, cell, begin);
+        }
+        for (; stop - begin >= 2 * kCellBytes; begin += 2 * kCellBytes, cell += 2) {
+            addCells<2>(visit, cell, begin);
+        }
+        if (begin < stop) {
+            addCells<1>(visit, cell, begin);
+            begin = stop;
         }
     }
 }
 
-void AccessHistory::add(const Strand& strand, Access access, Pieces pieces, bool isShared) {
+/// Returns false unless each piece is so many cells, and is aligned to its size.
+template <std::size_t Count>
+inline bool AccessHistory::addAligned(Visit& visit, const Pieces& pieces) {
+    if (pieces.bytes != Count * kCellBytes || (pieces.first | pieces.stride) % (Count * kCellBytes) != 0) {
+        return false;
+    }
+    Address at = pieces.first;
+    for (std::uint64_t left = pieces.count; left != 0;) {
+        const Address page = at / kPageBytes * kPageBytes;
+        List* const cells = cellAt(page);
+        for (; left != 0 && at - page < kPageBytes; --left, at += pieces.stride) {
+            addCells<Count>(visit, cells + (at - page) / kCellBytes, at);
+        }
+    }
+    return true;
+}
+
+void AccessHistory::add(const Strand& strand, const Access& access, const Pieces& pieces, bool isShared) {
     if (m_nodes.size() > m_mostNodes) {
         collectGarbage();
     }
-    if (pieces.stride <= pieces.bytes) {
-        pieces = {pieces.first, pieces.bytes + (pieces.count - 1) * pieces.stride};
-    }
-    access.chain = strand.chain;
-    access.time = strand.now;
     Visit visit{strand, access, isShared};
-    for (; pieces.count != 0; --pieces.count, pieces.first += pieces.stride) {
-        addPiece(visit, pieces.first, pieces.first + pieces.bytes);
+    if (pieces.count > 1 && pieces.stride <= pieces.bytes) {
+        return addPiece(visit, pieces.first, pieces.end());
+    }
+    if (addAligned<2>(visit, pieces) || addAligned<1>(visit, pieces) || addAligned<4>(visit, pieces)) {
+        return;
+    }
+    for (Address at = pieces.first, left = pieces.count; left != 0; --left, at += pieces.stride) {
+        addPiece(visit, at, at + pieces.bytes);
     }
 }
 
-AccessHistory::List AccessHistory::extended(const Visit& visit, List from, Address cell) {
+AccessHistory::List AccessHistory::extended(const Visit& visit, List from, Address cell, std::uint8_t bytes) {
     constexpr int kMostOfThread = 2; // unordered accesses of its earlier tasks that the new one resembles
     const Strand& strand = visit.strand;
-    const Access& access = visit.access;
+    Access access = visit.access;
+    access.chain = strand.chain;
+    access.time = strand.now;
+    access.bytes = bytes;
     m_kept.clear();
     List tail = from; // the part of the list that stays as it is
     std::size_t copied = 0;

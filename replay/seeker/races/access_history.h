@@ -35,12 +35,14 @@ class AccessHistory {
         std::uint64_t bytes = 0;
         std::uint64_t count = 1;
         std::uint64_t stride = 0;
+
+        [[nodiscard]] Address end() const { return first + (count - 1) * stride + bytes; }
     };
 
     explicit AccessHistory(Reporter report) : m_report(std::move(report)) {}
 
     /// `isShared`: the strand's own earlier accesses can race with this one; see Strand::share.
-    void add(const Strand& strand, Access access, Pieces pieces, bool isShared);
+    void add(const Strand& strand, const Access& access, const Pieces& pieces, bool isShared);
     /// For memory that gets a new owner.
     void clear(Address begin, Address end);
     /// All accesses up to this time have happened before all later ones.
@@ -67,16 +69,20 @@ class AccessHistory {
     };
     struct Visit {
         const Strand& strand;
-        Access access;
+        const Access& access; ///< without its time, chain and bytes
         bool isShared;
         List from = UINT32_MAX; ///< the latest change of a whole cell
         List to = 0;
     };
 
     [[nodiscard]] List* cellAt(Address address);
+    template <std::size_t Count>
+    void addCells(Visit& visit, List* cells, Address address);
+    template <std::size_t Count>
+    bool addAligned(Visit& visit, const Pieces& pieces);
     void addPiece(Visit& visit, Address begin, Address end);
     [[nodiscard]] List changed(Visit& visit, List from, Address cell, std::uint8_t bytes);
-    [[nodiscard]] List extended(const Visit& visit, List from, Address cell);
+    [[nodiscard]] List extended(const Visit& visit, List from, Address cell, std::uint8_t bytes);
     void collectGarbage();
 
     Reporter m_report;

@@ -45,13 +45,12 @@ bool RaceDetector::checks(const Thread& thread) {
     return thread.activations.back().isChecked && !m_tasks.isSerial() && thread.initialisations == 0;
 }
 
-void RaceDetector::access(Thread& thread, SiteId site, AccessHistory::Pieces pieces) {
+void RaceDetector::access(Thread& thread, SiteId site, const AccessHistory::Pieces& pieces) {
     const Activation& activation = thread.activations.back();
     const Strand& strand = *activation.strand;
     const Site& facts = m_sites[site];
     thread.noteUse(pieces.first);
-    m_stacks.noteAccess(thread, pieces.first,
-                        pieces.first + (pieces.count - 1) * pieces.stride + pieces.bytes);
+    m_stacks.noteAccess(thread, pieces.first, pieces.end());
     const bool isShared = strand.share != 0 && !strand.mayOwnMemory && activation.ownsStrand &&
                           (pieces.first < thread.stackBegin || pieces.first >= activation.stackTop);
     m_history.add(strand,

@@ -46,7 +46,7 @@ class RaceDetector final : public StreamReader {
   private:
     [[nodiscard]] Thread& resume(std::uint32_t number, const translation::EventRecord& event);
     [[nodiscard]] bool checks(const Thread& thread);
-    void access(Thread& thread, SiteId site, AccessHistory::Pieces pieces);
+    void access(Thread& thread, SiteId site, const AccessHistory::Pieces& pieces);
     void addRun(Thread& thread, const translation::RunRecord& run);
     void accessArguments(Thread& thread, const CallRecord& record);
     [[nodiscard]] bool isFromRuntime(const Thread& thread, const CallRecord& record);

@@ -23,6 +23,13 @@ bool releasesSpinLock(const Site& store, const Site& exchange) {
            !exchange.facts.updatesFloat && isAtomicOutsideOpenMp(exchange);
 }
 
+/// Optimised code can give the first load of a reduction the line of the loop before it.
+bool precedesReduction(const Site& load, const Site& exchange) {
+    constexpr Address kNear = 48;
+    return exchange.facts.isLocked && exchange.mark == LineMark::Directive &&
+           exchange.facts.address - load.facts.address < kNear;
+}
+
 bool mayBeFlag(const Verdict& verdict) {
     const Site& store = verdict.sides[0].site;
     const Site& load = verdict.sides[1].site;
@@ -83,6 +90,18 @@ void dropImpliedStores(std::vector<Verdict>& races) {
     });
 }
 
+/// Two updates tell more than an update and a test.
+Verdict clearestOf(const std::vector<Verdict>& group) {
+    std::set<decltype(Site::line)> writing;
+    for (const Verdict& one : group) {
+        writing.insert({one.sides[0].site.line, one.sides[one.sides[1].access.writes ? 1 : 0].site.line});
+    }
+    return std::ranges::max(group, {}, [&writing](const Verdict& one) {
+        return std::tuple(hasRead(one), !one.conflict.teamSize, isOnOneLine(one),
+                          writing.contains(one.sides[1].site.line));
+    });
+}
+
 void addFurtherLines(Verdict& best, const std::vector<Verdict>& group) {
     constexpr std::size_t kMostLines = 4;
     std::set lines{best.sides[0].site.line, best.sides[1].site.line};
@@ -106,6 +125,7 @@ void splitVectors(std::vector<Verdict>& races) {
                              store.address == one.sides[1].site.facts.address;
         for (std::size_t lane = 0; lane < (isSplit ? store.bytes / sizeof(Address) : 1); ++lane) {
             races.push_back(one);
+            races.back().further.resize(lane == 0 ? one.further.size() : 0);
             races.back().conflict.address += lane * sizeof(Address);
             races.back().lane = isSplit ? std::optional(lane) : std::nullopt;
         }
@@ -123,7 +143,8 @@ Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& si
         Verdict verdict = verdictOf(conflict, sites);
         const auto& [store, other] = verdict.sides;
         const bool startsUpdate =
-            store.site.isAtomic && !other.access.writes && sites.sharesLineWithLock(other.site);
+            store.site.isAtomic && !other.access.writes &&
+            (sites.sharesLineWithLock(other.site) || precedesReduction(other.site, store.site));
         if (!conflict.isPossible() || startsUpdate || sites.program().isPreloadedData(conflict.address)) {
             continue;
         }
@@ -133,9 +154,7 @@ Verdicts judgeConflicts(std::span<const Conflict> conflicts, const SiteTable& si
     }
     std::set<std::tuple<decltype(Site::line), bool, Address>> lines;
     for (const std::vector<Verdict>& group : groups) {
-        Verdict best = std::ranges::max(group, {}, [](const Verdict& one) {
-            return std::tuple(hasRead(one), !one.conflict.teamSize, isOnOneLine(one));
-        });
+        Verdict best = clearestOf(group);
         best.pattern = patternOf(group, sites);
         addFurtherLines(best, group);
         // A loop's condition also tests a counter that the threads should not share.

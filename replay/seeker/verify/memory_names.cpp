@@ -13,7 +13,16 @@ std::string typedName(AddressNamer& namer, const AddressNamer::Candidate& candid
     return isUntyped(candidate.element.variable.name) ? std::string() : namer.uniqueName(candidate.element);
 }
 
-MemoryName nameVariable(AddressNamer& namer, Address address) {
+/// Until then, a parallel region's shared variables can have its memory.
+bool isDeclaredLater(const Root& root, Address pc, debuginfo::ProcessImage& image) {
+    const auto place = root.around.point.address != pc && !root.around.fortran
+                           ? image.lineAt(root.around.point.address)
+                           : std::nullopt;
+    return place && root.variable && image.inlinedCalls(root.around.point.address).empty() &&
+           place->line < names::lineOf(*root.variable);
+}
+
+MemoryName nameVariable(AddressNamer& namer, debuginfo::ProcessImage& image, Address pc, Address address) {
     MemoryName name;
     for (std::size_t i = 0; i < namer.roots().size(); ++i) {
         const Root& root = namer.roots()[i];
@@ -24,7 +33,7 @@ MemoryName nameVariable(AddressNamer& namer, Address address) {
             name.function = root.function;
         } else if (root.kind == Root::Kind::Data && name.element.empty()) {
             name.element = typedName(namer, namer.inRoot(i, address));
-        } else if (isUsersVariable(root)) {
+        } else if (isUsersVariable(root) && !isDeclaredLater(root, pc, image)) {
             // A dummy argument yields to the caller's variable, whose declaration reserves the memory.
             Dwarf_Die variable = *root.variable;
             name = {{},
@@ -115,7 +124,7 @@ MemoryName nameMemory(int pid, const std::vector<std::uint64_t>& registers, Addr
     debuginfo::ProcessImage image;
     image.map(pid);
     AddressNamer namer(process, image, findRoots(process, image), {.inChunk = std::move(inChunk)}, tick);
-    return block.end == 0 ? nameVariable(namer, address)
+    return block.end == 0 ? nameVariable(namer, image, registers.back(), address)
                           : nameBlock(namer, {address, block, block.begin,
                                               process.space.blockAt(block.begin).value_or(block)});
 }

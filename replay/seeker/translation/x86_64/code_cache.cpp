@@ -19,6 +19,8 @@ namespace stopline::translation {
 
 namespace {
 
+constexpr std::uint64_t kSkip = 0xeb; ///< at Alarm::bypass
+
 auto& valueOf(auto& registers, Register reg) {
     constexpr int kPlaces[] = {RAX, RCX, RDX, RBX, RSP, RBP, RSI, RDI, R8, R9, R10, R11, R12, R13, R14, R15};
     return registers.words[kPlaces[reg]];
@@ -63,6 +65,11 @@ class CodeCache::State {
     }
 
     void install() {
+        for (const auto& [address, site] : translation.traps) {
+            if (site.alarm.bypass != 0) { // only its own host can serve it
+                change(site.alarm.bypass, bytesOf(kSkip, 1));
+            }
+        }
         forgetLateCode();
         m_changes.clear();
         m_aimedSlots.clear();
@@ -354,7 +361,6 @@ Address CodeCache::streamOf(const Registers& registers) {
 
 void CodeCache::silence(const Alarm& alarm) {
     constexpr std::uint64_t kNop = 0x90;
-    constexpr std::uint64_t kSkip = 0xeb;
     std::ignore = alarm.bypass != 0 ? m_state->host.memory->write(alarm.bypass, bytesOf(kSkip, 1))
                                     : m_state->host.memory->write(alarm.site, bytesOf(kNop, 1));
 }

@@ -65,7 +65,11 @@ InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t i
     facts.isUndecoded = one.undecoded || one.selectsLanes;
     facts.isTested = comparesIntegers(one) || (!later.empty() && comparesIntegers(later.front()));
     facts.startsUpdate = !one.writes && std::ranges::any_of(later, [&](const SourceInstruction& next) {
-        return exchangesIfEqual(next) && next.memory == memory;
+        return exchangesIfEqual(next) &&
+               (next.memory == memory || std::ranges::any_of(trace, [&](const SourceInstruction& lea) {
+                    return lea.opcode == 0x8d && lea.memory == memory &&
+                           next.memory == MemoryOperand{lea.reg};
+                }));
     });
     if (one.isLocked && memory.segment == 0) {
         const bool isFence = one.opcode == 0x83 && one.immediate(1) == 0;

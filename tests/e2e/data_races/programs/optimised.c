@@ -59,6 +59,16 @@ APART static void lends_a_local(void) {
     }
 }
 
+/* This one is correct. */
+APART static double reduces(int n) {
+    double sum = 0;
+#pragma omp parallel for reduction(+ : sum)
+    for (int b = 0; b < n; b++)
+        for (int i = 0; i < n; i++)
+            sum += blocks[b].state[i];
+    return sum;
+}
+
 int main(int argc, char** argv) {
     int level;
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &level);
@@ -69,5 +79,6 @@ int main(int argc, char** argv) {
     shares_work_array(20 * argc);
     races_in_workers();
     lends_a_local();
+    field[0] = reduces(9 * argc);
     MPI_Finalize();
 }
