@@ -25,6 +25,19 @@ std::string withoutLines(const std::string& file) {
            " in threads, which was not checked because it has no source lines (compile it with -g)";
 }
 
+/// An inner loop often reads the same elements again, which adds nothing between two events.
+class RecentRuns {
+  public:
+    bool repeats(const translation::RunRecord& run) {
+        const translation::RunRecord* before = std::exchange(m_runs[run.site % m_runs.size()], &run);
+        return before != nullptr && before->first == run.first && before->last == run.last &&
+               before->stride == run.stride && before->site == run.site;
+    }
+
+  private:
+    std::array<const translation::RunRecord*, 32> m_runs = {};
+};
+
 } // namespace
 
 RaceDetector::RaceDetector(SiteTable& sites, int pid)
@@ -84,6 +97,7 @@ void RaceDetector::onRuns(std::uint32_t number, std::span<const translation::Run
     if (thread.isInRuntime()) {
         return;
     }
+    RecentRuns recent;
     for (const translation::RunRecord& run : runs) {
         STOPLINE_ASSERT(m_sites.has(run.site), "a stream has only known sites");
         if (run.site == translation::kBindingSite) {
@@ -92,7 +106,9 @@ void RaceDetector::onRuns(std::uint32_t number, std::span<const translation::Run
         } else if (const Site& site = m_sites[run.site]; site.kind == Site::Kind::TailCall) {
             thread.tailCall = site.facts.address + 1;
         } else if (site.kind == Site::Kind::Access && checks(thread)) {
-            addRun(thread, run);
+            if (site.facts.writes || !recent.repeats(run)) {
+                addRun(thread, run);
+            }
         } else if (site.kind == Site::Kind::LibraryStore && number != 0) {
             m_libraries.insert(run.site);
         }
