@@ -7,6 +7,7 @@
 #include "app/commands/check_main.h"
 #include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
+#include "app/commands/explain_main.h"
 #include "app/commands/named_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
@@ -132,6 +133,10 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
             return app::runMemoryCheck(replay::UsesAll(owner.api()), line);
         }
         return app::runWithOwnName(line, app::runCheck);
+    case app::RunMode::Explain: {
+        replay::Session owner;
+        return app::runExplain(replay::UsesAll(owner.api()), line);
+    }
     default:
         return runBatch(line);
     }
@@ -164,6 +169,7 @@ int main(int argc, char* argv[]) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(line.text));
         return app::kScriptWrong;
     case app::RunMode::Batch:
+    case app::RunMode::Explain:
     case app::RunMode::Check:
     case app::RunMode::Replay:
     case app::RunMode::Verify:

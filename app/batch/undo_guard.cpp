@@ -13,7 +13,7 @@ UndoGuard::UndoGuard(Dispatcher& dispatcher) : m_session(dispatcher.session()) {
 
 void UndoGuard::noteFailure(const ScriptLine& line) {
     static const QRegularExpression kMoves(
-        u"^(go|goto-.*|rollback|forward|present|reverse-.*|origin|diff-.*|operand|term|visit|when|first-nan|take)$"_s);
+        u"^(go|goto-.*|rollback|forward|present|reverse-.*|origin|explain|diff-.*|operand|term|visit|when|first-nan|take)$"_s);
     if (kMoves.match(line.name).hasMatch()) {
         m_refusedMove = line.name;
     }

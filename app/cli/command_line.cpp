@@ -140,6 +140,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline info run.stopline            summarise a recording\n"
                        "  stopline diff good.stopline bad.stopline  find the first difference between two runs\n"
                        "  stopline export --help                convert a recording for other tools\n"
+                       "  stopline explain -n 4 ./app           find the cause of a hang, crash or wrong number\n"
                        "  stopline check -n 4 ./app             report deadlocks and misuse of MPI\n"
                        "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
                        "Arguments after the program are passed to the program."));

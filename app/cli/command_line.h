@@ -2,6 +2,7 @@
 // args`.
 #pragma once
 
+#include "replay/session/api/explain_request.h"
 #include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
 #include "replay/compare/options.h"
@@ -28,6 +29,7 @@ enum class RunMode {
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
     Check,   ///< check: run `launch` with all checks and report the findings
+    Explain, ///< explain: find the cause of the failure of `launch` or `openFile`
     Dap,     ///< dap: serve an editor on standard input and output
     Print,   ///< `text` is all there is to do: help, version
     ScriptHelp, ///< --batch --help: list the verbs
@@ -66,6 +68,7 @@ struct CommandLine {
     std::optional<quint64> historyBytes;
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
     CheckOptions check;
+    replay::ExplainRequest explain;
     compare::Options comparison;
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay

@@ -2,6 +2,7 @@
 
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
+#include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
@@ -280,6 +281,19 @@ CommandLine parseCheck(const QStringList& arguments) {
                : only(RunMode::Invalid, QStringLiteral("check needs a program: stopline check -n 4 ./app"));
 }
 
+CommandLine parseExplain(const QStringList& arguments) {
+    const ExplainOptions options;
+    QCommandLineParser parser;
+    acceptJobCommand(parser);
+    options.declare(parser);
+    if (const auto done = parse(parser, QStringLiteral("explain"), arguments)) {
+        return *done;
+    }
+    CommandLine result = only(RunMode::Explain, {});
+    const QString wrong = options.read(parser, result);
+    return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
+}
+
 CommandLine parseDap(const QStringList& arguments) {
     QCommandLineParser parser;
     parser.setApplicationDescription(
@@ -434,6 +448,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("check")) {
         return parseCheck(arguments);
+    }
+    if (name == QLatin1StringView("explain")) {
+        return parseExplain(arguments);
     }
     if (name == QLatin1StringView("dap")) {
         return parseDap(arguments);

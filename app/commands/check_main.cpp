@@ -114,14 +114,6 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
         report.recording.isEmpty() ? QString() : u"To debug this run: stopline open "_s + report.recording);
 }
 
-QStringList publicCommandOf(const LaunchSpec& launch) {
-    RecordingFile file;
-    for (const QString& word : launchWords(launch)) {
-        file.command.push_back(toNative(word));
-    }
-    return replay::publicCommand(file);
-}
-
 std::vector<Finding> findingsOfBoth(const RaceTrials& trials, const CheckRun& first) {
     std::vector<Finding> findings = trials.failed->findings();
     findings.insert(findings.begin(), trials.finding);
@@ -148,6 +140,14 @@ QString trialsText(const RaceTrials& trials) {
 }
 
 } // namespace
+
+QStringList publicCommandOf(const LaunchSpec& launch) {
+    RecordingFile file;
+    for (const QString& word : launchWords(launch)) {
+        file.command.push_back(toNative(word));
+    }
+    return replay::publicCommand(file);
+}
 
 int runCheck(const CommandLine& line) {
     if (line.check.list) {

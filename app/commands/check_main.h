@@ -10,4 +10,7 @@ int runCheck(const CommandLine& line);
 /// The same for `--memory` and `--threads`, in a session that has no job.
 int runMemoryCheck(replay::UsesAll session, const CommandLine& line);
 
+/// For a report: without the values of environment variables.
+[[nodiscard]] QStringList publicCommandOf(const replay::LaunchSpec& launch);
+
 } // namespace stopline::app

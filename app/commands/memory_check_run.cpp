@@ -48,7 +48,7 @@ MemoryCheckRun::MemoryCheckRun(UsesAll session, const CommandLine& line) : m_ses
     connect(session.events(), &SessionEvents::outputAdded, this,
             [this](RankId, int stream, const QByteArray& bytes) {
                 if (!m_quiet) {
-                    passOutput(stream, bytes);
+                    passOutput(m_line.json ? STDERR_FILENO : stream, bytes);
                     m_output.add(bytes);
                 }
             });
@@ -120,7 +120,17 @@ bool MemoryCheckRun::jobIsOver() {
     return m_ended || m_interrupted || !ranks.jobExists() || (m_deadlock && m_deadlock->hasExpired());
 }
 
-bool MemoryCheckRun::runJob() {
+bool MemoryCheckRun::openRecording() {
+    std::optional<bool> opened;
+    const QObject scope;
+    connect(m_session.events(), &SessionEvents::operationFinished, &scope,
+            [&opened](bool ok) { opened = ok; });
+    m_session.job().openRecording(m_line.openFile);
+    waitUntil([&] { return opened || m_interrupted; });
+    return opened.value_or(false);
+}
+
+bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     LaunchSpec launch = m_line.launch;
     if (launch.inputFile.isEmpty() && canReopenInput()) {
         launch.inputFile = u"/dev/stdin"_s;
@@ -131,13 +141,31 @@ bool MemoryCheckRun::runJob() {
     m_session.job().setRewindSettings(m_line.rewind);
     findings.setWatching(true);
     const QDeadlineTimer limit = deadlineAfter(m_line.check.timeout);
-    m_session.control().run();
+    if (m_line.openFile.isEmpty()) {
+        m_session.control().run();
+    } else if (!openRecording()) {
+        return false;
+    } else if (!ranks.jobExists()) {
+        m_session.control().replay();
+        waitUntil([this] { return m_session.control().operation().isEmpty() || m_interrupted; });
+    }
     waitUntil([&] { return ranks.rankCount() > 0 || m_interrupted || !ranks.jobExists(); }, limit);
     if (launch.inputFile.isEmpty()) {
         passInput();
     }
-    if (!waitUntil([this] { return jobIsOver(); }, limit)) {
-        findings.noteTimeout();
+    for (auto interval = 5s; !waitUntil([this] { return jobIsOver(); },
+                                        isHopeless ? std::min(limit, QDeadlineTimer(interval)) : limit);
+         interval *= 4) {
+        if (limit.hasExpired()) {
+            findings.noteTimeout();
+            break;
+        }
+        if (isHopeless() || jobIsOver()) {
+            break;
+        }
+        if (ranks.allStopped()) {
+            m_session.control().continueRun();
+        }
     }
     if (!m_deadlock && m_session.control().whyNot(Verb::Pause).isEmpty()) {
         m_session.control().pause();
@@ -149,12 +177,7 @@ bool MemoryCheckRun::runJob() {
     return ranks.rankCount() > 0;
 }
 
-QString MemoryCheckRun::searchMemory() {
-    const Status begun =
-        m_session.memory().start(m_line.check.threads ? memory::Subject::Threads : memory::Subject::Memory);
-    if (!begun) {
-        return begun.error().text;
-    }
+void MemoryCheckRun::awaitSearch(const std::function<bool()>& isOver, QDeadlineTimer limit) {
     // A terminal shows the progress in one line, which is erased afterwards.
     const auto show = [](const QString& text) {
         if (::isatty(STDERR_FILENO) != 0) {
@@ -162,8 +185,6 @@ QString MemoryCheckRun::searchMemory() {
             std::fprintf(stderr, "\r\033[K%s", text.left(kWidth).toUtf8().constData());
         }
     };
-    constexpr int kSearchTimesLimit = 30; // a rank may be in an endless loop
-    const QDeadlineTimer limit = deadlineAfter(kSearchTimesLimit * m_line.check.timeout);
     QString shown;
     waitUntil([&] {
         if (m_interrupted || limit.hasExpired()) {
@@ -172,9 +193,20 @@ QString MemoryCheckRun::searchMemory() {
         if (const QString now = m_session.control().operation(); std::exchange(shown, now) != now) {
             show(now);
         }
-        return !m_session.searches().searching();
+        return isOver();
     });
     show({});
+}
+
+QString MemoryCheckRun::searchMemory() {
+    const Status begun =
+        m_session.memory().start(m_line.check.threads ? memory::Subject::Threads : memory::Subject::Memory);
+    if (!begun) {
+        return begun.error().text;
+    }
+    constexpr int kSearchTimesLimit = 30; // a rank may be in an endless loop
+    const QDeadlineTimer limit = deadlineAfter(kSearchTimesLimit * m_line.check.timeout);
+    awaitSearch([this] { return !m_session.searches().searching(); }, limit);
     const Status& result = m_session.searches().searchResult();
     return result || !m_session.memory().ranks().empty() ? QString() : result.error().text;
 }

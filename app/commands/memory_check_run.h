@@ -7,8 +7,9 @@
 
 namespace stopline::app {
 
-/// One run under `stopline check --memory` or `--threads`. It is a debugging run without a user, because the
-/// search needs checkpoints, and ranks that are held when they crash. The findings are the session's.
+/// One run under `stopline check --memory` or `--threads`, or under `stopline explain`. It is a debugging run
+/// without a user, because the search needs checkpoints, and ranks that are held when they crash. The
+/// findings are the session's.
 class MemoryCheckRun : public QObject {
   public:
     MemoryCheckRun(replay::UsesAll session, const CommandLine& line);
@@ -17,7 +18,11 @@ class MemoryCheckRun : public QObject {
 
     /// Runs the job until it ends, fails, deadlocks or times out, and makes the ordinary findings. False if
     /// no rank has started.
-    bool runJob();
+    /// `isHopeless` is asked at growing intervals. It leaves the job paused, and true ends the run.
+    bool runJob(const std::function<bool()>& isHopeless = {});
+    /// Shows the progress of a search until it is over, and cancels it at an interrupt or at the limit.
+    void awaitSearch(const std::function<bool()>& isOver, QDeadlineTimer limit = QDeadlineTimer::Forever);
+    void forgetInterrupt() { m_interrupted = false; }
     /// Returns the reason if the search could not begin.
     QString searchMemory();
 
@@ -25,6 +30,8 @@ class MemoryCheckRun : public QObject {
     [[nodiscard]] QString output() const { return m_output.text(); }
 
   private:
+    /// False if the recording cannot be opened.
+    bool openRecording();
     void passInput();
     /// Looks at the ranks, and lets them go on from a signal that is no crash.
     bool jobIsOver();

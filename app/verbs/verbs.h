@@ -31,6 +31,7 @@ void addTravelVerbs(Registry& registry);
 void addReverseVerbs(Registry& registry);
 void addPastValueVerbs(Registry& registry);
 void addDiffVerbs(Registry& registry);
+void addExplainVerbs(Registry& registry);
 void addCheckpointVerbs(Registry& registry);
 void addVerifyVerb(Registry& registry);
 void addDebugBuildVerb(Registry& registry);

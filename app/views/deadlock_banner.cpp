@@ -1,5 +1,6 @@
 #include "app/views/deadlock_banner.h"
 
+#include "app/views/explanation_dock.h"
 #include "app/views/findings_dock.h"
 #include "app/widgets/look.h"
 
@@ -24,6 +25,7 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
+    row->addWidget(newExplainButton(look, this));
     row->addWidget(details);
     row->addWidget(back);
     hide();

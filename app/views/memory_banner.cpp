@@ -1,5 +1,6 @@
 #include "app/views/memory_banner.h"
 
+#include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
 #include "replay/session/api/memory_api.h"
 
@@ -23,17 +24,27 @@ MemoryBanner::MemoryBanner(Access session, Look* look, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
+    row->addWidget(newExplainButton(look, this));
     row->addWidget(origin);
     row->addWidget(search);
     hide();
 
-    connect(session.events(), &SessionEvents::findingsChanged, this, [this, session, text, origin] {
+    connect(session.events(), &SessionEvents::findingsChanged, this, [this, session, text, origin, search] {
+        const std::vector<Finding>& all = session.findings().findings();
+        const auto failed = std::ranges::find_if(all, [](const Finding& one) {
+            return one.kind == FindingKind::Exception || one.kind == FindingKind::MissingFinalize ||
+                   one.kind == FindingKind::MpiError || one.kind == FindingKind::Abort ||
+                   one.kind == FindingKind::ExitCode ||
+                   (one.kind == FindingKind::Crash && one.text.contains(u"SIGFPE"));
+        });
         const Finding* crash = session.memory().offer();
         text->setText(crash != nullptr ? tr("%1 An earlier memory error may be the cause.").arg(crash->text)
-                                       : QString());
+                      : failed != all.end() ? failed->text
+                                            : QString());
         origin->setVisible(crash != nullptr &&
                            (crash->text.contains(u"SIGSEGV") || crash->text.contains(u"SIGBUS")));
-        setVisible(crash != nullptr);
+        search->setVisible(crash != nullptr);
+        setVisible(!text->text().isEmpty());
     });
     connect(origin, &QPushButton::clicked, look, [session, look] {
         const Finding* crash = session.memory().offer();

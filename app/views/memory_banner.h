@@ -7,11 +7,11 @@ namespace stopline::app {
 
 class Look;
 
-/// Offers the search for memory errors after a crash that such an error can cause, and the origin of a bad
-/// address.
+/// Offers to explain a failed rank. It also offers the search for memory errors after a crash that such an
+/// error can cause, and the origin of a bad address.
 class MemoryBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::MemoryApi>;
+    using Access = replay::Uses<replay::MemoryApi, replay::FindingApi>;
 
     MemoryBanner(Access session, Look* look, QWidget* parent);
 };

@@ -74,6 +74,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
     firstNan = add(tr("Go to the first &NaN"), {}, {}, tr("Go back to the operation that made the job's first NaN or infinity"));
     crashOrigin = add(tr("Go to the ori&gin of the crash"), {}, {}, tr("Follow the bad pointer or index of the shown rank's crash to where it came from"));
+    explain = add(tr("Explain"), {}, {}, tr("Find the cause of a hang, a crash, a NaN or a difference from the good run"));
     checkMemory = add(tr("Check &memory"), {}, {}, tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth"));
     checkThreads = add(tr("Check threads"), {}, {}, tr("Replay all ranks to find data races between their threads"));
     debugBuild = add(tr("Show in debug bu&ild"), {}, {}, tr("Recompute the shown rank up to its last MPI call in a build without optimisation"));
@@ -216,6 +217,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(present, "present", Verb::Present);
     bind(firstNan, "first-nan", Verb::FirstNan);
     bind(crashOrigin, "origin", Verb::Origin);
+    bind(explain, "explain", Verb::Values);
     bind(checkMemory, "check-memory", Verb::Values);
     bind(checkThreads, "check-threads", Verb::Values);
     connect(debugBuild, &QAction::triggered, this, [this] {
@@ -263,6 +265,7 @@ void Actions::nameAll() {
         {launch, "launch"},
         {firstNan, "firstNan"},
         {crashOrigin, "crashOrigin"},
+        {explain, "explain"},
         {checkMemory, "checkMemory"},
         {checkThreads, "checkThreads"},
         {debugBuild, "debugBuild"},

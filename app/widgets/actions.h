@@ -52,6 +52,7 @@ class Actions : public QObject {
     QList<QAction*> reverse; ///< continue, next, step and finish
     QAction* firstNan;
     QAction* crashOrigin;
+    QAction* explain;
     QAction* checkMemory;
     QAction* debugBuild;
     QAction* checkThreads;

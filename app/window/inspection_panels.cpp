@@ -5,6 +5,7 @@
 #include "app/views/block_dialog.h"
 #include "app/views/comparison_dock.h"
 #include "app/views/console_dock.h"
+#include "app/views/explanation_dock.h"
 #include "app/views/findings_dock.h"
 #include "app/views/groups_menu.h"
 #include "app/views/origin_dock.h"
@@ -27,7 +28,8 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
     layout->addTab(new FindingsDock(session, look, window), PanelLayout::Tab::Shown);
     layout->addTab(m_stacks, PanelLayout::Tab::Shown);
     for (QDockWidget* dock : QList<QDockWidget*>{
-             m_across, m_array, new OriginDock(session, look, window), new PastValuesDock(session, window),
+             m_across, m_array, new OriginDock(session, look, window),
+             new ExplanationDock(session, look, window), new PastValuesDock(session, window),
              new ComparisonDock(session, look, window), new ConsoleDock(session, look, window),
              new ThreadsDock(session, look, window)}) {
         layout->addTab(dock, PanelLayout::Tab::Hidden);

@@ -118,7 +118,7 @@ void MainWindow::buildMenus() {
          {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
           a.commands()->guard()->toggle(), nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
-                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
+                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.explain, a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
     for (QAction* check : {a.checkMemory, a.checkThreads}) {
         connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     }

@@ -152,7 +152,7 @@ Registry commandsWithWindow() {
                           u"breakpoints,\n"
                           "        history, executions, log, calls, matrix, profile, findings, origin, "
                           "values, comparison,\n"
-                          "        stacks, threads, across, array or console",
+                          "        explanation, stacks, threads, across, array or console",
                   .example = u"dock findings",
                   .arguments = {arg::required(arg::Word)},
                   .needsWindow = true,

@@ -19,8 +19,8 @@ bool comesBefore(const Difference& one, const Difference& other) {
 
 Judge::Judge(const Options& options, Noise& noise, bool learns, const RunSource& bad,
              std::function<void()> tick)
-    : m_tolerance(options.tolerance), m_noise(noise), m_learns(learns), m_tick(std::move(tick)),
-      m_padding(bad.program()) {
+    : m_tolerance(options.tolerance), m_excused(options.excused), m_noise(noise), m_learns(learns),
+      m_tick(std::move(tick)), m_padding(bad.program()) {
     m_report.ranks.resize(std::size_t(bad.rankCount()));
 }
 
@@ -111,6 +111,10 @@ bool Judge::hashCounts(const std::vector<replay::ValueField>& fields, const Site
 }
 
 void Judge::add(const Difference& difference) {
+    if (m_excused.contains(
+            std::pair<int, quint64>(difference.call.rank.value(), difference.call.event.value()))) {
+        return;
+    }
     EventIndex& firstSent = m_report.ranks.at(std::size_t(difference.call.rank.value())).firstSent;
     const EventIndex event = std::max(difference.call.event, EventIndex(1));
     firstSent = firstSent.value() == 0 ? event : std::min(firstSent, event);

@@ -38,6 +38,7 @@ class Judge {
 
   private:
     Tolerance m_tolerance;
+    decltype(Options::excused) m_excused;
     Noise& m_noise;
     bool m_learns;
     std::function<void()> m_tick;

@@ -26,6 +26,8 @@ struct Options {
     Tolerance tolerance;
     QStringList ignored; ///< each a FILE:LINE, a FILE or a function
     QString restart;     ///< the text of a RestartRule
+    /// The ranks and events of single calls whose differences are known to be harmless.
+    QList<std::pair<int, quint64>> excused;
 
     /// Sets `rtol`, `atol`, `ignore`, `noise`, `restart` or `reference`. Returns what is wrong, or an empty
     /// string.

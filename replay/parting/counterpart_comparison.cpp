@@ -1,6 +1,7 @@
 #include "replay/parting/counterpart_comparison.h"
 
 #include "replay/parting/ghost_fill.h"
+#include "replay/parting/ghost_source.h"
 #include "replay/parting/path_comparison.h"
 #include "replay/parting/suspects.h"
 #include "replay/reverse/good_operands.h"
@@ -58,12 +59,7 @@ class CounterpartLinks {
             return m_result;
         }
         if (packed != nullptr) {
-            // The sender's value may also have been wrong before, so the chain can go on.
-            blame(
-                *packed,
-                u"this value goes through a message only in the bad run; check which element is sent, when, "
-                u"and where it is stored"_s,
-                false);
+            blameMessage(*packed, sameStatement);
         } else if (!sameStatement) {
             blame(last(Run::Bad), u"the runs have stored this value from different statements"_s, false);
         } else if (!m_result.differing && !explainOtherStatements()) {
@@ -256,6 +252,51 @@ class CounterpartLinks {
         return true;
     }
 
+    /// Of the reader. The runs may then be in different iterations, where every cell looks stale.
+    [[nodiscard]] bool mostOperandsDiffer() const {
+        int balance = 0;
+        for (const replay::OriginChoice& one :
+             m_reader != nullptr ? m_reader->choices : QVector<replay::OriginChoice>()) {
+            if (one.good &&
+                replay::arrayOf(one) == replay::arrayOf(m_reader->choices.at(m_reader->differing.value()))) {
+                balance += one.good->value.isEmpty() ? -1 : 1;
+            }
+        }
+        return balance > 2;
+    }
+
+    /// A message is innocent if its sender never has the good value, and has computed the bad one from a
+    /// differing operand.
+    void blameMessage(const replay::OriginLink& packed, bool sameStatement) {
+        using Basis = replay::FaultVerdict::Basis;
+        const GhostSource source(m_runs, m_chains.bad, last(Run::Good).cell.bytes);
+        if (const auto store = mostOperandsDiffer() ? std::nullopt : source.laterStore()) {
+            const replay::OriginLink& reader = source.reader();
+            const QString name = m_reader != nullptr
+                                     ? m_reader->choices.at(m_reader->differing.value()).scalar.expression
+                                     : u"with this value"_s;
+            blame(
+                reader,
+                u"the ghost cell %1 is stale: its last exchange was at %2, and its owner changes it afterwards at %3"_s
+                    .arg(name, source.send().placeText(), store->placeText()),
+                true);
+            m_result.verdict->basis = Basis::StaleGhost;
+            m_result.verdict->places = {reader, source.send(), *store};
+        } else if (const auto distance = source.distanceToGoodValue();
+                   distance || m_result.kind != u"real" || !sameStatement || !m_result.differing) {
+            blame(packed,
+                  u"this value goes through a message only in the bad run; "_s +
+                      (distance.value_or(0) != 0
+                           ? u"the sender has the good value at an element offset of %1, so check the index"_s
+                                 .arg(*distance)
+                           : u"check which element is sent, when, and where it is stored"_s),
+                  false);
+            m_result.verdict->basis = distance ? Basis::WrongElement : Basis::None;
+            m_result.verdict->places =
+                distance ? QVector{packed} + source.originsOfIndices(packed) : QVector<replay::OriginLink>();
+        }
+    }
+
     bool blameFill() {
         const auto fill = m_reader != nullptr ? fillThatOmits(m_runs, *m_reader, last(Run::Bad).event.value())
                                               : std::nullopt;
@@ -281,9 +322,13 @@ class CounterpartLinks {
         }
         blame(last(Run::Bad),
               integers.isEmpty()
-                  ? u"this statement has another result on equal inputs"_s
+                  ? u"this statement has another result"_s +
+                        (isComplete ? u" on equal inputs"_s : u", and its inputs cannot all be compared"_s)
                   : u"this statement depends on the layout through %1"_s.arg(integers.join(u", ")),
               isComplete && integers.isEmpty());
+        if (m_result.verdict->certain && replay::hasComparedAll(m_result, m_chains.good)) {
+            m_result.verdict->basis = replay::FaultVerdict::Basis::EqualInputs;
+        }
     }
 
     void blame(const replay::OriginLink& link, const QString& reason, bool certain) {

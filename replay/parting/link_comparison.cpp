@@ -14,6 +14,7 @@ namespace stopline::parting {
 using namespace Qt::StringLiterals;
 using replay::OriginChain;
 using replay::OriginChoice;
+using replay::OriginLink;
 using LinkKind = seek::Link::Kind;
 using Outcome = PathOutcome::Kind;
 
@@ -66,6 +67,7 @@ OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& g
                              own.what.section(u": "_s, 0, 0) == theirs.what.section(u": "_s, 0, 0)),
                         m_differs);
         compareLinks();
+        qualifyVerdict();
     } catch (const compare::CompareError& error) {
         addNote(error);
     }
@@ -166,6 +168,9 @@ void LinkComparison::compareLinks() {
             return;
         }
     }
+    if (replay::computesWithAddresses(m_chains.good)) {
+        m_addressUser = chain.links.last().location.function;
+    }
     const Places places = placesOfLinks();
     noteStatements(places);
     const bool isPaired = kind >= LinkKind::Decided && kind <= LinkKind::Called && correspond(places);
@@ -214,7 +219,7 @@ void LinkComparison::compareLinks() {
     m_retries =
         isInnocent && reads &&
         offer(choiceOfInstruction(chain.links.last().rank, *reads, u"the address of the last operand"_s));
-    if (!m_retries) {
+    if (!m_retries && !offerArguments()) {
         // A library can also fail because of memory that the program has damaged earlier.
         conclude(correspond(places) && (kind == LinkKind::Called ? isCall : !isInnocent));
     }
@@ -574,6 +579,41 @@ bool LinkComparison::explainOtherOperands() {
         m_runs.get<seek::ExecutedPlace>(Run::Bad, {seek::PathRequest::Kind::Place}, alone->query.mark);
     const PathOutcome outcome = comparePaths(m_runs, Run::Bad, place, nullptr);
     return (outcome.kind == Outcome::Parted || outcome.kind == Outcome::Counterpart) && offer(outcome);
+}
+
+/// A size is the difference of two addresses, which cannot be compared. The arguments of the function can.
+bool LinkComparison::offerArguments() {
+    const OriginLink& own = m_chains.bad.links.last();
+    if (m_addressUser != own.location.function || own.kind == LinkKind::Called ||
+        lastLink(Run::Bad).spot.pc == 0 || lastLink(Run::Good).spot.pc == 0 || m_suspects.nearest(false) ||
+        placeOf(Run::Bad, m_chains.bad.answer.links.size() - 1).value_or(seek::ExecutedPlace()).stack.size() <
+            2) {
+        return false;
+    }
+    Both<seek::Mark> calls;
+    for (const Run run : kRuns) {
+        seek::Spot spot = lastLink(run).spot;
+        while (spot.function == lastLink(run).spot.function) {
+            spot = m_runs.ask(run, own.rank, {seek::Query::Kind::Finish, {}, spot.moment}).spot;
+        }
+        calls[run] = spot.moment;
+    }
+    return offer(choiceOfInstruction(own.rank, calls,
+                                     u"the call of "_s + replay::functionLabel(own.location.function)));
+}
+
+/// Inputs are called equal only if all of them were compared.
+void LinkComparison::qualifyVerdict() {
+    const QString equal = u" on equal inputs"_s;
+    auto& verdict = m_chains.bad.verdict;
+    if (!verdict || !verdict->reason.contains(equal)) {
+        return;
+    }
+    if (!replay::hasComparedAll(m_chains.bad, m_chains.good)) {
+        verdict->reason.replace(equal, u", and its inputs differ or cannot all be compared"_s);
+    } else if (verdict->certain) {
+        verdict->basis = replay::FaultVerdict::Basis::EqualInputs;
+    }
 }
 
 void LinkComparison::conclude(bool aligned) {

@@ -52,11 +52,13 @@ class LinkComparison {
     bool blameOtherCode(const std::vector<PathOutcome>& outcomes);
     bool explainOtherStatements();
     bool explainOtherOperands();
+    bool offerArguments();
     bool offer(const PathOutcome& outcome);
     bool offer(const replay::OriginChoice& instruction);
 
     void blameMissing(const PathOutcome& outcome, const QString& deed);
     void conclude(bool aligned);
+    void qualifyVerdict();
     /// The operands of two stores that do not correspond must not be shown side by side.
     void describeOtherStore(bool sameStatement);
     [[nodiscard]] const seek::Link& lastLink(Run run) const { return m_chains[run].answer.links.back(); }
@@ -75,6 +77,7 @@ class LinkComparison {
     Both<seek::SourceStack> m_statements; ///< that have led to the link's value, the latest first
     Both<seek::SourceStack> m_loops;      ///< and other branches around the instruction that was offered last
     std::set<std::string> m_offered;
+    QString m_addressUser; ///< the last function on the chain that has computed with addresses
     /// The reads of the operand that was suggested last. They may have read different memory.
     std::optional<Both<seek::Mark>> m_reads;
     bool m_retries = false; ///< the link is that of those reads, since their value has led nowhere

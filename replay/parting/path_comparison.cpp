@@ -21,14 +21,8 @@ class Decisions {
     using Key = std::tuple<std::string, int, int>;
 
     Decisions(Run run, const seek::Path& path, SourceVersions& sources, std::map<Key, int>& numbers)
-        : m_path(path) {
-        const auto bytes = qToBigEndian(quint32(path.length * sizeof(quint16)));
-        if (path.length != 0) {
-            m_sequence = qUncompress(QByteArray(reinterpret_cast<const char*>(&bytes), sizeof bytes) +
-                                     QByteArray::fromStdString(path.sequence));
-        }
-        if (std::uint64_t(m_sequence.size()) != path.length * sizeof(quint16) ||
-            path.position > path.length) {
+        : m_path(path), m_sequence(sequenceOf(path)) {
+        if (m_sequence.size() != path.length || path.position > path.length) {
             throw compare::CompareError("a seeker's answer cannot be read");
         }
         for (const seek::Decision& one : path.decisions) {
@@ -44,20 +38,16 @@ class Decisions {
         std::ranges::sort(m_all);
     }
 
-    [[nodiscard]] int numberAt(std::uint64_t index) const { return m_numbers.at(siteAt(index)); }
+    [[nodiscard]] int numberAt(std::uint64_t index) const { return m_numbers.at(m_sequence[index]); }
     [[nodiscard]] const seek::Decision& at(std::uint64_t index) const {
-        return m_path.decisions.at(siteAt(index));
+        return m_path.decisions.at(m_sequence[index]);
     }
     /// Of all branches in the code, ascending.
     [[nodiscard]] const std::vector<int>& all() const { return m_all; }
 
   private:
-    [[nodiscard]] quint16 siteAt(std::uint64_t index) const {
-        return qFromUnaligned<quint16>(m_sequence.constData() + index * sizeof(quint16));
-    }
-
     const seek::Path& m_path;
-    QByteArray m_sequence;
+    std::vector<quint16> m_sequence;
     std::vector<int> m_numbers;
     std::vector<int> m_all;
 };
@@ -69,6 +59,18 @@ std::optional<seek::Mark> momentAsked(RunPair& runs, Run run, const seek::PathRe
 }
 
 } // namespace
+
+std::vector<quint16> sequenceOf(const seek::Path& path) {
+    const auto size = qToBigEndian(quint32(path.length * sizeof(quint16)));
+    const QByteArray bytes = path.length == 0
+                                 ? QByteArray()
+                                 : qUncompress(QByteArray(reinterpret_cast<const char*>(&size), sizeof size) +
+                                               QByteArray::fromStdString(path.sequence));
+    std::vector<quint16> sequence(std::size_t(bytes.size()) / sizeof(quint16));
+    std::copy_n(bytes.constData(), sequence.size() * sizeof(quint16),
+                reinterpret_cast<char*>(sequence.data()));
+    return sequence;
+}
 
 PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& place,
                          const seek::ExecutedPlace* partner) {

@@ -30,6 +30,9 @@ struct PathOutcome {
 [[nodiscard]] PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& place,
                                        const seek::ExecutedPlace* partner);
 
+/// The indices of its decisions; empty if they cannot be read.
+[[nodiscard]] std::vector<quint16> sequenceOf(const seek::Path& path);
+
 struct TakenBranch {
     seek::Decision decision;
     std::function<std::optional<seek::Mark>()> moment;

@@ -1,5 +1,6 @@
 #include "replay/parting/source_versions.h"
 
+#include <QRegularExpression>
 #include <QSet>
 
 #include <algorithm>
@@ -21,6 +22,32 @@ double likeness(const QString& one, const QString& other) {
     const qsizetype shorter = std::min(one.size(), other.size());
     return double(std::min<qsizetype>(start + commonEnd(one, other), shorter)) /
            double(std::max({one.size(), other.size(), qsizetype{1}}));
+}
+
+QStringList wordsOf(const QString& text) {
+    static const QRegularExpression kWord(QStringLiteral(R"([A-Za-z_]\w*\(?|\S)"));
+    QStringList words;
+    for (const QRegularExpressionMatch& match : kWord.globalMatch(text)) {
+        words << match.captured();
+    }
+    return words;
+}
+
+/// The pairs of words in which two statements differ; empty if they differ in more than names of variables.
+std::set<std::pair<QString, QString>> replacedNames(const QStringList& bad, const QStringList& good) {
+    const auto isName = [](const QString& word) {
+        return (word[0].isLetter() || word[0] == u'_') && !word.endsWith(u'(');
+    };
+    std::set<std::pair<QString, QString>> pairs;
+    for (qsizetype i = 0; i < bad.size() && bad.size() == good.size(); ++i) {
+        if (bad[i] != good[i] && !(isName(bad[i]) && isName(good[i]))) {
+            return {};
+        }
+        if (bad[i] != good[i]) {
+            pairs.emplace(bad[i], good[i]);
+        }
+    }
+    return pairs;
 }
 
 } // namespace
@@ -101,6 +128,37 @@ void SourceVersions::read(File& file) {
         }
     }
     pairEdited(file, from, {file.counterparts.bad.size(), file.counterparts.good.size()});
+    forgiveRenames(file);
+}
+
+/// A new name that replaces an old one in several statements, such as a declaration and a use, changes
+/// nothing.
+void SourceVersions::forgiveRenames(File& file) {
+    const auto& good = file.text.good.value().statements();
+    QSet<QString> oldWords{QStringLiteral("float"), QStringLiteral("int"), QStringLiteral("short"),
+                           QStringLiteral("unsigned"), QStringLiteral("char")};
+    for (const SourceText::Statement& one : good) {
+        for (const QString& word : wordsOf(one.text)) {
+            oldWords << word;
+        }
+    }
+    std::map<std::size_t, std::set<std::pair<QString, QString>>> edits;
+    std::multiset<std::pair<QString, QString>> uses;
+    for (std::size_t i = 0; i < file.counterparts.bad.size(); ++i) {
+        if (const Counterpart& other = file.counterparts.bad[i]; other.state == State::Edited) {
+            edits[i] = replacedNames(wordsOf(file.text.bad.value().statements()[i].text),
+                                     wordsOf(good[other.index].text));
+            uses.insert(edits[i].begin(), edits[i].end());
+        }
+    }
+    for (const auto& [i, pairs] : edits) {
+        if (!pairs.empty() && std::ranges::all_of(pairs, [&](const auto& one) {
+                return uses.count(one) > 1 && !oldWords.contains(one.first);
+            })) {
+            file.counterparts.bad[i].state = file.counterparts.good[file.counterparts.bad[i].index].state =
+                State::Same;
+        }
+    }
 }
 
 void SourceVersions::pairEdited(File& file, Both<std::size_t> from, Both<std::size_t> to) {

@@ -70,6 +70,7 @@ class SourceVersions {
     void pairLeftovers(Both<std::vector<std::string>> files);
     void addFile(const std::string& bad, const std::string& good);
     void read(File& file);
+    static void forgiveRenames(File& file);
     /// Pairs the statements between two equal ones.
     static void pairEdited(File& file, Both<std::size_t> from, Both<std::size_t> to);
     [[nodiscard]] static Statement describe(const File& file, Run run, std::size_t index);

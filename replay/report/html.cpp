@@ -1,6 +1,7 @@
 #include "replay/report/report.h"
 
 #include "replay/report/diagram_excerpt.h"
+#include "replay/report/html_parts.h"
 #include "replay/symbols/function_label.h"
 
 #include <QFileInfo>
@@ -36,6 +37,13 @@ g text { text-anchor: middle } rect { fill: var(--panel); stroke: var(--dim) } .
 constexpr QStringView kBodyStart =
     uR"(</head><body><svg height="0"><marker id="arrow" markerWidth="8" markerHeight="6" refX="8" refY="3" orient="auto"><path d="M0 0L8 3L0 6z"/></marker></svg>)";
 
+} // namespace
+
+QString htmlHead(const QString& title, const QStringList& command) {
+    return u"%1<title>%2</title>%3\n<h1>%2</h1><pre>%4</pre>"_s.arg(kPageStart, htmlText(title), kBodyStart,
+                                                                    htmlText(command.join(u' ')));
+}
+
 QString htmlText(const QString& text) {
     static const QRegularExpression controls(uR"([\x00-\x08\x0b\x0c\x0e-\x1f])"_s);
     return text.toHtmlEscaped().replace(controls, u"\ufffd"_s);
@@ -59,6 +67,8 @@ QString sourceExcerpt(const FindingSource& source) {
     }
     return u"<pre>%1</pre>"_s.arg(lines.join(u'\n'));
 }
+
+namespace {
 
 QString stackBlock(const FindingSide& side) {
     QStringList lines = stackLines(side.stack, true);
@@ -119,8 +129,7 @@ QByteArray htmlReport(const CheckReport& report) {
     const QString title =
         (report.savedRanks.isEmpty() ? u"Stopline check: "_s : u"Stopline flight recorder: "_s) +
         findingTotals(report.findings, report.suppressed);
-    QString html = u"%1<title>%2</title>%3\n<h1>%2</h1><pre>%4</pre>"_s.arg(
-        kPageStart, title, kBodyStart, htmlText(report.command.join(u' ')));
+    QString html = htmlHead(title, report.command);
     if (!report.recording.isEmpty()) {
         html +=
             u"<p>To go back to the moment before a finding, open <code>%1</code> with <code>stopline open</code>.</p>"_s

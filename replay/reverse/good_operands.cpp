@@ -67,6 +67,9 @@ QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStri
         return u"%1, with other operands%2"_s.arg(
             there, unmatched.isEmpty() ? QString() : u": "_s + unmatched.mid(0, 6).join(u", "));
     }
+    if (computesWithAddresses(chain)) {
+        return there + u"; addresses cannot be compared"_s;
+    }
     return chain.listsAll && good.listsAll && !chain.summary.contains(u"listed")
                ? there + u", with equal operands, so the difference begins here"_s
                : there + u", and the listed operands are equal"_s;
@@ -89,6 +92,20 @@ std::function<bool(double, double)> explainsLastLink(const OriginChain& chain, c
         distance(good.links.last().value.toDouble(), chain.links.last().value.toDouble()) / kMostGrowth,
         kRounding);
     return [distance, least](double a, double b) { return distance(a, b) > least; };
+}
+
+bool computesWithAddresses(const OriginChain& chain) {
+    return chain.links.last().kind != seek::Link::Kind::Accessed &&
+           std::ranges::any_of(chain.choices, [](const OriginChoice& one) {
+               return !one.isIndex && isLikeAddress(one.scalar);
+           });
+}
+
+bool hasComparedAll(const OriginChain& chain, const OriginChain& good) {
+    return chain.listsAll && good.listsAll && !computesWithAddresses(chain) &&
+           std::ranges::all_of(chain.choices, [](const OriginChoice& one) {
+               return one.isIndex || (one.good && one.good->value.isEmpty());
+           });
 }
 
 bool endInOtherFunctions(const OriginChain& chain, const OriginChain& good) {

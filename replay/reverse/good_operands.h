@@ -22,6 +22,10 @@ bool pairByPosition(OriginChain& chain, const OriginChain& good,
 void pairByArray(OriginChain& chain, const OriginChain& good,
                  const std::function<bool(double good, double bad)>& differs);
 
+/// Each operand of the last link has been paired and compared. Two valid addresses cannot be.
+[[nodiscard]] bool hasComparedAll(const OriginChain& chain, const OriginChain& good);
+/// An operand is such an address.
+[[nodiscard]] bool computesWithAddresses(const OriginChain& chain);
 /// For a link that does not correspond to that of the good run. Branches and addresses stay.
 void forgetGoodOperands(OriginChain& chain);
 

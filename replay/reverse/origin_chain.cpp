@@ -108,7 +108,9 @@ OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& s
             scalar.format(link.value),
             linkText(rank, link),
             {},
-            link.kind};
+            link.kind,
+            spot.moment,
+            {0, link.value}};
 }
 
 QString FaultVerdict::headline() const {
@@ -116,12 +118,20 @@ QString FaultVerdict::headline() const {
     return (certain ? QString() : u"probably "_s) + where + reason;
 }
 
+QString FaultVerdict::standing() const {
+    return experiment.isEmpty() ? u"lead: no experiment has confirmed this"_s : u"confirmed: "_s + experiment;
+}
+
 QStringList FaultVerdict::sourceLines() const {
     const auto describe = [](const Source& one) {
         return one.location.known() ? u"%1  %2"_s.arg(lineText(one.location), one.text).trimmed()
                                     : u"no such statement"_s;
     };
-    return {u"bad run:  "_s + describe(bad), u"good run: "_s + describe(good)};
+    QStringList lines{u"bad run:  "_s + describe(bad), u"good run: "_s + describe(good)};
+    for (const OriginLink& link : places) {
+        lines << u"[%1] %2  %3  %4"_s.arg(rankText(link.rank), link.placeText(), link.value, link.what);
+    }
+    return lines << standing();
 }
 
 std::optional<qsizetype> OriginChain::likelyChoice() const {

@@ -30,6 +30,8 @@ struct OriginLink {
     QString what;                      ///< "sent by MPI_Send"
     std::optional<Target> target = {}; ///< nothing if the exact place is unknown
     seek::Link::Kind kind = seek::Link::Kind::Unknown;
+    seek::Mark moment = {};
+    seek::Cell cell = {}; ///< of the value; only the last link of a search has an address
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
@@ -81,8 +83,15 @@ struct FaultVerdict {
     Source bad;
     Source good;
     bool certain = true; ///< false: it is only the changed statement nearest to the end of the chain
+    /// The evidence besides changed text. Without any, no experiment can confirm the verdict.
+    enum class Basis : std::uint8_t { None, EqualInputs, StaleGhost, WrongElement };
+    Basis basis = Basis::None;
+    QString experiment = {};         ///< that has confirmed it; empty: it is a lead
+    QVector<OriginLink> places = {}; ///< that the reason names, the faulty one first
 
     [[nodiscard]] QString headline() const;
+    /// "confirmed: ..." or "lead: ..."
+    [[nodiscard]] QString standing() const;
     /// One for each run.
     [[nodiscard]] QStringList sourceLines() const;
 };

@@ -2,6 +2,7 @@
 
 #include "replay/session/analysis/analysis_system.h"
 #include "replay/session/api/uses.h"
+#include "replay/session/explain/explainer.h"
 #include "replay/session/search/search_system.h"
 
 namespace stopline::replay {
@@ -21,6 +22,7 @@ struct Subsystems {
 
     /// Ends all processes. This may still emit events.
     void shutDown() {
+        explainer.abandon();
         core.rewind.reset();
         jobs.shutDown();
     }
@@ -32,6 +34,7 @@ struct Subsystems {
     ControlSystem control{core, record, stops, jobs};
     SearchSystem search{core, record, stops, control, &Subsystems::createOther};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
+    Explainer explainer{api, core, search, &Subsystems::createOther}; ///< uses `api` only in its commands
 
     Implementations api{.events = core.events,
                         .notices = core.notices,
@@ -55,7 +58,8 @@ struct Subsystems {
                         .findings = analysis.findingApi(),
                         .comparison = search.comparisonApi(),
                         .pastValues = search.pastValuesApi(),
-                        .memory = analysis.memoryApi()};
+                        .memory = analysis.memoryApi(),
+                        .explainer = explainer};
 };
 
 } // namespace stopline::replay

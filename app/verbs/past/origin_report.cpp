@@ -40,11 +40,15 @@ void printOriginChain(Context& c, qsizetype first) {
                        ? QJsonObject{{u"location"_s, toJson(one.location)}, {u"text"_s, one.text}}
                        : QJsonValue();
         };
-        c.reply.set(u"verdict", QJsonObject{{u"function"_s, verdict->function},
-                                            {u"reason"_s, verdict->reason},
-                                            {u"certain"_s, verdict->certain},
-                                            {u"bad"_s, sourceJson(verdict->bad)},
-                                            {u"good"_s, sourceJson(verdict->good)}});
+        c.reply.set(
+            u"verdict",
+            QJsonObject{{u"function"_s, verdict->function},
+                        {u"reason"_s, verdict->reason},
+                        {u"certain"_s, verdict->certain},
+                        {u"confirmed"_s, !verdict->experiment.isEmpty()},
+                        {u"experiment"_s, verdict->experiment.isEmpty() ? QJsonValue() : verdict->experiment},
+                        {u"bad"_s, sourceJson(verdict->bad)},
+                        {u"good"_s, sourceJson(verdict->good)}});
     }
     c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
 }

@@ -120,6 +120,7 @@ struct Query {
         /// call, or the address of an access. With an event in `sent`, those of that call.
         Instruction,
         Path,       ///< see path_protocol.h
+        Experiment, ///< see experiment_protocol.h
         Checkpoint, ///< takes one at `mark`, for the stop number `stop`, whose event is `nearEvent`
         ToLive,     ///< translates the address of `cell` from the past process to the live one
         ToPast,

@@ -20,6 +20,7 @@
 #include "replay/seeker/condition/condition_compiler.h"
 #include "replay/seeker/debug_build/build_run.h"
 #include "replay/seeker/description/questions.h"
+#include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/expression/line_code.h"
 #include "replay/seeker/memory/memory_search.h"
 #include "replay/seeker/path/path_search.h"
@@ -145,7 +146,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.publish = [&inquiry](const seek::Answer& part) {
         sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
     };
-    seek::Seeker seeker(inquiry, path::PathQueries());
+    seek::Seeker seeker(inquiry, path::PathQueries(), experiment::answerQuery);
     if (const char* mode = std::getenv("STOPLINE_CONDITIONS");
         mode == nullptr || std::string_view(mode) != "gdb") {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());

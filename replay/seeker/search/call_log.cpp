@@ -61,6 +61,18 @@ const CallRecord* CallLog::find(const Root& from, const std::function<bool(const
     return next;
 }
 
+bool CallLog::hasInputAfter(std::uint64_t calls) const {
+    std::span<const std::byte> rest = m_streams[trace::kCallStream];
+    rest =
+        rest.subspan(std::min(rest.size(), m_replays.rootOf(calls).info.position.bytes[trace::kCallStream]));
+    const CallRecord* next = trace::validRecord(rest);
+    while (next != nullptr && (trace::asInput(*next) == nullptr || next->call <= calls)) {
+        rest = rest.subspan(next->bytes);
+        next = trace::validRecord(rest);
+    }
+    return next != nullptr;
+}
+
 const CallRecord* CallLog::record(std::uint64_t call) const {
     const CallRecord* found =
         find(m_replays.rootOf(call - 1), [call](const CallRecord& one) { return one.call >= call; });

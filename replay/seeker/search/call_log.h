@@ -21,6 +21,8 @@ class CallLog {
     /// The first call after `call` that fills it; null if there is none yet.
     [[nodiscard]] const trace::CallRecord* completionOf(std::uint32_t base, std::uint64_t call) const;
     [[nodiscard]] std::string contents(std::uint64_t position, std::uint64_t size) const;
+    /// The rank has had a logged input of libc after so many calls.
+    [[nodiscard]] bool hasInputAfter(std::uint64_t calls) const;
     /// The first record after a checkpoint that passes the test.
     const trace::CallRecord* find(const Root& from,
                                   const std::function<bool(const trace::CallRecord&)>& test) const;

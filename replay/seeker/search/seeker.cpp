@@ -173,6 +173,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Instruction:
         explainInstruction(m_inquiry, m_search, query, result);
         break;
+    case Kind::Experiment:
+        m_runExperiment(m_inquiry, m_search, query, result);
+        break;
     case Kind::Path:
         m_answerPath(m_inquiry, m_search, query, result);
         break;

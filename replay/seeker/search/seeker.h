@@ -9,9 +9,10 @@ class Seeker {
   public:
     using Extension = std::function<void(Inquiry&, const HistorySearch&, const Query&, Answer&)>;
 
-    /// Paths need translated code, which lies in a higher layer.
-    Seeker(Inquiry& inquiry, Extension answerPath)
-        : m_inquiry(inquiry), m_answerPath(std::move(answerPath)) {}
+    /// Paths and experiments lie in higher layers.
+    Seeker(Inquiry& inquiry, Extension answerPath, Extension runExperiment)
+        : m_inquiry(inquiry), m_answerPath(std::move(answerPath)), m_runExperiment(std::move(runExperiment)) {
+    }
 
     Answer answer(const Query& query);
     [[nodiscard]] const HistorySearch& search() const { return m_search; }
@@ -24,6 +25,7 @@ class Seeker {
 
     Inquiry& m_inquiry;
     Extension m_answerPath;
+    Extension m_runExperiment;
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};

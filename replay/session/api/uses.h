@@ -25,8 +25,9 @@
 
 namespace stopline::replay {
 
-// Few files need these three, so those include the headers themselves.
+// Few files need these, so those include the headers themselves.
 class ComparisonApi;
+class ExplainApi;
 class MemoryApi;
 class PastValuesApi;
 
@@ -55,6 +56,7 @@ struct Implementations {
     ComparisonApi& comparison;
     PastValuesApi& pastValues;
     MemoryApi& memory;
+    ExplainApi& explainer;
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -93,6 +95,7 @@ class Uses {
     [[nodiscard]] ComparisonApi& comparison() const { return granted(m_all->comparison); }
     [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
     [[nodiscard]] MemoryApi& memory() const { return granted(m_all->memory); }
+    [[nodiscard]] ExplainApi& explainer() const { return granted(m_all->explainer); }
 
   private:
     template <typename...>
@@ -111,6 +114,6 @@ class Uses {
 using UsesAll =
     Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
          InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi, CheckpointApi,
-         SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi, MemoryApi>;
+         SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi, MemoryApi, ExplainApi>;
 
 } // namespace stopline::replay

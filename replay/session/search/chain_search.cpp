@@ -155,6 +155,7 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
                               .arg(QString::fromStdString(link.by)));
         }
     }
+    draft.chain.links.last().cell.address = answer.address;
 }
 
 Task<bool> ChainSearch::followMessage(Draft& draft) const {

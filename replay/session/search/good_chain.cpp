@@ -1,4 +1,5 @@
 #include "replay/session/search/good_chain.h"
+#include "replay/reverse/seek_client.h"
 
 namespace stopline::replay {
 
@@ -35,6 +36,26 @@ void GoodChain::ask(RankId rank, const seek::Query& query,
             handler(answer);
         }
     });
+}
+
+Task<seek::Answer> GoodChain::require(QString recording, RankId rank, seek::Query query) {
+    if (!active() || m_rank != rank) {
+        Future<Result<OriginChain>> prepared;
+        prepare(recording, rank);
+        whenReady(prepared.handler());
+        const Result<OriginChain> ready = co_await prepared;
+        if (!ready) {
+            co_return failure(tr("the good run cannot be replayed: %1").arg(ready.error().text));
+        }
+    }
+    Future<seek::Answer> answered;
+    ask(rank, query, answered.handler());
+    seek::Answer answer = co_await answered;
+    co_await nextTurn(); // the next query may destroy the session that has called back
+    if (!answer.error.empty()) {
+        co_return failure(tr("in the good run, %1").arg(rankSentence(rank, answer.error)));
+    }
+    co_return std::move(answer);
 }
 
 void GoodChain::open(const QString& recording, RankId rank) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/task_group.h"
 #include "replay/session/api/uses.h"
 
 #include <QTimer>
@@ -23,11 +24,15 @@ class GoodChain : public QObject {
     void showTerm(quint64 term);
     /// A query between two searches. Another rank than the last one replaces its replay.
     void ask(RankId rank, const seek::Query& query, const std::function<void(const seek::Answer&)>& handler);
+    /// The same for a task, which the answer's error ends. It prepares the rank if necessary.
+    Task<seek::Answer> require(QString recording, RankId rank, seek::Query query);
     /// Ends the search under way. The session stays for the next start().
     void stop();
     /// Ends the replay.
     void close();
 
+    /// Once it is ready.
+    [[nodiscard]] const RecordingApi& recording() const { return m_session->recording; }
     [[nodiscard]] RankId rank() const { return m_rank; }
     /// It has been started, and not stopped.
     [[nodiscard]] bool active() const { return m_stage != Stage::Stopped; }

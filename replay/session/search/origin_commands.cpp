@@ -1,6 +1,7 @@
 #include "replay/session/search/origin_commands.h"
 
 #include "gdbmi/agent/protocol/path_protocol.h"
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/reverse/good_operands.h"
@@ -98,12 +99,20 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     if (senders.empty()) {
         return Error{ErrorCode::Unavailable, tr("no rank has sent that value")};
     }
-    return m_search.begin(Verb::Origin, followSent(senders, scalar, good));
+    return m_search.begin(Verb::Origin, followSent(senders, scalar, good, {}));
 }
 
-Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good) {
+Status OriginCommands::startAtDifference(const compare::Difference& difference, const Scalar& scalar,
+                                         const GoodRun& good) {
+    STOPLINE_ASSERT(!difference.senders.empty(), "a value that is followed has a sender");
+    return m_search.begin(Verb::Origin, followSent(difference.senders, scalar, good, difference));
+}
+
+Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
+                                              std::optional<compare::Difference> difference) {
     setRepeats(false);
     adoptGoodRun(good);
+    m_test.begin(good, difference);
     const Sender& first = senders.front();
     const EventIndex call(first.element.event);
     OriginChain chain;
@@ -137,6 +146,7 @@ Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
 void OriginCommands::adoptGoodRun(const GoodRun& good) {
     m_goodRun = good;
     m_comparison.begin(good, m_findSource);
+    m_test.begin(good, {});
 }
 
 Status OriginCommands::startWith(const OriginChoice& choice) {
@@ -475,6 +485,10 @@ Task<bool> OriginCommands::compareWithGoodRun() {
         co_return !m_goodChain.active() || !showTerm(term);
     }
     m_chain = co_await m_comparison.compare(m_chain, good.value());
+    if (m_lastQuery) {
+        m_test.addLink(m_chain, good.value(), m_lastQuery->choice);
+    }
+    m_chain = co_await m_test.judge(m_chain, good.value());
     co_return true;
 }
 

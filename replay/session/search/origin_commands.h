@@ -9,6 +9,7 @@
 #include "replay/session/search/nan_scan.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/value_locator.h"
+#include "replay/session/search/verdict_test.h"
 #endif
 
 namespace stopline::replay {
@@ -31,6 +32,9 @@ class OriginCommands final : public QObject, public OriginApi {
                        const GoodRun& good) override;
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
+    /// As startAtSent(), for a value that a comparison has found.
+    Status startAtDifference(const compare::Difference& difference, const Scalar& scalar,
+                             const GoodRun& good);
     /// Follows a value together with its counterpart in a run of another layout.
     Status startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs, const GoodRun& good);
     /// Starts where a live rank has failed or is paused. `call` is its last one with a counterpart.
@@ -44,6 +48,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Status findTarget(RankId rank, const QString& expression, const TargetHandler& handler) override;
 
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
+    [[nodiscard]] const ChainSearch& extension() const { return m_extension; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] std::optional<qsizetype> current() const override { return m_current; }
     [[nodiscard]] bool reading() const override { return m_reading.active(); }
@@ -59,7 +64,8 @@ class OriginCommands final : public QObject, public OriginApi {
   private:
     // The tasks of the operations.
     Task<Destinations> followExpression(RankId rank, QString expression);
-    Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good);
+    Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
+                                  std::optional<compare::Difference> difference);
     Task<Destinations> followAfresh(OriginChoice choice);
     Task<Destinations> followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good);
     Task<Destinations> followStop(RankId rank, EventIndex call, EventIndex goodCall, GoodRun good);
@@ -101,6 +107,7 @@ class OriginCommands final : public QObject, public OriginApi {
     GoodChain m_goodChain;
     ChainComparison m_comparison{m_ranks, m_goodChain};
     GoodRun m_goodRun;
+    VerdictTest m_test{m_search, m_goodChain};
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;
     std::optional<qsizetype> m_current;

@@ -52,7 +52,14 @@ Status OutputMoments::goTo(qint64 number) {
     if (number < m_dropped || number - m_dropped >= std::ssize(m_lines)) {
         return Error{ErrorCode::Unavailable, tr("that line is unfinished or no longer kept")};
     }
-    const auto line = m_lines.begin() + (number - m_dropped);
+    const auto index = std::size_t(number - m_dropped);
+    const RankId rank = m_lines[index].rank;
+    const Result<seek::Query> query = queryFor(index);
+    return query ? m_search.begin(Verb::GoToOutput, findStatement(rank, query.value()), rank) : query.error();
+}
+
+Result<seek::Query> OutputMoments::queryFor(std::size_t index) const {
+    const auto line = m_lines.begin() + std::ptrdiff_t(index);
     if (line->rank.value() < 0) {
         return Error{ErrorCode::Unavailable, tr("the launcher printed that line")};
     }
@@ -70,7 +77,7 @@ Status OutputMoments::goTo(qint64 number) {
         return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told "
                                                 "apart; choose a line that is unique")};
     }
-    return m_search.begin(Verb::GoToOutput, findStatement(line->rank, query), line->rank);
+    return query;
 }
 
 Task<Destinations> OutputMoments::findStatement(RankId rank, seek::Query query) {

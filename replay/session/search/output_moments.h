@@ -13,20 +13,25 @@ class Notices;
 /// SessionEvents::outputAdded() completes them.
 class OutputMoments : public QObject {
   public:
-    OutputMoments(Core& core, SearchOperation& search);
-
-    /// The lines of these ranks that contain the text.
-    [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
-    /// If it succeeds, the search operation has begun.
-    Status goTo(qint64 number);
-
-  private:
     struct Printed {
         RankId rank;
         int stream;
         EventIndex seenAt; ///< roughly the rank's event when the line arrived
         QByteArray text;
     };
+
+    OutputMoments(Core& core, SearchOperation& search);
+
+    /// The lines of these ranks that contain the text.
+    [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
+    /// If it succeeds, the search operation has begun.
+    Status goTo(qint64 number);
+    /// The lines that are still kept.
+    [[nodiscard]] const std::deque<Printed>& lines() const { return m_lines; }
+    /// For the statement that printed one of lines().
+    [[nodiscard]] Result<seek::Query> queryFor(std::size_t index) const;
+
+  private:
     void add(RankId rank, int stream, const QByteArray& bytes);
     Task<Destinations> findStatement(RankId rank, seek::Query query);
 

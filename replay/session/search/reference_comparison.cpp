@@ -112,7 +112,7 @@ Status ReferenceComparison::follow(const compare::Difference& difference, const 
                                        : u"unsigned"_s,
                         {0, value.bad}};
     m_followedValue = true;
-    return m_origin.startAtSent(difference.senders, scalar, goodRunFor(difference));
+    return m_origin.startAtDifference(difference, scalar, goodRunFor(difference));
 }
 
 GoodRun ReferenceComparison::goodRunFor(const compare::Difference& difference) const {

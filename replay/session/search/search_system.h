@@ -21,6 +21,8 @@ class SearchSystem {
     [[nodiscard]] OriginApi& originApi() { return m_origin; }
     [[nodiscard]] ComparisonApi& comparisonApi() { return m_comparison; }
     [[nodiscard]] PastValuesApi& pastValuesApi() { return m_pastValues; }
+    [[nodiscard]] const OutputMoments& output() const { return m_output; }
+    [[nodiscard]] OriginCommands& originCommands() { return m_origin; }
     [[nodiscard]] SearchOperation& operation() { return m_search; }
 
   private:

@@ -90,6 +90,7 @@ export function registerCommands(): vscode.Disposable[] {
     ),
     vscode.commands.registerCommand("stopline.origin", origin),
     vscode.commands.registerCommand("stopline.operand", operand),
+    vscode.commands.registerCommand("stopline.explain", () => follow("explain")),
     vscode.commands.registerCommand("stopline.firstNan", () => follow("first-nan")),
     vscode.commands.registerCommand("stopline.runToCursor", runToCursor),
     onEvent("question", (question: Question, session) => void ask(question, session)),

@@ -10,6 +10,7 @@
 #include <QSettings>
 #include <QTemporaryDir>
 #include <QTest>
+#include <QTextBrowser>
 #include <QTreeWidget>
 
 using namespace stopline;
@@ -86,6 +87,18 @@ class RegistersWindowTest : public QObject {
         QVERIFY(visibleButton(u"Show in debug build"_s) == nullptr);
         m_session->undo();
         SOON(visibleButton(u"Show in debug build"_s) != nullptr);
+    }
+
+    void bannerExplainsTheCrash() {
+        m_session->kill(); // the debug build has explained this crash, so its banner is gone
+        SOON(!m_session->jobExists());
+        m_session->restart();
+        auto* button =
+            m_window->findChild<QWidget*>(u"memoryBanner"_s)->findChild<QPushButton*>(u"explainButton"_s);
+        SOON(button->isVisible() && m_session->api().control.operation().isEmpty());
+        QTest::mouseClick(button, Qt::LeftButton);
+        const auto* view = m_window->findChild<QDockWidget*>(u"explanation"_s)->findChild<QTextBrowser*>();
+        SOON(view->isVisible() && view->toPlainText().contains(u"1. cause [0]"));
     }
 
     void cleanupTestCase() {

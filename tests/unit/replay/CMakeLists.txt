@@ -15,7 +15,7 @@ set_property(SOURCE language/language_test.cpp PROPERTY COMPILE_DEFINITIONS
 
 stopline_unit_tests(compare_tests FOLDERS compare LIBRARIES stopline_compare stopline_expression)
 
-stopline_unit_tests(parting_tests FOLDERS parting LIBRARIES stopline_parting)
+stopline_unit_tests(parting_tests FOLDERS parting explanation LIBRARIES stopline_explanation)
 stopline_unit_tests(files_tests FOLDERS files LIBRARIES stopline_file_protection)
 add_executable(file_actor files/file_actor.c)
 add_dependencies(files_tests stopline_mpi_openmpi file_actor)

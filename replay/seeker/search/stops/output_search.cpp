@@ -8,13 +8,10 @@
 
 namespace stopline::seek {
 
-namespace {
-
-/// The probe is at the entry of write or writev.
 std::string bytesToWrite(const Probe& probe) {
     const Registers& call = probe.registers();
     const ProcessMemory& memory = probe.memory();
-    if (call.systemCall() == SYS_write) {
+    if (call.systemCall() != SYS_writev) {
         return memory.read(call.argument(1), call.argument(2));
     }
     std::string bytes;
@@ -23,6 +20,8 @@ std::string bytesToWrite(const Probe& probe) {
     }
     return bytes;
 }
+
+namespace {
 
 /// The words of a line that contain no digit.
 std::string withoutNumbers(std::string_view line) {

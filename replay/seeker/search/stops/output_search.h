@@ -7,4 +7,7 @@ namespace stopline::seek {
 /// The statement that completed the line of output which the query names.
 [[nodiscard]] Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query);
 
+/// The probe is at the entry of write, pwrite or writev.
+[[nodiscard]] std::string bytesToWrite(const Probe& probe);
+
 } // namespace stopline::seek

@@ -1,0 +1,99 @@
+#include "app/cli/explain_options.h"
+
+#include "app/cli/debug_log_option.h"
+#include "app/cli/diff_options.h"
+#include "app/cli/rewind_options.h"
+#include "replay/recording/recording_file.h"
+
+#include <QFile>
+#include <QProcess>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+bool namesRecording(const QString& path) {
+    QFile file(path);
+    std::uint64_t magic = 0;
+    return path.endsWith(u".stopline") ||
+           (QFileInfo(path).isFile() && file.open(QIODevice::ReadOnly) &&
+            file.read(reinterpret_cast<char*>(&magic), sizeof magic) > 0 && magic == replay::kFileMagic);
+}
+
+QString readSeconds(const QCommandLineParser& parser, const QString& name, std::chrono::milliseconds& time) {
+    const double seconds = parser.value(name).toDouble();
+    if (seconds >= 0.001 && seconds <= 1e6) {
+        time = std::chrono::milliseconds(qRound64(seconds * 1000));
+    } else if (parser.isSet(name)) {
+        return u"--%1 needs a number of seconds above 0 and up to 1000000, not `%2`."_s.arg(
+            name, parser.value(name));
+    }
+    return {};
+}
+
+} // namespace
+
+void ExplainOptions::declare(QCommandLineParser& parser) const {
+    parser.setApplicationDescription(
+        u"Runs a job, and finds the cause of its hang, crash, NaN or wrong result.\n\n"
+        "  stopline explain -n 4 ./app args\n"
+        "  stopline explain run.stopline\n"
+        "  stopline explain --reference good.stopline -n 4 ./app\n"
+        "  stopline explain --number 'energy =' -n 4 ./app\n\n"
+        "The exit code is 0 without a symptom, 1 with one, and 2 if the search could not run."_s);
+    parser.addOptions({
+        {u"number"_s, u"Explain the printed number at or after the end of this text."_s, u"text"_s},
+        referenceOption(),
+        {u"section"_s, u"With --reference, compare this array section."_s, u"section at file:line"_s},
+        {u"timeout"_s, u"Stop the job after this time, and explain why it still runs."_s, u"seconds"_s},
+        {u"budget"_s, u"Time limit of the searches (default 120)."_s, u"seconds"_s},
+        {u"json"_s, u"Print one JSON object. The job's output goes to standard error."_s},
+        {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
+    });
+    parser.addOptions(diffOptions() + budgetOptions() + m_launch.all() + QList{debugLogOption()});
+    parser.addPositionalArgument(u"command"_s, u"Program or launcher with its arguments, or a recording."_s,
+                                 u"command…"_s);
+}
+
+QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line) const {
+    const QStringList words = parser.positionalArguments();
+    line.openFile = namesRecording(words.value(0)) ? words.first() : QString();
+    line.debugLog = parser.value(debugLogOption());
+    line.json = parser.isSet(u"json"_s);
+    line.check.html = parser.value(u"html"_s);
+    line.explain.output = parser.value(u"number"_s);
+    line.explain.values = parser.value(u"section"_s);
+    line.launch.alsoNoted = trace::kNoteChecks;
+    line.replayLauncher = {parser.value(m_launch.launcher),
+                           QProcess::splitCommand(parser.value(m_launch.launcherArgs))};
+    QStringList problems{line.openFile.isEmpty() ? m_launch.read(parser, line.launch) : QString(),
+                         readSeconds(parser, u"timeout"_s, line.check.timeout),
+                         readSeconds(parser, u"budget"_s, line.explain.budget),
+                         readReferenceOptions(parser, line.comparison),
+                         readBudgetOptions(parser, line.rewind)};
+    line.rewind.mode = replay::RewindMode::Checkpoint;
+    if (words.isEmpty()) {
+        problems << u"explain needs a program or a recording: stopline explain -n 4 ./app"_s;
+    }
+    if (!line.openFile.isEmpty() && words.size() > 1) {
+        problems << u"Options go before the recording, but `%1` follows it."_s.arg(words[1]);
+    }
+    if (!line.explain.values.isEmpty() && line.comparison.reference.isEmpty()) {
+        problems << u"--section needs --reference."_s;
+    }
+    if (parser.isSet(u"number"_s) &&
+        (line.explain.output.isEmpty() || !line.comparison.reference.isEmpty())) {
+        problems << u"--number needs a text, and excludes --reference."_s;
+    }
+    for (const QString& input : {words.value(0), line.comparison.reference}) {
+        if (QFileInfo::exists(input) && QFileInfo(input) == QFileInfo(line.check.html)) {
+            problems << u"--html needs a file name of its own."_s;
+        }
+    }
+    problems.removeAll(QString());
+    return problems.value(0);
+}
+
+} // namespace stopline::app

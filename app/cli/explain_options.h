@@ -1,0 +1,19 @@
+#pragma once
+
+#include "app/cli/command_line.h"
+#include "app/cli/launch_options.h"
+
+namespace stopline::app {
+
+/// The command line of `stopline explain`.
+class ExplainOptions {
+  public:
+    void declare(QCommandLineParser& parser) const;
+    /// Returns what is wrong, or an empty string.
+    [[nodiscard]] QString read(const QCommandLineParser& parser, CommandLine& line) const;
+
+  private:
+    LaunchOptions m_launch{};
+};
+
+} // namespace stopline::app

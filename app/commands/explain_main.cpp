@@ -1,0 +1,87 @@
+#include "app/commands/explain_main.h"
+
+#include "app/batch/exit_codes.h"
+#include "app/cli/session_setup.h"
+#include "app/commands/check_main.h"
+#include "app/commands/memory_check_run.h"
+#include "app/commands/record_main.h"
+#include "replay/explanation/presentation.h"
+#include "replay/session/api/explain_api.h"
+
+#include <QJsonDocument>
+#include <QSaveFile>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+Result<explain::Explanation> explainJob(replay::ExplainApi& explainer, MemoryCheckRun& run,
+                                        const replay::ExplainRequest& request) {
+    if (const Status begun = explainer.start(request); !begun) {
+        return begun.error();
+    }
+    run.awaitSearch([&explainer] { return !explainer.explaining(); });
+    return *explainer.explanation();
+}
+
+/// Only a proven endless loop ends the run.
+bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run) {
+    for (int rank = 0; rank < session.ranks().rankCount(); ++rank) {
+        if (session.ranks().live(RankId(rank)).place.event.value() < 2) {
+            return false;
+        }
+    }
+    const auto found =
+        explainJob(session.explainer(), run, {.budget = std::chrono::seconds(20), .onlyEndless = true});
+    if (found && !found.value().verdicts.empty() && !found.value().isConfirmed()) {
+        const explain::Verdict& lead = found.value().verdicts.front();
+        say(u"%1: %2 Ctrl+C stops the job and explains the loop."_s.arg(
+            replay::lineText(lead.steps.first().location), lead.claim));
+    }
+    return found && found.value().isConfirmed();
+}
+
+} // namespace
+
+int runExplain(replay::UsesAll session, const CommandLine& line) {
+    const auto refuseReport = [](const QSaveFile& file) {
+        say(u"%1 cannot be written: %2. Name another file."_s.arg(file.fileName(), file.errorString()));
+        return kScriptWrong;
+    };
+    if (QSaveFile file(line.check.html); !line.check.html.isEmpty() && !file.open(QIODevice::WriteOnly)) {
+        return refuseReport(file);
+    }
+    applySessionOptions(session, line);
+    MemoryCheckRun run(session, line);
+    if (!run.runJob([&] { return loopsForEver(session, run); })) {
+        return kScriptWrong; // the session has said why
+    }
+    if (run.interrupted()) {
+        say(u"explaining the run so far. Another Ctrl+C cancels that."_s);
+        run.forgetInterrupt();
+    }
+    const auto found = explainJob(session.explainer(), run, line.explain);
+    if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {
+        say(u"The run cannot be explained, because it has left no history. `stopline doctor` examines the program and its MPI."_s);
+        return kScriptWrong;
+    }
+    const explain::Explanation& result = found.value();
+    std::puts((line.json ? QJsonDocument(toJson(result)).toJson(QJsonDocument::Compact)
+                         : textLines(result).join(u'\n').toUtf8())
+                  .constData());
+    std::fflush(stdout);
+    if (QSaveFile file(line.check.html);
+        !line.check.html.isEmpty() &&
+        !(file.open(QIODevice::WriteOnly) &&
+          file.write(htmlPage(result, publicCommandOf(session.job().launch()))) >= 0 && file.commit())) {
+        return refuseReport(file);
+    }
+    return run.interrupted()               ? kScriptWrong
+           : !result.kind.isEmpty()        ? kScriptFailed
+           : result.interruption.isEmpty() ? kScriptOk
+                                           : kScriptWrong;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "app/cli/command_line.h"
+
+namespace stopline::app {
+
+/// `stopline explain`. Returns the exit code.
+int runExplain(replay::UsesAll session, const CommandLine& line);
+
+} // namespace stopline::app

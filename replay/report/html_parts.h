@@ -1,0 +1,13 @@
+// What all report pages share.
+#pragma once
+
+#include "replay/findings/evidence/call_stack.h"
+
+namespace stopline::replay {
+
+/// Everything up to the page's heading and the job's command.
+[[nodiscard]] QString htmlHead(const QString& title, const QStringList& command);
+[[nodiscard]] QString htmlText(const QString& text);
+[[nodiscard]] QString sourceExcerpt(const FindingSource& source);
+
+} // namespace stopline::replay

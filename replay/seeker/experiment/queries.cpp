@@ -1,0 +1,75 @@
+#include "replay/seeker/experiment/queries.h"
+
+#include "replay/seeker/experiment/program_state.h"
+#include "replay/seeker/search/call_log.h"
+
+namespace stopline::experiment {
+
+namespace {
+
+void readMemory(const Setup& setup, seek::Answer& answer) {
+    const Witness& at = setup.request.witness;
+    const seek::CallLog log(setup.inquiry, setup.search.replays());
+    answer.spot.moment =
+        at.sent.event != 0 ? seek::Mark::endOf(log.callOfEvent(at.sent.event) - 1) : at.moment;
+    const auto probe = setup.search.replays().reach(answer.spot.moment);
+    const ProgramState state(setup.search.image(), *probe, seek::kMostPayloadBytes);
+    answer.data = wire::encode(state.cells);
+}
+
+std::vector<seek::Mark> findEntries(const Setup& setup) {
+    const seek::CallLog log(setup.inquiry, setup.search.replays());
+    const seek::Function* function = setup.search.image().functionAt(setup.request.until);
+    const seek::Mark from{log.callOfEvent(setup.request.witness.sent.event)};
+    const std::uint64_t last = log.callOfEvent(setup.request.change.event) - 1;
+    std::vector<seek::Mark> entries;
+    if (function != nullptr && from.calls <= last) {
+        setup.search.forEach({seek::Position::on(from), seek::Mark::endOf(last)}, {{{function->begin}}},
+                             [&entries](const seek::Hit& hit, seek::Probe&) {
+                                 entries.push_back(hit.position.at);
+                                 return entries.size() < kMostEntries;
+                             });
+    }
+    return entries;
+}
+
+} // namespace
+
+void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                 seek::Answer& answer) {
+    const auto request = wire::decode<Request>(query.text);
+    if (!request) {
+        throw seek::SearchError("got a request that it cannot read");
+    }
+    const Setup setup{inquiry, search, *request};
+    switch (request->kind) {
+    case Request::Kind::ToWitness:
+    case Request::Kind::ToNextCall:
+    case Request::Kind::ToEnd:
+        answer.data = wire::encode(runTrial(setup));
+        break;
+    case Request::Kind::SkippedStores:
+        answer.links = findSkippedStores(setup);
+        break;
+    case Request::Kind::NextStore:
+        answer.links = findNextStore(setup);
+        break;
+    case Request::Kind::FirstBadStore:
+        answer.links = {findFirstBadStore(setup)};
+        break;
+    case Request::Kind::Entries:
+        answer.data = wire::encode(findEntries(setup));
+        break;
+    case Request::Kind::Loop:
+        answer.data = wire::encode(examineLoop(setup));
+        break;
+    case Request::Kind::Printed:
+        answer.computation.operands = {findPrintedValue(setup)};
+        break;
+    case Request::Kind::Memory:
+        readMemory(setup, answer);
+        break;
+    }
+}
+
+} // namespace stopline::experiment

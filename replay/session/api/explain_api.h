@@ -1,0 +1,22 @@
+#pragma once
+
+#include "replay/explanation/explanation.h"
+#include "replay/session/api/explain_request.h"
+#include "replay/session/api/interface.h"
+
+namespace stopline::replay {
+
+/// Leads from the symptom of the run on show to its cause, by a series of searches. ControlApi::cancel() ends
+/// it, and SessionEvents::explanationChanged() announces its start and its end.
+class ExplainApi : public Interface {
+  public:
+    /// Pauses a job that still runs.
+    virtual Status start(const ExplainRequest& request) = 0;
+    [[nodiscard]] virtual bool explaining() const = 0;
+    /// Null until a search of this job has ended. A cancelled one keeps its results so far.
+    [[nodiscard]] virtual const explain::Explanation* explanation() const = 0;
+    /// Begins a search, as those of SearchApi do, that leads to one of Explanation::steps().
+    virtual Status goTo(qsizetype step) = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,187 @@
+// A deadlock, or ranks that call different collectives. Other ranks and earlier iterations serve as the good
+// run.
+#include "replay/session/explain/guards.h"
+#include "replay/session/explain/omissions.h"
+#include "replay/session/explain/rules.h"
+#include "replay/session/explain/suspicions.h"
+#include <ranges>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+/// The branches that have led away from the missing call, or with `ofOwnCall` those that have led to the
+/// other one.
+Task<std::vector<Guard>> suspectedGuards(Inquest& inquest, const Omission& omission, bool ofOwnCall) {
+    constexpr std::uint64_t kRecentCalls = 6;
+    const std::uint64_t last = inquest.timeline().call(omission.instead).begin.value() - 1;
+    if (ofOwnCall) {
+        const seek::ExecutedPlace own = co_await placeOfCall(inquest, omission.instead);
+        co_return co_await guardsOf(inquest, own, omission.rank, last);
+    }
+    std::vector<Guard> found;
+    if (omission.example) {
+        const seek::ExecutedPlace place = co_await placeOfCall(inquest, *omission.example);
+        const std::uint64_t first = omission.example->rank == omission.rank
+                                        ? inquest.timeline().call(*omission.example).end.value()
+                                        : 2;
+        std::vector<std::uint64_t> events(omission.continuesSeries ? 1 : 0, first);
+        for (std::uint64_t event = last;
+             event >= std::max<std::uint64_t>(first, 2) && events.size() < kRecentCalls; event -= 2) {
+            events.push_back(event);
+            // The ranks were in step at their last collective.
+            const auto call = inquest.timeline().callAt(omission.rank, EventIndex(event));
+            if (!call ||
+                (omission.kind == Omission::Kind::Collective && inquest.timeline().collectiveOf(*call))) {
+                break;
+            }
+        }
+        for (const std::uint64_t event : events) {
+            const std::vector<Guard> guards = co_await guardsOf(inquest, place, omission.rank, event);
+            // The earliest line goes first, but of its tests the last one has decided.
+            std::ptrdiff_t startOfLine = 0;
+            for (const Guard& guard : std::views::reverse(guards)) {
+                startOfLine = !found.empty() && found.back().decision.branch == guard.decision.branch &&
+                                      found.back().request.stretch.event == event
+                                  ? startOfLine
+                                  : std::ssize(found);
+                if (guard.leadsAway()) {
+                    found.insert(found.begin() + startOfLine, guard);
+                }
+            }
+        }
+    }
+    co_return found;
+}
+
+/// Either rank can be the wrong one, so the verdict also shows the waiter's branch. False if they are at the
+/// test of one loop with different counters, and so have parted earlier.
+Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const Omission& omission,
+                            const Trail& own) {
+    const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
+    const std::vector<Guard> guards =
+        co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
+    if (guards.empty()) {
+        co_return true;
+    }
+    const int line = own.end().location.line;
+    const auto same =
+        std::ranges::find(guards, line, [](const Guard& one) { return one.decision.branch.line; });
+    const Guard& guard = same != guards.end() ? *same : guards.front();
+    const seek::Mark moment = co_await momentOf(inquest, guard);
+    const Trail theirs = co_await examineInstruction(inquest, guard.rank, moment);
+    Step step = Step::of(theirs.end(), Step::Role::Effect);
+    step.text = u"goes on to its call"_s +
+                (theirs.operandsText().isEmpty() ? QString() : u", with "_s + theirs.operandsText());
+    verdict.steps.insert(verdict.steps.size() - 1, step);
+    const QVector<OriginChoice> operands = same != guards.end() ? own.values() : QVector<OriginChoice>();
+    for (const OriginChoice& operand : operands) {
+        const auto isEqual = [&operand](const OriginChoice& one) {
+            return one.scalar.expression == operand.scalar.expression &&
+                   one.scalar.text() == operand.scalar.text();
+        };
+        if (std::ranges::none_of(theirs.chain.choices, isEqual)) {
+            Trail origin;
+            co_await extend(inquest, origin, operand);
+            if (origin.end().location.line == line) {
+                co_return false;
+            }
+        }
+    }
+    co_return true;
+}
+
+/// True if it has added a verdict.
+Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCall) {
+    const bool isCollective = omission.kind == Omission::Kind::Collective;
+    const std::vector<Guard> guards = co_await suspectedGuards(inquest, omission, ofOwnCall);
+    const Step waiting = inquest.stepAt(omission.waiter, Step::Role::Effect,
+                                        inquest.session.recording.callText(omission.waiter));
+    // Collectives are often made through one wrapper, so their callers must agree too.
+    std::vector<int> wanted;
+    if (isCollective && !guards.empty()) {
+        const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
+        const experiment::Request request{experiment::Request::Kind::ToNextCall, {.moment = place.moment}};
+        const experiment::Trial trial = co_await inquest.test(omission.waiter.rank, request);
+        wanted = trial.control.stack;
+    }
+    for (const Guard& guard : guards) {
+        const seek::Mark moment = co_await momentOf(inquest, guard);
+        const experiment::Request request{experiment::Request::Kind::ToNextCall,
+                                          {experiment::Change::Kind::Branch, moment}};
+        const experiment::Trial trial = co_await inquest.test(omission.rank, request);
+        const auto isWanted = [&](const experiment::Outcome& outcome) {
+            return omission.isMadeBy(inquest.timeline(), outcome.call, outcome.arguments) &&
+                   (!isCollective || outcome.stack == wanted);
+        };
+        if (!isWanted(trial.changed) || isWanted(trial.control)) {
+            continue;
+        }
+        const QString rank = rankText(omission.rank);
+        const QString call = QString::fromStdString(trial.changed.call);
+        explain::Verdict& verdict =
+            inquest.addLead(u"At this branch, rank %1 turns away from the %2 that rank %3 expects."_s.arg(
+                rank, call, rankText(waiting.rank)));
+        verdict.add(waiting);
+        const Trail branch = co_await blameBranch(inquest, verdict, omission.rank, moment, 2);
+        const bool wereInStep = co_await addWaitersBranch(inquest, verdict, omission, branch);
+        if (!wereInStep) {
+            inquest.note(
+                u"The ranks are in different iterations of that loop, so they have parted earlier"_s);
+        } else if (omission.isFinal(inquest.timeline())) {
+            verdict.experiment =
+                u"In a replay that takes the other way, rank %1 makes the matching %2 in line %3."_s
+                    .arg(rank, call)
+                    .arg(trial.changed.spot.line);
+        }
+        co_return true;
+    }
+    co_return false;
+}
+
+} // namespace
+
+Task<> explainDeadlock(Inquest& inquest) {
+    constexpr std::size_t kMostOmissions = 6;
+    const auto findingOf = [&inquest](FindingKind kind) {
+        const auto found = std::ranges::find(inquest.findings, kind, &Finding::kind);
+        return found != inquest.findings.end() ? &*found : nullptr;
+    };
+    const Finding* deadlock = findingOf(FindingKind::Deadlock);
+    const Finding* mismatch = findingOf(FindingKind::CollectiveMismatch);
+    if (deadlock == nullptr && mismatch == nullptr) {
+        co_return Unit{};
+    }
+    inquest.setSymptom(deadlock != nullptr ? u"deadlock"_s : u"misuse"_s,
+                       (deadlock != nullptr ? deadlock : mismatch)->text);
+    inquest.setActivity(u"looking for the branch at which the ranks parted"_s);
+    // A hang can come long after the first calls that did not belong together.
+    const Finding* first =
+        findingOf(FindingKind::NearMatch) != nullptr ? findingOf(FindingKind::NearMatch) : mismatch;
+    const bool hasPair =
+        first != nullptr && first->sides.size() > 1 && first->sides[0].call && first->sides[1].call;
+    const std::vector<Omission> omissions =
+        hasPair ? omissionsBetween(inquest.timeline(), *first->sides[0].call, *first->sides[1].call)
+                : findOmissions(inquest.timeline());
+    for (const bool ofOwnCall : {false, true}) {
+        for (std::size_t i = 0; i < std::min(omissions.size(), kMostOmissions); ++i) {
+            const Result<bool> found = co_await attempt(testOmission(inquest, omissions[i], ofOwnCall));
+            if (!found) {
+                inquest.note(found.error().text);
+            } else if (found.value()) {
+                co_return Unit{};
+            }
+        }
+    }
+    co_await explainMisuse(inquest);
+    if (inquest.verdicts.empty() && deadlock != nullptr) {
+        addFinding(inquest, *deadlock).claim =
+            u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::replay

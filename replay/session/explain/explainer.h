@@ -1,0 +1,41 @@
+#pragma once
+
+#include "replay/session/api/explain_api.h"
+#include "replay/session/search/search_system.h"
+
+namespace stopline::replay {
+
+class Inquest;
+
+/// Runs the rules within their time budget, and keeps the explanation.
+class Explainer final : public QObject, public ExplainApi {
+  public:
+    Explainer(const Implementations& session, Core& core, SearchSystem& search,
+              GoodChain::SessionFactory sessions);
+    ~Explainer() override;
+
+    Status start(const ExplainRequest& request) override;
+    [[nodiscard]] bool explaining() const override { return m_inquest != nullptr; }
+    [[nodiscard]] const explain::Explanation* explanation() const override {
+        return m_result ? &*m_result : nullptr;
+    }
+    Status goTo(qsizetype step) override;
+    /// Before the session ends.
+    void abandon() { m_tasks.cancel(); }
+
+  private:
+    void interrupt(const QString& why);
+    /// Waits for the end of the last operation.
+    void finish();
+
+    const Implementations& m_session;
+    Core& m_core;
+    SearchSystem& m_search;
+    GoodChain::SessionFactory m_sessions;
+    std::optional<explain::Explanation> m_result;
+    std::unique_ptr<Inquest> m_inquest;
+    QTimer m_budget;
+    TaskGroup m_tasks;
+};
+
+} // namespace stopline::replay

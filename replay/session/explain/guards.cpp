@@ -1,0 +1,44 @@
+#include "replay/session/explain/guards.h"
+
+#include "replay/parting/path_comparison.h"
+
+namespace stopline::replay {
+
+seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark, EventIndex call) {
+    seek::Query query{seek::Query::Kind::Path, {}, mark};
+    query.sent.event = call.value();
+    query.text = wire::encode(request);
+    return query;
+}
+
+Task<seek::ExecutedPlace> placeOfCall(Inquest& inquest, CallRef call) {
+    return inquest.get<seek::ExecutedPlace>(
+        call.rank, pathQuery({seek::PathRequest::Kind::Place}, {}, inquest.timeline().call(call).begin));
+}
+
+Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
+                                  std::uint64_t event) {
+    constexpr std::size_t kMostGuards = 16;
+    seek::PathRequest request{seek::PathRequest::Kind::Path, {}, {event}, place.instruction};
+    for (const seek::SourceFrame& frame : place.stack) {
+        request.lines.push_back({frame.file, frame.line, frame.line});
+    }
+    const seek::Query query = pathQuery(request);
+    const seek::Path path = co_await inquest.get<seek::Path>(rank, query);
+    const std::vector<quint16> sequence = parting::sequenceOf(path);
+    std::vector<Guard> guards;
+    request.kind = seek::PathRequest::Kind::Branch;
+    for (request.index = sequence.size(); request.index-- > 0 && guards.size() < kMostGuards;) {
+        guards.push_back({rank, path.decisions.at(sequence[request.index]), request});
+    }
+    co_return guards;
+}
+
+Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard) {
+    const seek::Query query = pathQuery(guard.request);
+    const seek::Answer answer = co_await inquest.ask(guard.rank, query);
+    co_return answer.spot.pc != 0 ? Result<seek::Mark>(answer.spot.moment)
+                                  : failure(rankSentence(guard.rank, "takes other branches in each replay"));
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,26 @@
+// The branches that have decided whether a rank executes a statement.
+#pragma once
+
+#include "gdbmi/agent/protocol/path_protocol.h"
+#include "replay/session/explain/inquest.h"
+
+namespace stopline::replay {
+
+struct Guard {
+    RankId rank{0};
+    seek::Decision decision;
+    seek::PathRequest request; ///< for its moment
+
+    [[nodiscard]] bool leadsAway() const { return decision.way == 0; }
+};
+
+[[nodiscard]] seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark = {},
+                                    EventIndex call = EventIndex(0));
+Task<seek::ExecutedPlace> placeOfCall(Inquest& inquest, CallRef call);
+/// The last ones between the rank's `event` and its next one, the latest first. `place` can be of another
+/// rank.
+Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
+                                  std::uint64_t event);
+Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard);
+
+} // namespace stopline::replay

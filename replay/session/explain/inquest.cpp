@@ -1,0 +1,163 @@
+#include "replay/session/explain/inquest.h"
+
+#include "gdbmi/base/diagnostics/assertion.h"
+#include "gdbmi/source/source_file.h"
+#include "replay/session/api/comparison_api.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+QString Inquest::sentence(const QString& text) {
+    return text.left(1).toUpper() + text.mid(1) + (text.endsWith(u'.') ? QString() : u"."_s);
+}
+
+void Inquest::setSymptom(const QString& kind, const QString& text) {
+    if (result.kind.isEmpty()) {
+        result.kind = kind;
+        result.symptom = text;
+    }
+}
+
+void Inquest::note(const QString& text) {
+    result.notes << sentence(text);
+    result.notes.removeDuplicates();
+}
+
+void Inquest::noteDoubts(RankId rank, const std::vector<std::string>& doubts) {
+    const QString prefix = u"The steps may not be exact: "_s;
+    for (const std::string& doubt : doubts) {
+        if (doubt == seek::kSeveralThreads) {
+            sawThreads = true;
+        } else if (result.notes.filter(prefix).isEmpty()) {
+            note(prefix + rankSentence(rank, doubt));
+        }
+    }
+}
+
+void Inquest::setActivity(const QString& text) {
+    m_activity = u"Explain: "_s + text;
+    searches.operation().setSeriesProgress(m_activity);
+    searches.operation().setTitle(m_activity);
+}
+
+bool Inquest::hasConfirmed() const {
+    return std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
+}
+
+explain::Explanation Inquest::conclude() {
+    if (hasConfirmed()) {
+        verdicts.remove_if(std::not_fn(&explain::Verdict::isConfirmed));
+    }
+    for (explain::Verdict& verdict : verdicts) {
+        verdict.shorten();
+        for (Step& step : verdict.steps) {
+            step.source = step.source.isEmpty() ? statementAt(step.location) : step.source;
+        }
+        if (!verdict.steps.isEmpty()) {
+            result.verdicts.push_back(verdict);
+        }
+    }
+    return result;
+}
+
+Task<Destinations> Inquest::holdOperation() {
+    Future<> released;
+    m_release = released.handler();
+    searches.operation().setTitle(m_activity);
+    co_await released;
+    co_return Destinations();
+}
+
+Task<> Inquest::beginQueries() {
+    SearchOperation& operation = searches.operation();
+    if (m_release && operation.active()) {
+        co_return Unit{};
+    }
+    m_release = nullptr;
+    const QString why = operation.whyNot(); // begin() alone might re-execute the job
+    const Status begun = why.isEmpty() ? operation.begin(Verb::Origin, holdOperation()) : failure(why);
+    co_await begun;
+    const Condition hasBegun = [&] { return m_release || !operation.active(); };
+    co_await until(hasBegun);
+    co_return m_release ? Status(Unit{}) : operation.result();
+}
+
+void Inquest::endQueries() {
+    if (m_release) {
+        std::exchange(m_release, nullptr)();
+    }
+}
+
+Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query) {
+    co_await beginQueries();
+    seek::Answer answer = co_await searches.operation().require(rank, query);
+    noteDoubts(rank, answer.doubts);
+    co_return std::move(answer);
+}
+
+Task<seek::Answer> Inquest::askGoodRun(RankId rank, seek::Query query) {
+    co_await beginQueries();
+    co_return co_await goodRun.require(session.comparison.options().reference, rank, query);
+}
+
+Task<experiment::Trial> Inquest::test(RankId rank, const experiment::Request& experiment) {
+    co_await beginQueries();
+    co_return co_await runTrial(searches.operation(), rank, experiment);
+}
+
+Task<> Inquest::await(Status begun) {
+    STOPLINE_ASSERT(!m_release, "queries end before a command begins");
+    co_await begun;
+    const Condition isOver = [this] {
+        return !session.searches.searching() && !session.origin.reading() && !session.comparison.percent();
+    };
+    co_await until(isOver);
+    searches.operation().setSeriesProgress(m_activity);
+    co_return session.searches.searchResult();
+}
+
+Task<> Inquest::until(const Condition& condition) {
+    while (!condition()) {
+        Future<> later;
+        QTimer::singleShot(kPollTime, [done = later.handler()] { done(); });
+        co_await later;
+    }
+    co_return Unit{};
+}
+
+Step Inquest::stepAt(RankId rank, const seek::Spot& spot, Step::Role role, const QString& text) const {
+    return {role,
+            rank,
+            EventIndex(spot.event),
+            {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
+            text,
+            spot.pc != 0 ? std::optional(searches.operation().targetOf(spot, StopWhy::Step)) : std::nullopt};
+}
+
+Step Inquest::stepAt(CallRef call, Step::Role role, const QString& text) const {
+    const EventIndex event = timeline().call(call).begin;
+    return {role, call.rank, event, session.recording.sourceOf(call), text, Target{{event, false}, {}}};
+}
+
+Step Inquest::stepAt(const FindingSide& side, Step::Role role) const {
+    Step step = side.call && !side.after
+                    ? stepAt(*side.call, role, side.action)
+                    : Step{.role = role, .rank = side.ranks.value(0, RankId(0)), .text = side.action};
+    step.location = {side.source.file, side.source.line, side.source.function, {}};
+    step.access = side.sighting.empty() ? std::nullopt : std::optional(side);
+    return step;
+}
+
+QString Inquest::statementAt(const SourceLocation& location) {
+    if (!m_sources.contains(location.file)) {
+        m_sources.try_emplace(location.file, location.file,
+                              QString::fromStdString(source::readText(location.file.toStdString())));
+    }
+    const parting::SourceText& text = m_sources.at(location.file);
+    const auto index = text.statementAt(location.line);
+    return index ? text.statements()[*index].text : QString();
+}
+
+} // namespace stopline::replay

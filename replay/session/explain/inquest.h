@@ -1,0 +1,84 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "replay/describe/words.h"
+#include "replay/parting/source_text.h"
+#include "replay/session/api/explain_api.h"
+#include "replay/session/search/search_system.h"
+
+#include <QDeadlineTimer>
+
+#include <list>
+
+namespace stopline::replay {
+
+/// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
+/// as they are added, since a rule can be cancelled at any wait.
+class Inquest {
+  public:
+    using Condition = std::function<bool()>;
+    static constexpr std::chrono::milliseconds kPollTime{5};
+
+    Inquest(const Implementations& interfaces, const RankTable& table, SearchSystem& system,
+            const GoodChain::SessionFactory& sessions, ExplainRequest asked)
+        : session(interfaces), ranks(table), searches(system), request(std::move(asked)),
+          deadline(request.budget), goodRun(sessions) {}
+
+    const Implementations& session;
+    const RankTable& ranks;
+    SearchSystem& searches;
+    const ExplainRequest request;
+    const QDeadlineTimer deadline;
+    GoodChain goodRun;
+    std::vector<Finding> findings; ///< at the start
+    explain::Explanation result;   ///< gets its verdicts in conclude()
+    std::list<explain::Verdict> verdicts;
+    bool sawThreads = false;
+
+    /// The first one counts.
+    void setSymptom(const QString& kind, const QString& text);
+    /// The reference stays valid.
+    explain::Verdict& addLead(const QString& claim) { return verdicts.emplace_back(explain::Verdict{claim}); }
+    void note(const QString& text);
+    void noteDoubts(RankId rank, const std::vector<std::string>& doubts);
+    void setActivity(const QString& text);
+    [[nodiscard]] bool hasConfirmed() const;
+    [[nodiscard]] explain::Explanation conclude();
+    [[nodiscard]] static QString sentence(const QString& text);
+
+    /// Queries share one search operation, which keeps other commands out.
+    Task<> beginQueries();
+    void endQueries();
+    /// The answer's error ends the task.
+    Task<seek::Answer> ask(RankId rank, seek::Query query);
+    Task<seek::Answer> askGoodRun(RankId rank, seek::Query query);
+    template <typename T>
+    Task<T> get(RankId rank, seek::Query query) {
+        const seek::Answer answer = co_await ask(rank, query);
+        std::optional<T> data = wire::decode<T>(answer.data);
+        co_return data ? Result<T>(*std::move(data))
+                       : failure(rankSentence(rank, "sent an answer that cannot be read"));
+    }
+    /// An experiment that cannot be made has lost outcomes.
+    Task<experiment::Trial> test(RankId rank, const experiment::Request& experiment);
+    /// Waits for a command of the session's interfaces. endQueries() must precede the command.
+    Task<> await(Status begun);
+    static Task<> until(const Condition& condition);
+
+    [[nodiscard]] const Timeline& timeline() const { return session.recording.timeline(); }
+    [[nodiscard]] explain::Step stepAt(RankId rank, const seek::Spot& spot, explain::Step::Role role,
+                                       const QString& text) const;
+    [[nodiscard]] explain::Step stepAt(CallRef call, explain::Step::Role role, const QString& text) const;
+    [[nodiscard]] explain::Step stepAt(const FindingSide& side, explain::Step::Role role) const;
+    /// Empty if the file cannot be read.
+    [[nodiscard]] QString statementAt(const SourceLocation& location);
+
+  private:
+    Task<Destinations> holdOperation();
+
+    QString m_activity;
+    std::function<void()> m_release;
+    std::map<QString, parting::SourceText> m_sources;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,153 @@
+// A job that has not finished: an endless loop, or a slow job.
+#include "replay/session/explain/rules.h"
+#include "replay/session/explain/trail.h"
+
+#include <QRegularExpression>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+struct RankLoop {
+    RankId rank;
+    experiment::Loop loop;
+    bool callsMpi = false;
+};
+
+/// A rank outside MPI is examined between its calls first.
+Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
+    constexpr std::uint64_t kRecentEvents = 2000;
+    experiment::Request request{experiment::Request::Kind::Loop};
+    if (callsMpi) {
+        const std::uint64_t last = inquest.timeline().lastEvent(rank).value();
+        request.witness.sent.event = (last - std::min(last / 2, kRecentEvents)) | 1;
+    } else {
+        const Result<Mark> found = co_await inquest.searches.operation().markOf(inquest.ranks.live(rank));
+        const Mark stop = co_await found;
+        if (stop.stops.size() == 0) {
+            co_return failure(rankSentence(rank, "has no known place"));
+        }
+        request.witness.moment = seek::Mark{stop.calls};
+        request.until = stop.stops.back().pc;
+    }
+    const seek::Query query = request.query();
+    const experiment::Loop loop = co_await inquest.get<experiment::Loop>(rank, query);
+    co_return RankLoop{rank, loop, callsMpi};
+}
+
+Task<std::vector<RankLoop>> examineRanks(Inquest& inquest, const std::vector<RankId>& ranks, bool callMpi) {
+    co_await inquest.beginQueries();
+    std::vector<Task<RankLoop>> tasks;
+    std::ranges::transform(ranks, std::back_inserter(tasks),
+                           [&](RankId rank) { return examineRank(inquest, rank, callMpi); });
+    const std::vector<Result<RankLoop>> results = co_await allOf(tasks);
+    std::vector<RankLoop> loops;
+    for (const Result<RankLoop>& result : results) {
+        if (result) {
+            loops.push_back(result.value());
+        }
+    }
+    co_return loops;
+}
+
+/// Another rank could end such a loop through the window's memory.
+bool hasWindows(const Timeline& timeline, RankId rank) {
+    return timeline.anyDetails(rank, [](const trace::EventDetails& one) {
+        return trace::functionName(one.function).starts_with("MPI_Win");
+    });
+}
+
+Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop& found) {
+    constexpr int kMostSearches = 4;
+    static const QRegularExpression kRegularExit(uR"(\b(while|for|do|break)\b|\bexit$)"_s,
+                                                 QRegularExpression::CaseInsensitiveOption);
+    const std::vector<seek::Spot>& exits = found.loop.exits;
+    if (exits.empty() || inquest.request.onlyEndless) {
+        verdict.add(
+            inquest.stepAt(found.rank, found.loop.head, Step::Role::Cause, u"the start of the loop"_s));
+        co_return Unit{};
+    }
+    const auto regular = std::find_if(exits.rbegin(), exits.rend(), [&](const seek::Spot& one) {
+        return inquest.statementAt(inquest.stepAt(found.rank, one, {}, {}).location).contains(kRegularExit);
+    });
+    const seek::Spot& exit = regular != exits.rend() ? *regular : exits.back();
+    co_await blameBranch(inquest, verdict, found.rank, exit.moment, kMostSearches);
+    const auto reduced =
+        std::ranges::find_if(verdict.steps, [](const Step& one) { return one.text.contains(u"reduced by"); });
+    if (verdict.steps.end() - reduced > 1) {
+        verdict.claim += u" The contribution of rank %1 keeps it going."_s.arg(rankText(reduced[1].rank));
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
+Task<> explainLoop(Inquest& inquest) {
+    std::vector<RankId> unfinished;
+    std::vector<RankId> outsideMpi;
+    for (const RankProcess* live : inquest.ranks.liveProcesses()) {
+        const RankView view = live->view();
+        if (view.phase == RankPhase::Stopped && view.why != StopWhy::Paused) {
+            co_return Unit{};
+        }
+        if (view.phase == RankPhase::Stopped && view.callName != u"MPI_Finalize") {
+            unfinished.push_back(view.rank);
+        }
+        if (view.phase == RankPhase::Stopped && !view.insideMpi) {
+            outsideMpi.push_back(view.rank);
+        }
+    }
+    if (unfinished.empty() || !inquest.result.kind.isEmpty()) {
+        co_return Unit{};
+    }
+    inquest.setSymptom(u"unfinished"_s, u"The job has not finished."_s);
+    inquest.setActivity(u"comparing iterations"_s);
+    const auto repeats = [&inquest](const RankLoop& one) {
+        return one.loop.repeats && !hasWindows(inquest.timeline(), one.rank);
+    };
+    std::vector<RankLoop> loops = co_await examineRanks(inquest, outsideMpi, false);
+    std::ranges::stable_partition(loops, repeats);
+    // A rank that still works might end the loop through shared memory.
+    bool isEndless =
+        !loops.empty() && loops.size() == outsideMpi.size() && std::ranges::all_of(loops, repeats);
+    if (loops.empty() || (!isEndless && loops.front().loop.changedNames.empty())) {
+        const std::vector<RankLoop> calling = co_await examineRanks(inquest, unfinished, true);
+        isEndless = calling.size() == unfinished.size() && std::ranges::all_of(calling, repeats);
+        loops = isEndless || loops.empty() ? calling : loops;
+    }
+    if (loops.empty()) {
+        co_return failure(u"no rank has come back to the same place, so no iterations were compared"_s);
+    }
+    const RankLoop found =
+        isEndless ? loops.front()
+                  : std::ranges::max(loops, {}, [](const RankLoop& one) { return one.loop.changedWords; });
+    const QString rank = u"rank "_s + rankText(found.rank);
+    if (found.loop.changedWords > found.loop.changedNames.size()) {
+        inquest.result.ruledOut
+            << u"A loop without progress: the data of %1 changes in each examined iteration of the loop at %2. The job may only be slow."_s
+                   .arg(rank, lineText(inquest.stepAt(found.rank, found.loop.head, {}, {}).location));
+        co_return Unit{};
+    }
+    QStringList names;
+    for (const std::string& name : found.loop.changedNames) {
+        names << (name.empty() ? u"unnamed memory"_s : QString::fromStdString(name));
+    }
+    names.removeDuplicates();
+    explain::Verdict& verdict = inquest.addLead(
+        isEndless ? u"This loop never ends."_s
+        : names.isEmpty()
+            ? u"This loop changes no memory of %1. It may count in a register, or wait for something."_s.arg(
+                  rank)
+            : u"This loop may make no progress: on %1, it changes only %2."_s.arg(rank, names.join(u", ")));
+    if (isEndless) {
+        verdict.experiment =
+            u"In a replay, %1 comes back to the same place with equal registers and variables, and has no input%2."_s
+                .arg(found.callsMpi ? u"each rank"_s : rank, found.callsMpi ? u" but messages"_s : QString());
+    }
+    co_return co_await addCondition(inquest, verdict, found);
+}
+
+} // namespace stopline::replay

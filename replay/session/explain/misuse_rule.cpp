@@ -1,0 +1,61 @@
+// An error that the checks have found in the arguments of MPI calls.
+#include "replay/session/explain/rules.h"
+#include "replay/session/explain/suspicions.h"
+#include <QRegularExpression>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+Task<QVector<OriginChoice>> argumentsOf(Inquest& inquest, CallRef call) {
+    OriginChoice choice{call.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction}};
+    choice.query.sent.event = inquest.timeline().call(call).begin.value();
+    Trail trail;
+    co_await extend(inquest, trail, choice);
+    co_return trail.values();
+}
+
+} // namespace
+
+Task<> explainMisuse(Inquest& inquest) {
+    const auto finding = std::ranges::find_if(inquest.findings, [](const Finding& one) {
+        return one.kind == FindingKind::NearMatch || one.kind == FindingKind::MpiError ||
+               (one.level == FindingLevel::Error && one.kind >= FindingKind::InvalidArgument &&
+                one.kind < FindingKind::Exception);
+    });
+    if (finding == inquest.findings.end()) {
+        co_return Unit{};
+    }
+    inquest.setSymptom(u"misuse"_s, Inquest::sentence(finding->rule().summary.toString()));
+    explain::Verdict& verdict = addFinding(inquest, *finding);
+
+    std::vector<QVector<OriginChoice>> calls;
+    for (const FindingSide& side : finding->sides) {
+        if (side.call && !side.after && calls.size() < 2) {
+            const QVector<OriginChoice> arguments = co_await argumentsOf(inquest, *side.call);
+            calls.push_back(arguments);
+        }
+    }
+    // Sends and receives have their count, peer and tag at the same positions. Their peers differ in any
+    // case.
+    const auto first = finding->sides.empty() ? MaybeCall() : finding->sides.front().call;
+    const bool isCollective = first && inquest.timeline().collectiveOf(*first);
+    for (const OriginChoice& one : calls.empty() ? QVector<OriginChoice>() : calls.front()) {
+        const auto other =
+            std::ranges::find(calls.back(), one.scalar.expression,
+                              [](const OriginChoice& choice) { return choice.scalar.expression; });
+        const bool isNamed =
+            finding->text.contains(QRegularExpression(uR"((?<![Rr]ank) %1\b)"_s.arg(one.scalar.text())));
+        if (calls.size() == 1 ? isNamed
+                              : other != calls.back().end() && other->scalar.text() != one.scalar.text() &&
+                                    (isCollective || one.scalar.expression != u"argument 4")) {
+            const QVector<OriginChoice> wrong = calls.size() == 1 ? QVector{one} : QVector{one, *other};
+            co_return co_await addInputs(inquest, verdict, wrong, 3);
+        }
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::replay

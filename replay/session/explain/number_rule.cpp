@@ -1,0 +1,136 @@
+// A number in the output that the user knows to be wrong.
+#include "replay/explanation/printed_numbers.h"
+#include "replay/session/explain/rules.h"
+#include "replay/session/explain/suspicions.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+/// The trail has just passed a message that the statement `reader` has used. Tells whether the owner had
+/// assigned the value again when it came to that statement itself.
+Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader, const Step& printed) {
+    const QVector<OriginLink>& links = trail.chain.links;
+    const auto sent =
+        std::ranges::find(links.begin() + reader, links.end(), seek::Link::Kind::Sent, &OriginLink::kind);
+    const OriginLink& read = links[reader];
+    if (sent == links.end() || !sent->what.contains(u"send", Qt::CaseInsensitive) ||
+        trail.end().kind != seek::Link::Kind::Assigned || !read.target ||
+        read.target->mark.stops.size() == 0) {
+        co_return false;
+    }
+    experiment::Request request{
+        experiment::Request::Kind::NextStore, trail.changeOfStore({}), {}, read.target->mark.stops.back().pc};
+    request.change.event = sent->event.value() + 1 + read.event.value() - sent[-1].event.value();
+    const seek::Query query = request.query();
+    const Result<seek::Answer> answer = co_await attempt(inquest.ask(trail.end().rank, query));
+    if (!answer || answer.value().links.empty() ||
+        answer.value().links.front().spot.event <= sent->event.value()) {
+        co_return false;
+    }
+    const seek::Link& store = answer.value().links.front();
+    explain::Verdict& verdict = inquest.verdicts.emplace_front(explain::Verdict{
+        u"This statement reads a stale ghost cell. Its owner has changed the value since the last exchange."_s});
+    verdict.add(Step::of(read, Step::Role::Cause));
+    verdict.add(Step::of(*sent, Step::Role::Input));
+    verdict.add(inquest.stepAt(sent->rank, store.spot, Step::Role::Input,
+                               u"changed to "_s + trail.last.scalar.format(store.value)));
+    verdict.addEffects(links.first(reader));
+    verdict.add(printed);
+    co_return true;
+}
+
+QString defectAtEnd(const Trail& trail) {
+    using enum seek::Link::Kind;
+    const seek::Link& last = trail.chain.answer.links.back();
+    return last.kind == Unset || last.kind == Allocated
+               ? u"The number depends on memory that was never set."_s
+           : last.kind == Assigned && !last.by.empty()
+               ? u"The number depends on memory that a store outside its array has overwritten."_s
+               : QString();
+}
+
+/// Searches the operands breadth first. A line that was seen often is left out, so that the search gets past
+/// loops.
+Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed) {
+    constexpr int kMostSearches = 80;
+    constexpr int kMostAtOneLine = 3;
+    const QDeadlineTimer patience(inquest.deadline.remainingTime() / 4);
+    std::deque<Trail> open{start};
+    std::map<QString, int> seen;
+    int searches = 0;
+    for (; !open.empty() && searches < kMostSearches && !patience.hasExpired(); open.pop_front()) {
+        if (const QString defect = defectAtEnd(open.front()); !defect.isEmpty()) {
+            inquest.verdicts = {{defect}};
+            inquest.verdicts.front().addEffects(open.front().chain.links);
+            inquest.verdicts.front().add(printed);
+            co_return Unit{};
+        }
+        const QVector<OriginChoice> operands = open.front().values();
+        for (const OriginChoice& operand : operands) {
+            Trail trail = open.front();
+            co_await extend(inquest, trail, operand);
+            for (++searches;
+                 searches < kMostSearches && defectAtEnd(trail).isEmpty() && trail.chain.copiedChoice();
+                 ++searches) {
+                co_await extendFurther(inquest, trail, 1);
+            }
+            const bool isStale =
+                co_await findStaleGhost(inquest, trail, open.front().chain.links.size() - 1, printed);
+            if (isStale) {
+                inquest.verdicts.resize(1);
+                co_return Unit{};
+            }
+            if (!defectAtEnd(trail).isEmpty()) {
+                open.insert(open.begin() + 1, trail);
+                break;
+            }
+            if (++seen[trail.end().placeText()] <= kMostAtOneLine) {
+                open.push_back(trail);
+            }
+        }
+    }
+    inquest.result.ruledOut << u"Stale ghost cells and unset memory among the nearest %1 operands."_s.arg(
+        searches);
+    co_return Unit{};
+}
+
+} // namespace
+
+Task<> explainNumber(Inquest& inquest) {
+    constexpr int kMostSearches = 8;
+    const OutputMoments& output = inquest.searches.output();
+    const QString& part = inquest.request.output;
+    const auto found = std::ranges::find_if(output.lines(), [&part](const auto& one) {
+        return explain::numberAt(QString::fromUtf8(one.text), part).has_value();
+    });
+    if (found == output.lines().end()) {
+        co_return failure(u"no line of the output has `%1` with a number at or after its end"_s.arg(part));
+    }
+    const RankId rank = found->rank;
+    const QString line = QString::fromUtf8(found->text);
+    const QString number = explain::numberAt(line, part).value().text;
+    inquest.setSymptom(u"number"_s,
+                       u"Rank %1 prints %2 in \"%3\"."_s.arg(rankText(rank), number, line.simplified()));
+    inquest.setActivity(u"following the number"_s);
+    const seek::Query query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
+    const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
+    if (printed) {
+        Trail start;
+        co_await extend(inquest, start, printed.value().choice);
+        Trail largest = start;
+        co_await extendFurther(inquest, largest, kMostSearches);
+        explain::Verdict& verdict = inquest.addLead(u"The number's largest operands lead here."_s);
+        verdict.addEffects(largest.chain.links);
+        verdict.add(printed.value().step);
+        co_await searchOperands(inquest, start, printed.value().step);
+    } else {
+        inquest.note(u"The number was not followed: "_s + printed.error().text);
+    }
+    co_return co_await searchCorruption(inquest, true);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,150 @@
+#include "replay/session/explain/trail.h"
+
+#include "replay/reverse/operand_choices.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+QVector<OriginChoice> Trail::values() const {
+    QVector<OriginChoice> found = chain.choices;
+    found.removeIf([](const OriginChoice& one) { return one.isIndex || one.isFinal; });
+    return found;
+}
+
+std::optional<OriginChoice> Trail::suspect() const {
+    if (const auto likely = chain.likelyChoice()) {
+        return chain.choices[*likely];
+    }
+    QVector<OriginChoice> all = values();
+    // Integers are seldom what makes a real number wrong.
+    all.removeIf(
+        [this](const OriginChoice& one) { return chain.kind == u"real" && one.scalar.kind != u"real"; });
+    const auto weight = [](const OriginChoice& one) { return std::abs(one.scalar.text().toDouble()); };
+    const bool madeHere = end().value.contains(u"nan") || end().value.contains(u"inf");
+    return all.isEmpty() || madeHere ? std::nullopt
+                                     : std::optional(*std::ranges::max_element(all, {}, weight));
+}
+
+QString Trail::operandsText() const {
+    constexpr qsizetype kMostOperands = 4;
+    QStringList parts;
+    for (const OriginChoice& one : chain.choices) {
+        if (!one.isIndex) {
+            parts << u"%1 = %2"_s.arg(one.scalar.expression, one.scalar.text());
+        }
+    }
+    return parts.mid(0, kMostOperands).join(u", ");
+}
+
+experiment::Change Trail::changeOfStore(const std::string& value) const {
+    return {experiment::Change::Kind::Store, end().moment, end().cell, value};
+}
+
+Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
+    co_await inquest.beginQueries();
+    ChainSearch::Outcome outcome =
+        co_await inquest.searches.originCommands().extension().extend(trail.chain, choice);
+    const seek::Answer& answer = outcome.chain.answer;
+    const seek::Link& first = answer.links.front();
+    trail.last = outcome.lastQuery.value().choice;
+    if (trail.chain.links.isEmpty() || first.kind == seek::Link::Kind::Sent) {
+        trail.witness = experiment::Witness::of(trail.last.query);
+        trail.witness.cell.bytes = first.value;
+    }
+    trail.readIn = first.kind == seek::Link::Kind::Sent ? UINT64_MAX : choice.query.mark.calls;
+    trail.chain = outcome.chain;
+    if (trail.end().kind >= seek::Link::Kind::Assigned && trail.end().kind <= seek::Link::Kind::Computed) {
+        addOperands(trail.chain, answer, {}, trail.chain.kind);
+    }
+    if (trail.end().kind == seek::Link::Kind::Initial && !trail.last.scalar.expression.startsWith(u'*')) {
+        trail.chain.links.last().what.prepend(u"in %1, "_s.arg(trail.last.scalar.expression));
+    }
+    inquest.noteDoubts(trail.last.rank, answer.doubts);
+    co_return Unit{};
+}
+
+Task<> extendFurther(Inquest& inquest, Trail& trail, int searches) {
+    for (int count = 0; count < searches; ++count) {
+        const std::optional<OriginChoice> next = trail.suspect();
+        if (!next) {
+            break;
+        }
+        co_await extend(inquest, trail, *next);
+    }
+    co_return Unit{};
+}
+
+Task<> nameOperands(Inquest& inquest, Trail& trail) {
+    OriginApi& origin = inquest.session.origin;
+    inquest.endQueries();
+    Task<> search = inquest.await(origin.startWith(trail.last));
+    const Status found = co_await attempt(std::move(search));
+    if (found && !origin.chain().links.isEmpty()) {
+        trail.chain.choices = origin.chain().choices;
+        trail.chain.links.last() = origin.chain().links.last();
+    }
+    co_return Unit{};
+}
+
+Task<Trail> examineInstruction(Inquest& inquest, RankId rank, const seek::Mark& moment) {
+    const OriginChoice choice{rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+    Trail trail;
+    co_await extend(inquest, trail, choice);
+    co_await nameOperands(inquest, trail);
+    co_return trail;
+}
+
+Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoice> choices, int searches) {
+    constexpr qsizetype kMostChoices = 3;
+    choices.resize(std::min(choices.size(), kMostChoices));
+    inquest.setActivity(u"following the operands"_s);
+    for (const OriginChoice& choice : choices) {
+        Trail trail;
+        co_await extend(inquest, trail, choice);
+        co_await extendFurther(inquest, trail, searches - 1);
+        for (const OriginLink& link : std::as_const(trail.chain.links)) {
+            Step step = Step::of(link, Step::Role::Input);
+            if (&link == &trail.chain.links.first()) {
+                step.text.prepend(choice.scalar.expression + u": "_s);
+            }
+            if (link.kind != seek::Link::Kind::Sent &&
+                (link.location.known() || &link == &trail.chain.links.first())) {
+                verdict.add(step);
+            }
+        }
+    }
+    co_return Unit{};
+}
+
+Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank, const seek::Mark& moment,
+                        int searches) {
+    const Trail branch = co_await examineInstruction(inquest, rank, moment);
+    Step step = Step::of(branch.end(), Step::Role::Cause);
+    step.text = branch.operandsText().isEmpty() ? step.text : u"with "_s + branch.operandsText();
+    verdict.add(step);
+    Task<> inputs = addInputs(inquest, verdict, branch.values(), searches);
+    co_await inputs;
+    co_return branch;
+}
+
+Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::Query line, QString number,
+                                 bool inGoodRun) {
+    const auto ask = std::bind_front(inGoodRun ? &Inquest::askGoodRun : &Inquest::ask, &inquest, rank);
+    const seek::Answer statement = co_await ask(line);
+    const seek::Query query = experiment::Request{experiment::Request::Kind::Printed,
+                                                  {.value = number.toStdString()},
+                                                  {statement.spot.moment},
+                                                  seek::Address(line.stream)}
+                                  .query();
+    const seek::Answer answer = co_await ask(query);
+    const seek::Operand& operand = answer.computation.operands.at(0);
+    const OriginChoice choice{rank,
+                              {u"the printed number"_s, operand.real ? u"real"_s : u"signed"_s, operand.cell},
+                              {seek::Query::Kind::Operand, {}, operand.moment, {}, operand.cell}};
+    co_return PrintedValue{choice,
+                           inquest.stepAt(rank, statement.spot, Step::Role::Effect, number + u" printed"_s)};
+}
+
+} // namespace stopline::replay

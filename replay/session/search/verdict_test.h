@@ -1,0 +1,51 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "replay/compare/report.h"
+#include "replay/session/search/good_chain.h"
+
+namespace stopline::replay {
+
+class SearchOperation;
+
+/// An experiment that cannot be made has lost outcomes.
+Task<experiment::Trial> runTrial(const SearchOperation& search, RankId rank,
+                                 const experiment::Request& request);
+/// True only if the good data in that message changes nothing that its receiver sends, writes or keeps.
+Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QString& recording,
+                      const compare::Difference& difference);
+
+/// Tests the verdict on a chain that is compared with a good run. The log still delivers the old messages, so
+/// an experiment covers the chain's part in one rank.
+class VerdictTest {
+  public:
+    VerdictTest(const SearchOperation& search, GoodChain& good) : m_search(search), m_good(good) {}
+
+    /// For a new chain, which may start at a differing message.
+    void begin(const GoodRun& good, const std::optional<compare::Difference>& difference);
+    /// `choice` has led to the last links.
+    void addLink(const OriginChain& chain, const OriginChain& good, const OriginChoice& choice);
+    /// Confirms or withdraws the chain's verdict, or leaves it a lead.
+    Task<OriginChain> judge(OriginChain chain, const OriginChain& good);
+
+  private:
+    /// The chain's part in one rank.
+    struct Leg {
+        RankId rank;
+        experiment::Witness witness;
+        Scalar good; ///< of the witness
+        experiment::Change firstRead =
+            {}; ///< corrects the operand that is followed from its earliest statement
+    };
+    /// Completes "rank N ..." if the change brings the witness closer to its good value; otherwise it is
+    /// empty.
+    Task<QString> effectOf(const Leg& leg, const experiment::Change& change) const;
+
+    const SearchOperation& m_search;
+    GoodChain& m_good;
+    QString m_recording;
+    std::optional<compare::Difference> m_difference;
+    std::vector<Leg> m_legs;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,233 @@
+"""`stopline explain` names the cause of each symptom, and blames no correct program."""
+import json
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import NO_RERUN, Case, job  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+DEMOS = Path(__file__).resolve().parents[3] / "resources/demo"
+COMPILERS = {".c": "mpicc", ".cpp": "mpicxx", ".f90": "mpif90"}
+REFERENCE = ("--reference", "good.stopline")
+STALE = "stale_ghost_behind_good_message.c"
+EXCHANGE = ("/* FAULT: ghosts(u) is missing here */", "ghosts(u);")
+
+
+class Tests(Case):
+    def build(self, source, *edits, name="app", options="-O0"):
+        text = (SOURCES / source).read_text()
+        for old, new in edits:
+            self.assertIn(old, text)
+            text = text.replace(old, new)
+        copy = self.folder / (name + Path(source).suffix)
+        copy.write_text(text)
+        compiler = COMPILERS[copy.suffix]
+        subprocess.run([shutil.which(f"{compiler}.openmpi") or compiler, "-g", "-w", "-DOMPI_SKIP_MPICXX",
+                        *options.split(), copy.name, "-o", name, "-lm"], cwd=self.folder, check=True, timeout=300)
+        return self.folder / name
+
+    def record(self, program, ranks=2):
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job(program, ranks=ranks))
+
+    def explain(self, *arguments, code=1):
+        output = self.stopline("explain", "--json", *arguments, code=code)
+        self.reply = json.loads(re.findall('^{".*', output, re.M)[0])
+        self.assertIsNone(self.reply["incomplete"], output)
+        return self.reply
+
+    def lines(self, role):
+        """The source lines of the first verdict's steps with this role."""
+        places = [step["location"] for step in self.reply["verdicts"][0]["steps"] if step["role"] == role]
+        return "\n".join(Path(one["file"]).read_text().splitlines()[one["line"] - 1] for one in places if one["line"])
+
+    def expect(self, result, cause, *inputs):
+        self.assertEqual(self.reply["result"], result, self.reply)
+        self.assertIn(cause, self.lines("cause"), self.reply)
+        for one in inputs:
+            self.assertIn(one, self.lines("input"), self.reply)
+        return self.reply["verdicts"][0]
+
+    def expect_no_symptom(self, *arguments):
+        reply = self.explain(*arguments, code=0)
+        self.assertEqual((reply["result"], reply["verdicts"]), ("no symptom", []))
+
+    def fault(self, name, *arguments, options="-O0"):
+        return self.explain(*arguments, *job(self.build("symptoms.c", options=options), name))
+
+    def test_correct_program(self):
+        self.expect_no_symptom(*job(self.build("symptoms.c")))
+
+    def test_too_few_messages(self):
+        self.explain(*job(self.build(DEMOS / "rows.c"), ranks=3))
+        verdict = self.expect("confirmed", "i < middle", "middle = rows / 2")
+        self.assertEqual(verdict["steps"][0]["text"], "with i = 4, middle = 4")
+
+    def test_too_few_messages_optimised(self):
+        self.explain(*job(self.build(DEMOS / "rows.c", options="-O3"), ranks=3))
+        self.expect("confirmed", "i < middle")
+
+    def test_skipped_collective(self):
+        self.fault("skip")
+        self.assertEqual(self.expect("confirmed", "SKIP")["steps"][0]["rank"], 1)
+
+    def test_wrong_tag(self):
+        self.fault("tag")
+        self.expect("lead", "MPI_", "TAG")
+
+    def test_receives_in_a_circle(self):
+        self.assertEqual(self.fault("order")["result"], "lead")
+
+    def test_loop_of_collectives(self):
+        self.explain(*job(self.build("loop_without_progress.c")))
+        verdict = self.expect("confirmed", "while (unfinished)", "mine = next < 6", "FAULT")
+        self.assertIn("rank 1 keeps it going", verdict["claim"])
+
+    def test_loop_without_calls(self):
+        self.fault("spin")
+        self.assertEqual(self.expect("confirmed", "SPIN")["steps"][0]["rank"], 1)
+
+    def test_slow_job(self):
+        reply = self.fault("slow", "--timeout", 8)
+        self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
+        self.assertIn("may only be slow", reply["ruledOut"][-1])
+
+    def test_waiting_for_the_clock(self):
+        self.expect_no_symptom(*job(self.build("symptoms.c"), "wait"))
+
+    def test_null_pointer(self):
+        self.fault("null")
+        self.expect("confirmed", "OWNERS", "int owners")
+
+    def test_overwritten_pointer(self):
+        self.fault("overrun")
+        self.expect("confirmed", "OVERRUN")
+
+    def test_failed_tests(self):
+        for name in ("abort", "assert", "division", "exit"):
+            with self.subTest(name):
+                self.fault(name)
+                self.expect("lead", name.upper(), "CELLS")
+
+    def test_exception(self):
+        self.explain(*job(self.build("throws.cpp"), "throw"))
+        self.expect("lead", "width <= 0", "width = 1 - rank")
+
+    def test_nan_from_quotient(self):
+        self.fault("nan", "--html", "report.html")
+        self.assertIn("rank 1 sends 10 instead of", self.expect("confirmed", "DENSITY", "VOLUME")["experiment"])
+        page = (self.folder / "report.html").read_text()
+        self.assertIn("&lt;density&gt;", page)
+        self.assertRegex(page, "<mark>.*DENSITY</mark>")
+
+    def test_nan_after_many_iterations(self):
+        self.assertIn("skips iterations", self.fault("lasting")["notes"][0])
+        self.expect("lead", "DENSITY")
+
+    def test_nan_in_optimised_code(self):
+        for source, cause in (("symptoms.c", "DENSITY"), ("root.f90", "sqrt"), ("throws.cpp", "width / width")):
+            with self.subTest(source):
+                self.explain(*job(self.build(source, options="-O3"), *["nan"] * source.endswith(".c")))
+                self.expect("confirmed", cause)
+
+    def test_nan_from_skipped_assignment(self):
+        self.explain(*job(self.build(DEMOS / "nan_through_halo.c"), ranks=4))
+        self.assertLessEqual(len(self.expect("confirmed", "if (rank == size) u[5] = 0;")["steps"]), 9)
+
+    def test_number_from_stale_ghost(self):
+        self.explain("--number", "1: ", *job(self.build(STALE)))
+        self.expect("lead", "r[i] = u[i + 1]", "1.01 * u[i]")
+        self.explain("--number", "1: ", *job(self.build(STALE, EXCHANGE)))
+        self.assertNotIn("stale", self.reply["verdicts"][0]["claim"])
+
+    def other_layout(self, source, *edits):
+        program = self.build(source, *edits)
+        self.record(program, ranks=1)
+        return *REFERENCE, *job(program)
+
+    def test_stale_ghost(self):
+        self.explain(*self.other_layout(STALE))
+        verdict = self.expect("confirmed", "r[i] = u[i + 1]", "MPI_Sendrecv", "1.01 * u[i]")
+        self.assertIn("The ghost cell u[7] is stale", verdict["claim"])
+
+    def test_stale_ghost_behind_a_message(self):
+        arguments = self.other_layout(STALE)
+        line = (SOURCES / STALE).read_text().split("COMPARE")[0].count("\n") + 1
+        self.explain("--section", f"s[1:n+1] at app.c:{line}", *arguments)
+        self.expect("confirmed", "r[i] = u[i + 1]", "1.01 * u[i]")
+
+    def test_wrong_element(self):
+        self.explain(*self.other_layout("halo_row_argument.c"))
+        self.expect("lead", "*buffer = u[cell]", "last = n - 1")
+
+    def test_correct_exchanges(self):
+        self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE))
+        self.expect_no_symptom(*self.other_layout("halo_row_argument.c", ("n - 1;", "n;")))
+
+    def other_version(self, source, *edits):
+        self.record(self.build(source, name="good"))
+        return *REFERENCE, *job(self.build(source, *edits))
+
+    def test_rename(self):
+        self.explain(*self.other_version("rename_blamed.cpp", ("count", "total"), ("limit / 2", "limit * 2")))
+        self.expect("confirmed", "limit * 2")
+        self.assertIn("kept", self.lines("effect"))
+        self.expect_no_symptom(*self.other_version("rename_blamed.cpp", ("count", "total")))
+
+    def test_rounding(self):
+        rounding = ("(1.0 / (i + 3)) * 7.0", "7.0 / (i + 3)")
+        self.explain(*self.other_version("rounding_hides_fault.c", rounding, ("- 0.25", "+ 0.25")))
+        self.expect("confirmed", "+ 0.25")
+        self.explain(*self.other_version("rounding_hides_fault.c", rounding))
+        self.assertIn("only rounding", self.expect("lead", "7.0 / (i + 3)")["claim"])
+
+    def test_difference_only_in_output(self):
+        self.explain(*self.other_version(STALE, ("0.1 * r[i]", "0.2 * r[i]")))
+        self.assertIn("0.2 * r[i]", self.lines("cause"))
+
+    def test_restart_with_unread_ghost(self):
+        program = self.build("restart_blames_unread_ghost.c")
+        self.record(program)
+        self.expect_no_symptom(*REFERENCE, *job(program, "restart"))
+        output = self.script("run; wait exited; diff-origin", *NO_RERUN, *REFERENCE, *job(program, "restart"))
+        self.assertIn("this message is no cause", output)
+        self.assertNotIn("verdict:", output)
+
+    def test_restart_with_read_ghost(self):
+        program = self.build("restart_blames_unread_ghost.c", ("halo[i] -", "halo[i - 1] -"))
+        self.record(program)
+        self.explain(*REFERENCE, *job(program, "restart"))
+        self.assertIn("has not restored u[0]", self.reply["verdicts"][0]["claim"])
+
+    def test_recordings(self):
+        for name, cause in (("nan", "DENSITY"), ("skip", "SKIP"), ("null", "OWNERS")):
+            with self.subTest(name):
+                command = "record" if name == "nan" else "check"
+                self.stopline(command, "-o", "run.stopline", *job(self.build("symptoms.c"), name), code=None)
+                self.explain("run.stopline")
+                self.expect("confirmed", cause)
+
+    def test_verb_and_budget(self):
+        output = self.script("-explain; run; wait exited; explain budget 0.001; explain; goto-step 1; "
+                             "expect print i rank 1 = 0; explain; -goto-step 99",
+                             *NO_RERUN, *job(self.build("symptoms.c"), "nan"))
+        self.assertIn("there is no job", output)
+        self.assertIn("Incomplete: The time budget of 0.001 s is used up.", output)
+        self.assertEqual(output.count("Confirmed: The printed"), 2, output)
+        self.assertIn("choose a step from 1 to", output)
+
+    def test_bad_input(self):
+        for arguments, text in (((), "needs a program"), (("--budget", "x", "app"), "--budget needs"),
+                                (("--section", "u", "app"), "needs --reference"), (("none.stopline",), "none.stopline"),
+                                (job("./absent"), "left no history"),
+                                (("--html", "no/such/file", "app"), "cannot be written"),
+                                (("--number", "absent", *job(self.build("symptoms.c"))), "No line of the output")):
+            self.assertIn(text, self.stopline("explain", *arguments, code=2))
+
+
+if __name__ == "__main__":
+    unittest.main()

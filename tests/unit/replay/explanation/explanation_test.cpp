@@ -1,0 +1,51 @@
+#include "replay/explanation/lost_values.h"
+#include "replay/explanation/printed_numbers.h"
+
+#include <gtest/gtest.h>
+#include <random>
+
+namespace stopline::explain {
+
+using namespace Qt::StringLiterals;
+
+TEST(PrintedNumbers, AreFoundInTheSpellingsOfCAndFortran) {
+    QStringList texts;
+    for (const PrintedNumber& one : numbersIn(u"u2=-nan L-inf 1.5D-03, info 7s +Infinity nano (.5)"_s)) {
+        texts << one.text;
+    }
+    EXPECT_EQ(texts.join(u' ').toStdString(), "-nan 1.5e-03 7 +infinity .5");
+    EXPECT_EQ(numberAt(u"step 3: energy = 4.25"_s, u"3: energy"_s).value().text.toStdString(), "4.25");
+    EXPECT_EQ(numberAt(u"step 3: energy = 4.25"_s, u"step 3"_s).value().text.toStdString(), "3");
+}
+
+TEST(PrintedNumbers, RandomTextEqualsItself) {
+    const QString letters = u"019.+-edDnaif ="_s;
+    std::mt19937 random(unsigned(letters.size()));
+    for (int round = 0; round < 3000; ++round) {
+        QString line;
+        while (random() % 30 != 0) {
+            line += letters[qsizetype(random()) % letters.size()];
+        }
+        qsizetype end = 0;
+        for (const PrintedNumber& one : numbersIn(line)) {
+            ASSERT_LE(std::exchange(end, one.end), one.begin) << qPrintable(line);
+        }
+        ASSERT_TRUE(differingNumbers({line}, {line}, false, std::less<>()).isEmpty()) << qPrintable(line);
+    }
+}
+
+TEST(LostValues, AreFoundByTheirNeighbours) {
+    const auto memoryOf = [](const std::vector<double>& values) {
+        return RankMemory{
+            {0x1000, {reinterpret_cast<const char*>(values.data()), values.size() * sizeof(double)}}};
+    };
+    const RankMemory good = memoryOf({1, 2, 3, 4, 5, 6, 7, 8, 9, 10});
+    const RankMemory left = memoryOf({1, 2, 3, 4, 5, 0});
+    const LostValues lost = findLostValues(good, {left, memoryOf({5, 6.1, 7, 8, 9, 10})}, {}, 1e-9);
+    EXPECT_EQ(lost.addresses, std::set<seek::Address>{0x1028});
+    EXPECT_EQ(lost.pair.value().rank, 1U);
+    EXPECT_EQ(lost.pair.value().bad.address, 0x1008U);
+    EXPECT_TRUE(findLostValues(good, {left, memoryOf({4.5, 6, 7, 8, 9, 10})}, {}, 1e-9).addresses.empty());
+}
+
+} // namespace stopline::explain
