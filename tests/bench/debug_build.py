@@ -21,20 +21,16 @@ def main() -> None:
     options = parser.parse_args()
     launcher = ("mpirun", "-n", options.ranks)
     plain: list[float] = []
-    times: dict[str, list[float]] = {"shown": [], "shown and compared": []}
+    replay: list[float] = []
     for _ in range(options.repeat):
         plain.append(runs.run(*launcher, options.build, *options.program[1:]).wall)
-        run = runs.script(options.stopline, "run; wait exited; debug-build; echo", "--debug-build", options.build,
-                          *launcher, *options.program)
-        run.find(r"after MPI_Finalize.*\(debug build\)")
-        begin = next(time for time, text in run.lines if text == "> debug-build\n")
-        times["shown"].append(next(time for time, text in run.lines if "(debug build)" in text) - begin)
-        times["shown and compared"] += run.between("debug-build")
-    print(f"plain job: {statistics.median(plain):.2f} s")
-    for name, seconds in times.items():
-        ratios = [one / base for one, base in zip(seconds, plain)]
-        print(f"{name}: {statistics.median(seconds):.2f} s, {statistics.median(ratios):.2f} times that "
-              f"({runs.spread(ratios)})")
+        run = runs.script(options.stopline, "run; wait exited; debug-build; echo; ranks",
+                          "--debug-build", options.build, *launcher, *options.program)
+        run.find(r"MPI_Finalize.*\(debug build\)")
+        replay += run.between("debug-build")
+    ratios = [one / base for one, base in zip(replay, plain)]
+    print(f"plain job {statistics.median(plain):.2f} s, debug-build {statistics.median(replay):.2f} s, "
+          f"ratio {statistics.median(ratios):.2f} ({runs.spread(ratios)})")
     print(run.find("the debug build has sent .*")[0])
 
 

@@ -12,8 +12,18 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+/// GCC 12 compiles the bounds check of `(object.*methods[i])()` with an unset copy of `i`.
+bool mayBeMiscompiled(const debug_build::Report& report) {
+    return report.text.find("out of bounds for type '<unknown> [") != std::string::npos;
+}
+
 QString buildReportText(const debug_build::Report& report) {
     const QString text = QString::fromStdString(report.text);
+    if (mayBeMiscompiled(report)) {
+        return u"In the debug build, UBSan reports an index of an array of member function pointers. This "
+               u"may be "
+               u"false, because some versions of GCC miscompile that check. Add -fno-sanitize=bounds for this file."_s;
+    }
     if (report.tool.empty()) {
         return u"The debug build is stopped by %1%2."_s.arg(
             signalName(report.signal),
@@ -24,17 +34,26 @@ QString buildReportText(const debug_build::Report& report) {
 }
 
 void addBuildReports(const Evidence& evidence, const RankBuildResult& rank, FindingList& list) {
+    QStringList doubtfulLines;
     for (std::size_t i = 0; i < rank.run.reports.size(); ++i) {
         const debug_build::Report& report = rank.run.reports[i];
         const EventIndex last = evidence.timeline.lastEvent(rank.rank);
         FindingSide side =
             evidence.side(rank.rank, std::min(EventIndex(report.spot.event), last), rank.stacks.at(i));
+        if (doubtfulLines.contains(side.source.shortText())) {
+            continue;
+        }
+        if (mayBeMiscompiled(report)) {
+            doubtfulLines << side.source.shortText();
+        }
         side.action = report.tool.empty() ? u"crash"_s : u"failed check"_s;
         side.sighting = wire::encode(report);
         side.inDebugBuild = true;
-        const bool isIndex = report.text.starts_with("index ");
-        const FindingKind kind =
-            report.signal != 0 || isIndex ? FindingKind::FailedCheck : FindingKind::UndefinedBehaviour;
+        const bool isOverrun = report.text.starts_with("index ") ||
+                               report.text.find("with insufficient space") != std::string::npos;
+        const FindingKind kind = report.signal != 0 || (isOverrun && !mayBeMiscompiled(report))
+                                     ? FindingKind::FailedCheck
+                                     : FindingKind::UndefinedBehaviour;
         const Finding* known = list.find(kind, side);
         if (known == nullptr || !known->ranks.contains(rank.rank)) { // several tools can report one access
             list.add(kind, buildReportText(report), {side});
@@ -58,8 +77,19 @@ void addBuildJump(const Evidence& evidence, RankId rank, const debug_build::Sent
     }
 }
 
+/// For a replay that has left the log; otherwise empty.
+QString nextCallSentence(const Evidence& evidence, const RankBuildResult& rank) {
+    const EventIndex next(rank.run.lastEvent + 1);
+    const auto call = rank.error.isEmpty() && next <= evidence.timeline.lastEvent(rank.rank)
+                          ? evidence.timeline.callAt(rank.rank, next)
+                          : std::nullopt;
+    return call ? u" The job's next event is %1 at %2."_s.arg(evidence.nameOf(*call),
+                                                              evidence.side(*call).source.shortText())
+                : QString();
+}
+
 /// Ranks share a note if their texts differ only in numbers.
-void addBuildNotes(const RankBuildResult& rank, std::map<QString, Finding>& notes) {
+void addBuildNotes(const Evidence& evidence, const RankBuildResult& rank, std::map<QString, Finding>& notes) {
     static const QRegularExpression number(u"\\d+"_s);
     const auto add = [&](const QString& form, const QString& text) {
         const Finding note =
@@ -70,7 +100,8 @@ void addBuildNotes(const RankBuildResult& rank, std::map<QString, Finding>& note
         }
     };
     if (!rank.gap().isEmpty()) {
-        return add(u"The replay of the debug build is incomplete: %1 %2."_s, rank.gap());
+        return add(u"The replay of the debug build is incomplete: %1 %2"_s,
+                   rank.gap() + u'.' + nextCallSentence(evidence, rank));
     }
     for (const QString& doubt : rank.doubts) {
         add(u"The debug build may have taken another path than the job: %1 %2."_s, doubt);
@@ -109,7 +140,7 @@ std::vector<Finding> buildFindings(const Evidence& evidence, std::span<const Ran
         if (rank.deviation) {
             addBuildJump(evidence, rank.rank, rank.deviation->jump, list);
         }
-        addBuildNotes(rank, notes);
+        addBuildNotes(evidence, rank, notes);
     }
     std::vector<Finding> findings = list.sorted();
     for (Finding& finding : findings) {

@@ -90,7 +90,9 @@ class MessageScan {
         const auto one = numberAt<Real>(m_original + m_offset);
         const auto two = numberAt<Real>(m_other + m_offset);
         const bool areFinite = std::isfinite(one) && std::isfinite(two);
-        const bool areAlike = one == two || (std::isnan(one) && std::isnan(two));
+        // An old address in unused memory reads as a subnormal number.
+        const bool areTiny = areFinite && !std::isnormal(one) && !std::isnormal(two);
+        const bool areAlike = one == two || areTiny || (std::isnan(one) && std::isnan(two));
         const double apart = areAlike ? 0 : areFinite ? std::abs(double{one} - double{two}) : HUGE_VAL;
         // Other members of a structure can look like huge numbers.
         if (areFinite && !(isGuess && areAlike)) {

@@ -19,7 +19,7 @@ stopline_mpi_program(${here}/fast/grid COMPILER ${STOPLINE_MPIFORT} SOURCES prog
 stopline_mpi_program(${here}/checked/grid COMPILER ${STOPLINE_MPIFORT} SOURCES programs/grid.f90 OPTIONS -fcheck=all -fsanitize=address)
 stopline_mpi_program(${here}/fast/lifetimes COMPILER ${STOPLINE_MPICXX} SOURCES programs/lifetimes.cpp OPTIONS -O2 -w -DOMPI_SKIP_MPICXX)
 stopline_mpi_program(${here}/checked/lifetimes COMPILER ${STOPLINE_MPICXX} SOURCES programs/lifetimes.cpp
-    OPTIONS -w -DOMPI_SKIP_MPICXX -fsanitize=address -D_GLIBCXX_ASSERTIONS)
+    OPTIONS -w -DOMPI_SKIP_MPICXX -fsanitize=address,bounds -D_GLIBCXX_ASSERTIONS)
 add_custom_target(debug_build_programs ALL DEPENDS ${built} ${here}/fast/grid ${here}/checked/grid ${here}/fast/lifetimes
     ${here}/checked/lifetimes)
 

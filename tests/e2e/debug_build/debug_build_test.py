@@ -117,6 +117,10 @@ class Tests(Case):
             f"{at('DANGLING')}: error: In the debug build, AddressSanitizer reports: stack-use-after-return, a read of "
             "size 8 that is inside 'scaled'. (rank 1) [failed-check]"])
 
+    def test_check_that_gcc_miscompiles(self):
+        finding, = self.check("lifetimes", "methods")
+        self.assertRegex(finding, f"^{at('METHOD')}: warning: .* This may be false")
+
     def go_to_finding(self, mode, rank, marker, value):
         return self.debug(f"run; wait exited; suppress array-overrun; suppress uninitialised-value; check-memory; "
                           f"goto-finding 1; expect where {rank} {at(marker)}; expect print {value}", mode,
@@ -147,8 +151,9 @@ class Tests(Case):
             "29, and the debug build sends 21. (rank 1) [build-difference]"])
 
     def test_other_calls(self):
-        diverged = "rank 1 diverged after event 28: it calls MPI_Send, and the log has another count, peer or tag"
-        self.assertIn(diverged, self.check("smooth", "count", build=DEBUG, code=2)[0])
+        diverged = "rank 1 diverged after event 28: it calls MPI_Send, and the log has other arguments"
+        self.assertIn(f"{diverged}. The job's next event is MPI_Send at {at('SEND')}.",
+                      self.check("smooth", "count", build=DEBUG, code=2)[0])
         self.assertIn(diverged, self.debug(f"{TO_STEP_4}; show 1; debug-build", "count", code=1))
 
     def test_wrong_files(self):

@@ -20,12 +20,19 @@ auto sourceTerm(double amplitude) {
     return [&] { return scaled; }; /* DANGLING */
 }
 
+struct Fields {
+    double mass() const { return 1; }
+    double (Fields::*methods[2])() const = {&Fields::mass, &Fields::mass};
+    double (Fields::*spare)() const = &Fields::mass;
+    double get(int index) const { return (this->*methods[index])(); } /* METHOD */
+};
+
 } // namespace
 
 int main(int argc, char** argv) {
     int rank = 0;
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
-    std::printf("%g\n", rank == 0 ? sumWithRemoved() : sourceTerm(0.5)());
+    std::printf("%g\n", argc > 1 ? Fields().get(argc) : rank == 0 ? sumWithRemoved() : sourceTerm(0.5)());
     MPI_Finalize();
 }

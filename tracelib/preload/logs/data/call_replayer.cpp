@@ -244,7 +244,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
                    : m_next->function == trace::kCallbackRecord ? recorded
                                                                 : kValueFunction;
     } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
-        recorded = otherBuild.isOn() ? "another count, peer or tag" : "other arguments or another call site";
+        recorded = otherBuild.isOn() ? "other arguments" : "other arguments or another call site";
     } else {
         const std::span<const std::byte> effects = trace::effectsOf(*m_next);
         m_eventAfter = m_next->event;

@@ -39,6 +39,11 @@ TEST_F(DeviationMeterTest, EarlierHugeValuesHideNoDifference) {
     EXPECT_EQ(result().largest.size, "0.01");
 }
 
+TEST_F(DeviationMeterTest, SubnormalNumbersAreAlike) {
+    send<double>("MPI_DOUBLE", {7e-310}, {0});
+    EXPECT_EQ(result().largest.event, 0U);
+}
+
 TEST_F(DeviationMeterTest, RoundingThatGrowsIsNoJump) {
     for (int exponent = -15; exponent <= 0; ++exponent) {
         send<double>("MPI_DOUBLE", {1}, {1 + std::pow(10, exponent)});
