@@ -98,6 +98,9 @@ std::string ErrorOutput::take(int pid) {
         return {}; // the program has put a file of its own there
     }
     const debuginfo::FileDescriptor file(::open(own.c_str(), O_RDWR | O_CLOEXEC));
+    if (file.get() < 0) {
+        return {};
+    }
     const off_t end = std::max(::lseek(file.get(), 0, SEEK_END), m_position);
     m_position = std::max(m_position, end - kMostBytes);
     std::string text(static_cast<std::size_t>(end - m_position), '\0');

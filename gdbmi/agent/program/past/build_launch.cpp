@@ -150,6 +150,9 @@ pid_t BuildLaunch::start(int errors, const sigset_t& signalMask) {
         ::setpgid(0, 0);
         ::personality(ADDR_NO_RANDOMIZE);
         const int null = ::open("/dev/null", O_RDWR);
+        if (null < 0) {
+            ::_exit(127);
+        }
         ::dup2(null, STDIN_FILENO);
         ::dup2(null, STDOUT_FILENO);
         ::dup2(errors, STDERR_FILENO);

@@ -17,6 +17,7 @@ double sumWithRemoved() {
 
 auto sourceTerm(double amplitude) {
     const double scaled = 2 * amplitude;
+    // NOLINTNEXTLINE(clang-analyzer-core.StackAddressEscape)
     return [&] { return scaled; }; /* DANGLING */
 }
 
@@ -24,6 +25,7 @@ struct Fields {
     double mass() const { return 1; }
     double (Fields::*methods[2])() const = {&Fields::mass, &Fields::mass};
     double (Fields::*spare)() const = &Fields::mass;
+    // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound)
     double get(int index) const { return (this->*methods[index])(); } /* METHOD */
 };
 

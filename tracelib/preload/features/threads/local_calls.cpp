@@ -5,6 +5,7 @@
 #include "tracelib/preload/logs/data/other_build.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::preload {
 
