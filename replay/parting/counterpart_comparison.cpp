@@ -254,9 +254,11 @@ class CounterpartLinks {
 
     /// Of the reader. The runs may then be in different iterations, where every cell looks stale.
     [[nodiscard]] bool mostOperandsDiffer() const {
+        if (m_reader == nullptr) {
+            return false;
+        }
         int balance = 0;
-        for (const replay::OriginChoice& one :
-             m_reader != nullptr ? m_reader->choices : QVector<replay::OriginChoice>()) {
+        for (const replay::OriginChoice& one : m_reader->choices) {
             if (one.good &&
                 replay::arrayOf(one) == replay::arrayOf(m_reader->choices.at(m_reader->differing.value()))) {
                 balance += one.good->value.isEmpty() ? -1 : 1;

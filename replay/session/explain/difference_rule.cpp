@@ -264,8 +264,12 @@ class DifferenceRule {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, m_inquest.session.origin.chain().links.last().placeText()));
             m_inquest.verdicts.clear();
-        } else {
+        } else if (m_inquest.result.kind.isEmpty()) {
             setSymptom(text);
+        } else {
+            m_inquest.note(
+                u"The steps explain an earlier difference, and the symptom can have further causes: "_s +
+                text);
         }
         co_return Unit{};
     }
