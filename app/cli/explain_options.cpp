@@ -6,6 +6,7 @@
 #include "replay/recording/recording_file.h"
 
 #include <QFile>
+#include <QFileInfo>
 #include <QProcess>
 
 namespace stopline::app {

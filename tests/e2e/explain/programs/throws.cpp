@@ -6,7 +6,7 @@
 
 double width, ratio;
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) { // NOLINT(bugprone-exception-escape): that is the fault
     int rank = 0;
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
@@ -16,6 +16,6 @@ int main(int argc, char** argv) {
     }
     ratio = width / width;
     MPI_Barrier(MPI_COMM_WORLD);
-    std::cout << "ratio=" << ratio << " of " << rank << std::endl;
+    std::cout << "ratio=" << ratio << " of " << rank << '\n';
     MPI_Finalize();
 }
