@@ -116,6 +116,12 @@ class StopResolver {
         std::optional<Match> early = segment ? closestVisit(inThread(*segment, thread), stop) : std::nullopt;
         const bool hasEnded = early && !worker.existsInLastSegment();
         const auto late = hasEnded ? std::nullopt : closestVisit(inThread(calls, thread), stop);
+        if (!early && !late && m_search.image().functionAt(stop.pc) != nullptr) {
+            throw SearchError(
+                "does not pass its present place in a replay. A thread that replaces an ended one can get "
+                "another stack there, as after a change of the OpenMP team's size. Go back from a "
+                "stop of the main thread, or use `rollback`");
+        }
         if (!early || !late) {
             return accept(early ? early : late);
         }
