@@ -118,7 +118,8 @@ void ReplayProcess::checkForEndlessLoop(std::int64_t liveProcessorTime) {
     } else if (used > m_cpuTimeAtCall + kStallNs + kMostSlowdown * liveProcessorTime &&
                tracerOf(m_pid) == 0) {
         fail(
-            "stays in a loop that it left in the live run; it may poll a shared window without MPI_Win_sync");
+            "stays in a loop that it left in the live run; it may poll a shared window without MPI_Win_sync, "
+            "or its threads may race");
     }
 }
 
