@@ -109,10 +109,7 @@ QString verdictText(const Verdict& verdict, const QString& when) {
                              ? QObject::tr(" and others")
                              : QString();
     return QObject::tr("differs from the live run %1: %2")
-        .arg(interval, names.isEmpty()
-                           ? QObject::tr("it %1").arg(reason)
-                           : names.join(u", "_s) + more +
-                                 (reason.isEmpty() ? reason : QObject::tr("; it %1").arg(reason)));
+        .arg(interval, names.isEmpty() ? QObject::tr("it %1").arg(reason) : names.join(u", "_s) + more);
 }
 
 QString variableName(const verify::Variable& variable) {

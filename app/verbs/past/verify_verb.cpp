@@ -27,6 +27,9 @@ void printVerdicts(Context& c, RankId rank, std::span<const Verdict> intervals) 
         for (const verify::Variable& variable : first->variables) {
             c.print(rank, u"  "_s + variableText(variable));
         }
+        if (!first->variables.empty() && !first->reason.empty()) {
+            c.print(rank, QString::fromStdString(first->reason));
+        }
         first = end;
     }
 }

@@ -120,7 +120,7 @@ class Tests(MarkedCase):
             self.skipTest("the processor lacks rdrand")
         self.build("endless.c")
         text = self.script("run; wait exited; verify all", "-n", 1, "./app", code=1)
-        self.assertIn("visits; it has several threads, so look for a data race with `check-threads`", text)
+        self.assertIn("\n[0] has several threads, so look for a data race with `check-threads`", text)
 
     def test_buffers_of_messages(self):
         self.build("messages.c")
