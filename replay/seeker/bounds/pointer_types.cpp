@@ -1,6 +1,8 @@
 #include "replay/seeker/bounds/pointer_types.h"
 
 #include "gdbmi/debuginfo/dwarf_lines.h"
+#include "replay/seeker/expression/location_list.h"
+#include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/verify/array_shape.h"
 
 #include <algorithm>
@@ -81,38 +83,46 @@ PointerTypes::PointerTypes(ProgramFile& file, Dwarf_Die function, FlowContext& c
 
 void PointerTypes::addLocations(Dwarf_Die variable, ArrayHolders& holders) {
     auto attribute = debuginfo::attributeOf(variable, DW_AT_location);
-    const auto type = plainTypeOf(variable);
-    Dwarf_Addr base = 0;
-    Dwarf_Addr begin = 0;
-    Dwarf_Addr end = 0;
-    Dwarf_Op* first = nullptr;
-    std::size_t count = 0;
-    for (std::ptrdiff_t next = 0;
-         attribute && type &&
-         (next = dwarf_getlocations(&*attribute, next, &base, &begin, &end, &first, &count)) > 0;) {
-        m_hasLists = m_hasLists || end != UINT64_MAX;
-        const bool isReference = count == 2 && first[1].atom == DW_OP_deref;
-        if (count != 1 && !isReference) {
-            continue;
-        }
-        const Address start = end != UINT64_MAX                            ? begin + m_file.bias()
-                              : tagOf(variable) == DW_TAG_formal_parameter ? m_context.entry
-                                                                           : 0;
-        if (const unsigned held = first->atom - DW_OP_reg0; held < processor::kGeneralCount) {
-            m_inRegisters.insert({start, {held, {variable, false}}});
-        } else if (const unsigned reg = first->atom - DW_OP_breg0;
-                   reg < processor::kGeneralCount && count == 1 && first->number == 0) {
-            m_inRegisters.insert({start, {reg, {variable, true}}});
-        } else if (first->atom == DW_OP_fbreg && m_frameBase && end == UINT64_MAX) {
-            const std::int64_t offset = *m_frameBase + std::int64_t(first->number);
-            const Local& local = m_inFrame.insert({offset, {variable, isReference}})->second;
-            std::int64_t& limit = m_context.variables.try_emplace(offset, offset).first->second;
-            limit = std::max(
-                limit, offset + std::int64_t(isReference ? sizeof(Address) : sizeOf(*type).value_or(0)));
-            // Each load of such a pointer is a base of its own, even if it walks through an array.
-            if (const auto target = targetOf(local); target && holders.contains(target->type)) {
-                m_context.escape({kFrame, offset});
-            }
+    if (!attribute || !plainTypeOf(variable)) {
+        return;
+    }
+    try {
+        expression::forEachLocation(*attribute, {}, [&](auto from, auto to, std::span<Dwarf_Op> operations) {
+            addLocation(variable, {from.first, to.first}, operations, holders);
+            return true;
+        });
+    } catch (const expression::Unsupported&) {
+        return; // its other locations only make more accesses checkable
+    }
+}
+
+void PointerTypes::addLocation(Dwarf_Die variable, Range code, std::span<const Dwarf_Op> operations,
+                               ArrayHolders& holders) {
+    const bool isListed = code.end != UINT64_MAX;
+    m_hasLists = m_hasLists || isListed;
+    const bool isReference = operations.size() == 2 && operations[1].atom == DW_OP_deref;
+    if (operations.size() != 1 && !isReference) {
+        return;
+    }
+    const Dwarf_Op& first = operations.front();
+    const Address start = isListed                                     ? code.begin + m_file.bias()
+                          : tagOf(variable) == DW_TAG_formal_parameter ? m_context.entry
+                                                                       : 0;
+    if (const unsigned held = first.atom - DW_OP_reg0; held < processor::kGeneralCount) {
+        m_inRegisters.insert({start, {held, {variable, false}}});
+    } else if (const unsigned reg = first.atom - DW_OP_breg0;
+               reg < processor::kGeneralCount && !isReference && first.number == 0) {
+        m_inRegisters.insert({start, {reg, {variable, true}}});
+    } else if (first.atom == DW_OP_fbreg && m_frameBase && !isListed) {
+        const std::int64_t offset = *m_frameBase + std::int64_t(first.number);
+        const Local& local = m_inFrame.insert({offset, {variable, isReference}})->second;
+        const std::uint64_t bytes =
+            isReference ? sizeof(Address) : sizeOf(expression::typeOf(variable)).value_or(0);
+        std::int64_t& limit = m_context.variables.try_emplace(offset, offset).first->second;
+        limit = std::max(limit, offset + std::int64_t(bytes));
+        // Each load of such a pointer is a base of its own, even if it walks through an array.
+        if (const auto target = targetOf(local); target && holders.contains(target->type)) {
+            m_context.escape({kFrame, offset});
         }
     }
 }

@@ -2,6 +2,8 @@
 
 #include "replay/seeker/bounds/program_file.h"
 
+#include <span>
+
 namespace stopline::bounds {
 
 /// What a pointer is declared to point to.
@@ -45,6 +47,8 @@ class PointerTypes {
         bool isReference; ///< its location holds its address
     };
     void addLocations(Dwarf_Die variable, ArrayHolders& holders);
+    void addLocation(Dwarf_Die variable, Range code, std::span<const Dwarf_Op> operations,
+                     ArrayHolders& holders);
     [[nodiscard]] std::optional<Pointee> targetOf(const Local& local, std::uint64_t offset = 0) const;
     [[nodiscard]] std::optional<Pointee> pointerIn(Dwarf_Die type, std::uint64_t offset,
                                                    const std::string& name) const;

@@ -2,8 +2,8 @@
 
 #include "gdbmi/base/processor/processor.h"
 #include "replay/seeker/expression/dwarf_machine.h"
+#include "replay/seeker/expression/location_list.h"
 #include "replay/seeker/expression/syntax.h"
-#include "replay/seeker/expression/view_list.h"
 #include "replay/seeker/names/entries.h"
 
 #include <algorithm>
@@ -14,27 +14,6 @@
 namespace stopline::expression {
 
 namespace {
-
-/// Calls `visit` for each entry of a location list, until it returns false. Addresses are the linker's.
-void forEachLocation(
-    Dwarf_Attribute& attribute, std::optional<ViewList> views,
-    const std::function<bool(LocationRange::Point, LocationRange::Point, std::span<Dwarf_Op>)>& visit) {
-    Dwarf_Addr base = 0;
-    Dwarf_Addr begin = 0;
-    Dwarf_Addr end = 0;
-    Dwarf_Op* operations = nullptr;
-    std::size_t count = 0;
-    for (std::ptrdiff_t next = 0;
-         (next = dwarf_getlocations(&attribute, next, &base, &begin, &end, &operations, &count)) != 0;) {
-        if (next < 0) {
-            throw Unsupported("a location cannot be read");
-        }
-        const LocationRange::Point from(begin, views ? views->next() : 0);
-        if (!visit(from, {end, views ? views->next() : 0}, {operations, count})) {
-            return;
-        }
-    }
-}
 
 /// Finds the expressions that hold at one instruction, and those to which they refer.
 class LocationReader {
