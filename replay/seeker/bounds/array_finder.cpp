@@ -194,8 +194,7 @@ void ArrayFinder::addStatics(ProgramFile* file, Range range, Collector& collecto
     }
 }
 
-void ArrayFinder::addLocals(const Registers& registers, Address code, bool withVariableLengths,
-                            Collector& collector) {
+void ArrayFinder::addLocals(const Registers& registers, Address code, Collector& collector) {
     const ProgramFile* file = m_catalog.fileAt(code);
     const auto function = file != nullptr ? m_catalog.image().files().functionAt(code) : std::nullopt;
     if (!function) {
@@ -224,7 +223,7 @@ void ArrayFinder::addLocals(const Registers& registers, Address code, bool withV
             const int call = lineOfInlinedCall(scope, code - file->bias());
             isLive = names::lineOf(variable) < (call != 0 ? call : line);
         }
-        if (bytes ? !liesInFrame(variable) : !withVariableLengths || !isLive) {
+        if (bytes ? !liesInFrame(variable) : !isLive) {
             continue;
         }
         try {
@@ -258,7 +257,7 @@ std::vector<Array> ArrayFinder::near(const Site& site, const Registers& register
         addStatics(file != nullptr ? file : m_catalog.fileAt(address),
                    {std::min(anchor, address) - kReach, std::max(anchor, address) + kReach}, collector);
     } else if (site.kind == Site::Kind::Frame) {
-        addLocals(registers, site.instruction, false, collector);
+        addLocals(registers, site.instruction, collector);
     } else if (site.pointee) {
         const auto bytes =
             std::max<std::int64_t>(std::int64_t(debuginfo::sizeOf(site.pointee->type).value_or(0)), 1);
@@ -285,7 +284,7 @@ std::optional<Array> ArrayFinder::holding(const Registers& registers, Address ad
         const auto frame =
             std::ranges::find_if(frames, [address](const auto& one) { return address < one.cfa; });
         if (frame != frames.end()) {
-            addLocals(frame->registers, frame->code, true, collector);
+            addLocals(frame->registers, frame->code, collector);
         }
     }
     std::erase_if(collector.arrays,

@@ -52,7 +52,7 @@ class ArrayFinder {
     using Words = std::set<std::string, std::less<>>;
     [[nodiscard]] const Words& subscriptedAt(Address code);
     static void addStatics(ProgramFile* file, Range range, Collector& collector);
-    void addLocals(const Registers& registers, Address code, bool withVariableLengths, Collector& collector);
+    void addLocals(const Registers& registers, Address code, Collector& collector);
 
     SiteCatalog& m_catalog;
     std::map<std::string, std::map<int, Words>> m_subscripted; ///< by file, and by the statement's first line

@@ -21,6 +21,7 @@ Verdict ArrayGuard::serve(translation::Alarm& alarm, const seek::Registers& thre
     alarm.bytes *= site.access.unit;
     alarm.writes = site.access.writes;
     Attempt attempt{site, thread.inDwarfOrder(), 0, {alarm.address, alarm.address + alarm.bytes}};
+    attempt.isUnalignedVector = alarm.bytes > sizeof(Address) && !alarm.mayOverread;
     SavedPointer saved{};
     Address record = 0;
     if (site.savedAt != 0) {

@@ -24,14 +24,18 @@ bool touches(const Array& array, Range bytes) {
     return bytes.begin < array.range.end && bytes.end > array.range.begin;
 }
 
+std::uint64_t overlapOf(const Array& array, Range bytes) {
+    return std::min(array.range.end, bytes.end) - std::max(array.range.begin, bytes.begin);
+}
+
 Range sideOf(const Array& array, Address address) {
     return address < array.range.begin ? Range{0, array.range.begin} : Range{array.range.end, kEndOfMemory};
 }
 
 /// A compiler may load a whole aligned vector of which it needs a part.
 bool mayOverread(const Attempt& attempt, const Array& array) {
-    return !attempt.site.access.writes && !attempt.site.access.block && touches(array, attempt.bytes) &&
-           attempt.bytes.begin % attempt.bytes.size() == 0;
+    return !attempt.site.access.writes && !attempt.site.access.block && !attempt.isUnalignedVector &&
+           touches(array, attempt.bytes) && attempt.bytes.begin % attempt.bytes.size() == 0;
 }
 
 /// Code may cross the parts of a variable, unless its statement names one of them. A block of a fixed size
@@ -93,6 +97,9 @@ Verdict ArrayJudge::judge(const Attempt& attempt) {
     const Verdict::Key key{&site, 0};
     const std::vector<Array> arrays =
         m_finder.near(site, attempt.registers, attempt.base, attempt.bytes.begin);
+    if (site.isUnrolled()) {
+        return judgeUnrolled(attempt, arrays);
+    }
     if (const auto suspect = m_suspects.find(key); suspect != m_suspects.end()) {
         if (std::ranges::any_of(arrays, [&](const Array& one) {
                 return one.declaration.addr == suspect->second && one.covers(attempt.bytes);
@@ -103,6 +110,51 @@ Verdict ArrayJudge::judge(const Attempt& attempt) {
     }
     const auto home = m_homes.find(&site);
     return home != m_homes.end() ? judgeLater(attempt, arrays, home->second) : judgeFirst(attempt, arrays);
+}
+
+ArrayJudge::Witness ArrayJudge::witnessOf(const Attempt& attempt, const Array& array) const {
+    const seek::Function* function = m_catalog.image().functionAt(attempt.site.instruction);
+    return {array.declaration.addr, function,
+            function != nullptr ? function->rowAt(attempt.site.instruction).line : 0,
+            attempt.site.access.writes};
+}
+
+/// The address never changes, so one verdict suffices. Parts of a variable get none, because a compiler
+/// merges the accesses of several statements there.
+Verdict ArrayJudge::judgeUnrolled(const Attempt& attempt, const std::vector<Array>& arrays) {
+    const Range bytes = attempt.bytes;
+    const Range run{attempt.base + Address(attempt.site.runBegin),
+                    attempt.base + Address(attempt.site.runEnd)};
+    const auto isMeant = [](const Array& one) { return one.isNamed && one.isLive; };
+    bool isInside = false;
+    for (const Array& one : arrays) {
+        if (isMeant(one) && (one.covers(bytes) || mayOverread(attempt, one))) {
+            m_witnesses.emplace(witnessOf(attempt, one));
+            isInside = true;
+        }
+    }
+    if (isInside) {
+        return {};
+    }
+    // A statement can mean a whole neighbour under another name, but hardly one element of a larger array.
+    const ProgramFile* file = m_catalog.fileAt(bytes.begin);
+    const bool isForeign = (file != nullptr && file->objectAt(bytes.begin).size() == 0) ||
+                           std::ranges::any_of(arrays, [&](const Array& one) {
+                               return !one.isPart() && one.covers(bytes) && one.range.size() > bytes.size();
+                           });
+    const Array* left = nullptr;
+    for (const Array& one : arrays) {
+        const bool endsOutside = (bytes.begin == one.range.end && bytes.end == run.end) ||
+                                 (bytes.end == one.range.begin && bytes.begin == run.begin);
+        const bool hasLeft =
+            touches(one, bytes) || (isForeign && endsOutside && run.size() > 2 * bytes.size());
+        // Between two arrays of the statement, the access belongs to the one with more of the run.
+        if (hasLeft && isMeant(one) && !one.isPart() && touches(one, run) &&
+            (left == nullptr || overlapOf(one, run) > overlapOf(*left, run))) {
+            left = &one;
+        }
+    }
+    return left != nullptr ? Verdict{Verdict::Kind::Overrun, {}, *left} : Verdict();
 }
 
 Verdict ArrayJudge::judgeFirst(const Attempt& attempt, const std::vector<Array>& arrays) {
@@ -127,10 +179,7 @@ Verdict ArrayJudge::judgeFirst(const Attempt& attempt, const std::vector<Array>&
         return verdict;
     }
     // The rest of a vectorised loop has instructions of its own.
-    const seek::Function* function = m_catalog.image().functionAt(attempt.site.instruction);
-    const std::tuple witness(intended->declaration.addr, function,
-                             function != nullptr ? function->rowAt(attempt.site.instruction).line : 0,
-                             attempt.site.access.writes);
+    const Witness witness = witnessOf(attempt, *intended);
     if (intended->range.holds(attempt.bytes.begin) || mayOverread(attempt, *intended)) {
         m_witnesses.emplace(witness);
         return verdict;

@@ -27,7 +27,8 @@ struct Attempt {
     ArrayFinder::Registers registers;
     Address base = 0;
     Range bytes = {};
-    Range granted = {}; ///< the window of a passed pointer
+    Range granted = {};             ///< the window of a passed pointer
+    bool isUnalignedVector = false; ///< the compiler has not known the alignment of the address
 };
 
 /// Remembers which array each site has accessed.
@@ -44,7 +45,11 @@ class ArrayJudge {
         Address base = 0;
         int moves = 0; ///< to the same member of another record
     };
+    /// A lawful read or write of an array's declaration, by line.
+    using Witness = std::tuple<const void*, const seek::Function*, int, bool>;
+    [[nodiscard]] Witness witnessOf(const Attempt& attempt, const Array& array) const;
     [[nodiscard]] Verdict judgePassed(const Attempt& attempt);
+    [[nodiscard]] Verdict judgeUnrolled(const Attempt& attempt, const std::vector<Array>& arrays);
     [[nodiscard]] Verdict judgeFirst(const Attempt& attempt, const std::vector<Array>& arrays);
     [[nodiscard]] static Verdict judgeLater(const Attempt& attempt, const std::vector<Array>& arrays,
                                             Home& home);
@@ -54,8 +59,7 @@ class ArrayJudge {
     std::map<const Site*, Home> m_homes;
     // These have the declarations of arrays.
     std::map<Verdict::Key, const void*> m_suspects;
-    std::set<std::tuple<const void*, const seek::Function*, int, bool>>
-        m_witnesses; ///< lawful reads or writes, by line
+    std::set<Witness> m_witnesses;
 };
 
 } // namespace stopline::bounds

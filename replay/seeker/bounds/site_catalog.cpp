@@ -1,5 +1,6 @@
 #include "replay/seeker/bounds/site_catalog.h"
 
+#include "replay/seeker/bounds/unrolled_runs.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/verify/array_shape.h"
 
@@ -31,6 +32,9 @@ class SiteCatalog::Analysis {
                 }
             }
         });
+        if (m_types.isOptimised()) {
+            findUnrolledRuns(sites, m_catalog.m_image);
+        }
         for (Site& site : sites) {
             if (classify(site)) {
                 add(std::move(site));
@@ -75,8 +79,10 @@ class SiteCatalog::Analysis {
         if (address.base == kStatic || m_context.isFrame(address.base)) {
             site.kind = address.base == kStatic ? Site::Kind::Static : Site::Kind::Frame;
             site.holder = address.base == kStatic ? std::nullopt : site.holder;
-            return varies && !address.isMixed && (address.base == kStatic || site.holder);
+            return (varies || site.isUnrolled()) && !address.isMixed &&
+                   (address.base == kStatic || site.holder);
         }
+        site.runEnd = site.runBegin;
         const bool isPassed = mayBePassed(m_context.bases[address.base]);
         if (!varies && (!isPassed || address.offset == 0)) {
             return false;

@@ -26,6 +26,12 @@ struct Site {
     bool isOptimised = false;
     Address savedAt = 0; ///< the instruction that saves the base, if one does
     translation::PointerSave save = {};
+    /// Of a constant address: the adjacent bytes that its line accesses in the same way, as an unrolled loop
+    /// does. They count from the base, and include its own.
+    std::int64_t runBegin = 0;
+    std::int64_t runEnd = 0;
+
+    [[nodiscard]] bool isUnrolled() const { return runBegin != runEnd; }
 };
 
 /// Decides which accesses of the program are checked. It analyses a function when it is first asked about it.

@@ -84,6 +84,7 @@ struct Access {
     std::optional<translation::ArrayCheck::Block> block = {};
     std::uint64_t unit = 1; ///< the bytes that the block's count stands for
     bool hasFixedSize = true;
+    std::uint64_t bytes = 0; ///< of an operand
 };
 
 /// How a base can be read from a stopped thread.

@@ -35,6 +35,18 @@ class Tests(MemoryCase):
             for level in ("O0", "O3"):
                 self.assertEqual(self.search(source, "lawful", level=level, code=0), [])
 
+    def test_unrolled_loops(self):
+        self.assertEqual(self.search("short_loops.cpp", level="O3"), [
+            *overrun("twice", "reads `force[3]`", "force[3]", "force"),
+            *overrun("shift", "writes `force[3]`", "force[3]", "force"),
+            *overrun("next", "reads `energy[8]`", "energy[8]", "energy")], self.text)
+        self.assertEqual(self.search("short_loops.cpp", "lawful", level="O3", code=0), [])
+
+    def test_variable_length_that_is_constant(self):
+        self.assertEqual(self.search("constant_length.c", level="O3"),
+                         overrun("pack", "writes `right[8]`", "right[8]", "halos"), self.text)
+        self.assertEqual(self.search("constant_length.c", "lawful", level="O3", code=0), [])
+
     def test_going_there(self):
         self.script("run; wait exited; check-memory; goto-finding 1; expect print s rank 0 = 200; "
                     "goto-finding 3; expect print i rank 0 = 0; goto-finding 5; expect print i rank 0 = 200",

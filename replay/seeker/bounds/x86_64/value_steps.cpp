@@ -286,7 +286,9 @@ std::vector<Access> ValueState::accessesOf(const flow::Instruction& instruction,
     } else if (const auto operand =
                    std::ranges::find(instruction.arguments, Argument::Kind::Memory, &Argument::kind);
                operand != instruction.arguments.end() && (operand->reads || operand->writes)) {
-        accesses.push_back({addressOf(*operand, *this, context), operand->writes});
+        accesses.push_back({.address = addressOf(*operand, *this, context),
+                            .writes = operand->writes,
+                            .bytes = operand->size});
     }
     return accesses;
 }

@@ -13,6 +13,11 @@ MemoryOperand savedField(std::uint32_t pointer, std::size_t offset) {
     return {Rax, std::int64_t(PointerTable::offsetOf(pointer) + offset)};
 }
 
+/// The cache lies too far from the program's data for a relative operand.
+void loadAccessed(Assembler& code, Register to, const MemoryOperand& memory) {
+    memory.relative ? code.set(to, Address(memory.displacement)) : code.address(to, memory);
+}
+
 } // namespace
 
 void ArrayWriter::loadTable(Register to) {
@@ -109,7 +114,7 @@ void ArrayWriter::check(const ArrayCheck& check, const SourceInstruction& instru
     }
     site.alarm.bypass = code.here();
     const Address bypassEnd = code.shortJump(0xa8); // test al, which one byte turns into a jump
-    code.address(site.scratch, stub.address);
+    loadAccessed(code, site.scratch, stub.address);
     compare(check, site, stub);
     stub.jumpEnd = code.jump({0x0f, 0x83}); // jae
     code.aimShort(bypassEnd);
@@ -126,7 +131,7 @@ void ArrayWriter::writeStubs() {
         const TrapSite site = m_translation.traps.extract(stub.start).mapped();
         m_translation.origins.push_back({code.here(), site.source, site.scratch});
         code.aim(stub.jumpEnd, code.here());
-        code.address(site.scratch, stub.address);
+        loadAccessed(code, site.scratch, stub.address);
         const Address trap = code.here();
         m_translation.traps[trap] = site;
         code.emit({Assembler::kTrap});

@@ -442,7 +442,7 @@ void TraceWriter::checkArrays(bool isAfter) {
         }
     }
     for (const ArrayCheck& check : all->checks) {
-        if (!isAfter && (check.block || (one.accessBytes != 0 && one.memory && !one.memory->relative))) {
+        if (!isAfter && (check.block || (one.accessBytes != 0 && one.memory))) {
             acquireScratch();
             m_arrays.check(check, one, alarmFor(one, m_scratch), flagsAreLive());
         }
