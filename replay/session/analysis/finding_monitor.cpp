@@ -1,6 +1,7 @@
 #include "replay/session/analysis/finding_monitor.h"
 
 #include "replay/findings/hangs/deadlocks.h"
+#include "replay/findings/memory/repeated_errors.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/race_finder.h"
 #include "replay/session/api/session_events.h"
@@ -202,7 +203,8 @@ void FindingMonitor::publish() {
     if (std::exchange(m_lastProblem, wrong) != wrong && !wrong.isEmpty()) {
         emit problem(wrong);
     }
-    rules.apply(m_findings);
+    m_suppressed = rules.apply(m_findings);
+    mergeRepeatedErrors(m_findings);
     m_inDeadlock = deadlock() != nullptr;
     emit changed();
 }

@@ -34,9 +34,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] bool upToDate() const override;
 
     [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
-    [[nodiscard]] std::size_t suppressed() const override {
-        return m_all.size() + m_memory.size() + m_ofBuild.size() - m_findings.size();
-    }
+    [[nodiscard]] std::size_t suppressed() const override { return m_suppressed; }
     [[nodiscard]] CallFacts factsOf(CallRef call) const override;
     [[nodiscard]] const CommunicatorLog& communicators(RankId rank) const override;
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const override;
@@ -89,6 +87,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     std::vector<Finding> m_memory;
     std::ptrdiff_t m_ofThreads = 0; ///< so many at its start come from the search for data races
     std::vector<Finding> m_findings;
+    std::size_t m_suppressed = 0;
     Suppressions m_suppressions; ///< of this session, without those of the file
     QString m_lastProblem;
 };

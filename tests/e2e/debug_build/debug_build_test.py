@@ -130,6 +130,14 @@ class Tests(Case):
         self.assertIn("stack-buffer-overflow, a read of size 8 that overflows 'cells'. (rank 1) [failed-check]",
                       self.go_to_finding("overrun", 1, "NEXT", "i = 8"))
 
+    def test_error_of_both_searches_is_listed_once(self):
+        self.environment["LD_LIBRARY_PATH"] = str(DEBUG)
+        text = self.stopline("check", "--memory", "--debug-build", CHECKED / "smooth",
+                             *job(DEBUG / "smooth", "overrun"), code=1)
+        self.assertIn(f"{at('NEXT')}: note: rank 1: in the debug build, AddressSanitizer reports: "
+                      "stack-buffer-overflow, a read of size 8 that overflows 'cells'.", text)
+        self.assertEqual(re.findall(r"\[(array-overrun|failed-check)\]", text), ["array-overrun"])
+
     def test_undefined_behaviour(self):
         self.assertRegex(self.go_to_finding("overflow", 1, "OVERFLOW", "step = 3"),
                          r"UBSan reports: signed integer overflow.* \(rank 1\) \[undefined-behaviour\]")
