@@ -17,7 +17,7 @@ set(STOPLINE_REPETITIONS
     "^e2e.libraries[.]" "^e2e.stacks.(other_crashes|own_handler|exit|heap_damage|sarif_without_lines|cplusplus)$"
     "^e2e.hangs.(spin_in_the_debugger|probes|work_between_polls|unstarted_receive|persistent_tag|same_counts)$"
     "^e2e.causes.(sleeping_polls|polls_at_the_time_limit|branches_are_no_cause|open_wildcard|(fortran|python)_communicators)$"
-    "^e2e.data.(statuses|fortran_stale_handle|callbacks_without_checks)$" "^e2e.transfers.endless_transfer$"
+    "^e2e.data.(statuses|fortran_stale_handle|callbacks_without_checks)$" "^e2e.transfers.endless_transfer"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.

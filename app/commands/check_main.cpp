@@ -128,6 +128,44 @@ std::vector<Finding> findingsOfBoth(const RaceTrials& trials, const CheckRun& fi
     return findings;
 }
 
+/// The call with an invalid argument in which a rank stands while all others are in calls too.
+MaybeCall pendingInvalidCall(UsesAll session, MemoryCheckRun& run) {
+    const auto allAreInCalls = [&session] {
+        const Evidence evidence(session.recording().timeline());
+        for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+            if (const MaybeCall call = evidence.lastCall(RankId(i)); !call || evidence.finished(*call)) {
+                return false;
+            }
+        }
+        return evidence.timeline.rankCount() > 0;
+    };
+    if (!allAreInCalls()) { // the trace is fetched when ranks stall, so a busy job needs no analysis
+        return {};
+    }
+    session.findings().update();
+    run.awaitSearch([&] { return !session.findings().busy() || run.interrupted(); });
+    for (const Finding& finding : session.findings().findings()) {
+        const MaybeCall call =
+            finding.sides.empty() || finding.sides[0].after ? MaybeCall() : finding.sides[0].call;
+        if (finding.kind == FindingKind::InvalidArgument && call && allAreInCalls() &&
+            !Evidence(session.recording().timeline()).finished(*call)) {
+            return call;
+        }
+    }
+    return {};
+}
+
+/// Open MPI repeats a transfer from a null pointer for ever, which is no deadlock.
+bool hangsInInvalidCall(UsesAll session, MemoryCheckRun& run) {
+    const MaybeCall call = pendingInvalidCall(session, run);
+    if (!call) {
+        return false;
+    }
+    const QDeadlineTimer patience(std::chrono::seconds(2));
+    run.awaitSearch([&] { return patience.hasExpired() || run.interrupted(); });
+    return pendingInvalidCall(session, run) == call;
+}
+
 QString trialsText(const RaceTrials& trials) {
     if (trials.tried == 0) {
         return u"no race has another outcome that can be tried."_s;
@@ -203,7 +241,7 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
         return kScriptWrong;
     }
     MemoryCheckRun run(session, line);
-    if (!run.runJob()) {
+    if (!run.runJob([&] { return hangsInInvalidCall(session, run); })) {
         return kScriptWrong; // the session has said why
     }
     if (!session.recording().hasEvents() && session.findings().findings().empty()) {

@@ -25,6 +25,12 @@ class Tests(MarkedCase):
         self.assertEqual(self.errors("null"), [
             "null: error: The argument origin_addr or result_addr of MPI_Put is a null pointer. [invalid-argument]"])
 
+    def test_endless_transfer_before_a_memory_search(self):
+        self.environment["OMPI_MCA_osc"] = "rdma"
+        self.assertEqual([line for line in self.run_marked("transfers.c", "null", options=("--memory",))
+                          if ": note: " not in line], [
+            "null: error: The argument origin_addr or result_addr of MPI_Put is a null pointer. [invalid-argument]"])
+
 
 if __name__ == "__main__":
     unittest.main()
