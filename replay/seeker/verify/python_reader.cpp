@@ -10,7 +10,6 @@ namespace {
 
 using expression::NumberType;
 
-constexpr std::uint64_t kMostPythonParts = 1 << 22;
 // Offsets in every object, and in those of variable size.
 constexpr Address kObjectType = 8;
 constexpr Address kObjectBody = 16;
@@ -46,6 +45,19 @@ std::optional<NumberType> numberTypeOfKind(char kind, std::uint64_t bytes) {
 
 } // namespace
 
+/// A damaged object can claim any length. The items of a sound one lie in mapped memory.
+std::uint64_t PythonReader::fitting(Address items, std::uint64_t count, std::uint64_t itemBytes) const {
+    Address end = items;
+    while ((end - items) / itemBytes < count) {
+        const debuginfo::Mapping* mapping = m_space.mappingAt(end);
+        if (mapping == nullptr) {
+            return 0;
+        }
+        end = mapping->end;
+    }
+    return count;
+}
+
 std::uint64_t PythonReader::flagsOf(Address object) {
     return word(word(object + kObjectType) + kTypeFlags);
 }
@@ -61,7 +73,7 @@ std::string PythonReader::stringAt(Address object) {
     return (flagsOf(object) & IsString) == 0 || (state & kCompact) == 0
                ? std::string()
                : m_space.read(object + header,
-                              std::min(word(object + kObjectBody) * (state >> 2 & 7), kMostPythonParts));
+                              fitting(object + header, word(object + kObjectBody) * (state >> 2 & 7), 1));
 }
 
 /// A large one is given by its digits of 30 bits.
@@ -75,7 +87,8 @@ std::string PythonReader::integerAt(Address object) {
     };
     std::string text =
         (negative ? "-" : "") + std::to_string(digit(0) | digit(1) << 30 | (digit(2) & 15) << 60);
-    for (std::uint64_t i = count == 3 && digit(2) < 16 ? 3 : 2; i < std::min(count, kMostPythonParts); ++i) {
+    const std::uint64_t digits = fitting(object + kObjectItems, count, 4);
+    for (std::uint64_t i = count == 3 && digit(2) < 16 ? 3 : 2; i < digits; ++i) {
         text += ':' + std::to_string(digit(i));
     }
     return text;
@@ -92,8 +105,9 @@ PythonReader::Items PythonReader::itemsOf(Address keys, Address values) {
                                 : keys + 32 + (Address{1} << (size >> 8 & 63));
     const bool hasHashes = old || (size >> 16 & 0xff) == 0;
     Items items;
-    for (std::uint64_t i = 0; keys != 0 && i < std::min(word(keys + (old ? 32 : 24)), kMostPythonParts);
-         ++i) {
+    const std::uint64_t count =
+        keys != 0 ? fitting(entries, word(keys + (old ? 32 : 24)), hasHashes ? 24 : 16) : 0;
+    for (std::uint64_t i = 0; i < count; ++i) {
         const Address key = hasHashes ? entries + 24 * i + 8 : entries + 16 * i;
         if (const Address value =
                 word(values != 0 ? values + (m_layout.minor < 13 ? 0 : 8) + 8 * i : key + 8);
@@ -178,12 +192,12 @@ PythonObject PythonReader::read(Address object) {
     } else if ((flags & (IsString | IsBytes)) != 0) {
         found.text = '\'' +
                      ((flags & IsString) != 0 ? stringAt(object)
-                                              : m_space.read(object + 32, std::min(size, kMostPythonParts))) +
+                                              : m_space.read(object + 32, fitting(object + 32, size, 1))) +
                      '\'';
     } else if ((flags & (IsList | IsTuple)) != 0) {
         const Address items =
             (flags & IsList) != 0 ? word(object + kObjectItems) : object + (m_layout.minor < 14 ? 24 : 32);
-        for (std::uint64_t i = 0; i < std::min(size, kMostPythonParts); ++i) {
+        for (std::uint64_t i = 0, count = fitting(items, size, 8); i < count; ++i) {
             found.parts.push_back({'[' + std::to_string(i) + ']', word(items + 8 * i)});
         }
     } else if ((flags & IsDictionary) != 0) {

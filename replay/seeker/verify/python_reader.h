@@ -37,6 +37,7 @@ class PythonReader {
   private:
     using Items = std::vector<std::pair<Address, Address>>;
     [[nodiscard]] std::uint64_t word(Address address) { return m_space.word(address); }
+    [[nodiscard]] std::uint64_t fitting(Address items, std::uint64_t count, std::uint64_t itemBytes) const;
     [[nodiscard]] std::uint64_t flagsOf(Address object);
     [[nodiscard]] Address codeOf(Address frame);
     [[nodiscard]] std::string stringAt(Address object);

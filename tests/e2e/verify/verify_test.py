@@ -184,6 +184,10 @@ class Tests(Case):
         for where, name in {"global": "total", "local": "local in solve", "member": "model.rates['decay'][1]"}.items():
             self.expect_names({name}, f"break {line('LAST', 'chance.py')}; run; wait", *NEVER, *self.python_job(where))
 
+    def test_python_end_of_a_long_value(self) -> None:
+        self.expect_names({"texts[0]"}, f"break {line('LAST', 'chance.py')}; run; wait", *NEVER,
+                          *self.python_job("long"))
+
     def test_rank_in_the_past(self) -> None:
         """The checkpoints are at events 2, 8, 14 and 20, and step 5 begins after event 12."""
         output = self.script(f"{TO_EXIT}; {go_to(2)}; verify; {go_to(8)}; verify 0; {go_to(5)}; verify 0",

@@ -1,6 +1,6 @@
 """chance.py LIBRARY WHERE [MODULE...]: imports the modules, and stores a number that no replay repeats.
 
-WHERE is global, local, array, member or nowhere.
+WHERE is global, local, array, member, long or nowhere.
 """
 import ctypes
 import importlib
@@ -32,6 +32,7 @@ def solve(comm):
         local += number("local", step)
         field[2, 3] += number("array", step)
         model.rates["decay"][1] += number("member", step)
+        texts[0] += f"{number('long', step):20}"
         unset = numpy.empty(5000)
         names.append(comm.allreduce([f"step {step}"]))
     comm.Barrier()  # LAST
@@ -40,6 +41,7 @@ def solve(comm):
 
 total = 0
 names = []
+texts = ["x" * (5_000_000 if sys.argv[2] == "long" else 1)]
 field = numpy.zeros((4, 6))
 model = Model()
 solve(MPI.COMM_WORLD)
