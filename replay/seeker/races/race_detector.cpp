@@ -10,6 +10,8 @@ namespace stopline::races {
 
 namespace {
 
+constexpr std::size_t kMostConflicts = 100'000;
+
 /// The logs and the heaps of the preloaded library.
 bool isLibraryMemory(Address address) {
     return address >= machine::kReplayHeapBegin && address < machine::kLiveHeapBegin + machine::kHeapBytes;
@@ -271,7 +273,6 @@ void RaceDetector::onReturn(Thread& thread, std::uint64_t result) {
 }
 
 void RaceDetector::onConflict(const Access& earlier, const Access& later, Address address) {
-    constexpr std::size_t kMostConflicts = 100'000;
     const Task& task = m_threads.at(later.thread).task();
     const bool isOneThread = earlier.thread == later.thread;
     if ((isOneThread && !task.team) || m_conflicts.size() == kMostConflicts) {
@@ -309,6 +310,10 @@ std::set<std::string> RaceDetector::caveats() const {
     }
     if (!m_tasks.hasBeenParallel() && omissions().empty()) {
         all.emplace("ran its code in only one thread, so no race could show (set OMP_NUM_THREADS)");
+    }
+    if (m_conflicts.size() == kMostConflicts) {
+        all.insert("has more pairs of conflicting instructions than the first " +
+                   std::to_string(kMostConflicts));
     }
     if (m_strands.hasMergedChains()) {
         all.insert("has so many unordered tasks that each was compared only with the latest " +
