@@ -15,6 +15,7 @@ double change[8];
 template <int kBeyond>
 APART static void components() {
     for (int d = 0; d < 3; ++d) {
+        // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound)
         force[d + kBeyond] = sink; /* shift */
     }
 }
