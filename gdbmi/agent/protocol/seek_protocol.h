@@ -227,8 +227,16 @@ struct Computation {
     std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles
     /// With Query::compares: the last instruction of each source line that has taken part, the latest first.
     std::vector<Spot> statements = {};
-    auto fields() { return std::tie(operands, summary, gap, partialSums, statements); }
+    std::vector<double> compared = {}; ///< the two numbers whose comparison has given a branch or a flag
+    std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
+    auto fields() { return std::tie(operands, summary, gap, partialSums, statements, compared, overflow); }
 };
+
+/// For Computation::compared: it tells nothing about how close the outcome was.
+[[nodiscard]] inline bool isTestOfFlag(const std::vector<double>& compared) {
+    return compared.size() == 2 && (compared[0] == 0 || compared[0] == 1) &&
+           (compared[1] == 0 || compared[1] == 1);
+}
 
 /// Packed data of a call.
 struct PayloadPart {

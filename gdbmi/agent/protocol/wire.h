@@ -3,6 +3,7 @@
 
 #include "tracelib/format/data/type_signature.h"
 
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,7 +16,9 @@ namespace stopline::wire {
 
 template <typename T>
 void put(std::string& out, T& value) {
-    if constexpr (std::is_scalar_v<T>) {
+    if constexpr (std::is_same_v<T, double>) {
+        out.append(reinterpret_cast<const char*>(&value), sizeof value);
+    } else if constexpr (std::is_scalar_v<T>) {
         const auto word = static_cast<std::uint64_t>(value);
         out.append(reinterpret_cast<const char*>(&word), sizeof word);
     } else if constexpr (std::is_same_v<T, trace::TypeSignature>) {
@@ -41,7 +44,11 @@ void put(std::string& out, T& value) {
 template <typename T>
 bool take(std::string_view& in, T& value) {
     std::uint64_t word = 0;
-    if constexpr (std::is_scalar_v<T>) {
+    if constexpr (std::is_same_v<T, double>) {
+        const bool ok = take(in, word);
+        value = std::bit_cast<double>(word);
+        return ok;
+    } else if constexpr (std::is_scalar_v<T>) {
         const std::size_t got = in.copy(reinterpret_cast<char*>(&word), sizeof word);
         in.remove_prefix(got);
         value = static_cast<T>(word);

@@ -55,6 +55,16 @@ bool isSignalling(const Part& part) {
     return std::isnan(realOf(part.value)) && (fromBytes<std::uint64_t>(part.value) >> quietBit & 1) == 0;
 }
 
+/// Empty unless the flow has one or two scalar sources.
+std::vector<double> operandsOf(const Flow& flow) {
+    if (flow.from.empty() || flow.from.size() > 2 || flow.from.front().size > sizeof(double)) {
+        return {};
+    }
+    const auto valueOf = flow.real ? realOf : integerOf;
+    const std::string constant(reinterpret_cast<const char*>(&flow.constant), flow.from.front().size);
+    return {valueOf(flow.from.front().value), valueOf(flow.from.size() == 2 ? flow.from[1].value : constant)};
+}
+
 } // namespace
 
 double realOf(std::string_view bytes) {
@@ -124,6 +134,24 @@ std::string formulaOf(const Flow& flow) {
              << b;
     }
     return text.str();
+}
+
+std::vector<double> comparedBy(const Flow& flow) {
+    return flow.operation == Operation::Compare ? operandsOf(flow) : std::vector<double>();
+}
+
+std::string overflowOf(const Flow& flow) {
+    // Larger constants belong to hashes, random numbers and the compiler's own divisions.
+    constexpr std::int64_t kLargestConstant = 1 << 20;
+    const bool adds = flow.operation == Operation::Add;
+    const std::vector<double> both = operandsOf(flow);
+    if (flow.real || flow.to.size != sizeof(std::int32_t) ||
+        (!adds && flow.operation != Operation::Multiply) || both.empty() || both[0] <= 0 || both[1] <= 0 ||
+        flow.constant > kLargestConstant || (adds ? both[0] + both[1] : both[0] * both[1]) <= INT32_MAX) {
+        return {};
+    }
+    return std::to_string(std::int64_t(both[0])) + (adds ? " + " : " * ") +
+           std::to_string(std::int64_t(both[1]));
 }
 
 } // namespace stopline::flow

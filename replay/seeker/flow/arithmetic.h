@@ -1,4 +1,4 @@
-// The results of floating-point flows.
+// The results of arithmetic flows.
 #pragma once
 
 #include "replay/seeker/flow/flow.h"
@@ -24,5 +24,9 @@ inline constexpr std::uint32_t kFloatExceptions = kInvalid | kDivisionByZero | k
 [[nodiscard]] std::uint32_t exceptionOf(const Flow& flow);
 /// "0 / 0", "sqrt(-6)"
 [[nodiscard]] std::string formulaOf(const Flow& flow);
+/// The two numbers of a scalar comparison; empty for any other flow.
+[[nodiscard]] std::vector<double> comparedBy(const Flow& flow);
+/// "70000 * 70000", if the sum or product of two positive 32-bit integers does not fit into one; or empty.
+[[nodiscard]] std::string overflowOf(const Flow& flow);
 
 } // namespace stopline::flow

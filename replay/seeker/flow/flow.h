@@ -45,7 +45,8 @@ struct Flow {
     bool real = false; ///< the sources are floating-point numbers
     bool negatesProduct = false;
     bool negatesAddend = false;
-    Part condition = {}; ///< of a copy: it has chosen the source
+    Part condition = {};       ///< of a copy: it has chosen the source
+    std::int64_t constant = 0; ///< of integer arithmetic with one source: its second operand
 };
 
 /// All flows happen at once. Their number and order do not depend on the machine's state.

@@ -119,15 +119,22 @@ std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
 void addIntegerArithmetic(FlowBuilder& b) {
     const bool hasDestination = b.count() > 0 && b.instruction().arguments.front().writes;
     const std::vector<Part> sources = arithmeticSources(b, hasDestination);
+    const auto constant = std::int64_t(b.immediate().value_or(0));
     if (hasDestination) {
         const Operation operation = b.is({"add"})                       ? Operation::Add
                                     : b.is({"sub"})                     ? Operation::Subtract
+                                    : b.is({"imul"})                    ? Operation::Multiply
                                     : b.is({"and", "or", "xor", "not"}) ? Operation::Bitwise
                                                                         : Operation::Other;
-        b.add({b.part(0), operation, sources});
+        b.add({.to = b.part(0), .operation = operation, .from = sources, .constant = constant});
     }
+    const bool testsForZero = b.is({"test"}) && b.hasEqualInputs();
     for (const Argument& one : b.instruction().implicitWrites) {
-        b.add({{one.base, one.size}, Operation::Other, sources});
+        const bool compares = one.base == kFlags && (testsForZero || b.is({"cmp", "sub"}));
+        b.add({.to = {one.base, one.size},
+               .operation = compares ? Operation::Compare : Operation::Other,
+               .from = testsForZero ? std::vector{b.part(0)} : sources,
+               .constant = constant});
     }
 }
 

@@ -36,6 +36,24 @@ std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, bool byR
     return operands;
 }
 
+/// In Open MPI, a null handle is the address of an object such as ompi_mpi_comm_null.
+std::vector<Operand> nullHandles(ProgramImage& image, Probe& probe, const Mark& moment) {
+    constexpr unsigned kMostArguments = 12;
+    const ThreadMachine machine = probe.tracee().machine();
+    std::vector<Operand> operands;
+    for (unsigned i = 0; i < kMostArguments; ++i) {
+        const flow::Location at = flow::argumentBeforeCall(i, machine);
+        if (const std::string symbol = image.files().symbolAt(machine.number(at));
+            symbol.starts_with("ompi_") && symbol.ends_with("_null")) {
+            operands.push_back({.cell = {at, machine.read(at, sizeof(Address))},
+                                .moment = moment,
+                                .atLink = false,
+                                .name = "argument " + std::to_string(i + 1) + ", " + symbol});
+        }
+    }
+    return operands;
+}
+
 /// An integer division crashes because of its operands, wherever they lie.
 Computation inputsOfDivision(OperandSearch& operands, const Mark& moment, const flow::Flow& division) {
     Computation all;
@@ -111,6 +129,10 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Que
         }
         std::ranges::copy(integerArguments(*probe, moment, source::isFortranFile(spot.file)),
                           std::back_inserter(answer.computation.operands));
+        if (event != 0 && !query.compares) {
+            std::ranges::copy(nullHandles(search.image(), *probe, moment),
+                              std::back_inserter(answer.computation.operands));
+        }
     } else if (instruction->branch == flow::Instruction::Branch::Jump) {
         link.kind = Link::Kind::Decided;
         answer.computation = operands.ofBranch(moment).computation;

@@ -166,6 +166,7 @@ void OperandSearch::addTerm(const Term& term, bool real, const std::string& rema
                             Computation& computation) {
     const Slice slice = sliceBefore(term.after, term.result, real, {term.input});
     computation.gap = computation.gap.empty() ? slice.gap() : computation.gap;
+    computation.overflow = computation.overflow.empty() ? slice.overflow() : computation.overflow;
     computation.statements.insert(computation.statements.begin(), slice.statements().begin(),
                                   slice.statements().end());
     for (auto leaf = slice.leaves().rbegin(); leaf != slice.leaves().rend(); ++leaf) {
@@ -253,6 +254,8 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
                   slice.source()};
     Computation& computation = result.computation;
     computation.statements = slice.statements();
+    computation.compared = slice.compared();
+    computation.overflow = slice.overflow();
     // Vectorised loops have a sum in each lane. If one is NaN, the others do not matter.
     std::vector<Cycle> sums;
     std::ranges::copy_if(slice.cycles(), std::back_inserter(sums), AccumulationSearch::accumulates);

@@ -151,6 +151,25 @@ void Slice::noteStatement(const Step& step) {
     }
 }
 
+void Slice::noteArithmetic(const Step& step, const flow::Flow& flow) {
+    const Function* function = m_image.functionAt(step.frame.code);
+    const auto inLine = [&] {
+        return function != nullptr ? " in line " + std::to_string(function->rowAt(step.frame.code).line) : "";
+    };
+    if (flow::exceptionOf(flow) != 0) {
+        m_exception = flow::formulaOf(flow) + inLine();
+    }
+    if (const std::string formula = flow::overflowOf(flow);
+        !formula.empty() && function != nullptr && function->isAuthors()) {
+        m_overflow = formula + inLine();
+    }
+    // Unoptimised code stores the outcome of a comparison in a register, and then tests that.
+    if (std::vector<double> compared = flow::comparedBy(flow);
+        !compared.empty() && (m_compared.empty() || isTestOfFlag(m_compared))) {
+        m_compared = std::move(compared);
+    }
+}
+
 void Slice::passCall(const Step& step, std::vector<Open>& open) {
     Open results{{}, step.returned, step.inside};
     for (const Part& result : flow::resultRegisters()) {
@@ -224,11 +243,8 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         m_argumentFrame = step.frame.cfa;
         m_statementCode = step.frame.code;
     }
-    if (!isIndex(want) && flow::exceptionOf(one) != 0) {
-        const Function* function = m_image.functionAt(step.frame.code);
-        m_exception =
-            flow::formulaOf(one) +
-            (function != nullptr ? " in line " + std::to_string(function->rowAt(step.frame.code).line) : "");
+    if (!isIndex(want)) {
+        noteArithmetic(step, one);
     }
     for (std::size_t i = one.from.size(); i-- > 0;) {
         const Input input{step.frame.code, number, i};

@@ -72,8 +72,10 @@ class Slice {
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
     /// In a comparison, the slice goes on before the loop of a counter. These instructions have advanced one.
     [[nodiscard]] const std::set<Address>& countingSteps() const { return m_countingSteps; }
-    /// As in Computation.
+    /// As in Computation, like the next two.
     [[nodiscard]] const std::vector<Spot>& statements() const { return m_statements; }
+    [[nodiscard]] const std::vector<double>& compared() const { return m_compared; }
+    [[nodiscard]] const std::string& overflow() const { return m_overflow; }
 
   private:
     void passCall(const Step& step, std::vector<Open>& open);
@@ -92,6 +94,7 @@ class Slice {
     bool closesCycle(const Want& want, const Input& input);
     void noteGap(const std::string& gap);
     void noteStatement(const Step& step);
+    void noteArithmetic(const Step& step, const flow::Flow& flow);
 
     ProgramImage& m_image;
     std::vector<ProcessMemory::Region> m_writable;
@@ -107,6 +110,8 @@ class Slice {
     std::vector<Cycle> m_cycles;
     std::string m_gap;
     std::string m_exception;
+    std::string m_overflow;
+    std::vector<double> m_compared;
     std::optional<Mark> m_source;
     std::uint64_t m_executions = 0;
     /// Of the instruction that has stored or computed the value, with its frame.

@@ -263,5 +263,29 @@ TEST(Flows, NameTheExceptionThatMakesANan) {
     EXPECT_EQ(formulaOf(operation(Operation::Divide, 1, 0)), "1 / 0");
 }
 
+/// Each register and each word of memory holds 70000.
+class UniformMachine : public Machine {
+  public:
+    [[nodiscard]] std::string read(Location, std::uint64_t size) const override {
+        std::string bytes("\x70\x11\x01");
+        bytes.resize(size);
+        return bytes;
+    }
+};
+
+TEST(Flows, NameComparedIntegersAndOverflows) {
+    const Decoder decoder;
+    const auto flows = [&decoder](std::string_view code) {
+        return flowsOf(decoder.decode(code, 0x1000).value(), UniformMachine());
+    };
+    EXPECT_EQ(comparedBy(flows("\x83\xf8\xfb").back()), (std::vector<double>{70000, -5})); // cmp eax, -5
+    EXPECT_EQ(comparedBy(flows("\x85\xc0").back()), (std::vector<double>{70000, 0}));      // test eax, eax
+    EXPECT_EQ(comparedBy(flows("\x01\xd8").back()), std::vector<double>());                // add eax, ebx
+    EXPECT_EQ(overflowOf(flows("\x0f\xaf\xc3").front()), "70000 * 70000");                 // imul eax, ebx
+    EXPECT_EQ(overflowOf(flows("\x48\x0f\xaf\xc3").front()), "");                          // imul rax, rbx
+    EXPECT_EQ(overflowOf(flows("\x6b\xc0\x64").front()), "");             // imul eax, eax, 100
+    EXPECT_EQ(overflowOf(flows("\x69\xc0\x6d\x4e\xc6\x41").front()), ""); // as in rand()
+}
+
 } // namespace
 } // namespace stopline::flow
