@@ -39,6 +39,8 @@ bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run) {
         const explain::Verdict& lead = found.value().verdicts.front();
         say(u"%1: %2 Ctrl+C stops the job and explains the loop."_s.arg(
             replay::lineText(lead.steps.first().location), lead.claim));
+    } else if (found && found.value().verdicts.empty() && !found.value().kind.isEmpty()) {
+        say(u"the job is still running, and no endless loop was found. Ctrl+C stops it and explains the run so far."_s);
     }
     return found && found.value().isConfirmed();
 }

@@ -13,7 +13,7 @@ struct Change {
     enum class Kind : std::uint8_t {
         None,
         Branch,  ///< the jump at the moment goes the other way
-        Memory,  ///< the cell gets `value` at the moment
+        Memory,  ///< the cell, which can be a register, gets `value` at the moment
         Store,   ///< it gets `value` after the next store of its bytes; without a value, that store is undone
         Message, ///< the data that `event` delivers gets `value`; the cell's address is an offset in it
     };
@@ -40,8 +40,9 @@ inline constexpr std::size_t kMostEntries = 20'000;
 
 struct Request {
     enum class Kind : std::uint8_t {
-        // The data of these three is a Trial.
+        // The data of these four is a Trial.
         ToWitness,
+        ToStore,    ///< that gives the witness's cell its bytes
         ToNextCall, ///< that communicates
         ToEnd,
         /// Pairs of links: a branch before the witness, and the store to the change's cell that it has
@@ -94,11 +95,18 @@ struct Trial {
     auto fields() { return std::tie(control, changed); }
 };
 
+/// A jump by which the rank has not left a loop.
+struct LoopExit {
+    seek::Spot first;
+    std::vector<seek::Mark> latest = {}; ///< up to two later visits, the earlier one first
+    auto fields() { return std::tie(first, latest); }
+};
+
 struct Loop {
     bool repeats = false;           ///< the state has returned, and the rank has had no input but messages
     std::uint64_t changedWords = 0; ///< between the two most similar visits
     std::vector<std::string> changedNames = {}; ///< if they are few
-    std::vector<seek::Spot> exits = {}; ///< the jumps by which it has not left the outermost running loop
+    std::vector<LoopExit> exits = {};           ///< of the outermost running loop
     seek::Spot head = {};
     auto fields() { return std::tie(repeats, changedWords, changedNames, exits, head); }
 };

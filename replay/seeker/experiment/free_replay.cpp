@@ -87,9 +87,13 @@ void FreeReplay::flipBranch() {
 }
 
 void FreeReplay::write(seek::Address address, const std::string& bytes) {
-    if (flow::isRegister(address) || !m_probe->memory().write(address, bytes)) {
-        throw seek::SearchError("does not have that value in memory");
+    seek::Registers registers = m_probe->registers();
+    if (!(flow::isRegister(address)
+              ? seek::writeRegister(m_probe->tracee().followed(), registers, address, bytes)
+              : m_probe->memory().write(address, bytes))) {
+        throw seek::SearchError("has that value in a place that cannot be changed");
     }
+    m_probe->tracee().setRegisters(registers);
 }
 
 seek::Spot FreeReplay::spot() const {

@@ -26,6 +26,7 @@ class FreeReplay {
     /// False if the replay has ended before.
     bool runToSegment(std::uint64_t segment);
     void flipBranch();
+    /// The address can be that of a register.
     void write(seek::Address address, const std::string& bytes);
 
     [[nodiscard]] static bool isOver(Stop stop) { return stop >= Stop::Crash; }

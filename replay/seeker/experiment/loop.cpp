@@ -127,8 +127,8 @@ class LoopExamination {
         std::vector<expression::FlowGraph::Loop> loops; // the outermost first
         std::set<seek::Address> code;
         // A loop that the rank has left since does not count.
-        const seek::Stack latest =
-            m_pc != 0 ? m_stack : m_setup.search.at({m_setup.inquiry.context.end.calls}).stack;
+        const seek::Mark last{m_setup.inquiry.context.end.calls};
+        const seek::Stack latest = m_pc != 0 ? m_stack : m_setup.search.at(last).stack;
         for (const seek::StackFrame& frame : std::views::reverse(m_stack)) {
             const seek::Function* function = frame.function;
             if (function == nullptr) {
@@ -149,9 +149,11 @@ class LoopExamination {
                 }
             }
         }
+        // If no outer loop begins an iteration in this time, all visits belong to one run of the inner one.
+        const seek::Mark end = m_pc != 0 || m_end.calls >= last.calls ? m_end : last;
         std::map<seek::Address, seek::Spot> visited;
         const auto probe = m_setup.search.replays().reach(m_start);
-        seek::Walk walk(*probe, seek::Position::on(m_start), m_end, {{code.begin(), code.end()}});
+        seek::Walk walk(*probe, seek::Position::on(m_start), end, {{code.begin(), code.end()}});
         while (const auto hit = walk.next()) {
             walk.ignore(hit->trigger);
             visited[hit->trigger.address] =
@@ -165,9 +167,22 @@ class LoopExamination {
         m_loop.head = visited[running->header];
         for (const seek::Address exit : running->exits) {
             if (visited.contains(exit)) {
-                m_loop.exits.push_back(visited[exit]);
+                m_loop.exits.push_back({visited[exit], latestVisits(visited[exit], end)});
             }
         }
+    }
+
+    /// The first visit is known, so this search ends soon.
+    [[nodiscard]] std::vector<seek::Mark> latestVisits(const seek::Spot& first, seek::Mark before) const {
+        std::vector<seek::Mark> visits;
+        while (visits.size() < 2) {
+            const auto found = m_setup.search.last(before, {{{first.pc}}});
+            if (!found || found->moment().calls < first.moment.calls || found->moment() == first.moment) {
+                break;
+            }
+            before = *visits.insert(visits.begin(), found->moment());
+        }
+        return visits;
     }
 
     const Setup& m_setup;

@@ -44,6 +44,7 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     const Setup setup{inquiry, search, *request};
     switch (request->kind) {
     case Request::Kind::ToWitness:
+    case Request::Kind::ToStore:
     case Request::Kind::ToNextCall:
     case Request::Kind::ToEnd:
         answer.data = wire::encode(runTrial(setup));

@@ -88,6 +88,10 @@ class TrialRunner {
         if (m_change.kind == Change::Kind::Message && !replay.runToSegment(m_change.moment.calls + 1)) {
             replay.probe().fail();
         }
+        if (m_change.kind == Change::Kind::Memory &&
+            replay.probe().tracee().machine().read(cell.address, cell.bytes.size()) != cell.bytes) {
+            throw seek::SearchError("does not have that value there");
+        }
         if (m_change.kind != Change::Kind::Store) {
             return;
         }
@@ -117,6 +121,7 @@ class TrialRunner {
     Outcome observe(FreeReplay& replay) {
         const Request::Kind kind = m_setup.request.kind;
         return kind == Request::Kind::ToWitness    ? readWitness(replay)
+               : kind == Request::Kind::ToStore    ? readStore(replay)
                : kind == Request::Kind::ToNextCall ? findCall(replay)
                                                    : finish(replay);
     }
@@ -135,6 +140,23 @@ class TrialRunner {
                 replay.probe().tracee().machine().read(m_witness.cell.address, m_witness.cell.bytes.size());
             if (m_visits == 0 ? value == m_witness.cell.bytes : visits == m_visits) {
                 m_visits = visits;
+                return {.ending = Ending::Arrived, .value = std::move(value), .spot = replay.spot()};
+            }
+        }
+        return {};
+    }
+
+    /// The control counts the stores to the cell.
+    Outcome readStore(FreeReplay& replay) {
+        const seek::Cell& cell = m_witness.cell;
+        const seek::Resumption watching{{seek::writeTriggers(cell.address, cell.bytes.size()).front()}};
+        std::uint64_t stores = 0;
+        for (Stop stop = replay.advance(watching);
+             !FreeReplay::isOver(stop) && replay.segment() <= m_witness.moment.calls;
+             stop = replay.advance(watching)) {
+            std::string value = replay.probe().memory().read(cell.address, cell.bytes.size());
+            if (stop == Stop::Hit && (++stores == m_visits || (m_visits == 0 && value == cell.bytes))) {
+                m_visits = stores;
                 return {.ending = Ending::Arrived, .value = std::move(value), .spot = replay.spot()};
             }
         }

@@ -14,6 +14,10 @@ namespace stopline::seek {
 using processor::Registers;
 
 void setStackPointer(Registers& registers, Address value);
+/// Changes bytes of a general register in `registers`, or of a vector register in the stopped thread. False
+/// for any other register.
+[[nodiscard]] bool writeRegister(int thread, Registers& registers, flow::Location at,
+                                 const std::string& bytes);
 /// The thread must be stopped. False if it is being killed.
 [[nodiscard]] bool setDebugRegisters(int thread, std::span<const Trigger> triggers);
 /// One bit for each register that has caused the present stop.

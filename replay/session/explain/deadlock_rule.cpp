@@ -62,14 +62,20 @@ Task<std::vector<Guard>> suspectedGuards(Inquest& inquest, const Omission& omiss
 Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const Omission& omission,
                             const Trail& own) {
     const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
-    const std::vector<Guard> guards =
-        co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
+    std::vector<Guard> guards = co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
+    const int line = own.end().location.line;
+    const auto lineOf = [](const Guard& one) { return one.decision.branch.line; };
+    if (std::ranges::count(guards, line, lineOf) == 0) { // its own call need not depend on that branch
+        const seek::ExecutedPlace other = co_await placeOfCall(inquest, omission.instead);
+        const std::vector<Guard> away =
+            co_await guardsOf(inquest, other, omission.waiter.rank, place.stretch.event);
+        std::ranges::copy_if(away, std::back_inserter(guards),
+                             [&](const Guard& one) { return lineOf(one) == line; });
+    }
     if (guards.empty()) {
         co_return true;
     }
-    const int line = own.end().location.line;
-    const auto same =
-        std::ranges::find(guards, line, [](const Guard& one) { return one.decision.branch.line; });
+    const auto same = std::ranges::find(guards, line, lineOf);
     const Guard& guard = same != guards.end() ? *same : guards.front();
     const seek::Mark moment = co_await momentOf(inquest, guard);
     const Trail theirs = co_await examineInstruction(inquest, guard.rank, moment);
@@ -92,6 +98,14 @@ Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const O
         }
     }
     co_return true;
+}
+
+/// A rank can also be right to skip a collective, and be in its communicator by mistake.
+void addCommunicator(Inquest& inquest, explain::Verdict& verdict, const Omission& omission) {
+    if (const auto call = omission.constructorOfCommunicator(inquest.timeline())) {
+        verdict.add(
+            inquest.stepAt(*call, Step::Role::Input, u"has made both ranks members of the communicator"_s));
+    }
 }
 
 /// True if it has added a verdict.
@@ -127,6 +141,7 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
                 rank, call, rankText(waiting.rank)));
         verdict.add(waiting);
         const Trail branch = co_await blameBranch(inquest, verdict, omission.rank, moment, 2);
+        addCommunicator(inquest, verdict, omission);
         const bool wereInStep = co_await addWaitersBranch(inquest, verdict, omission, branch);
         if (!wereInStep) {
             inquest.note(
@@ -140,6 +155,34 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
         co_return true;
     }
     co_return false;
+}
+
+/// Turning one branch does not help if several conditions fail, or if the call needs data that the rank
+/// lacks.
+Task<> suspectOmission(Inquest& inquest, const Omission& omission) {
+    const std::vector<Guard> away = co_await suspectedGuards(inquest, omission, false);
+    // A rank that has missed no branch to the waiter's call is just not there yet, so the waiter has come
+    // early.
+    const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
+    const std::vector<Guard> own =
+        co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
+    if (away.empty() && own.empty()) {
+        co_return Unit{};
+    }
+    const Guard& guard = away.empty() ? own.front() : away.front();
+    const seek::Mark moment = co_await momentOf(inquest, guard);
+    const QString rank = rankText(omission.rank);
+    const QString waiter = rankText(omission.waiter.rank);
+    explain::Verdict& verdict = inquest.addLead(
+        away.empty()
+            ? u"At this branch, rank %1 goes on to a call that rank %2 does not match."_s.arg(waiter, rank)
+            : u"At this branch, rank %1 turns away from the call that rank %2 expects."_s.arg(rank, waiter));
+    for (const CallRef call : {omission.instead, omission.waiter}) {
+        verdict.add(inquest.stepAt(call, Step::Role::Effect, inquest.session.recording.callText(call)));
+    }
+    addCommunicator(inquest, verdict, omission);
+    co_await blameBranch(inquest, verdict, guard.rank, moment, 2);
+    co_return Unit{};
 }
 
 } // namespace
@@ -174,6 +217,15 @@ Task<> explainDeadlock(Inquest& inquest) {
             } else if (found.value()) {
                 co_return Unit{};
             }
+        }
+    }
+    // For other calls that do not fit each other, their arguments tell more.
+    if (!omissions.empty() && omissions.front().isFinal(inquest.timeline()) &&
+        (hasPair ? detailsOf(inquest.timeline(), omissions.front().waiter).function !=
+                       detailsOf(inquest.timeline(), omissions.front().instead).function
+                 : first == nullptr)) {
+        if (const Status added = co_await attempt(suspectOmission(inquest, omissions.front())); !added) {
+            inquest.note(added.error().text);
         }
     }
     co_await explainMisuse(inquest);

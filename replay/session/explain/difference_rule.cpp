@@ -192,6 +192,13 @@ class DifferenceRule {
         }
         const compare::ValuePair& value = difference.values->first;
         const QString site = compare::siteText(difference.call.site);
+        if (!m_report.sameRanks && !value.isReal() && difference.call.function == trace::FunctionId::Bcast) {
+            m_inquest.note(
+                u"The integers that are broadcast at %1 differ, and were taken for settings of the layout"_s
+                    .arg(site));
+            m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
+            co_return true;
+        }
         constexpr double kFloatRounding = 1e-5;
         if (value.type == trace::ValueType::Float && m_given.tolerance.exact() &&
             !m_options.tolerance.exact() && m_options.tolerance.relative < kFloatRounding) {

@@ -1,6 +1,6 @@
 // A job that has not finished: an endless loop, or a slow job.
+#include "replay/session/explain/loop_progress.h"
 #include "replay/session/explain/rules.h"
-#include "replay/session/explain/trail.h"
 
 #include <QRegularExpression>
 
@@ -60,21 +60,61 @@ bool hasWindows(const Timeline& timeline, RankId rank) {
     });
 }
 
-Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop& found) {
-    constexpr int kMostSearches = 4;
+struct LoopCondition {
+    const experiment::LoopExit* exit = nullptr;
+    LoopProgress progress = {};
+};
+
+/// The exit that the loop approaches, or else the one by which it is meant to end.
+Task<LoopCondition> conditionOf(Inquest& inquest, const RankLoop& found) {
+    constexpr std::size_t kMostExits = 6;
     static const QRegularExpression kRegularExit(uR"(\b(while|for|do|break)\b|\bexit$)"_s,
                                                  QRegularExpression::CaseInsensitiveOption);
-    const std::vector<seek::Spot>& exits = found.loop.exits;
-    if (exits.empty() || inquest.request.onlyEndless) {
+    const auto rankOf = [&](const LoopCondition& one) {
+        const SourceLocation place = inquest.stepAt(found.rank, one.exit->first, {}, {}).location;
+        return std::pair(std::max(one.progress.kind, LoopProgress::Kind::Stands),
+                         inquest.statementAt(place).contains(kRegularExit));
+    };
+    const std::vector<experiment::LoopExit>& exits = found.loop.exits;
+    LoopCondition best;
+    for (std::size_t i = exits.size() - std::min(exits.size(), kMostExits); i < exits.size(); ++i) {
+        LoopCondition one{&exits[i]};
+        if (!found.loop.repeats) {
+            const Result<LoopProgress> progress = co_await attempt(progressOf(inquest, found.rank, exits[i]));
+            one.progress = progress ? progress.value() : LoopProgress();
+        }
+        best = best.exit == nullptr || rankOf(one) >= rankOf(best) ? one : best;
+    }
+    co_return best;
+}
+
+QString suspicionOf(const RankLoop& found, const LoopProgress& progress) {
+    QStringList names;
+    for (const std::string& name : found.loop.changedNames) {
+        names << (name.empty() ? u"unnamed memory"_s : QString::fromStdString(name));
+    }
+    names.removeDuplicates();
+    const QString rank = u"rank "_s + rankText(found.rank);
+    const QString data =
+        found.loop.changedWords > found.loop.changedNames.size()
+            ? u"Other data of %1 changes, so the job may also be slow."_s.arg(rank)
+        : names.isEmpty()
+            ? u"It changes no memory of %1, but may count in a register or wait for something."_s.arg(rank)
+            : u"On %1, it changes only %2."_s.arg(rank, names.join(u", "));
+    return u"This loop may make no progress%1. %2"_s.arg(
+        progress.text.isEmpty() ? QString() : u": its condition "_s + progress.text, data);
+}
+
+Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop& found,
+                    const experiment::LoopExit* exit) {
+    constexpr int kMostSearches = 4;
+    if (exit == nullptr || inquest.request.onlyEndless) {
         verdict.add(
             inquest.stepAt(found.rank, found.loop.head, Step::Role::Cause, u"the start of the loop"_s));
         co_return Unit{};
     }
-    const auto regular = std::find_if(exits.rbegin(), exits.rend(), [&](const seek::Spot& one) {
-        return inquest.statementAt(inquest.stepAt(found.rank, one, {}, {}).location).contains(kRegularExit);
-    });
-    const seek::Spot& exit = regular != exits.rend() ? *regular : exits.back();
-    co_await blameBranch(inquest, verdict, found.rank, exit.moment, kMostSearches);
+    const seek::Mark moment = exit->latest.empty() ? exit->first.moment : exit->latest.back();
+    co_await blameBranch(inquest, verdict, found.rank, moment, kMostSearches);
     const auto reduced =
         std::ranges::find_if(verdict.steps, [](const Step& one) { return one.text.contains(u"reduced by"); });
     if (verdict.steps.end() - reduced > 1) {
@@ -83,9 +123,7 @@ Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop&
     co_return Unit{};
 }
 
-} // namespace
-
-Task<> explainLoop(Inquest& inquest) {
+Task<> examineLoops(Inquest& inquest) {
     std::vector<RankId> unfinished;
     std::vector<RankId> outsideMpi;
     for (const RankProcess* live : inquest.ranks.liveProcesses()) {
@@ -125,29 +163,37 @@ Task<> explainLoop(Inquest& inquest) {
         isEndless ? loops.front()
                   : std::ranges::max(loops, {}, [](const RankLoop& one) { return one.loop.changedWords; });
     const QString rank = u"rank "_s + rankText(found.rank);
-    if (found.loop.changedWords > found.loop.changedNames.size()) {
+    const LoopCondition condition = co_await conditionOf(inquest, found);
+    const LoopProgress& progress = condition.progress;
+    if (progress.kind == LoopProgress::Kind::Approaches ||
+        (progress.kind == LoopProgress::Kind::Unknown && condition.exit != nullptr &&
+         found.loop.changedWords > found.loop.changedNames.size())) {
         inquest.result.ruledOut
-            << u"A loop without progress: the data of %1 changes in each examined iteration of the loop at %2. The job may only be slow."_s
-                   .arg(rank, lineText(inquest.stepAt(found.rank, found.loop.head, {}, {}).location));
+            << u"A loop without progress at %1: on %2, %3. The job may only be slow."_s.arg(
+                   lineText(inquest.stepAt(found.rank, condition.exit->first, {}, {}).location), rank,
+                   progress.text.isEmpty() ? u"it changes the data in each examined iteration"_s
+                                           : u"its condition "_s + progress.text);
         co_return Unit{};
     }
-    QStringList names;
-    for (const std::string& name : found.loop.changedNames) {
-        names << (name.empty() ? u"unnamed memory"_s : QString::fromStdString(name));
-    }
-    names.removeDuplicates();
-    explain::Verdict& verdict = inquest.addLead(
-        isEndless ? u"This loop never ends."_s
-        : names.isEmpty()
-            ? u"This loop changes no memory of %1. It may count in a register, or wait for something."_s.arg(
-                  rank)
-            : u"This loop may make no progress: on %1, it changes only %2."_s.arg(rank, names.join(u", ")));
+    explain::Verdict& verdict =
+        inquest.addLead(isEndless ? u"This loop never ends."_s : suspicionOf(found, progress));
     if (isEndless) {
         verdict.experiment =
             u"In a replay, %1 comes back to the same place with equal registers and variables, and has no input%2."_s
                 .arg(found.callsMpi ? u"each rank"_s : rank, found.callsMpi ? u" but messages"_s : QString());
     }
-    co_return co_await addCondition(inquest, verdict, found);
+    co_return co_await addCondition(inquest, verdict, found, condition.exit);
+}
+
+} // namespace
+
+Task<> explainLoop(Inquest& inquest) {
+    const bool hadSymptom = !inquest.result.kind.isEmpty();
+    const Status examined = co_await attempt(examineLoops(inquest));
+    if (!hadSymptom && !inquest.result.kind.isEmpty()) { // the loop may poll for a message with a wrong tag
+        co_await explainMisuse(inquest);
+    }
+    co_return examined;
 }
 
 } // namespace stopline::replay

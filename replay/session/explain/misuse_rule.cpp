@@ -20,8 +20,10 @@ Task<QVector<OriginChoice>> argumentsOf(Inquest& inquest, CallRef call) {
 } // namespace
 
 Task<> explainMisuse(Inquest& inquest) {
-    const auto finding = std::ranges::find_if(inquest.findings, [](const Finding& one) {
-        return one.kind == FindingKind::NearMatch || one.kind == FindingKind::MpiError ||
+    // While a rank is in an endless loop, the others wait at harmless near matches.
+    const bool hasSymptom = !inquest.result.kind.isEmpty();
+    const auto finding = std::ranges::find_if(inquest.findings, [hasSymptom](const Finding& one) {
+        return (one.kind == FindingKind::NearMatch && hasSymptom) || one.kind == FindingKind::MpiError ||
                (one.level == FindingLevel::Error && one.kind >= FindingKind::InvalidArgument &&
                 one.kind < FindingKind::Exception);
     });
@@ -42,13 +44,20 @@ Task<> explainMisuse(Inquest& inquest) {
     // case.
     const auto first = finding->sides.empty() ? MaybeCall() : finding->sides.front().call;
     const bool isCollective = first && inquest.timeline().collectiveOf(*first);
-    for (const OriginChoice& one : calls.empty() ? QVector<OriginChoice>() : calls.front()) {
+    if (calls.empty() || (isCollective && finding->kind == FindingKind::NearMatch)) {
+        co_return Unit{};
+    }
+    const auto isNamed = [&finding](const OriginChoice& one) {
+        return (one.scalar.expression.endsWith(u"_null") && finding->text.contains(u"MPI_ERR_")) ||
+               finding->text.contains(QRegularExpression(uR"((?<![Rr]ank) %1\b)"_s.arg(one.scalar.text())));
+    };
+    QVector<OriginChoice> arguments = calls.front();
+    std::ranges::stable_partition(arguments, isNamed);
+    for (const OriginChoice& one : std::as_const(arguments)) {
         const auto other =
             std::ranges::find(calls.back(), one.scalar.expression,
                               [](const OriginChoice& choice) { return choice.scalar.expression; });
-        const bool isNamed =
-            finding->text.contains(QRegularExpression(uR"((?<![Rr]ank) %1\b)"_s.arg(one.scalar.text())));
-        if (calls.size() == 1 ? isNamed
+        if (calls.size() == 1 ? isNamed(one)
                               : other != calls.back().end() && other->scalar.text() != one.scalar.text() &&
                                     (isCollective || one.scalar.expression != u"argument 4")) {
             const QVector<OriginChoice> wrong = calls.size() == 1 ? QVector{one} : QVector{one, *other};

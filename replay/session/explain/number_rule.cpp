@@ -1,5 +1,6 @@
 // A number in the output that the user knows to be wrong.
 #include "replay/explanation/printed_numbers.h"
+#include "replay/reverse/good_operands.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 
@@ -46,11 +47,64 @@ Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader
 QString defectAtEnd(const Trail& trail) {
     using enum seek::Link::Kind;
     const seek::Link& last = trail.chain.answer.links.back();
+    const std::string& overflow = trail.chain.answer.computation.overflow;
     return last.kind == Unset || last.kind == Allocated
                ? u"The number depends on memory that was never set."_s
            : last.kind == Assigned && !last.by.empty()
                ? u"The number depends on memory that a store outside its array has overwritten."_s
-               : QString();
+           : !overflow.empty() ? u"The number depends on %1, which overflows a 32-bit integer."_s.arg(
+                                     QString::fromStdString(overflow))
+                               : QString();
+}
+
+/// Adds the statements that compute, and leaves out those that only move a value. The first one is the cause.
+void addComputation(explain::Verdict& verdict, const Trail& trail, const QString& name) {
+    constexpr qsizetype kMostSteps = 9;
+    const OriginLink& end = trail.end();
+    const auto isHere = [&end](const Step& one) {
+        return one.role != Step::Role::Effect && one.location.line == end.location.line &&
+               one.location.file == end.location.file;
+    };
+    if (end.location.known() && verdict.steps.size() < kMostSteps && !trail.chain.copiedChoice() &&
+        std::ranges::none_of(verdict.steps, isHere)) {
+        const bool isFirst = verdict.steps.size() == 1;
+        Step step = Step::of(end, isFirst ? Step::Role::Cause : Step::Role::Input);
+        step.text.prepend(isFirst || name.startsWith(u'*') || name.contains(u' ') ? QString()
+                                                                                  : name + u": "_s);
+        verdict.add(step);
+    }
+}
+
+/// Follows copies too. Returns the number of searches.
+Task<int> extendPastCopies(Inquest& inquest, Trail& trail, const OriginChoice& choice) {
+    constexpr int kMostCopies = 12;
+    co_await extend(inquest, trail, choice);
+    int searches = 1;
+    for (; searches < kMostCopies && defectAtEnd(trail).isEmpty() && trail.chain.copiedChoice(); ++searches) {
+        co_await extendFurther(inquest, trail, 1);
+    }
+    co_return searches;
+}
+
+/// One operand of each array, and one contribution to a reduction, go before the others.
+QVector<OriginChoice> variedOperands(const Trail& trail) {
+    constexpr qsizetype kMostOperands = 6;
+    QVector<OriginChoice> all = trail.values();
+    if (trail.end().kind == seek::Link::Kind::Received) {
+        std::ranges::stable_sort(all, std::greater(), [](const OriginChoice& one) {
+            return std::abs(one.scalar.text().toDouble());
+        });
+        return all.mid(0, 2);
+    }
+    QVector<OriginChoice> varied;
+    QVector<OriginChoice> others;
+    QSet<QString> seen;
+    for (const OriginChoice& one : std::as_const(all)) {
+        const QString array = arrayOf(one);
+        (!array.isEmpty() && seen.contains(array) ? others : varied) << one;
+        seen << array;
+    }
+    return (varied + others).mid(0, std::max(varied.size(), kMostOperands));
 }
 
 /// Searches the operands breadth first. A line that was seen often is left out, so that the search gets past
@@ -69,15 +123,11 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
             inquest.verdicts.front().add(printed);
             co_return Unit{};
         }
-        const QVector<OriginChoice> operands = open.front().values();
+        const QVector<OriginChoice> operands = variedOperands(open.front());
         for (const OriginChoice& operand : operands) {
             Trail trail = open.front();
-            co_await extend(inquest, trail, operand);
-            for (++searches;
-                 searches < kMostSearches && defectAtEnd(trail).isEmpty() && trail.chain.copiedChoice();
-                 ++searches) {
-                co_await extendFurther(inquest, trail, 1);
-            }
+            searches += co_await extendPastCopies(inquest, trail, operand);
+            addComputation(inquest.verdicts.front(), trail, operand.scalar.expression);
             const bool isStale =
                 co_await findStaleGhost(inquest, trail, open.front().chain.links.size() - 1, printed);
             if (isStale) {
@@ -93,15 +143,15 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
             }
         }
     }
-    inquest.result.ruledOut << u"Stale ghost cells and unset memory among the nearest %1 operands."_s.arg(
-        searches);
+    inquest.result.ruledOut
+        << u"Stale ghost cells, unset memory and integer overflows among the nearest %1 operands."_s.arg(
+               searches);
     co_return Unit{};
 }
 
 } // namespace
 
 Task<> explainNumber(Inquest& inquest) {
-    constexpr int kMostSearches = 8;
     const OutputMoments& output = inquest.searches.output();
     const QString& part = inquest.request.output;
     const auto found = std::ranges::find_if(output.lines(), [&part](const auto& one) {
@@ -120,12 +170,10 @@ Task<> explainNumber(Inquest& inquest) {
     const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
     if (printed) {
         Trail start;
-        co_await extend(inquest, start, printed.value().choice);
-        Trail largest = start;
-        co_await extendFurther(inquest, largest, kMostSearches);
-        explain::Verdict& verdict = inquest.addLead(u"The number's largest operands lead here."_s);
-        verdict.addEffects(largest.chain.links);
+        co_await extendPastCopies(inquest, start, printed.value().choice);
+        explain::Verdict& verdict = inquest.addLead(u"The number is computed here, from these inputs."_s);
         verdict.add(printed.value().step);
+        addComputation(verdict, start, {});
         co_await searchOperands(inquest, start, printed.value().step);
     } else {
         inquest.note(u"The number was not followed: "_s + printed.error().text);

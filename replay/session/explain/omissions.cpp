@@ -78,6 +78,24 @@ bool Omission::isMadeBy(const Timeline& timeline, const std::string& function,
            (sends ? waiting.recvTag == kAnyTag || waiting.recvTag == tag : tag < 0 || waiting.sendTag == tag);
 }
 
+std::optional<CallRef> Omission::constructorOfCommunicator(const Timeline& timeline) const {
+    const CommIndex comm = detailsOf(timeline, waiter).comm;
+    if (kind != Kind::Collective || comm == kNoComm || timeline.comm(waiter.rank, comm).parent == kNoComm) {
+        return std::nullopt;
+    }
+    // Communicators are mostly made at the start.
+    constexpr std::uint64_t kMostEvents = 200'000;
+    for (std::uint64_t event = 1; event < std::min(timeline.call(waiter).begin.value(), kMostEvents);
+         event += 2) {
+        const auto call = timeline.callAt(waiter.rank, EventIndex(event));
+        if (call && timeline.call(*call).end.value() != 0 &&
+            timeline.details(waiter.rank, timeline.call(*call).endDetails).newComm == comm) {
+            return call;
+        }
+    }
+    return std::nullopt;
+}
+
 bool Omission::isFinal(const Timeline& timeline) const {
     return continuesSeries || detailsOf(timeline, instead).function == trace::FunctionId::Finalize ||
            timeline.collectiveOf(instead);

@@ -19,6 +19,8 @@ struct Omission {
     /// An MPI function with these arguments is the missing call.
     [[nodiscard]] bool isMadeBy(const Timeline& timeline, const std::string& function,
                                 const std::vector<std::uint64_t>& arguments) const;
+    /// Of the waiter's collective. Nothing for a predefined communicator.
+    [[nodiscard]] std::optional<CallRef> constructorOfCommunicator(const Timeline& timeline) const;
     /// False if the rank may only be held up, and would make the call later.
     [[nodiscard]] bool isFinal(const Timeline& timeline) const;
 };

@@ -486,6 +486,9 @@ Task<bool> OriginCommands::compareWithGoodRun() {
     }
     m_chain = co_await m_comparison.compare(m_chain, good.value());
     if (m_lastQuery) {
+        m_chain = co_await m_test.chooseOperand(m_chain, good.value(), m_lastQuery->choice);
+    }
+    if (m_lastQuery) {
         m_test.addLink(m_chain, good.value(), m_lastQuery->choice);
     }
     m_chain = co_await m_test.judge(m_chain, good.value());

@@ -51,6 +51,53 @@ void VerdictTest::begin(const GoodRun& good, const std::optional<compare::Differ
     m_legs.clear();
 }
 
+Task<OriginChain> VerdictTest::chooseOperand(OriginChain chain, const OriginChain& good,
+                                             OriginChoice choice) const {
+    using Kind = seek::Link::Kind;
+    using experiment::Request;
+    constexpr qsizetype kMostTrials = 8;
+    const auto isTestable = [&chain](qsizetype i) {
+        const OriginChoice& one = chain.choices[i];
+        return one.good && !one.good->value.isEmpty() && !one.good->query && !one.good->stays &&
+               !one.isIndex && !one.isFinal && one.scalar.kind == u"real" &&
+               one.query.kind == seek::Query::Kind::Operand;
+    };
+    QVector<qsizetype> rivals;
+    for (qsizetype i = 0; i < chain.choices.size(); ++i) {
+        rivals.insert(i == chain.differing ? 0 : rivals.size(), isTestable(i) ? 1 : 0, i);
+    }
+    const OriginLink last = chain.links.last();
+    if (chain.verdict || rivals.size() < 2 || rivals.first() != chain.differing || chain.kind != u"real" ||
+        !chain.partialSums.empty() || (last.kind != Kind::Assigned && last.kind != Kind::Computed)) {
+        co_return chain;
+    }
+    rivals.resize(std::min(rivals.size(), kMostTrials));
+    const auto errorOf = [wanted = good.links.last().value.toDouble()](const std::string& bytes) {
+        return std::abs(Scalar{{}, u"real"_s, {0, bytes}}.text().toDouble() - wanted);
+    };
+    Request request{last.kind == Kind::Assigned ? Request::Kind::ToStore : Request::Kind::ToWitness,
+                    {},
+                    {choice.query.mark, last.cell}};
+    request.witness.moment.calls = last.kind == Kind::Assigned ? last.moment.calls : choice.query.mark.calls;
+    const double error = errorOf(last.cell.bytes);
+    double least = error;
+    for (const qsizetype i : std::as_const(rivals)) {
+        const OriginChoice& one = chain.choices[i];
+        request.change = {Change::Kind::Memory, one.query.mark, one.query.cell,
+                          good.choices.value(one.good.value().choice).scalar.cell.bytes};
+        const experiment::Trial trial = co_await runTrial(m_search, last.rank, request);
+        if (trial.changed.ending == experiment::Outcome::Ending::Arrived &&
+            errorOf(trial.changed.value) < least) {
+            least = errorOf(trial.changed.value);
+            chain.differing = i;
+        }
+        if (least < error / 2) { // it explains most of the difference
+            break;
+        }
+    }
+    co_return chain;
+}
+
 void VerdictTest::addLink(const OriginChain& chain, const OriginChain& good, const OriginChoice& choice) {
     if (chain.answer.links.empty() || good.answer.links.empty()) {
         return;

@@ -23,7 +23,9 @@ class VerdictTest {
 
     /// For a new chain, which may start at a differing message.
     void begin(const GoodRun& good, const std::optional<compare::Difference>& difference);
-    /// `choice` has led to the last links.
+    /// Among the differing operands of the last link, suggests the one whose good value brings the result
+    /// closest to the good one. `choice` has led to that link, here and in the next function.
+    Task<OriginChain> chooseOperand(OriginChain chain, const OriginChain& good, OriginChoice choice) const;
     void addLink(const OriginChain& chain, const OriginChain& good, const OriginChoice& choice);
     /// Confirms or withdraws the chain's verdict, or leaves it a lead.
     Task<OriginChain> judge(OriginChain chain, const OriginChain& good);

@@ -181,6 +181,14 @@ class Tests(unittest.TestCase):
         self.assertEqual((client.lead, client.events("stopline/status")[-1]["past"]), (0, "ranks 0-3"))
         self.assertEqual(len(client.events("progressStart")), len(client.events("progressEnd")))
 
+    def test_explain(self):
+        client = self.start(program=str(BUILD / "demo/rows"), ranks=3)
+        client.wait_stopped(0, 1, 2)
+        self.assertRegex(client.console("explain"), r"Confirmed: .*\n +1\. cause +\[0\] rows.c:34 ")
+        self.assertIn("Explain: following the operands", [one["message"] for one in client.events("progressUpdate")])
+        client.console("goto-step 1")
+        self.assertEqual((self.lines(0), self.value("i", 0), self.value("middle", 0)), ([34], "4", "4"))
+
     def test_bad_requests(self):
         client = self.connect()
 

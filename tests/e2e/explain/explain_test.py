@@ -96,6 +96,52 @@ class Tests(Case):
         self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
         self.assertIn("may only be slow", reply["ruledOut"][-1])
 
+    def heat(self, name, *arguments, options="-O0"):
+        return self.explain(*arguments, *job(self.build("heat.c", options=options), name))
+
+    def test_time_step_of_zero(self):
+        for options in ("-O0", "-O3"):
+            with self.subTest(options):
+                self.heat("stands", "--timeout", 3, options=options)
+                claim = self.expect("lead", "TIME")["claim"]
+                self.assertRegex(claim, "its condition compares (0 with 1|1 with 0) in each examined iteration")
+
+    def test_flag_from_a_nan(self):
+        self.heat("nan", "--timeout", 3)
+        self.assertRegex(self.expect("lead", "OPEN", "residual < 1e-3")["claim"], "compares .*nan")
+
+    def test_slow_time_loop(self):
+        reply = self.heat("slow", "--timeout", 3)
+        self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
+        self.assertRegex(reply["ruledOut"][-1], "its condition compares .*, and later .* may only be slow")
+
+    def test_two_conditions_skip_a_collective(self):
+        self.heat("empty")
+        texts = [one["text"] for one in self.expect("confirmed", "EMPTY")["steps"]]
+        self.assertIn("goes on to its call, with cells = 0", texts)
+        self.heat("emptier")
+        self.assertEqual(self.expect("lead", "EMPTY", "int cells")["steps"][0]["rank"], 1)
+
+    def test_member_by_mistake(self):
+        self.heat("member")
+        self.assertIn("MEMBER", self.lines("cause"))
+        self.assertIn("WORKERS", self.lines("input"))
+
+    def test_null_communicator(self):
+        self.heat("outsider")
+        self.expect("lead", "MPI_Barrier(workers)", "WORKERS")
+
+    def test_number_from_overflow(self):
+        for options in ("-O0", "-O3"):
+            with self.subTest(options):
+                self.heat("overflow", "--number", "mean =", options=options)
+                self.assertIn("70000 * 70000 in line 57, which overflows", self.expect("lead", "AREA")["claim"])
+
+    def test_number_without_defect(self):
+        self.heat("", "--number", "mean =")
+        verdict = self.expect("lead", "MEAN", "AREA", "MPI_Reduce", "field[i] += 1")
+        self.assertEqual(verdict["claim"], "The number is computed here, from these inputs.")
+
     def test_waiting_for_the_clock(self):
         self.expect_no_symptom(*job(self.build("symptoms.c"), "wait"))
 
@@ -168,6 +214,11 @@ class Tests(Case):
         self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE))
         self.expect_no_symptom(*self.other_layout("halo_row_argument.c", ("n - 1;", "n;")))
 
+    def test_broadcast_of_the_layout(self):
+        settings = "int all; MPI_Comm_size(MPI_COMM_WORLD, &all); MPI_Bcast(&all, 1, MPI_INT, 0, MPI_COMM_WORLD);"
+        self.explain(*self.other_layout(STALE, ("MPI_Init(&argc, &argv);", "MPI_Init(&argc, &argv); " + settings)))
+        self.expect("confirmed", "r[i] = u[i + 1]")
+
     def other_version(self, source, *edits):
         self.record(self.build(source, name="good"))
         return *REFERENCE, *job(self.build(source, *edits))
@@ -184,6 +235,15 @@ class Tests(Case):
         self.expect("confirmed", "+ 0.25")
         self.explain(*self.other_version("rounding_hides_fault.c", rounding))
         self.assertIn("only rounding", self.expect("lead", "7.0 / (i + 3)")["claim"])
+
+    def test_operand_by_experiment(self):
+        for options in ("-O0", "-O2"):
+            with self.subTest(options):
+                self.record(self.build("small_operand.c", name="good", options=options))
+                program = self.build("small_operand.c", ("1e-13", "5e-13"), ("1.25", "1.5"), options=options)
+                self.explain(*REFERENCE, *job(program))
+                self.expect("confirmed", "x * 1.5")
+                (self.folder / "good.stopline").unlink()
 
     def test_difference_only_in_output(self):
         self.explain(*self.other_version(STALE, ("0.1 * r[i]", "0.2 * r[i]")))
@@ -219,6 +279,13 @@ class Tests(Case):
         self.assertIn("Incomplete: The time budget of 0.001 s is used up.", output)
         self.assertEqual(output.count("Confirmed: The printed"), 2, output)
         self.assertIn("choose a step from 1 to", output)
+
+    def test_cancel(self):
+        output = self.script("run; wait exited; -explain within 0.02; cancel; explanation; explain",
+                             *NO_RERUN, *job(self.build("symptoms.c"), "lasting"))
+        cancelled, complete = output.split("Incomplete: The search was cancelled.")
+        self.assertNotIn("mass[i] / volume[i]", cancelled)
+        self.assertIn("mass[i] / volume[i]", complete)
 
     def test_bad_input(self):
         for arguments, text in (((), "needs a program"), (("--budget", "x", "app"), "--budget needs"),

@@ -41,8 +41,8 @@ bool pokeDebugRegister(int thread, std::size_t number, std::uint64_t value) {
     return error == 0;
 }
 
-/// Bytes of a component of the XSAVE area. Those that the processor lacks are zero.
-std::string component(const std::string& area, unsigned number, std::size_t index, std::size_t size) {
+/// Of a component of the XSAVE area; 0 if the processor lacks it.
+std::size_t offsetOfComponent(unsigned number) {
     static const auto offsets = [] {
         std::array<unsigned, kHighZmm + 1> all{0, offsetof(user_fpregs_struct, xmm_space)};
         for (unsigned i = kUpperYmm, unused = 0; i < all.size(); ++i) {
@@ -50,15 +50,53 @@ std::string component(const std::string& area, unsigned number, std::size_t inde
         }
         return all;
     }();
-    const std::size_t begin = offsets[number] + index * size;
-    return offsets[number] != 0 && begin + size <= area.size() ? area.substr(begin, size)
-                                                               : std::string(size, '\0');
+    return offsets[number];
+}
+
+/// Bytes of a component of the XSAVE area. Those that the processor lacks are zero.
+std::string component(const std::string& area, unsigned number, std::size_t index, std::size_t size) {
+    const std::size_t begin = offsetOfComponent(number) + index * size;
+    return offsetOfComponent(number) != 0 && begin + size <= area.size() ? area.substr(begin, size)
+                                                                         : std::string(size, '\0');
+}
+
+bool writeVector(int thread, std::size_t number, std::size_t offset, const std::string& bytes) {
+    constexpr std::size_t kLargestArea = 16 << 10;
+    constexpr std::size_t kComponentsInUse = 512; // a bit for each; the kernel ignores the data of the others
+    const auto [part, at] = number >= 16  ? std::pair(kHighZmm, (number - 16) * 64 + offset)
+                            : offset < 16 ? std::pair(kSse, number * 16 + offset)
+                            : offset < 32 ? std::pair(kUpperYmm, number * 16 + offset - 16)
+                                          : std::pair(kUpperZmm, number * 32 + offset - 32);
+    std::string area(kLargestArea, '\0');
+    iovec buffer{area.data(), area.size()};
+    if (offsetOfComponent(part) == 0 || offset % 16 + bytes.size() > 16 ||
+        ptraceError({PTRACE_GETREGSET, thread, &buffer, NT_X86_XSTATE}) != 0) {
+        return false;
+    }
+    area.replace(offsetOfComponent(part) + at, bytes.size(), bytes);
+    area[kComponentsInUse] = char(area[kComponentsInUse] | 1 << part);
+    return ptraceError({PTRACE_SETREGSET, thread, &buffer, NT_X86_XSTATE}) == 0;
 }
 
 } // namespace
 
 void setStackPointer(Registers& registers, Address value) {
     registers.words[offsetof(user_regs_struct, rsp) / sizeof value] = value;
+}
+
+bool writeRegister(int thread, Registers& registers, flow::Location at, const std::string& bytes) {
+    constexpr std::array kInDwarfOrder{RAX, RDX, RCX, RBX, RSI, RDI, RBP, RSP,
+                                       R8,  R9,  R10, R11, R12, R13, R14, R15};
+    const std::size_t offset = at % flow::kRegisterBytes;
+    if (flow::isVector(at)) {
+        return writeVector(thread, (at - flow::vectorRegister(0)) / flow::kRegisterBytes, offset, bytes);
+    }
+    const std::size_t number = (at - flow::kRegisters) / flow::kRegisterBytes;
+    if (number >= kInDwarfOrder.size() || offset + bytes.size() > sizeof registers.words[0]) {
+        return false;
+    }
+    bytes.copy(reinterpret_cast<char*>(&registers.words[kInDwarfOrder[number]]) + offset, bytes.size());
+    return true;
 }
 
 bool setDebugRegisters(int thread, std::span<const Trigger> triggers) {
