@@ -161,6 +161,7 @@ void LinkComparison::compareLinks() {
     if (chain.links.last().rank != m_chains.good.links.last().rank) {
         throw compare::CompareError("the value comes from another rank in the good run");
     }
+    m_runs.chooseRanks({chain.links.last().rank, chain.links.last().rank});
     if ((first.bad->kind == LinkKind::Sent && first.good->kind == LinkKind::Sent) || isCall) {
         const auto other =
             m_runs.pairCalls(chain.links.last().rank, {first.bad->spot.event, first.good->spot.event});

@@ -94,6 +94,57 @@ std::map<seek::Address, std::string> callsNear(seek::ProgramImage& image, const 
     return calls;
 }
 
+/// The argument of a function that is about to be called, or has just been entered, that prints as `text`.
+std::optional<seek::Operand> argumentLike(const std::string& text, const std::string& function,
+                                          seek::Probe& probe) {
+    const bool isWhole = text.find_first_not_of("+-0123456789") == std::string::npos;
+    for (const seek::Operand& one : numberArguments(function, probe.tracee().machine())) {
+        if (one.real ? printsAs(flow::realOf(one.cell.bytes), isWhole ? text + ".000" : text)
+                     : isWhole && printsAs(flow::integerOf(one.cell.bytes), text)) {
+            return one;
+        }
+    }
+    return std::nullopt;
+}
+
+/// A program can format a number into a string anywhere, and print that later.
+std::optional<seek::Operand> findFormatted(const seek::HistorySearch& search, const seek::Window& window,
+                                           const std::string& text) {
+    std::set<seek::Address> entries;
+    for (const std::string& file : search.image().files().files()) {
+        if (file.find("/libc.so") == std::string::npos && file.find("/libc-") == std::string::npos) {
+            continue;
+        }
+        for (const debuginfo::FunctionSymbol& one : search.image().files().functionsOf(file)) {
+            const bool formats = one.name.find("sprintf") != std::string::npos ||
+                                 one.name.find("snprintf") != std::string::npos;
+            if (formats && one.name.find_first_of("v.") == std::string::npos) {
+                entries.insert(one.begin);
+            }
+        }
+    }
+    std::optional<seek::Operand> found;
+    seek::Address call = 0;
+    search.forEach(window, {{{entries.begin(), entries.end()}}},
+                   [&](const seek::Hit& hit, seek::Probe& probe) {
+                       const seek::Address caller = probe.memory().word(probe.registers().sp());
+                       if (const auto one = argumentLike(text, "printf", probe);
+                           one && flow::isRegister(one->cell.address) &&
+                           search.image().functionAt(caller - 1) != nullptr) {
+                           found = one;
+                           found->moment = hit.position.at;
+                           call = seek::CodeMap().callBefore(probe.memory(), caller);
+                       }
+                       return true;
+                   });
+    const auto calling = found && call != 0 ? search.last(found->moment, {{{call}}}) : std::nullopt;
+    if (!found || !calling) {
+        return std::nullopt;
+    }
+    found->moment = calling->moment();
+    return found;
+}
+
 } // namespace
 
 seek::Operand findPrintedValue(const Setup& setup) {
@@ -104,7 +155,6 @@ seek::Operand findPrintedValue(const Setup& setup) {
         setup.request.witness.moment.then({seek::Trigger::Kind::Output, setup.request.until});
     const std::uint64_t first = std::max(end.calls - std::min(end.calls, kNearSegments),
                                          search.replays().rootOf(end.calls).firstSegment);
-    const bool isWhole = text.find_first_not_of("+-0123456789") == std::string::npos;
     const auto writer = search.replays().reach(end);
     for (const seek::StackFrame& frame : search.image().unwind(writer->tracee())) {
         if (frame.function == nullptr) {
@@ -115,22 +165,20 @@ seek::Operand findPrintedValue(const Setup& setup) {
         std::ranges::transform(calls, std::back_inserter(wanted.observed.code),
                                [](const auto& one) { return one.first; });
         std::optional<seek::Operand> found;
-        search.forEach(
-            {seek::Position::on({first}), end}, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {
-                for (seek::Operand& one :
-                     numberArguments(calls.at(hit.trigger.address), probe.tracee().machine())) {
-                    if (one.real ? printsAs(flow::realOf(one.cell.bytes), isWhole ? text + ".000" : text)
-                                 : isWhole && printsAs(flow::integerOf(one.cell.bytes), text)) {
-                        one.moment = hit.position.at;
-                        found = one;
-                        break;
-                    }
-                }
-                return true;
-            });
+        search.forEach({seek::Position::on({first}), end}, wanted,
+                       [&](const seek::Hit& hit, seek::Probe& probe) {
+                           if (const auto one = argumentLike(text, calls.at(hit.trigger.address), probe)) {
+                               found = one;
+                               found->moment = hit.position.at;
+                           }
+                           return true;
+                       });
         if (found) {
             return *found;
         }
+    }
+    if (const auto formatted = findFormatted(search, {seek::Position::on({first}), end}, text)) {
+        return *formatted;
     }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
 }

@@ -160,10 +160,20 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
 /// Turning one branch does not help if several conditions fail, or if the call needs data that the rank
 /// lacks.
 Task<> suspectOmission(Inquest& inquest, const Omission& omission) {
-    const std::vector<Guard> away = co_await suspectedGuards(inquest, omission, false);
-    // A rank that has missed no branch to the waiter's call is just not there yet, so the waiter has come
-    // early.
+    // All ranks run one program, so this one may have left the way to the waiter's own call.
+    Omission mirrored = omission;
+    mirrored.example = omission.waiter;
+    mirrored.continuesSeries = false;
+    std::vector<Guard> away = co_await suspectedGuards(inquest, mirrored, false);
+    if (away.empty() && omission.kind != Omission::Kind::Collective) {
+        away = co_await suspectedGuards(inquest, omission, false);
+    }
     const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
+    std::ranges::stable_sort(away, std::greater(), [&place](const Guard& one) { // the innermost first
+        const auto frame =
+            std::ranges::find(place.stack, one.decision.branch.function, &seek::SourceFrame::function);
+        return frame != place.stack.end() ? frame - place.stack.begin() : -1;
+    });
     const std::vector<Guard> own =
         co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
     if (away.empty() && own.empty()) {
@@ -206,9 +216,14 @@ Task<> explainDeadlock(Inquest& inquest) {
         findingOf(FindingKind::NearMatch) != nullptr ? findingOf(FindingKind::NearMatch) : mismatch;
     const bool hasPair =
         first != nullptr && first->sides.size() > 1 && first->sides[0].call && first->sides[1].call;
-    const std::vector<Omission> omissions =
+    std::vector<Omission> omissions =
         hasPair ? omissionsBetween(inquest.timeline(), *first->sides[0].call, *first->sides[1].call)
                 : findOmissions(inquest.timeline());
+    // A rank that is only held up by another one is no cause.
+    const auto isFinal = [&inquest](const Omission& one) { return one.isFinal(inquest.timeline()); };
+    if (std::ranges::any_of(omissions, isFinal)) {
+        std::erase_if(omissions, std::not_fn(isFinal));
+    }
     for (const bool ofOwnCall : {false, true}) {
         for (std::size_t i = 0; i < std::min(omissions.size(), kMostOmissions); ++i) {
             const Result<bool> found = co_await attempt(testOmission(inquest, omissions[i], ofOwnCall));

@@ -36,6 +36,22 @@ Task<bool> comesFromClock(Inquest& inquest, const OriginChoice& choice) {
     co_return false;
 }
 
+/// Why another rank count gives another value there; empty if it should not.
+QString excuseOfLayout(const compare::Difference& difference) {
+    constexpr double kResidue = 1e-13;
+    const compare::ValuePair& value = difference.values.value().first;
+    if (!value.isReal()) {
+        return difference.call.function == trace::FunctionId::Bcast ? u"a setting of the layout"_s
+                                                                    : QString();
+    }
+    const double bad = Scalar{{}, u"real"_s, {0, value.bad}}.text().toDouble();
+    const double good = Scalar{{}, u"real"_s, {0, value.good}}.text().toDouble();
+    const bool cancels = bad == 0 || good == 0 || (bad < 0) != (good < 0);
+    return cancels && std::abs(bad) < kResidue && std::abs(good) < kResidue && difference.values->count == 1
+               ? u"the rounding error of a sum that is zero"_s
+               : QString();
+}
+
 void describeChain(const OriginChain& chain, explain::Verdict& verdict) {
     verdict = {u"The runs differ here already."_s};
     QVector<OriginLink> links = chain.links;
@@ -192,10 +208,9 @@ class DifferenceRule {
         }
         const compare::ValuePair& value = difference.values->first;
         const QString site = compare::siteText(difference.call.site);
-        if (!m_report.sameRanks && !value.isReal() && difference.call.function == trace::FunctionId::Bcast) {
-            m_inquest.note(
-                u"The integers that are broadcast at %1 differ, and were taken for settings of the layout"_s
-                    .arg(site));
+        if (const QString reason = m_report.sameRanks ? QString() : excuseOfLayout(difference);
+            !reason.isEmpty()) {
+            m_inquest.note(u"The difference at %1 was taken for %2"_s.arg(site, reason));
             m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
             co_return true;
         }

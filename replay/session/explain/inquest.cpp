@@ -50,6 +50,10 @@ explain::Explanation Inquest::conclude() {
     if (hasConfirmed()) {
         verdicts.remove_if(std::not_fn(&explain::Verdict::isConfirmed));
     }
+    if (constexpr std::size_t kMostVerdicts = 3; verdicts.size() > kMostVerdicts) {
+        note(u"Only the first %1 of %2 leads are shown"_s.arg(kMostVerdicts).arg(verdicts.size()));
+        verdicts.resize(kMostVerdicts);
+    }
     for (explain::Verdict& verdict : verdicts) {
         verdict.shorten();
         for (Step& step : verdict.steps) {

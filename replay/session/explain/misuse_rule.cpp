@@ -33,9 +33,12 @@ Task<> explainMisuse(Inquest& inquest) {
     inquest.setSymptom(u"misuse"_s, Inquest::sentence(finding->rule().summary.toString()));
     explain::Verdict& verdict = addFinding(inquest, *finding);
 
+    const bool comparesCalls =
+        finding->kind == FindingKind::NearMatch ||
+        (finding->kind >= FindingKind::TypeMismatch && finding->kind <= FindingKind::CollectiveMismatch);
     std::vector<QVector<OriginChoice>> calls;
     for (const FindingSide& side : finding->sides) {
-        if (side.call && !side.after && calls.size() < 2) {
+        if (side.call && !side.after && calls.size() < (comparesCalls ? 2U : 1U)) {
             const QVector<OriginChoice> arguments = co_await argumentsOf(inquest, *side.call);
             calls.push_back(arguments);
         }

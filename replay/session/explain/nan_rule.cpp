@@ -123,7 +123,7 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
         const double value = one.scalar.text().toDouble();
         return std::pair(value != 0, value > 0);
     });
-    operands.resize(std::min<qsizetype>(operands.size(), 2));
+    operands.resize(std::min<qsizetype>(operands.size(), 3));
     co_return co_await addInputs(inquest, verdict, operands, 2);
 }
 
@@ -165,7 +165,7 @@ Task<> explainNan(Inquest& inquest) {
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
     if (unfollowed.isEmpty() && sent == inquest.findings.end()) {
-        inquest.result.ruledOut << u"A NaN or an infinity in the output."_s;
+        inquest.result.ruledOut << u"A NaN or an infinity in standard output or error. Files are not read."_s;
         co_return Unit{};
     }
     const Status found = co_await attempt(blameFirstNan(inquest));

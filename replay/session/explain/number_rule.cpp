@@ -143,6 +143,9 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
             }
         }
     }
+    if (searches == 0) {
+        co_return Unit{};
+    }
     inquest.result.ruledOut
         << u"Stale ghost cells, unset memory and integer overflows among the nearest %1 operands."_s.arg(
                searches);

@@ -61,6 +61,10 @@ Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
     if (trail.end().kind == seek::Link::Kind::Initial && !trail.last.scalar.expression.startsWith(u'*')) {
         trail.chain.links.last().what.prepend(u"in %1, "_s.arg(trail.last.scalar.expression));
     }
+    if (const std::string& overflow = answer.computation.overflow; !overflow.empty()) {
+        trail.chain.links.last().what +=
+            u", after the 32-bit overflow of "_s + QString::fromStdString(overflow);
+    }
     inquest.noteDoubts(trail.last.rank, answer.doubts);
     co_return Unit{};
 }

@@ -61,21 +61,19 @@ CollectivesBySite collectivesOf(const RecordingApi& recording) {
 }
 
 /// They end where the runs begin to make other collectives, as after another number of iterations.
-std::vector<Meeting> meetingsOf(const Inquest& inquest, std::optional<CallRef> latest) {
+std::vector<Meeting> meetingsOf(const Inquest& inquest) {
     const RecordingApi& goodRun = inquest.goodRun.recording();
     CollectivesBySite good = collectivesOf(goodRun);
     const auto beginOf = [&inquest](CallRef call) { return inquest.timeline().call(call).begin; };
     std::vector<Meeting> meetings;
     for (const auto& [site, own] : collectivesOf(inquest.session.recording)) {
         for (std::size_t i = 0; i < std::min(own.size(), good[site].size()); ++i) {
-            if (!latest || beginOf(own[i].at(std::size_t(latest->rank.value()))) <= beginOf(*latest)) {
-                Meeting meeting{{},
-                                atEvent(goodRun.timeline().call(good[site][i].front()).begin),
-                                inquest.session.recording.sourceOf(own[i].front())};
-                std::ranges::transform(own[i], std::back_inserter(meeting.ranks),
-                                       [&](CallRef call) { return atEvent(beginOf(call)); });
-                meetings.push_back(meeting);
-            }
+            Meeting meeting{{},
+                            atEvent(goodRun.timeline().call(good[site][i].front()).begin),
+                            inquest.session.recording.sourceOf(own[i].front())};
+            std::ranges::transform(own[i], std::back_inserter(meeting.ranks),
+                                   [&](CallRef call) { return atEvent(beginOf(call)); });
+            meetings.push_back(meeting);
         }
     }
     std::ranges::sort(meetings, {}, [](const Meeting& one) { return one.ranks.front().sent.event; });
@@ -201,16 +199,27 @@ Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, std::option
     inquest.setActivity(u"comparing the memory of both runs"_s);
     const seek::Query start = memoryQuery(atEvent(EventIndex(1)));
     co_await inquest.askGoodRun(RankId(0), start); // this opens the good run
-    const std::vector<Meeting> meetings = meetingsOf(inquest, latest);
-    if (meetings.empty()) {
+    const std::vector<Meeting> meetings = meetingsOf(inquest);
+    const auto upToLatest = std::size_t(std::ranges::count_if(meetings, [&](const Meeting& one) {
+        return !latest || one.ranks.at(std::size_t(latest->rank.value())).sent.event <=
+                              inquest.timeline().call(*latest).begin.value();
+    }));
+    if (upToLatest == 0) {
         co_return failure(
             u"the runs have no collective at the same line, so their memory was not compared"_s);
     }
     const std::set<seek::Address> anywhere;
-    std::size_t wrong = meetings.size() - 1;
+    std::size_t wrong = upToLatest - 1;
     MemoryComparison last = co_await compareMemory(inquest, meetings[wrong], anywhere, tolerance);
     if (last.lost.empty() && !latest && wrong > 0) { // the arrays may be freed at the end
         last = co_await compareMemory(inquest, meetings[--wrong], anywhere, tolerance);
+    }
+    // While a field is nearly uniform, its wrong values also occur in the right places.
+    constexpr std::size_t kLongestStep = 16;
+    for (std::size_t step = 1;
+         latest && last.lost.empty() && wrong + step < meetings.size() && step <= kLongestStep; step *= 2) {
+        wrong += step;
+        last = co_await compareMemory(inquest, meetings[wrong], anywhere, tolerance);
     }
     wrong = co_await bisect(inquest, meetings, wrong, last, tolerance);
     if (!last.lost.empty()) {

@@ -137,6 +137,22 @@ class Tests(Case):
                 self.heat("overflow", "--number", "mean =", options=options)
                 self.assertIn("70000 * 70000 in line 57, which overflows", self.expect("lead", "AREA")["claim"])
 
+    def test_number_in_a_string(self):
+        far = "static void format(char* text, double x) { sprintf(text, \"%g\", x); }\nstatic void relax"
+        self.explain("--number", "mean =", *job(self.build(
+            "heat.c", ("static void relax", far),
+            ('printf("mean = %g\\n", mean);', 'char text[40]; format(text, mean); printf("mean = %s\\n", text);'))))
+        self.expect("lead", "MEAN", "AREA")
+
+    def test_nan_from_overflow(self):
+        self.explain(*job(self.build("heat.c", ("sum / area", "0.0 / (area - 605032704)")), "overflow"))
+        texts = [one["text"] for one in self.expect("confirmed", "MEAN", "AREA")["steps"]]
+        self.assertIn("area: 605032704 assigned, after the 32-bit overflow of 70000 * 70000 in line 57", texts)
+
+    def test_return_before_an_exchange(self):
+        self.heat("unchanged")
+        self.assertIn("UNCHANGED", self.lines("cause"), self.reply)
+
     def test_number_without_defect(self):
         self.heat("", "--number", "mean =")
         verdict = self.expect("lead", "MEAN", "AREA", "MPI_Reduce", "field[i] += 1")
@@ -218,6 +234,13 @@ class Tests(Case):
         settings = "int all; MPI_Comm_size(MPI_COMM_WORLD, &all); MPI_Bcast(&all, 1, MPI_INT, 0, MPI_COMM_WORLD);"
         self.explain(*self.other_layout(STALE, ("MPI_Init(&argc, &argv);", "MPI_Init(&argc, &argv); " + settings)))
         self.expect("confirmed", "r[i] = u[i + 1]")
+
+    def test_sum_that_cancels(self):
+        terms = ("int all; MPI_Comm_size(MPI_COMM_WORLD, &all); double left = all == 1 ? 0.1 + 0.2 - 0.3 : 0;"
+                 "MPI_Allreduce(MPI_IN_PLACE, &left, 1, MPI_DOUBLE, MPI_SUM, MPI_COMM_WORLD);")
+        start = "MPI_Init(&argc, &argv);"
+        self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE, (start, start + terms)))
+        self.assertIn("rounding error of a sum that is zero", self.reply["notes"][0])
 
     def other_version(self, source, *edits):
         self.record(self.build(source, name="good"))

@@ -69,12 +69,23 @@ static void shareWork(void) {
     }
 }
 
+static void exchange(int changed) {
+    if (!changed) { // UNCHANGED
+        return;
+    }
+    MPI_Request request;
+    MPI_Irecv(&field[0], 1, MPI_DOUBLE, 1 - rank, 0, MPI_COMM_WORLD, &request);
+    MPI_Send(&field[1], 1, MPI_DOUBLE, 1 - rank, 0, MPI_COMM_WORLD);
+    MPI_Wait(&request, MPI_STATUS_IGNORE);
+}
+
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     fault = argc > 1 ? argv[1] : "";
     advance();
     solve();
+    exchange(!has("unchanged") || rank == 1);
     report();
     shareWork();
     MPI_Finalize();
