@@ -62,10 +62,19 @@ class ValueIndex {
                 std::ranges::upper_bound(m_entries, value + margin, {}, &Entry::value)};
     }
 
-    /// The closest value that lies beside the same two numbers, at most a few wrong ones away.
-    [[nodiscard]] std::optional<Entry> counterpartOf(Slot lost) const {
+    struct Counterpart {
+        Entry entry;
+        int evidence; ///< the distinct numbers around it that are the same in both runs
+    };
+
+    /// A value that lies beside the same two numbers, at most a few wrong ones away. Among those with the
+    /// most evidence, it is the closest one.
+    [[nodiscard]] std::optional<Counterpart> counterpartOf(Slot lost) const {
         constexpr std::size_t kMostCopies = 256;
-        std::optional<Entry> best;
+        const auto meritOf = [&lost](const Counterpart& one) {
+            return std::pair(one.evidence, -distanceOf(one.entry.value, lost.value()));
+        };
+        std::optional<Counterpart> best;
         for (const std::ptrdiff_t away : {-1, 1, -2, 2, -3, 3}) {
             const std::ptrdiff_t next = away < 0 ? -1 : 1;
             const double second = (lost + away + next).value();
@@ -76,17 +85,33 @@ class ValueIndex {
             const auto anchors = near((lost + away).value());
             for (const Entry& anchor : anchors.first(isTelling ? std::min(anchors.size(), kMostCopies) : 0)) {
                 const Slot slot = anchor.slot + -away;
-                if (slot.value() != 0 && distanceOf((anchor.slot + next).value(), second) <= m_tolerance &&
-                    (!best ||
-                     distanceOf(slot.value(), lost.value()) < distanceOf(best->value, lost.value()))) {
-                    best = {slot.value(), slot, anchor.rank};
+                if (slot.value() == 0 || distanceOf((anchor.slot + next).value(), second) > m_tolerance) {
+                    continue;
                 }
+                const Counterpart one{{slot.value(), slot, anchor.rank}, evidenceFor(lost, slot)};
+                best = !best || meritOf(one) > meritOf(*best) ? one : best;
             }
         }
         return best;
     }
 
   private:
+    [[nodiscard]] int evidenceFor(Slot good, Slot bad) const {
+        constexpr std::ptrdiff_t kReach = 8;
+        constexpr int kEnough = 4;
+        int count = 0;
+        double previous = 0;
+        for (std::ptrdiff_t away = -kReach; away <= kReach && count < kEnough; ++away) {
+            if (const double value = (good + away).value();
+                value != 0 && distanceOf(value, (bad + away).value()) <= m_tolerance &&
+                distanceOf(value, previous) > 100 * m_tolerance) {
+                previous = value;
+                ++count;
+            }
+        }
+        return count;
+    }
+
     double m_tolerance;
     std::vector<Entry> m_entries;
 };
@@ -107,7 +132,7 @@ LostValues findLostValues(const RankMemory& good, const std::vector<RankMemory>&
     constexpr std::size_t kMostValues = 200'000;
     const ValueIndex index(bad, tolerance);
     LostValues found;
-    double best = 0;
+    std::pair<int, double> best(0, 0);
     forEachNumber(good, [&](Slot slot) {
         if (found.addresses.size() == kMostValues ||
             !(among.empty() ? isInArray(slot) : among.contains(slot.address())) ||
@@ -117,10 +142,14 @@ LostValues findLostValues(const RankMemory& good, const std::vector<RankMemory>&
         found.addresses.insert(slot.address());
         const auto counterpart = index.counterpartOf(slot);
         // A tiny difference is hard to follow, and a large one may be that of an unrelated cell.
-        const double distance = counterpart ? distanceOf(counterpart->value, slot.value()) : 0;
-        if (const double score = distance > 0 ? std::min(distance, 1e-8 / distance) : 0; score > best) {
+        const double distance = counterpart ? distanceOf(counterpart->entry.value, slot.value()) : 0;
+        // Beside one constant, the cell can belong to any array that has this constant.
+        if (!counterpart || distance == 0 || counterpart->evidence < 2) {
+            return;
+        }
+        if (const std::pair score(counterpart->evidence, std::min(distance, 1e-8 / distance)); score > best) {
             best = score;
-            found.pair = {counterpart->rank, counterpart->slot.cell(), slot.cell()};
+            found.pair = {counterpart->entry.rank, counterpart->entry.slot.cell(), slot.cell()};
         }
     });
     return found;

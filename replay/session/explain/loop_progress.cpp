@@ -68,7 +68,7 @@ Task<LoopProgress> progressOf(Inquest& inquest, RankId rank, experiment::LoopExi
         co_return LoopProgress{Kind::Stands, u"compares %1 in each examined iteration"_s.arg(pairText(last))};
     }
     const bool approaches = gapOf(first) - gapOf(last) > kLeastShare * gapOf(last) &&
-                            std::ranges::is_sorted(visits, std::greater(), gapOf);
+                            std::ranges::adjacent_find(visits, std::less_equal(), gapOf) == visits.end();
     co_return LoopProgress{approaches ? Kind::Approaches : Kind::Wanders,
                            u"compares %1, and later %2"_s.arg(pairText(first), pairText(last))};
 }

@@ -165,14 +165,11 @@ Task<> examineLoops(Inquest& inquest) {
     const QString rank = u"rank "_s + rankText(found.rank);
     const LoopCondition condition = co_await conditionOf(inquest, found);
     const LoopProgress& progress = condition.progress;
-    if (progress.kind == LoopProgress::Kind::Approaches ||
-        (progress.kind == LoopProgress::Kind::Unknown && condition.exit != nullptr &&
-         found.loop.changedWords > found.loop.changedNames.size())) {
-        inquest.result.ruledOut
-            << u"A loop without progress at %1: on %2, %3. The job may only be slow."_s.arg(
-                   lineText(inquest.stepAt(found.rank, condition.exit->first, {}, {}).location), rank,
-                   progress.text.isEmpty() ? u"it changes the data in each examined iteration"_s
-                                           : u"its condition "_s + progress.text);
+    if (progress.kind == LoopProgress::Kind::Approaches) { // that proves nothing, so it is only a note
+        inquest.note(
+            u"The loop at %1 seems to approach its end: on %2, its condition %3. The job may only be slow."_s
+                .arg(lineText(inquest.stepAt(found.rank, condition.exit->first, {}, {}).location), rank,
+                     progress.text));
         co_return Unit{};
     }
     explain::Verdict& verdict =

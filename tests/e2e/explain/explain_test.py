@@ -94,7 +94,7 @@ class Tests(Case):
     def test_slow_job(self):
         reply = self.fault("slow", "--timeout", 8)
         self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
-        self.assertIn("may only be slow", reply["ruledOut"][-1])
+        self.assertIn("may only be slow", reply["notes"][-1])
 
     def heat(self, name, *arguments, options="-O0"):
         return self.explain(*arguments, *job(self.build("heat.c", options=options), name))
@@ -113,7 +113,7 @@ class Tests(Case):
     def test_slow_time_loop(self):
         reply = self.heat("slow", "--timeout", 3)
         self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
-        self.assertRegex(reply["ruledOut"][-1], "its condition compares .*, and later .* may only be slow")
+        self.assertRegex(reply["notes"][-1], "its condition compares .*, and later .* may only be slow")
 
     def test_two_conditions_skip_a_collective(self):
         self.heat("empty")
