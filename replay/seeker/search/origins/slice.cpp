@@ -120,7 +120,11 @@ void Slice::giveUp(const Want& want) {
             const bool misleads =
                 !name.empty() && !isIndex(want) && !m_frames.empty() &&
                 meansOtherVariable(m_image.files(), m_frames.front().pc, name, want.pc, holder);
-            leaf.operand.name = misleads ? "" : name;
+            const Function* owner = m_image.functionAt(want.pc);
+            const bool isElsewhere = misleads && owner != nullptr && owner != m_frames.front().function;
+            leaf.operand.name = isElsewhere ? name + " in " + debuginfo::functionLabel(owner->name())
+                                : misleads  ? ""
+                                            : name;
         }
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
