@@ -1,5 +1,7 @@
 #include "replay/explanation/lost_values.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstring>
@@ -62,58 +64,114 @@ class ValueIndex {
                 std::ranges::upper_bound(m_entries, value + margin, {}, &Entry::value)};
     }
 
-    struct Counterpart {
-        Entry entry;
-        int evidence; ///< the distinct numbers around it that are the same in both runs
-    };
+  private:
+    double m_tolerance;
+    std::vector<Entry> m_entries;
+};
 
-    /// A value that lies beside the same two numbers, at most a few wrong ones away. Among those with the
-    /// most evidence, it is the closest one.
+/// Finds the place of a lost value in the other run. A landmark is a value that both runs have, and that
+/// differs from its neighbour. The counterpart lies as far from a copy of the nearest landmark.
+class Alignment {
+  public:
+    struct Counterpart {
+        ValueIndex::Entry entry;
+        int evidence; ///< the distinct numbers around the landmark that are the same in both runs
+    };
+    static constexpr std::ptrdiff_t kAdjacent = 3;
+
+    Alignment(const RankMemory& own, const ValueIndex& index, double tolerance)
+        : m_index(index), m_tolerance(tolerance) {
+        forEachNumber(own, [this](Slot slot) {
+            if ((areDistinct(slot, slot + 1) || areDistinct(slot, slot + -1)) &&
+                !m_index.near(slot.value()).empty()) {
+                m_landmarks.push_back(slot);
+            }
+        });
+        std::ranges::sort(m_landmarks, {}, &Slot::address);
+    }
+
+    /// The distances of the nearest landmarks on both sides, in elements.
+    [[nodiscard]] std::vector<std::ptrdiff_t> landmarksNear(Slot lost) const {
+        const auto next = std::ranges::lower_bound(m_landmarks, lost.address(), {}, &Slot::address);
+        std::vector<std::ptrdiff_t> distances;
+        for (const Slot one : std::span(next - std::min(next - m_landmarks.begin(), kAdjacent),
+                                        next + std::min(m_landmarks.end() - next, kAdjacent))) {
+            if (one.block == lost.block) {
+                distances.push_back((one.offset - lost.offset) / 8);
+            }
+        }
+        return distances;
+    }
+
+    /// Among those with the most evidence, it has the closest value.
     [[nodiscard]] std::optional<Counterpart> counterpartOf(Slot lost) const {
         constexpr std::size_t kMostCopies = 256;
         const auto meritOf = [&lost](const Counterpart& one) {
             return std::pair(one.evidence, -distanceOf(one.entry.value, lost.value()));
         };
         std::optional<Counterpart> best;
-        for (const std::ptrdiff_t away : {-1, 1, -2, 2, -3, 3}) {
+        for (const std::ptrdiff_t away : landmarksNear(lost)) {
+            const Slot landmark = lost + away;
             const std::ptrdiff_t next = away < 0 ? -1 : 1;
-            const double second = (lost + away + next).value();
-            // In a uniform region, any place would fit.
-            const bool isTelling =
-                second != 0 && (distanceOf(second, (lost + away).value()) > 100 * m_tolerance ||
-                                distanceOf(second, lost.value()) > 1e4 * m_tolerance);
-            const auto anchors = near((lost + away).value());
-            for (const Entry& anchor : anchors.first(isTelling ? std::min(anchors.size(), kMostCopies) : 0)) {
-                const Slot slot = anchor.slot + -away;
-                if (slot.value() == 0 || distanceOf((anchor.slot + next).value(), second) > m_tolerance) {
+            const auto copies = m_index.near(landmark.value());
+            for (const ValueIndex::Entry& copy : copies.first(std::min(copies.size(), kMostCopies))) {
+                const Slot slot = copy.slot + -away;
+                if (slot.value() == 0 || (landmark + next).value() == 0 ||
+                    !agree(landmark + next, copy.slot + next)) {
                     continue;
                 }
-                const Counterpart one{{slot.value(), slot, anchor.rank}, evidenceFor(lost, slot)};
-                best = !best || meritOf(one) > meritOf(*best) ? one : best;
+                const Counterpart one{{slot.value(), slot, copy.rank}, evidenceFor(landmark, copy.slot)};
+                if ((!best || meritOf(one) > meritOf(*best)) &&
+                    (std::abs(away) <= kAdjacent || continuesAlike(landmark, copy.slot, away))) {
+                    best = one;
+                }
             }
         }
         return best;
     }
 
   private:
-    [[nodiscard]] int evidenceFor(Slot good, Slot bad) const {
+    [[nodiscard]] bool agree(Slot own, Slot other) const {
+        return distanceOf(own.value(), other.value()) <= m_tolerance;
+    }
+    [[nodiscard]] bool areDistinct(Slot one, Slot other) const {
+        return distanceOf(one.value(), other.value()) > 100 * m_tolerance;
+    }
+
+    [[nodiscard]] int evidenceFor(Slot own, Slot other) const {
         constexpr std::ptrdiff_t kReach = 8;
         constexpr int kEnough = 4;
         int count = 0;
-        double previous = 0;
+        std::optional<Slot> previous;
         for (std::ptrdiff_t away = -kReach; away <= kReach && count < kEnough; ++away) {
-            if (const double value = (good + away).value();
-                value != 0 && distanceOf(value, (bad + away).value()) <= m_tolerance &&
-                distanceOf(value, previous) > 100 * m_tolerance) {
-                previous = value;
+            if ((own + away).value() != 0 && agree(own + away, other + away) &&
+                (!previous || areDistinct(own + away, *previous))) {
+                previous = own + away;
                 ++count;
             }
         }
         return count;
     }
 
+    /// If ranks divide the slowest dimension, whole rows are wrong, and the rows have the same length in both
+    /// runs. The values then agree for at least as far beyond the landmark as the lost one lies before it.
+    [[nodiscard]] bool continuesAlike(Slot own, Slot other, std::ptrdiff_t length) const {
+        constexpr std::ptrdiff_t kSamples = 32;
+        int numbers = 0;
+        int agreeing = 0;
+        for (std::ptrdiff_t i = 1; i <= kSamples; ++i) {
+            const std::ptrdiff_t away = length * i / kSamples;
+            if ((own + away).value() != 0) {
+                ++numbers;
+                agreeing += agree(own + away, other + away) ? 1 : 0;
+            }
+        }
+        return 2 * numbers > kSamples && 8 * agreeing >= 7 * numbers;
+    }
+
+    const ValueIndex& m_index;
     double m_tolerance;
-    std::vector<Entry> m_entries;
+    std::vector<Slot> m_landmarks;
 };
 
 /// Unrelated scalars seldom have the same magnitude.
@@ -125,33 +183,51 @@ bool isInArray(Slot slot) {
     return similar >= 7;
 }
 
-} // namespace
-
-LostValues findLostValues(const RankMemory& good, const std::vector<RankMemory>& bad,
-                          const std::set<seek::Address>& among, double tolerance) {
-    constexpr std::size_t kMostValues = 200'000;
-    const ValueIndex index(bad, tolerance);
-    LostValues found;
+std::optional<LostValues::Pair> choosePair(const std::vector<Slot>& lost, const Alignment& alignment) {
+    constexpr std::size_t kSamples = 2000;
+    const auto isAdjacent = [](std::ptrdiff_t away) { return std::abs(away) <= Alignment::kAdjacent; };
+    std::optional<LostValues::Pair> pair;
     std::pair<int, double> best(0, 0);
-    forEachNumber(good, [&](Slot slot) {
-        if (found.addresses.size() == kMostValues ||
-            !(among.empty() ? isInArray(slot) : among.contains(slot.address())) ||
-            !index.near(slot.value()).empty()) {
-            return;
+    for (std::size_t i = 0; i < lost.size(); ++i) {
+        const Slot slot = lost[i];
+        if (i % (lost.size() / kSamples + 1) != 0 &&
+            std::ranges::none_of(alignment.landmarksNear(slot), isAdjacent)) {
+            continue;
         }
-        found.addresses.insert(slot.address());
-        const auto counterpart = index.counterpartOf(slot);
-        // A tiny difference is hard to follow, and a large one may be that of an unrelated cell.
-        const double distance = counterpart ? distanceOf(counterpart->entry.value, slot.value()) : 0;
+        const auto counterpart = alignment.counterpartOf(slot);
         // Beside one constant, the cell can belong to any array that has this constant.
-        if (!counterpart || distance == 0 || counterpart->evidence < 2) {
-            return;
+        if (!counterpart || counterpart->evidence < 2) {
+            continue;
         }
+        // A tiny difference is hard to follow, and a large one may be that of an unrelated cell.
+        const double distance = distanceOf(counterpart->entry.value, slot.value());
+        STOPLINE_ASSERT(distance > 0, "no rank of the other run has a lost value");
         if (const std::pair score(counterpart->evidence, std::min(distance, 1e-8 / distance)); score > best) {
             best = score;
-            found.pair = {counterpart->entry.rank, counterpart->entry.slot.cell(), slot.cell()};
+            pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell()};
+        }
+    }
+    return pair;
+}
+
+} // namespace
+
+LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
+                          const std::set<seek::Address>& among, double tolerance) {
+    constexpr std::size_t kMostValues = 200'000;
+    const ValueIndex index(others, tolerance);
+    LostValues found;
+    std::vector<Slot> lost;
+    forEachNumber(own, [&](Slot slot) {
+        if (lost.size() < kMostValues && (among.empty() ? isInArray(slot) : among.contains(slot.address())) &&
+            index.near(slot.value()).empty()) {
+            lost.push_back(slot);
+            found.addresses.insert(slot.address());
         }
     });
+    if (!lost.empty()) {
+        found.pair = choosePair(lost, Alignment(own, index, tolerance));
+    }
     return found;
 }
 

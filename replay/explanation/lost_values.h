@@ -1,5 +1,5 @@
 // Compares the memory of two runs with different layouts. Computed doubles are nearly unique, so a value of
-// the good run that no rank of the bad run has is wrong there, and its neighbours tell where.
+// one rank that no rank of the other run has is a difference, and the values around it tell where.
 #pragma once
 
 #include "gdbmi/agent/protocol/mark.h"
@@ -13,16 +13,16 @@ using RankMemory = std::vector<seek::Cell>;
 
 struct LostValues {
     struct Pair {
-        std::size_t rank = 0;
-        seek::Cell bad;
-        seek::Cell good;
+        seek::Cell own;
+        std::size_t rank = 0; ///< of the other run
+        seek::Cell other;
     };
-    std::set<seek::Address> addresses; ///< in the good run
+    std::set<seek::Address> addresses; ///< in `own`
     std::optional<Pair> pair;          ///< the most credible one of them with its counterpart
 };
 
 /// With `among`, only those addresses count. Otherwise those do that lie in arrays. `tolerance` is relative.
-[[nodiscard]] LostValues findLostValues(const RankMemory& good, const std::vector<RankMemory>& bad,
+[[nodiscard]] LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
                                         const std::set<seek::Address>& among, double tolerance);
 
 } // namespace stopline::explain

@@ -267,21 +267,46 @@ class DifferenceRule {
         m_inquest.setActivity(u"following the difference"_s);
         const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
-                                               element.bad, element.good, good));
+                                               element.choices.bad, element.choices.good, good));
+    }
+
+    /// Contributions differ with the layout in any case. Their terms are elements that were wrong earlier.
+    Task<> passReductions(WrongElement& element, ElementScope scope) {
+        constexpr int kMostReductions = 4;
+        scope.mayBeLater = false;
+        for (int count = 0; count < kMostReductions; ++count) {
+            const OriginChain& chain = m_inquest.session.origin.chain();
+            const OriginLink& end = chain.links.last();
+            scope.latest = m_inquest.timeline().callAt(end.rank, end.event);
+            if (chain.verdict || end.kind != seek::Link::Kind::Received || !scope.latest) {
+                break;
+            }
+            const std::optional<WrongElement> earlier = co_await findWrongElement(m_inquest, scope);
+            if (!earlier) {
+                break;
+            }
+            element = *earlier;
+            m_inquest.verdicts.pop_back();
+            co_await followElement(element);
+        }
+        co_return Unit{};
     }
 
     /// Memory also has local sums and work space. Without another symptom, only a faulty exchange counts.
     Task<> compareArrays(std::optional<CallRef> latest) {
         constexpr double kLeastTolerance = 1e-14;
         const double tolerance = std::max(m_options.tolerance.relative, kLeastTolerance);
-        const std::optional<WrongElement> element = co_await findWrongElement(m_inquest, latest, tolerance);
+        const ElementScope scope{tolerance, latest, latest.has_value(), !m_inquest.result.kind.isEmpty()};
+        std::optional<WrongElement> element = co_await findWrongElement(m_inquest, scope);
         if (!element) {
             co_return Unit{};
         }
         co_await followElement(*element);
+        co_await passReductions(*element, scope);
         const auto& fault = m_inquest.session.origin.chain().verdict;
         const QString text = u"at %1, an element has %2 instead of %3"_s.arg(
-            lineText(element->before), element->bad.scalar.text(), element->good.scalar.text());
+            lineText(element->before), element->choices.bad.scalar.text(),
+            element->choices.good.scalar.text());
         if (m_inquest.result.kind.isEmpty() && (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, m_inquest.session.origin.chain().links.last().placeText()));
@@ -338,7 +363,7 @@ class DifferenceRule {
                                                                              lines[one.line].simplified()));
                 const PrintedValue right =
                     co_await locatePrinted(m_inquest, rank, theirs, one.goodText, true);
-                co_return std::optional(WrongElement{bad.value().choice, right.choice, {}});
+                co_return std::optional(WrongElement{{bad.value().choice, right.choice}});
             }
         }
         if (!skipped.isEmpty()) {

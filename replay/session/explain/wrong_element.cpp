@@ -14,11 +14,15 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// Corresponding moments of both runs: a collective of all ranks, or an entry of a function.
+using parting::Both;
+using parting::Run;
+
+/// Corresponding moments of the ranks of both runs: a collective of all ranks, or an entry of a function.
 struct Meeting {
-    std::vector<experiment::Witness> ranks;
-    experiment::Witness good;
+    Both<std::vector<experiment::Witness>> ranks;
     SourceLocation location;
+
+    [[nodiscard]] std::uint64_t firstEvent(Run run) const { return ranks[run].front().sent.event; }
 };
 
 experiment::Witness atEvent(EventIndex event) {
@@ -64,180 +68,245 @@ CollectivesBySite collectivesOf(const RecordingApi& recording) {
 std::vector<Meeting> meetingsOf(const Inquest& inquest) {
     const RecordingApi& goodRun = inquest.goodRun.recording();
     CollectivesBySite good = collectivesOf(goodRun);
-    const auto beginOf = [&inquest](CallRef call) { return inquest.timeline().call(call).begin; };
+    const auto beginsOf = [](const Timeline& timeline, const std::vector<CallRef>& calls) {
+        std::vector<experiment::Witness> begins;
+        std::ranges::transform(calls, std::back_inserter(begins),
+                               [&timeline](CallRef call) { return atEvent(timeline.call(call).begin); });
+        return begins;
+    };
     std::vector<Meeting> meetings;
     for (const auto& [site, own] : collectivesOf(inquest.session.recording)) {
         for (std::size_t i = 0; i < std::min(own.size(), good[site].size()); ++i) {
-            Meeting meeting{{},
-                            atEvent(goodRun.timeline().call(good[site][i].front()).begin),
-                            inquest.session.recording.sourceOf(own[i].front())};
-            std::ranges::transform(own[i], std::back_inserter(meeting.ranks),
-                                   [&](CallRef call) { return atEvent(beginOf(call)); });
-            meetings.push_back(meeting);
+            meetings.push_back(
+                {{beginsOf(inquest.timeline(), own[i]), beginsOf(goodRun.timeline(), good[site][i])},
+                 inquest.session.recording.sourceOf(own[i].front())});
         }
     }
-    std::ranges::sort(meetings, {}, [](const Meeting& one) { return one.ranks.front().sent.event; });
-    meetings.erase(
-        std::ranges::is_sorted_until(meetings, {}, [](const Meeting& one) { return one.good.sent.event; }),
-        meetings.end());
+    std::ranges::sort(meetings, {}, [](const Meeting& one) { return one.firstEvent(Run::Bad); });
+    meetings.erase(std::ranges::is_sorted_until(meetings, {},
+                                                [](const Meeting& one) { return one.firstEvent(Run::Good); }),
+                   meetings.end());
     return meetings;
 }
-
-struct MemoryComparison {
-    std::set<seek::Address> lost;
-    seek::Mark goodMoment;
-    std::optional<WrongElement> element = {};
-};
 
 seek::Query memoryQuery(const experiment::Witness& at) {
     return experiment::Request{experiment::Request::Kind::Memory, {}, at}.query();
 }
 
-explain::RankMemory memoryIn(const seek::Answer& answer) {
-    return wire::decode<explain::RankMemory>(answer.data).value_or(explain::RankMemory());
-}
+/// Looks for the values of one rank of one run in all ranks of the other run.
+class ElementSearch {
+  public:
+    ElementSearch(Inquest& inquest, Run run, std::size_t rank, double tolerance)
+        : m_inquest(inquest), m_run(run), m_rank(rank), m_tolerance(tolerance) {}
 
-Task<MemoryComparison> compareMemory(Inquest& inquest, const Meeting& meeting,
-                                     const std::set<seek::Address>& among, double tolerance) {
-    const RankId first(0);
-    const seek::Query inGood = memoryQuery(meeting.good);
-    const seek::Answer good = co_await inquest.askGoodRun(first, inGood);
-    std::vector<explain::RankMemory> bad;
-    std::vector<seek::Mark> moments;
-    for (const experiment::Witness& at : meeting.ranks) {
-        const seek::Query query = memoryQuery(at);
-        const RankId rank(int(bad.size()));
-        const seek::Answer answer = co_await inquest.ask(rank, query);
-        bad.push_back(memoryIn(answer));
-        moments.push_back(answer.spot.moment);
+    /// Tells whether values are lost there. The later steps look only at their addresses.
+    Task<bool> beginAt(const Meeting& meeting) {
+        m_last = {};
+        m_last = co_await compare(meeting);
+        co_return !m_last.lost.empty();
     }
-    const auto work = std::make_shared<std::packaged_task<explain::LostValues()>>(
-        std::bind_front(explain::findLostValues, memoryIn(good), std::move(bad), among, tolerance));
-    std::future<explain::LostValues> result = work->get_future();
-    QThreadPool::globalInstance()->start([work] { (*work)(); });
-    const Inquest::Condition isReady = [&result] {
-        return result.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
-    };
-    co_await Inquest::until(isReady);
-    const explain::LostValues lost = result.get();
-    STOPLINE_LOG(lost.addresses.size(), " values of the good run are missing at ", good.spot.moment.text());
-    const auto choiceOf = [](RankId rank, const seek::Mark& moment, const seek::Cell& cell) {
-        return OriginChoice{rank, {{}, u"real"_s, cell}, {seek::Query::Kind::Operand, {}, moment, {}, cell}};
-    };
-    MemoryComparison found{lost.addresses, good.spot.moment};
-    if (const auto& pair = lost.pair) {
-        found.element = {choiceOf(RankId(int(pair->rank)), moments[pair->rank], pair->bad),
-                         choiceOf(first, good.spot.moment, pair->good), meeting.location};
-    }
-    co_return found;
-}
 
-/// Only cells that are wrong in the end count, and their first difference has the shortest chain. Returns its
-/// meeting.
-Task<std::size_t> bisect(Inquest& inquest, const std::vector<Meeting>& meetings, std::size_t wrong,
-                         MemoryComparison& last, double tolerance) {
-    for (std::size_t unknown = 0; unknown < wrong && !last.lost.empty();) {
-        const std::size_t middle = (unknown + wrong) / 2;
-        const MemoryComparison earlier =
-            co_await compareMemory(inquest, meetings[middle], last.lost, tolerance);
-        if (earlier.element || 4 * earlier.lost.size() > last.lost.size()) {
-            wrong = middle;
-            last.element = earlier.element ? earlier.element : last.element;
-        } else {
-            unknown = middle + 1;
+    /// Goes back from the meeting `wrong` to the first difference, which has the shortest chain.
+    Task<std::optional<WrongElement>> narrow(const std::vector<Meeting>& meetings, std::size_t wrong) {
+        wrong = co_await bisect(meetings, wrong);
+        Meeting before = meetings[wrong > 0 ? wrong - 1 : 0];
+        for (const Run run : parting::kRuns) {
+            if (wrong == 0) {
+                std::ranges::fill(before.ranks[run], atEvent(EventIndex(1)));
+            }
         }
+        const Result<std::vector<Meeting>> entries =
+            co_await attempt(entriesBetween(before, meetings[wrong]));
+        if (entries) {
+            co_await bisect(entries.value(), entries.value().size());
+        }
+        co_return m_last.element;
     }
-    co_return wrong;
-}
 
-/// A solver on one rank may make no MPI call. The calls of a function that stores a wrong value then count
-/// its iterations.
-Task<std::vector<Meeting>> entriesBetween(Inquest& inquest, const Meeting& from, const Meeting& to,
-                                          const MemoryComparison& wrong) {
-    const RankId first(0);
-    const seek::Query origin = wrong.element
-                                   ? wrong.element->good.query
-                                   : seek::Query{seek::Query::Kind::Operand,
-                                                 {},
-                                                 wrong.goodMoment,
-                                                 {},
-                                                 {*std::next(wrong.lost.begin(), std::ssize(wrong.lost) / 2),
-                                                  std::string(sizeof(double), '\0')}};
-    const seek::Answer store = co_await inquest.askGoodRun(first, origin);
-    const seek::Spot& spot = store.links.back().spot;
-    const auto queryFor = [&spot](const experiment::Witness& begin, const experiment::Witness& end) {
-        return experiment::Request{
-            experiment::Request::Kind::Entries, {.event = end.sent.event}, begin, spot.pc}
-            .query();
+    [[nodiscard]] std::size_t lostCount() const { return m_last.lost.size(); }
+
+  private:
+    struct Comparison {
+        std::set<seek::Address> lost;
+        seek::Mark moment;
+        std::optional<WrongElement> element = {};
     };
-    const seek::Query inGood = queryFor(from.good, to.good);
-    const seek::Answer good = co_await inquest.askGoodRun(first, inGood);
-    std::vector<Meeting> meetings;
-    for (const seek::Mark& entry :
-         wire::decode<std::vector<seek::Mark>>(good.data).value_or(std::vector<seek::Mark>())) {
-        meetings.push_back({{}, {entry}, inquest.stepAt(first, spot, {}, {}).location});
+
+    Task<seek::Answer> ask(Run run, std::size_t rank, const seek::Query& query) {
+        return run == Run::Good ? m_inquest.askGoodRun(RankId(int(rank)), query)
+                                : m_inquest.ask(RankId(int(rank)), query);
     }
-    const std::size_t count = meetings.size();
-    for (std::size_t i = 0; i < to.ranks.size(); ++i) {
-        const seek::Query query = queryFor(from.ranks[i], to.ranks[i]);
-        const auto entries = co_await inquest.get<std::vector<seek::Mark>>(RankId(int(i)), query);
+
+    Task<Comparison> compare(const Meeting& meeting) {
+        const auto memoryIn = [](const seek::Answer& answer) {
+            return wire::decode<explain::RankMemory>(answer.data).value_or(explain::RankMemory());
+        };
+        const Run otherRun = otherThan(m_run);
+        const seek::Query ownQuery = memoryQuery(meeting.ranks[m_run][m_rank]);
+        const seek::Answer own = co_await ask(m_run, m_rank, ownQuery);
+        std::vector<explain::RankMemory> others;
+        std::vector<seek::Mark> moments;
+        for (const experiment::Witness& at : meeting.ranks[otherRun]) {
+            const seek::Query query = memoryQuery(at);
+            const seek::Answer answer = co_await ask(otherRun, others.size(), query);
+            others.push_back(memoryIn(answer));
+            moments.push_back(answer.spot.moment);
+        }
+        const auto work = std::make_shared<std::packaged_task<explain::LostValues()>>(std::bind_front(
+            explain::findLostValues, memoryIn(own), std::move(others), m_last.lost, m_tolerance));
+        std::future<explain::LostValues> result = work->get_future();
+        QThreadPool::globalInstance()->start([work] { (*work)(); });
+        const Inquest::Condition isReady = [&result] {
+            return result.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+        };
+        co_await Inquest::until(isReady);
+        const explain::LostValues lost = result.get();
+        STOPLINE_LOG(lost.addresses.size(), " values of rank ", m_rank, " are missing in the ",
+                     m_run == Run::Good ? "bad" : "good", " run at ", own.spot.moment.text(),
+                     lost.pair ? "" : ", without a counterpart");
+        const auto choiceOf = [](std::size_t rank, const seek::Mark& moment, const seek::Cell& cell) {
+            return OriginChoice{
+                RankId(int(rank)), {{}, u"real"_s, cell}, {seek::Query::Kind::Operand, {}, moment, {}, cell}};
+        };
+        Comparison found{lost.addresses, own.spot.moment};
+        if (const auto& pair = lost.pair) {
+            found.element = {.before = meeting.location};
+            found.element->choices[m_run] = choiceOf(m_rank, own.spot.moment, pair->own);
+            found.element->choices[otherRun] = choiceOf(pair->rank, moments[pair->rank], pair->other);
+        }
+        co_return found;
+    }
+
+    Task<std::size_t> bisect(const std::vector<Meeting>& meetings, std::size_t wrong) {
+        for (std::size_t unknown = 0; unknown < wrong;) {
+            const std::size_t middle = (unknown + wrong) / 2;
+            const Comparison earlier = co_await compare(meetings[middle]);
+            if (earlier.element || 4 * earlier.lost.size() > m_last.lost.size()) {
+                wrong = middle;
+                m_last.element = earlier.element ? earlier.element : m_last.element;
+            } else {
+                unknown = middle + 1;
+            }
+        }
+        co_return wrong;
+    }
+
+    /// A solver on one rank may make no MPI call. The calls of a function that stores a wrong value then
+    /// count its iterations.
+    Task<std::vector<Meeting>> entriesBetween(const Meeting& from, const Meeting& to) {
+        const seek::Cell middle{*std::next(m_last.lost.begin(), std::ssize(m_last.lost) / 2),
+                                std::string(sizeof(double), '\0')};
+        const seek::Query origin =
+            m_last.element ? m_last.element->choices[m_run].query
+                           : seek::Query{seek::Query::Kind::Operand, {}, m_last.moment, {}, middle};
+        const seek::Answer store = co_await ask(m_run, m_rank, origin);
+        const seek::Spot& spot = store.links.back().spot;
+        std::vector<Meeting> meetings(experiment::kMostEntries,
+                                      {{}, m_inquest.stepAt(RankId(0), spot, {}, {}).location});
+        std::size_t most = 0;
+        for (const Run run : parting::kRuns) {
+            for (std::size_t rank = 0; rank < to.ranks[run].size(); ++rank) {
+                std::vector<seek::Mark> entries;
+                if (run != m_run || rank == m_rank) {
+                    const seek::Query query = experiment::Request{experiment::Request::Kind::Entries,
+                                                                  {.event = to.ranks[run][rank].sent.event},
+                                                                  from.ranks[run][rank],
+                                                                  spot.pc}
+                                                  .query();
+                    const seek::Answer answer = co_await ask(run, rank, query);
+                    entries = wire::decode<std::vector<seek::Mark>>(answer.data).value_or(entries);
+                    most = std::max(most, entries.size());
+                    meetings.resize(std::min(meetings.size(), entries.size()));
+                }
+                entries.resize(meetings.size());
+                for (std::size_t k = 0; k < meetings.size(); ++k) {
+                    meetings[k].ranks[run].push_back({entries[k]});
+                }
+            }
+        }
         // A function for single cells has fewer calls on each of more ranks.
-        meetings.resize(count < experiment::kMostEntries && 4 * entries.size() > 3 * count
-                            ? std::min(meetings.size(), entries.size())
-                            : 0);
-        for (std::size_t k = 0; k < meetings.size(); ++k) {
-            meetings[k].ranks.push_back({entries[k]});
+        meetings.resize(most < experiment::kMostEntries && 4 * meetings.size() > 3 * most ? meetings.size()
+                                                                                          : 0);
+        co_return meetings;
+    }
+
+    Inquest& m_inquest;
+    Run m_run;
+    std::size_t m_rank;
+    double m_tolerance;
+    Comparison m_last; ///< its element is the earliest one so far
+};
+
+/// The meetings at which values can be lost, the likeliest first.
+std::vector<std::size_t> startsAmong(std::size_t count, std::size_t last, const ElementScope& scope) {
+    constexpr std::size_t kLongestStep = 16;
+    std::vector<std::size_t> starts{last};
+    if (!scope.latest && last > 0) { // the arrays may be freed at the end
+        starts.push_back(last - 1);
+    }
+    // While a field is nearly uniform, its wrong values also occur in the right places.
+    for (std::size_t step = 1; scope.mayBeLater && starts.back() + step < count && step <= kLongestStep;
+         step *= 2) {
+        starts.push_back(starts.back() + step);
+    }
+    return starts;
+}
+
+/// The good run's first rank may not have the wrong region. In a symmetric field, the good values are not
+/// even lost, but the bad ones are new.
+std::vector<std::pair<Run, std::size_t>> ranksToSearch(const Meeting& meeting, const ElementScope& scope) {
+    constexpr std::size_t kMostRanks = 8; // each rank of the good run needs a replay of its own
+    std::vector<std::pair<Run, std::size_t>> ranks{{Run::Good, 0}};
+    for (std::size_t rank = 0; scope.hasSymptom && rank < kMostRanks; ++rank) {
+        if (rank < meeting.ranks.bad.size() && meeting.ranks.good.size() <= kMostRanks) {
+            ranks.emplace_back(Run::Bad, rank);
+        }
+        if (rank > 0 && rank < meeting.ranks.good.size()) {
+            ranks.emplace_back(Run::Good, rank);
         }
     }
-    co_return meetings;
+    return ranks;
 }
 
 } // namespace
 
-Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, std::optional<CallRef> latest,
-                                                   double tolerance) {
+Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, ElementScope scope) {
     inquest.setActivity(u"comparing the memory of both runs"_s);
     const seek::Query start = memoryQuery(atEvent(EventIndex(1)));
     co_await inquest.askGoodRun(RankId(0), start); // this opens the good run
     const std::vector<Meeting> meetings = meetingsOf(inquest);
     const auto upToLatest = std::size_t(std::ranges::count_if(meetings, [&](const Meeting& one) {
-        return !latest || one.ranks.at(std::size_t(latest->rank.value())).sent.event <=
-                              inquest.timeline().call(*latest).begin.value();
+        return !scope.latest || one.ranks.bad.at(std::size_t(scope.latest->rank.value())).sent.event <=
+                                    inquest.timeline().call(*scope.latest).begin.value();
     }));
     if (upToLatest == 0) {
         co_return failure(
             u"the runs have no collective at the same line, so their memory was not compared"_s);
     }
-    const std::set<seek::Address> anywhere;
-    std::size_t wrong = upToLatest - 1;
-    MemoryComparison last = co_await compareMemory(inquest, meetings[wrong], anywhere, tolerance);
-    if (last.lost.empty() && !latest && wrong > 0) { // the arrays may be freed at the end
-        last = co_await compareMemory(inquest, meetings[--wrong], anywhere, tolerance);
-    }
-    // While a field is nearly uniform, its wrong values also occur in the right places.
-    constexpr std::size_t kLongestStep = 16;
-    for (std::size_t step = 1;
-         latest && last.lost.empty() && wrong + step < meetings.size() && step <= kLongestStep; step *= 2) {
-        wrong += step;
-        last = co_await compareMemory(inquest, meetings[wrong], anywhere, tolerance);
-    }
-    wrong = co_await bisect(inquest, meetings, wrong, last, tolerance);
-    if (!last.lost.empty()) {
-        const experiment::Witness init = atEvent(EventIndex(1));
-        const Meeting before =
-            wrong > 0 ? meetings[wrong - 1] : Meeting{{meetings[0].ranks.size(), init}, init, {}};
-        const Result<std::vector<Meeting>> entries =
-            co_await attempt(entriesBetween(inquest, before, meetings[wrong], last));
-        if (entries) {
-            co_await bisect(inquest, entries.value(), entries.value().size(), last, tolerance);
+    std::size_t unpaired = 0;
+    const auto ranks = ranksToSearch(meetings.front(), scope);
+    const std::vector<std::size_t> starts = startsAmong(meetings.size(), upToLatest - 1, scope);
+    for (const std::size_t wrong : starts) {
+        for (const auto& [run, rank] : ranks) {
+            ElementSearch search(inquest, run, rank, scope.tolerance);
+            const bool loses = co_await search.beginAt(meetings[wrong]);
+            if (!loses) {
+                continue;
+            }
+            const std::optional<WrongElement> element = co_await search.narrow(meetings, wrong);
+            if (element) {
+                co_return element;
+            }
+            unpaired += search.lostCount();
+        }
+        if (unpaired != 0) {
+            inquest.note(
+                u"%1 array values occur in only one of the runs, but their counterparts were not found"_s.arg(
+                    unpaired));
+            break;
         }
     }
-    if (!last.element && !last.lost.empty()) {
-        inquest.note(
-            u"%1 array values of the good run occur in no rank of this one, but their counterparts were not found"_s
-                .arg(last.lost.size()));
-    }
-    co_return last.element;
+    co_return std::optional<WrongElement>();
 }
 
 } // namespace stopline::replay

@@ -1,18 +1,24 @@
 // Chooses an element that differs from a good run of another layout, without knowing the program's arrays.
 #pragma once
 
+#include "replay/parting/source_versions.h"
 #include "replay/session/explain/inquest.h"
 
 namespace stopline::replay {
 
 struct WrongElement {
-    OriginChoice bad;
-    OriginChoice good;
-    SourceLocation before; ///< near which the memory was compared
+    parting::Both<OriginChoice> choices = {};
+    SourceLocation before = {}; ///< near which the memory was compared
 };
 
-/// Compares memory at the collectives that both runs make, up to `latest` or else to their end.
-Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, std::optional<CallRef> latest,
-                                                   double tolerance);
+struct ElementScope {
+    double tolerance = 0;
+    std::optional<CallRef> latest = {}; ///< a collective with another result; nothing for the whole runs
+    bool mayBeLater = false;            ///< an element after `latest` is better than none
+    bool hasSymptom = false;            ///< the runs are known to differ
+};
+
+/// Compares memory at the collectives that both runs make.
+Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, ElementScope scope);
 
 } // namespace stopline::replay

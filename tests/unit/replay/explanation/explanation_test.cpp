@@ -44,7 +44,7 @@ TEST(LostValues, AreFoundByTheirNeighbours) {
     const LostValues lost = findLostValues(good, {left, memoryOf({5, 6.1, 7, 8, 9, 10})}, {}, 1e-9);
     EXPECT_EQ(lost.addresses, std::set<seek::Address>{0x1028});
     EXPECT_EQ(lost.pair.value().rank, 1U);
-    EXPECT_EQ(lost.pair.value().bad.address, 0x1008U);
+    EXPECT_EQ(lost.pair.value().other.address, 0x1008U);
     EXPECT_TRUE(findLostValues(good, {left, memoryOf({4.5, 6, 7, 8, 9, 10})}, {}, 1e-9).addresses.empty());
 }
 
