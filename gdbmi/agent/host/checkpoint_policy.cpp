@@ -93,18 +93,22 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
         }
         counted.push_back(i);
         bytes += one.bytes;
-        historyBytes += trace::isHistory(one) ? one.bytes : 0;
+        const bool isHistory = trace::isHistory(one) || limits.replaysAlone;
+        historyBytes += isHistory ? one.bytes : 0;
         if (one.afterAssignment != 0) {
             assigned.push_back(i);
         } else if (one.kind == trace::CheckpointKind::AtStop) {
             stops.push_back(i);
-        } else if (!trace::isHistory(one)) {
+        } else if (!isHistory) {
             (one.replayed == trace::kFillsGap ? filling : replayed).push_back(i);
         } else if (trace::isLastResort(one)) {
             lastResorts.push_back(i);
         } else if (one.event >= kAfterInit) {
             (one.event < limits.pinnedEvent ? pinned : periodic).push_back(i);
         }
+    }
+    if (limits.replaysAlone) { // past processes add checkpoints in between
+        std::ranges::stable_sort(periodic, {}, [&](std::size_t i) { return checkpoints[i].time; });
     }
     const bool tooLarge = bytes > limits.memoryBytes || counted.size() > limits.processes;
     if (replayed.size() > (tooLarge ? 0 : limits.replayed)) {

@@ -19,6 +19,7 @@ struct RetentionLimits {
     bool sparesDestination = false;
     TimeNs recentNs = 0; ///< not 0: only so much of the history before the newest checkpoint is wanted
     std::uint64_t currentEvent = UINT64_MAX; ///< of the live rank
+    bool replaysAlone = false; ///< there is no live rank, so the replays' checkpoints are the history
 };
 
 /// The next checkpoint to end, if a limit is exceeded. `checkpoints` are in the order in which they were

@@ -220,6 +220,7 @@ void RewindService::shareMemory() {
     left -= m_shadow.occupiesMemory() ? rank : 0;
     m_control.memoryBytes = m_limits.memoryBytes = left;
     m_control.processes = m_limits.processes = m_budget.backgroundProcesses();
+    m_limits.replaysAlone = m_control.alone != 0;
     m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
     m_limits.currentEvent = m_mapping.guard().header().eventCount.load();
     m_checkpoints.update(m_limits);
@@ -414,6 +415,7 @@ void RewindService::updateDebugBuild() {
     }
     RetentionLimits limits = m_limits;
     limits.firstLogByte = 0;
+    limits.replaysAlone = false;
     limits.memoryBytes -= std::min(checkpointBytes(), limits.memoryBytes / 4 * 3);
     for (const std::string& answer : m_debugBuild->update(limits)) {
         m_window.send(Channel::Data, answer);

@@ -33,6 +33,19 @@ TEST(CheckpointPolicy, TheReplayIsProportionalToTheDistanceGoneBack) {
     }
 }
 
+TEST(CheckpointPolicy, AReplayOfOneRankKeepsItsStart) {
+    const RetentionLimits limits{.memoryBytes = 1000, .replaysAlone = true};
+    std::vector<trace::CheckpointInfo> all;
+    for (std::uint64_t event = 0; event < 1000; ++event) {
+        all.push_back({.replayed = 1, .event = event, .position = {}, .time = TimeNs(event), .bytes = 1});
+        while (const auto victim = chooseVictim(all, limits)) {
+            all.erase(all.begin() + std::ptrdiff_t(*victim));
+        }
+    }
+    EXPECT_EQ(all.front().event, 0U);
+    EXPECT_LE(500 - all.at(nearestCheckpoint(all, 500).value_or(all.size())).event, 50U);
+}
+
 TEST(CheckpointPolicy, TheMiddleOfALongRunStaysNearACheckpoint) {
     const auto all = survivingCheckpoints(1000, {.memoryBytes = 1000});
     for (std::uint64_t event = 400; event < 600; ++event) {
