@@ -43,6 +43,14 @@ class Tests(Case):
         self.script("run; wait exited; focus 0; rollback; rollback; expect print sum = 6", *NO_RERUN,
                     "--checkpoint-interval", "100s", *self.hanging_job())
 
+    def test_missing_files(self) -> None:
+        program = self.folder / "missing_files"
+        subprocess.run([f"mpicc.{MPI}", "-g", SOURCES / "missing_files.c", "-o", program], check=True, timeout=120)
+        self.assertIn("2 failures, 0 handled, null 1", self.stopline("record", "--data=all", *job(program)))
+        self.assertIn("2 failures, 0 handled, null 1", self.replay(0))
+        self.stopline("record", "--data=all", *job(program, "all"))
+        self.assertIn("cannot replay MPI_File_delete", self.replay(0, code=1))
+
     def test_python(self) -> None:
         self.assertEqual(self.record(self.python(), PYTHON_RING)[2], self.replay(2))
 

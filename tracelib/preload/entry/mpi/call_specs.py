@@ -61,6 +61,8 @@ ACTIONS = {
     r"buffer_detach": "DetachBuffer",
     r".*_create_errhandler(_f)?|errhandler_create_f": "CreateErrorHandler",
     r".*_call_errhandler": "CallErrorHandler",
+    r"file_set_errhandler": "SetFileErrorHandler",
+    r"file_open|file_delete": "UseFileName",
     r"get_address": "GetAddress",
     r"alloc_mem": "Allocate",
     r"free_mem": "Deallocate",

@@ -292,7 +292,9 @@ bool CallLogger::interruptFor(HandleKey request) {
 
 /// MPI does not define the state of buffers after an error, and an error handler is program code.
 void CallLogger::logError(const LoggedCall& call) {
-    if (call.spec->action != Action::None || m_hasErrorHandlers) {
+    const Action action = call.spec->action;
+    // Programs often try to open or delete a file that does not exist.
+    if (action == Action::UseFileName ? m_handlesFileNames : action != Action::None || m_hasErrorHandlers) {
         interrupt(GapCause::Error);
     }
     for (const Output& output : call.spec->outputs) {
@@ -343,6 +345,10 @@ void CallLogger::act(const LoggedCall& call) {
         return returnPointer(call, 0);
     case Action::CreateErrorHandler:
         m_hasErrorHandlers = true;
+        return;
+    case Action::SetFileErrorHandler:
+        m_handlesFileNames |=
+            m_hasErrorHandlers && fromWord<MPI_File>(call.words[0]) == mpi.predefined.fileNull;
         return;
     case Action::CallErrorHandler:
         return interrupt(GapCause::Error);

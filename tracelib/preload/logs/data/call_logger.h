@@ -108,6 +108,7 @@ class CallLogger {
     WindowLogger m_windows;
     std::uint32_t m_nextKept = 0;
     bool m_hasErrorHandlers = false;
+    bool m_handlesFileNames = false; ///< MPI_FILE_NULL may have an error handler of the program
     bool m_hasFreedGeneralized = false;
     std::size_t m_freedReceives = 0; ///< whose data has not arrived
     bool m_lacksSentData = false;    ///< of a started send whose buffer seems to be invalid

@@ -32,7 +32,9 @@ bool onlyStarts(const CallSpec& spec) {
 }
 
 Urgency urgencyOf(const LoggedCall& call) {
-    const bool onlySynchronises = call.spec->action == Action::None && call.spec->events == Events::Call &&
+    const Action action = call.spec->action;
+    const bool onlySynchronises = (action == Action::None || action == Action::UseFileName) &&
+                                  call.spec->events == Events::Call &&
                                   (!call.has(Role::Target) || call.spec->window == WindowAction::Lock);
     return onlySynchronises ? Urgency::Barrier : Urgency::Message;
 }

@@ -87,6 +87,8 @@ enum class Action : std::uint8_t {
     DetachBuffer,
     CreateErrorHandler,
     CallErrorHandler,
+    SetFileErrorHandler,
+    UseFileName, ///< a failure runs the error handler of MPI_FILE_NULL
     GetAddress,
     Allocate,
     Deallocate,

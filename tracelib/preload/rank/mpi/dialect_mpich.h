@@ -35,6 +35,7 @@ struct Predefined {
     MPI_Comm self = MPI_COMM_SELF;
     MPI_Comm commNull = MPI_COMM_NULL;
     MPI_Request requestNull = MPI_REQUEST_NULL;
+    MPI_File fileNull = MPI_FILE_NULL;
     MPI_Datatype datatypeNull = MPI_DATATYPE_NULL;
     MPI_Datatype byte = MPI_BYTE;
     MPI_Group groupNull = MPI_GROUP_NULL;

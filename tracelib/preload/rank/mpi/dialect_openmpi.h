@@ -33,17 +33,19 @@ namespace stopline::preload {
 
 inline constexpr trace::MpiFamily kMpiFamily = trace::MpiFamily::OpenMpi;
 
-/// Processes that are spawned have the environment of the launcher, so that agents among them find the window.
+/// Processes that are spawned have the environment of the launcher, so that agents among them find the
+/// window.
 inline constexpr bool kSpawnsAgents = true;
 
-/// The handles are addresses in the MPI library. Naming them would keep all other programs from loading this one.
-/// Fills the handles by `lookup(name)`; false when this is not Open MPI.
+/// The handles are addresses in the MPI library. Naming them would keep all other programs from loading this
+/// one. Fills the handles by `lookup(name)`; false when this is not Open MPI.
 template <typename Lookup>
 bool findPredefined(Predefined& p, Lookup lookup) {
     p.world = static_cast<MPI_Comm>(lookup("ompi_mpi_comm_world"));
     p.self = static_cast<MPI_Comm>(lookup("ompi_mpi_comm_self"));
     p.commNull = static_cast<MPI_Comm>(lookup("ompi_mpi_comm_null"));
     p.requestNull = static_cast<MPI_Request>(lookup("ompi_request_null"));
+    p.fileNull = static_cast<MPI_File>(lookup("ompi_mpi_file_null"));
     p.datatypeNull = static_cast<MPI_Datatype>(lookup("ompi_mpi_datatype_null"));
     p.byte = static_cast<MPI_Datatype>(lookup("ompi_mpi_byte"));
     p.groupNull = static_cast<MPI_Group>(lookup("ompi_mpi_group_null"));

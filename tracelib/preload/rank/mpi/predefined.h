@@ -9,6 +9,7 @@ struct Predefined {
     MPI_Comm self;
     MPI_Comm commNull;
     MPI_Request requestNull;
+    MPI_File fileNull;
     MPI_Datatype datatypeNull;
     MPI_Datatype byte;
     MPI_Group groupNull;
