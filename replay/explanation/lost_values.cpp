@@ -18,14 +18,20 @@ struct Slot {
     [[nodiscard]] Slot operator+(std::ptrdiff_t count) const { return {block, offset + count * 8}; }
     [[nodiscard]] seek::Address address() const { return block->address + seek::Address(offset); }
     [[nodiscard]] seek::Cell cell() const { return {address(), block->bytes.substr(std::size_t(offset), 8)}; }
-    /// 0 outside the block, and for pointers, integers, text and the residue of rounding.
-    [[nodiscard]] double value() const {
-        double number = 0;
+    /// NaN outside the block.
+    [[nodiscard]] double bits() const {
+        double number = NAN;
         if (offset >= 0 && offset + 8 <= std::ssize(block->bytes)) {
             std::memcpy(&number, block->bytes.data() + offset, sizeof number);
         }
-        return std::abs(number) > 1e-10 && std::abs(number) < 1e20 ? number : 0;
+        return number;
     }
+    /// False for pointers, integers and most text.
+    [[nodiscard]] bool holdsNumber() const {
+        return bits() == 0 || (std::abs(bits()) > 1e-100 && std::abs(bits()) < 1e20);
+    }
+    /// 0 without a number, and for the residue of rounding.
+    [[nodiscard]] double value() const { return holdsNumber() && std::abs(bits()) > 1e-10 ? bits() : 0; }
 };
 
 void forEachNumber(const RankMemory& memory, const auto& visit) {
@@ -75,7 +81,8 @@ class Alignment {
   public:
     struct Counterpart {
         ValueIndex::Entry entry;
-        int evidence; ///< the distinct numbers around the landmark that are the same in both runs
+        int evidence;    ///< the distinct numbers around the landmark that are the same in both runs
+        int breadth = 0; ///< the same in a wider range
     };
     static constexpr std::ptrdiff_t kAdjacent = 3;
 
@@ -116,16 +123,19 @@ class Alignment {
             const auto copies = m_index.near(landmark.value());
             for (const ValueIndex::Entry& copy : copies.first(std::min(copies.size(), kMostCopies))) {
                 const Slot slot = copy.slot + -away;
-                if (slot.value() == 0 || (landmark + next).value() == 0 ||
-                    !agree(landmark + next, copy.slot + next)) {
+                if (!slot.holdsNumber() || !agree(landmark + next, copy.slot + next)) {
                     continue;
                 }
-                const Counterpart one{{slot.value(), slot, copy.rank}, evidenceFor(landmark, copy.slot)};
+                const Counterpart one{{slot.value(), slot, copy.rank},
+                                      evidenceFor(landmark, copy.slot, 8, 4)};
                 if ((!best || meritOf(one) > meritOf(*best)) &&
                     (std::abs(away) <= kAdjacent || continuesAlike(landmark, copy.slot, away))) {
                     best = one;
                 }
             }
+        }
+        if (best) {
+            best->breadth = evidenceFor(lost, best->entry.slot, 128, 12);
         }
         return best;
     }
@@ -138,12 +148,10 @@ class Alignment {
         return distanceOf(one.value(), other.value()) > 100 * m_tolerance;
     }
 
-    [[nodiscard]] int evidenceFor(Slot own, Slot other) const {
-        constexpr std::ptrdiff_t kReach = 8;
-        constexpr int kEnough = 4;
+    [[nodiscard]] int evidenceFor(Slot own, Slot other, std::ptrdiff_t reach, int enough) const {
         int count = 0;
         std::optional<Slot> previous;
-        for (std::ptrdiff_t away = -kReach; away <= kReach && count < kEnough; ++away) {
+        for (std::ptrdiff_t away = -reach; away <= reach && count < enough; ++away) {
             if ((own + away).value() != 0 && agree(own + away, other + away) &&
                 (!previous || areDistinct(own + away, *previous))) {
                 previous = own + away;
@@ -166,7 +174,7 @@ class Alignment {
                 agreeing += agree(own + away, other + away) ? 1 : 0;
             }
         }
-        return 2 * numbers > kSamples && 8 * agreeing >= 7 * numbers;
+        return 4 * numbers > kSamples && 8 * agreeing >= 7 * numbers;
     }
 
     const ValueIndex& m_index;
@@ -174,20 +182,27 @@ class Alignment {
     std::vector<Slot> m_landmarks;
 };
 
-/// Unrelated scalars seldom have the same magnitude.
+/// Unrelated scalars seldom have the same magnitude. The components of a cell can lie side by side.
 bool isInArray(Slot slot) {
-    int similar = 0;
-    for (std::ptrdiff_t away = -4; away <= 4; ++away) {
-        similar += distanceOf(std::abs((slot + away).value()), std::abs(slot.value())) < 0.99 ? 1 : 0;
+    constexpr std::ptrdiff_t kMostComponents = 8;
+    for (std::ptrdiff_t stride = 1; stride <= kMostComponents; ++stride) {
+        int similar = 0;
+        for (std::ptrdiff_t away = -4; away <= 4; ++away) {
+            const double other = (slot + away * stride).value();
+            similar += distanceOf(std::abs(other), std::abs(slot.value())) < 0.99 ? 1 : 0;
+        }
+        if (similar >= 7) {
+            return true;
+        }
     }
-    return similar >= 7;
+    return false;
 }
 
 std::optional<LostValues::Pair> choosePair(const std::vector<Slot>& lost, const Alignment& alignment) {
     constexpr std::size_t kSamples = 2000;
     const auto isAdjacent = [](std::ptrdiff_t away) { return std::abs(away) <= Alignment::kAdjacent; };
     std::optional<LostValues::Pair> pair;
-    std::pair<int, double> best(0, 0);
+    std::tuple<int, int, double> best(0, 0, 0);
     for (std::size_t i = 0; i < lost.size(); ++i) {
         const Slot slot = lost[i];
         if (i % (lost.size() / kSamples + 1) != 0 &&
@@ -202,7 +217,9 @@ std::optional<LostValues::Pair> choosePair(const std::vector<Slot>& lost, const 
         // A tiny difference is hard to follow, and a large one may be that of an unrelated cell.
         const double distance = distanceOf(counterpart->entry.value, slot.value());
         STOPLINE_ASSERT(distance > 0, "no rank of the other run has a lost value");
-        if (const std::pair score(counterpart->evidence, std::min(distance, 1e-8 / distance)); score > best) {
+        if (const std::tuple score(counterpart->evidence, counterpart->breadth,
+                                   std::min(distance, 1e-8 / distance));
+            score > best) {
             best = score;
             pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell()};
         }

@@ -1,5 +1,6 @@
 #include "replay/parting/counterpart_comparison.h"
 
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/parting/ghost_fill.h"
 #include "replay/parting/ghost_source.h"
 #include "replay/parting/path_comparison.h"
@@ -358,6 +359,11 @@ replay::OriginChain CounterpartComparison::compare(const Both<replay::OriginChai
     if (m_reader &&
         m_reader->choices.at(m_reader->differing.value()).scalar.text() != chains.bad.links.last().value) {
         m_reader.reset();
+    }
+    for (const Run run : kRuns) {
+        const replay::OriginLink& link = chains[run].links.last();
+        STOPLINE_LOG(run == Run::Bad ? "bad" : "good", " link at event ", link.event.value(), ": ",
+                     link.value.toStdString(), " ", link.what.toStdString());
     }
     replay::OriginChain result =
         CounterpartLinks(m_runs, chains, m_reader ? &*m_reader : nullptr).compare(differs);

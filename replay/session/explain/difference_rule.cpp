@@ -271,8 +271,10 @@ class DifferenceRule {
     }
 
     /// Contributions differ with the layout in any case. Their terms are elements that were wrong earlier.
-    Task<> passReductions(WrongElement& element, ElementScope scope) {
+    Task<> followPastReductions(WrongElement& element, ElementScope scope) {
         constexpr int kMostReductions = 4;
+        const QStringList notes = m_inquest.result.notes;
+        co_await followElement(element);
         scope.mayBeLater = false;
         for (int count = 0; count < kMostReductions; ++count) {
             const OriginChain& chain = m_inquest.session.origin.chain();
@@ -281,12 +283,17 @@ class DifferenceRule {
             if (chain.verdict || end.kind != seek::Link::Kind::Received || !scope.latest) {
                 break;
             }
+            const QVector<OriginLink>& theirs = m_inquest.searches.originCommands().goodChain().links;
+            scope.inGoodRun = !theirs.isEmpty() && theirs.last().kind == seek::Link::Kind::Assigned
+                                  ? std::optional(theirs.last().moment)
+                                  : std::nullopt;
             const std::optional<WrongElement> earlier = co_await findWrongElement(m_inquest, scope);
             if (!earlier) {
                 break;
             }
             element = *earlier;
             m_inquest.verdicts.pop_back();
+            m_inquest.result.notes = notes;
             co_await followElement(element);
         }
         co_return Unit{};
@@ -296,14 +303,19 @@ class DifferenceRule {
     Task<> compareArrays(std::optional<CallRef> latest) {
         constexpr double kLeastTolerance = 1e-14;
         const double tolerance = std::max(m_options.tolerance.relative, kLeastTolerance);
-        const ElementScope scope{tolerance, latest, latest.has_value(), !m_inquest.result.kind.isEmpty()};
+        const ElementScope scope{tolerance, latest, latest.has_value(), {}, !m_inquest.result.kind.isEmpty()};
         std::optional<WrongElement> element = co_await findWrongElement(m_inquest, scope);
         if (!element) {
             co_return Unit{};
         }
-        co_await followElement(*element);
-        co_await passReductions(*element, scope);
+        co_await followPastReductions(*element, scope);
         const auto& fault = m_inquest.session.origin.chain().verdict;
+        if (fault && fault->basis == FaultVerdict::Basis::None && !fault->certain &&
+            std::ranges::count(m_inquest.session.origin.chain().links, seek::Link::Kind::Assigned,
+                               &OriginLink::kind) <= 1) {
+            m_inquest.note(u"The element was paired with one of the good run by its neighbours. That one can "
+                           u"belong to another array with equal values; `--section` names the array"_s);
+        }
         const QString text = u"at %1, an element has %2 instead of %3"_s.arg(
             lineText(element->before), element->choices.bad.scalar.text(),
             element->choices.good.scalar.text());

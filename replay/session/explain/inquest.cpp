@@ -103,7 +103,18 @@ Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query) {
 
 Task<seek::Answer> Inquest::askGoodRun(RankId rank, seek::Query query) {
     co_await beginQueries();
-    co_return co_await goodRun.require(session.comparison.options().reference, rank, query);
+    // These sessions share the host, so each keeps only a few checkpoints.
+    const GoodChain::SessionFactory frugal = [this] {
+        constexpr quint64 kCheckpointBytes = 256 << 20;
+        auto other = m_sessions();
+        RewindSettings settings;
+        settings.memoryBytes = kCheckpointBytes;
+        other->job.setRewindSettings(settings);
+        return other;
+    };
+    GoodChain& replay =
+        rank == RankId(0) ? goodRun : m_otherGoodRanks.try_emplace(rank, frugal).first->second;
+    co_return co_await replay.require(session.comparison.options().reference, rank, query);
 }
 
 Task<experiment::Trial> Inquest::test(RankId rank, const experiment::Request& experiment) {

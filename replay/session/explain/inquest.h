@@ -22,7 +22,7 @@ class Inquest {
     Inquest(const Implementations& interfaces, const RankTable& table, SearchSystem& system,
             const GoodChain::SessionFactory& sessions, ExplainRequest asked)
         : session(interfaces), ranks(table), searches(system), request(std::move(asked)),
-          deadline(request.budget), goodRun(sessions) {}
+          deadline(request.budget), goodRun(sessions), m_sessions(sessions) {}
 
     const Implementations& session;
     const RankTable& ranks;
@@ -76,6 +76,9 @@ class Inquest {
   private:
     Task<Destinations> holdOperation();
 
+    GoodChain::SessionFactory m_sessions;
+    std::map<RankId, GoodChain>
+        m_otherGoodRanks; ///< their replays stay, since each takes the whole run's time
     QString m_activity;
     std::function<void()> m_release;
     std::map<QString, parting::SourceText> m_sources;

@@ -29,6 +29,25 @@ experiment::Witness atEvent(EventIndex event) {
     return {.sent = {event.value()}};
 }
 
+std::vector<experiment::Witness> beginsOf(const Timeline& timeline, const std::vector<CallRef>& calls) {
+    std::vector<experiment::Witness> begins;
+    std::ranges::transform(calls, std::back_inserter(begins),
+                           [&timeline](CallRef call) { return atEvent(timeline.call(call).begin); });
+    return begins;
+}
+
+/// By rank.
+std::vector<CallRef> callsOf(const Collective& collective) {
+    std::vector<CallRef> calls;
+    for (const MaybeCall call : collective.arrived) {
+        if (call && trace::functionClass(collective.function) == trace::CallClass::Collective) {
+            calls.push_back(*call);
+        }
+    }
+    std::ranges::sort(calls, {}, &CallRef::rank);
+    return calls;
+}
+
 /// By function and line.
 using CollectivesBySite = std::map<std::pair<trace::FunctionId, int>, std::vector<std::vector<CallRef>>>;
 
@@ -43,15 +62,7 @@ CollectivesBySite collectivesOf(const RecordingApi& recording) {
         }
     };
     for (std::size_t i = 0; i < std::min(timeline.collectives().size(), kMostCollectives); ++i) {
-        const Collective collective = timeline.collectives()[i];
-        std::vector<CallRef> calls;
-        for (const MaybeCall call : collective.arrived) {
-            if (call && trace::functionClass(collective.function) == trace::CallClass::Collective) {
-                calls.push_back(*call);
-            }
-        }
-        std::ranges::sort(calls, {}, &CallRef::rank);
-        add(calls);
+        add(callsOf(timeline.collectives()[i]));
     }
     std::vector<CallRef> last;
     for (int rank = 0; rank < timeline.rankCount(); ++rank) {
@@ -68,12 +79,6 @@ CollectivesBySite collectivesOf(const RecordingApi& recording) {
 std::vector<Meeting> meetingsOf(const Inquest& inquest) {
     const RecordingApi& goodRun = inquest.goodRun.recording();
     CollectivesBySite good = collectivesOf(goodRun);
-    const auto beginsOf = [](const Timeline& timeline, const std::vector<CallRef>& calls) {
-        std::vector<experiment::Witness> begins;
-        std::ranges::transform(calls, std::back_inserter(begins),
-                               [&timeline](CallRef call) { return atEvent(timeline.call(call).begin); });
-        return begins;
-    };
     std::vector<Meeting> meetings;
     for (const auto& [site, own] : collectivesOf(inquest.session.recording)) {
         for (std::size_t i = 0; i < std::min(own.size(), good[site].size()); ++i) {
@@ -87,6 +92,19 @@ std::vector<Meeting> meetingsOf(const Inquest& inquest) {
                                                 [](const Meeting& one) { return one.firstEvent(Run::Good); }),
                    meetings.end());
     return meetings;
+}
+
+std::optional<Meeting> meetingInPlaceOf(const Inquest& inquest, const ElementScope& scope) {
+    const Timeline& timeline = inquest.timeline();
+    const auto collective = scope.latest ? timeline.collectiveOf(*scope.latest) : std::nullopt;
+    if (!collective || !scope.inGoodRun || inquest.goodRun.recording().timeline().rankCount() != 1) {
+        return std::nullopt;
+    }
+    const std::vector<CallRef> calls = callsOf(timeline.collectives()[collective->value()]);
+    return std::ssize(calls) == timeline.rankCount()
+               ? std::optional(Meeting{{beginsOf(timeline, calls), {{*scope.inGoodRun}}},
+                                       inquest.session.recording.sourceOf(calls.front())})
+               : std::nullopt;
 }
 
 seek::Query memoryQuery(const experiment::Witness& at) {
@@ -103,22 +121,31 @@ class ElementSearch {
     Task<bool> beginAt(const Meeting& meeting) {
         m_last = {};
         m_last = co_await compare(meeting);
-        co_return !m_last.lost.empty();
+        constexpr std::size_t kFewest = 4; // a few scalars can look like an array
+        co_return m_last.element || m_last.lost.size() >= kFewest;
     }
 
     /// Goes back from the meeting `wrong` to the first difference, which has the shortest chain.
     Task<std::optional<WrongElement>> narrow(const std::vector<Meeting>& meetings, std::size_t wrong) {
         wrong = co_await bisect(meetings, wrong);
+        if (meetings[wrong].firstEvent(Run::Good) == 0) { // entries are counted between calls
+            co_return m_last.element;
+        }
         Meeting before = meetings[wrong > 0 ? wrong - 1 : 0];
         for (const Run run : parting::kRuns) {
             if (wrong == 0) {
                 std::ranges::fill(before.ranks[run], atEvent(EventIndex(1)));
             }
         }
-        const Result<std::vector<Meeting>> entries =
-            co_await attempt(entriesBetween(before, meetings[wrong]));
-        if (entries) {
-            co_await bisect(entries.value(), entries.value().size());
+        // The element that one round finds can come from a function with more calls.
+        constexpr std::size_t kMostFunctions = 3;
+        for (bool narrows = true; narrows && m_functions.size() < kMostFunctions;) {
+            const Result<std::vector<Meeting>> entries =
+                co_await attempt(entriesBetween(before, meetings[wrong]));
+            narrows = entries && !entries.value().empty();
+            if (narrows) {
+                co_await bisect(entries.value(), entries.value().size());
+            }
         }
         co_return m_last.element;
     }
@@ -191,6 +218,14 @@ class ElementSearch {
         co_return wrong;
     }
 
+    [[nodiscard]] bool followsElement(const Meeting& entries) const {
+        return m_last.element && std::ranges::any_of(parting::kRuns, [&](Run run) {
+                   const OriginChoice& choice = m_last.element->choices[run];
+                   return entries.ranks[run].at(std::size_t(choice.rank.value())).moment.calls >
+                          choice.query.mark.calls;
+               });
+    }
+
     /// A solver on one rank may make no MPI call. The calls of a function that stores a wrong value then
     /// count its iterations.
     Task<std::vector<Meeting>> entriesBetween(const Meeting& from, const Meeting& to) {
@@ -201,9 +236,12 @@ class ElementSearch {
                            : seek::Query{seek::Query::Kind::Operand, {}, m_last.moment, {}, middle};
         const seek::Answer store = co_await ask(m_run, m_rank, origin);
         const seek::Spot& spot = store.links.back().spot;
+        if (!m_functions.insert(spot.function).second) {
+            co_return std::vector<Meeting>();
+        }
         std::vector<Meeting> meetings(experiment::kMostEntries,
                                       {{}, m_inquest.stepAt(RankId(0), spot, {}, {}).location});
-        std::size_t most = 0;
+        Both<std::size_t> counts;
         for (const Run run : parting::kRuns) {
             for (std::size_t rank = 0; rank < to.ranks[run].size(); ++rank) {
                 std::vector<seek::Mark> entries;
@@ -215,7 +253,7 @@ class ElementSearch {
                                                   .query();
                     const seek::Answer answer = co_await ask(run, rank, query);
                     entries = wire::decode<std::vector<seek::Mark>>(answer.data).value_or(entries);
-                    most = std::max(most, entries.size());
+                    counts[run] = std::max(counts[run], entries.size());
                     meetings.resize(std::min(meetings.size(), entries.size()));
                 }
                 entries.resize(meetings.size());
@@ -225,8 +263,12 @@ class ElementSearch {
             }
         }
         // A function for single cells has fewer calls on each of more ranks.
-        meetings.resize(most < experiment::kMostEntries && 4 * meetings.size() > 3 * most ? meetings.size()
-                                                                                          : 0);
+        const Run coarse = to.ranks.bad.size() < to.ranks.good.size() ? Run::Bad : Run::Good;
+        if (counts[coarse] >= experiment::kMostEntries ||
+            4 * counts[otherThan(coarse)] <= 3 * counts[coarse]) {
+            meetings.clear();
+        }
+        std::erase_if(meetings, [this](const Meeting& one) { return followsElement(one); });
         co_return meetings;
     }
 
@@ -234,7 +276,8 @@ class ElementSearch {
     Run m_run;
     std::size_t m_rank;
     double m_tolerance;
-    Comparison m_last; ///< its element is the earliest one so far
+    std::set<std::string> m_functions; ///< whose entries have been bisected
+    Comparison m_last;                 ///< its element is the earliest one so far
 };
 
 /// The meetings at which values can be lost, the likeliest first.
@@ -274,11 +317,14 @@ Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, ElementScop
     inquest.setActivity(u"comparing the memory of both runs"_s);
     const seek::Query start = memoryQuery(atEvent(EventIndex(1)));
     co_await inquest.askGoodRun(RankId(0), start); // this opens the good run
-    const std::vector<Meeting> meetings = meetingsOf(inquest);
-    const auto upToLatest = std::size_t(std::ranges::count_if(meetings, [&](const Meeting& one) {
+    std::vector<Meeting> meetings = meetingsOf(inquest);
+    auto upToLatest = std::size_t(std::ranges::count_if(meetings, [&](const Meeting& one) {
         return !scope.latest || one.ranks.bad.at(std::size_t(scope.latest->rank.value())).sent.event <=
                                     inquest.timeline().call(*scope.latest).begin.value();
     }));
+    if (const auto last = meetingInPlaceOf(inquest, scope)) {
+        meetings.insert(meetings.begin() + std::ptrdiff_t(upToLatest++), *last);
+    }
     if (upToLatest == 0) {
         co_return failure(
             u"the runs have no collective at the same line, so their memory was not compared"_s);

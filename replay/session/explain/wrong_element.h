@@ -15,7 +15,9 @@ struct ElementScope {
     double tolerance = 0;
     std::optional<CallRef> latest = {}; ///< a collective with another result; nothing for the whole runs
     bool mayBeLater = false;            ///< an element after `latest` is better than none
-    bool hasSymptom = false;            ///< the runs are known to differ
+    /// Stands in for `latest` in a good run of one rank that does without this collective.
+    std::optional<seek::Mark> inGoodRun = {};
+    bool hasSymptom = false; ///< the runs are known to differ
 };
 
 /// Compares memory at the collectives that both runs make.

@@ -226,6 +226,19 @@ class Tests(Case):
         self.explain(*self.other_layout("halo_row_argument.c"))
         self.expect("lead", "*buffer = u[cell]", "last = n - 1")
 
+    def test_wrong_rows_behind_a_reduction(self):
+        verdict = self.explain(*self.other_layout("descent.c"))["verdicts"][0]
+        self.expect("confirmed", "r[i][j] = source[i][j]", "MPI_Sendrecv", "u[i][j] += length")
+        self.assertRegex(verdict["claim"], r"The ghost cell \S+ is stale")
+        self.expect_no_symptom(*self.other_layout("descent.c", ("number != 3", "number >= 0")))
+
+    def test_good_run_of_several_ranks(self):
+        program = self.build("descent.c", ("number != 3", "number != 3 || size == 3"),
+                             ("if (size > 1)", "if (size > 0)"))
+        self.record(program, ranks=3)
+        self.explain(*REFERENCE, *job(program))
+        self.expect("confirmed", "r[i][j] = source[i][j]", "u[i][j] += length")
+
     def test_correct_exchanges(self):
         self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE))
         self.expect_no_symptom(*self.other_layout("halo_row_argument.c", ("n - 1;", "n;")))

@@ -1,6 +1,7 @@
 #include "replay/explanation/lost_values.h"
 #include "replay/explanation/printed_numbers.h"
 
+#include <cmath>
 #include <gtest/gtest.h>
 #include <random>
 
@@ -46,6 +47,29 @@ TEST(LostValues, AreFoundByTheirNeighbours) {
     EXPECT_EQ(lost.pair.value().rank, 1U);
     EXPECT_EQ(lost.pair.value().other.address, 0x1008U);
     EXPECT_TRUE(findLostValues(good, {left, memoryOf({4.5, 6, 7, 8, 9, 10})}, {}, 1e-9).addresses.empty());
+}
+
+TEST(LostValues, AreFoundInWholeRows) {
+    constexpr std::size_t kRow = 40;
+    const auto memoryOf = [](seek::Address address, std::span<const double> values) {
+        return RankMemory{{address, {reinterpret_cast<const char*>(values.data()), values.size_bytes()}}};
+    };
+    // Only the middle of each row differs from the background.
+    std::vector<double> good(6 * kRow, 1);
+    for (std::size_t i = 0; i < good.size(); ++i) {
+        good[i] += i % kRow >= 15 && i % kRow < 25 ? std::sqrt(double(i)) / 100 : 0;
+    }
+    std::vector<double> bad = good;
+    for (std::size_t i = 2 * kRow + 15; i < 2 * kRow + 25; ++i) {
+        bad[i] += 1e-5;
+    }
+    const std::span<const double> rows(bad);
+    const LostValues lost = findLostValues(
+        memoryOf(0x1000, good),
+        {memoryOf(0x8000, rows.first(3 * kRow)), memoryOf(0x8000, rows.last(3 * kRow))}, {}, 1e-9);
+    EXPECT_EQ(lost.addresses.size(), 10U);
+    EXPECT_EQ(lost.pair.value().rank, 0U);
+    EXPECT_EQ(lost.pair.value().other.address - 0x8000, lost.pair.value().own.address - 0x1000);
 }
 
 } // namespace stopline::explain
