@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstring>
+#include <functional>
 
 namespace stopline::explain {
 
@@ -198,11 +199,12 @@ bool isInArray(Slot slot) {
     return false;
 }
 
-std::optional<LostValues::Pair> choosePair(const std::vector<Slot>& lost, const Alignment& alignment) {
+/// `isCopy` tells by the counterpart's value that a cell is only an old copy. Such cells are not lost.
+void choosePair(const std::vector<Slot>& lost, const Alignment& alignment,
+                const std::function<bool(double)>& isCopy, LostValues& found) {
     constexpr std::size_t kSamples = 2000;
     const auto isAdjacent = [](std::ptrdiff_t away) { return std::abs(away) <= Alignment::kAdjacent; };
-    std::optional<LostValues::Pair> pair;
-    std::tuple<int, int, double> best(0, 0, 0);
+    std::tuple<int, int, bool, double> best(0, 0, false, 0);
     for (std::size_t i = 0; i < lost.size(); ++i) {
         const Slot slot = lost[i];
         if (i % (lost.size() / kSamples + 1) != 0 &&
@@ -214,23 +216,25 @@ std::optional<LostValues::Pair> choosePair(const std::vector<Slot>& lost, const 
         if (!counterpart || counterpart->evidence < 2) {
             continue;
         }
-        // A tiny difference is hard to follow, and a large one may be that of an unrelated cell.
-        const double distance = distanceOf(counterpart->entry.value, slot.value());
-        STOPLINE_ASSERT(distance > 0, "no rank of the other run has a lost value");
-        if (const std::tuple score(counterpart->evidence, counterpart->breadth,
-                                   std::min(distance, 1e-8 / distance));
-            score > best) {
+        const double value = counterpart->entry.value;
+        STOPLINE_ASSERT(value != slot.value(), "no rank of the other run has a lost value");
+        // A small difference is hard to follow, but another magnitude may be that of an unrelated cell.
+        const std::tuple score(counterpart->evidence, counterpart->breadth,
+                               distanceOf(value, slot.value()) < 0.9, std::abs(value - slot.value()));
+        if (isCopy(value)) {
+            found.addresses.erase(slot.address());
+        } else if (score > best) {
             best = score;
-            pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell()};
+            found.pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell()};
         }
     }
-    return pair;
 }
 
 } // namespace
 
 LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
-                          const std::set<seek::Address>& among, double tolerance) {
+                          const std::set<seek::Address>& among, double tolerance,
+                          const std::vector<RankMemory>& siblings) {
     constexpr std::size_t kMostValues = 200'000;
     const ValueIndex index(others, tolerance);
     LostValues found;
@@ -242,9 +246,18 @@ LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& 
             found.addresses.insert(slot.address());
         }
     });
-    if (!lost.empty()) {
-        found.pair = choosePair(lost, Alignment(own, index, tolerance));
+    if (lost.empty()) {
+        return found;
     }
+    // The owner of a ghost cell has the other run's value. A symmetric field has it several times.
+    const ValueIndex owners(siblings, tolerance);
+    const std::vector<RankMemory> alone(siblings.empty() ? 0 : 1, own);
+    const ValueIndex here(alone, tolerance);
+    const auto isCopy = [&](double value) {
+        const std::size_t elsewhere = owners.near(value).size();
+        return elsewhere != 0 && elsewhere + here.near(value).size() >= index.near(value).size();
+    };
+    choosePair(lost, Alignment(own, index, tolerance), isCopy, found);
     return found;
 }
 

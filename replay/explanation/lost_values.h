@@ -21,8 +21,10 @@ struct LostValues {
     std::optional<Pair> pair;          ///< the most credible one of them with its counterpart
 };
 
+/// `siblings` are the other ranks of the run of `own`; without them, a stale ghost cell counts as lost.
 /// With `among`, only those addresses count. Otherwise those do that lie in arrays. `tolerance` is relative.
 [[nodiscard]] LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
-                                        const std::set<seek::Address>& among, double tolerance);
+                                        const std::set<seek::Address>& among, double tolerance,
+                                        const std::vector<RankMemory>& siblings = {});
 
 } // namespace stopline::explain

@@ -323,12 +323,19 @@ class CounterpartLinks {
                 integers << choice.scalar.expression;
             }
         }
+        replay::OriginChain exact = m_chains.bad;
+        replay::pairByArray(exact, m_chains.good, [](double a, double b) {
+            constexpr double kRounding = 1e-14;
+            return std::abs(a - b) > kRounding * std::abs(a);
+        });
+        const QString inputs = !isComplete       ? u", and its inputs cannot all be compared"_s
+                               : exact.differing ? u" on nearly equal inputs"_s
+                                                 : u" on equal inputs"_s;
         blame(last(Run::Bad),
               integers.isEmpty()
-                  ? u"this statement has another result"_s +
-                        (isComplete ? u" on equal inputs"_s : u", and its inputs cannot all be compared"_s)
+                  ? u"this statement has another result"_s + inputs
                   : u"this statement depends on the layout through %1"_s.arg(integers.join(u", ")),
-              isComplete && integers.isEmpty());
+              isComplete && integers.isEmpty() && !exact.differing);
         if (m_result.verdict->certain && replay::hasComparedAll(m_result, m_chains.good)) {
             m_result.verdict->basis = replay::FaultVerdict::Basis::EqualInputs;
         }

@@ -88,10 +88,13 @@ std::function<bool(double, double)> explainsLastLink(const OriginChain& chain, c
     const auto distance = [](double a, double b) {
         return a == b ? 0 : std::abs(a - b) / std::max(std::abs(a), std::abs(b));
     };
-    const double least = std::max(
-        distance(good.links.last().value.toDouble(), chain.links.last().value.toDouble()) / kMostGrowth,
-        kRounding);
-    return [distance, least](double a, double b) { return distance(a, b) > least; };
+    const double theirs = good.links.last().value.toDouble();
+    const double own = chain.links.last().value.toDouble();
+    // If terms cancel, their relative difference is far smaller than that of the result.
+    return [=](double a, double b) {
+        return distance(a, b) > kRounding && (distance(a, b) > distance(theirs, own) / kMostGrowth ||
+                                              std::abs(a - b) > std::abs(theirs - own) / kMostGrowth);
+    };
 }
 
 bool computesWithAddresses(const OriginChain& chain) {

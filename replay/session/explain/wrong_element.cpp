@@ -17,6 +17,8 @@ namespace {
 using parting::Both;
 using parting::Run;
 
+constexpr std::size_t kMostRanks = 8; ///< each rank of the good run needs a replay of its own
+
 /// Corresponding moments of the ranks of both runs: a collective of all ranks, or an entry of a function.
 struct Meeting {
     Both<std::vector<experiment::Witness>> ranks;
@@ -114,8 +116,9 @@ seek::Query memoryQuery(const experiment::Witness& at) {
 /// Looks for the values of one rank of one run in all ranks of the other run.
 class ElementSearch {
   public:
-    ElementSearch(Inquest& inquest, Run run, std::size_t rank, double tolerance)
-        : m_inquest(inquest), m_run(run), m_rank(rank), m_tolerance(tolerance) {}
+    ElementSearch(Inquest& inquest, Run run, std::size_t rank, double tolerance, bool asksSiblings)
+        : m_inquest(inquest), m_run(run), m_rank(rank), m_tolerance(tolerance), m_asksSiblings(asksSiblings) {
+    }
 
     /// Tells whether values are lost there. The later steps look only at their addresses.
     Task<bool> beginAt(const Meeting& meeting) {
@@ -179,8 +182,17 @@ class ElementSearch {
             others.push_back(memoryIn(answer));
             moments.push_back(answer.spot.moment);
         }
-        const auto work = std::make_shared<std::packaged_task<explain::LostValues()>>(std::bind_front(
-            explain::findLostValues, memoryIn(own), std::move(others), m_last.lost, m_tolerance));
+        std::vector<explain::RankMemory> siblings;
+        for (std::size_t rank = 0; m_asksSiblings && rank < meeting.ranks[m_run].size(); ++rank) {
+            if (rank != m_rank) {
+                const seek::Query query = memoryQuery(meeting.ranks[m_run][rank]);
+                const seek::Answer answer = co_await ask(m_run, rank, query);
+                siblings.push_back(memoryIn(answer));
+            }
+        }
+        const auto work = std::make_shared<std::packaged_task<explain::LostValues()>>(
+            std::bind_front(explain::findLostValues, memoryIn(own), std::move(others), m_last.lost,
+                            m_tolerance, std::move(siblings)));
         std::future<explain::LostValues> result = work->get_future();
         QThreadPool::globalInstance()->start([work] { (*work)(); });
         const Inquest::Condition isReady = [&result] {
@@ -245,7 +257,7 @@ class ElementSearch {
         for (const Run run : parting::kRuns) {
             for (std::size_t rank = 0; rank < to.ranks[run].size(); ++rank) {
                 std::vector<seek::Mark> entries;
-                if (run != m_run || rank == m_rank) {
+                if (run != m_run || rank == m_rank || m_asksSiblings) {
                     const seek::Query query = experiment::Request{experiment::Request::Kind::Entries,
                                                                   {.event = to.ranks[run][rank].sent.event},
                                                                   from.ranks[run][rank],
@@ -276,6 +288,7 @@ class ElementSearch {
     Run m_run;
     std::size_t m_rank;
     double m_tolerance;
+    bool m_asksSiblings;               ///< the other ranks of its own run
     std::set<std::string> m_functions; ///< whose entries have been bisected
     Comparison m_last;                 ///< its element is the earliest one so far
 };
@@ -298,7 +311,6 @@ std::vector<std::size_t> startsAmong(std::size_t count, std::size_t last, const 
 /// The good run's first rank may not have the wrong region. In a symmetric field, the good values are not
 /// even lost, but the bad ones are new.
 std::vector<std::pair<Run, std::size_t>> ranksToSearch(const Meeting& meeting, const ElementScope& scope) {
-    constexpr std::size_t kMostRanks = 8; // each rank of the good run needs a replay of its own
     std::vector<std::pair<Run, std::size_t>> ranks{{Run::Good, 0}};
     for (std::size_t rank = 0; scope.hasSymptom && rank < kMostRanks; ++rank) {
         if (rank < meeting.ranks.bad.size() && meeting.ranks.good.size() <= kMostRanks) {
@@ -334,7 +346,9 @@ Task<std::optional<WrongElement>> findWrongElement(Inquest& inquest, ElementScop
     const std::vector<std::size_t> starts = startsAmong(meetings.size(), upToLatest - 1, scope);
     for (const std::size_t wrong : starts) {
         for (const auto& [run, rank] : ranks) {
-            ElementSearch search(inquest, run, rank, scope.tolerance);
+            ElementSearch search(inquest, run, rank, scope.tolerance,
+                                 run == Run::Bad ||
+                                     (scope.hasSymptom && meetings[wrong].ranks.good.size() <= kMostRanks));
             const bool loses = co_await search.beginAt(meetings[wrong]);
             if (!loses) {
                 continue;

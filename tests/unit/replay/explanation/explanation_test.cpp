@@ -47,6 +47,10 @@ TEST(LostValues, AreFoundByTheirNeighbours) {
     EXPECT_EQ(lost.pair.value().rank, 1U);
     EXPECT_EQ(lost.pair.value().other.address, 0x1008U);
     EXPECT_TRUE(findLostValues(good, {left, memoryOf({4.5, 6, 7, 8, 9, 10})}, {}, 1e-9).addresses.empty());
+
+    const RankMemory withGhost = memoryOf({1, 2, 3, 4, 5, 5.5});
+    EXPECT_TRUE(findLostValues(withGhost, {good}, {0x1028}, 1e-9).pair);
+    EXPECT_FALSE(findLostValues(withGhost, {good}, {0x1028}, 1e-9, {memoryOf({6, 7, 8, 9, 10})}).pair);
 }
 
 TEST(LostValues, AreFoundInWholeRows) {
