@@ -66,6 +66,12 @@ OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& g
                             (own.location.line == theirs.location.line ||
                              own.what.section(u": "_s, 0, 0) == theirs.what.section(u": "_s, 0, 0)),
                         m_differs);
+        // The same statement can enlarge a difference that is within the tolerance.
+        if (bad.kind == u"real" && own.what == theirs.what && replay::hasComparedAll(chain, good)) {
+            OriginChain closer = bad;
+            compareOperands(closer, good, true, replay::explainsLastLink(bad, good));
+            chain = closer.differing ? closer : chain;
+        }
         compareLinks();
         qualifyVerdict();
     } catch (const compare::CompareError& error) {

@@ -272,6 +272,10 @@ class Tests(Case):
         self.explain(*self.other_version("rounding_hides_fault.c", rounding))
         self.assertIn("only rounding", self.expect("lead", "7.0 / (i + 3)")["claim"])
 
+    def test_terms_that_cancel(self):
+        self.explain(*self.other_version("cancellation.c", ("1e-10", "2e-10")))
+        self.expect("confirmed", "argc + 2e-10")
+
     def test_operand_by_experiment(self):
         for options in ("-O0", "-O2"):
             with self.subTest(options):
