@@ -60,6 +60,9 @@ struct Request {
         Loop,    ///< around the witness's call, or around `until` in the witness's segment
         Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
         Memory,  ///< the program's memory at the witness, as cells; the spot has the moment
+        /// The first NaN that is formatted before the change's `event`, as an operand at the spot; or no
+        /// operand.
+        FormattedNan,
     };
     Kind kind = Kind::ToEnd;
     Change change = {};

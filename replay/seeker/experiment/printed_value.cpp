@@ -1,9 +1,11 @@
 // Finds a printed number among the arguments of the calls that have formatted it.
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/search/call_log.h"
 #include "replay/seeker/search/code_map.h"
 
 #include <cmath>
+#include <regex>
 
 namespace stopline::experiment {
 
@@ -107,42 +109,59 @@ std::optional<seek::Operand> argumentLike(const std::string& text, const std::st
     return std::nullopt;
 }
 
-/// A program can format a number into a string anywhere, and print that later.
-std::optional<seek::Operand> findFormatted(const seek::HistorySearch& search, const seek::Window& window,
-                                           const std::string& text) {
-    std::set<seek::Address> entries;
-    for (const std::string& file : search.image().files().files()) {
-        if (file.find("/libc.so") == std::string::npos && file.find("/libc-") == std::string::npos) {
+/// The functions of the runtime libraries that turn numbers into text, by their entries.
+std::map<seek::Address, std::string> formattersOf(seek::ProgramImage& image) {
+    std::map<seek::Address, std::string> entries;
+    for (const std::string& file : image.files().files()) {
+        const auto is = [&file](const char* library) { return file.find(library) != std::string::npos; };
+        if (!is("/libc.so") && !is("/libc-") && !is("/libstdc++") && !is("/libgfortran")) {
             continue;
         }
-        for (const debuginfo::FunctionSymbol& one : search.image().files().functionsOf(file)) {
-            const bool formats = one.name.find("sprintf") != std::string::npos ||
-                                 one.name.find("snprintf") != std::string::npos;
-            if (formats && one.name.find_first_of("v.") == std::string::npos) {
-                entries.insert(one.begin);
+        for (const debuginfo::FunctionSymbol& one : image.files().functionsOf(file)) {
+            static const std::regex kFormatter(
+                "_*(IO_)?(f|s|sn)?printf(_chk)?|_ZNSo(lsEd|lsEf|9_M_insertIdE\\w+)|"
+                "_gfortran_transfer_(real|complex|array)_write");
+            if (std::regex_match(one.name, kFormatter)) {
+                entries[one.begin] = one.name;
             }
         }
     }
+    return entries;
+}
+
+struct Formatted {
+    seek::Operand argument;
+    seek::Found call;
+};
+
+/// The first or last call of the program that passes the number to one of these functions.
+std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const seek::Window& window,
+                                       const std::map<seek::Address, std::string>& entries,
+                                       const std::string& text, bool first) {
+    seek::Wanted wanted;
+    std::ranges::transform(entries, std::back_inserter(wanted.observed.code),
+                           [](const auto& one) { return one.first; });
     std::optional<seek::Operand> found;
     seek::Address call = 0;
-    search.forEach(window, {{{entries.begin(), entries.end()}}},
-                   [&](const seek::Hit& hit, seek::Probe& probe) {
-                       const seek::Address caller = probe.memory().word(probe.registers().sp());
-                       if (const auto one = argumentLike(text, "printf", probe);
-                           one && flow::isRegister(one->cell.address) &&
-                           search.image().functionAt(caller - 1) != nullptr) {
-                           found = one;
-                           found->moment = hit.position.at;
-                           call = seek::CodeMap().callBefore(probe.memory(), caller);
-                       }
-                       return true;
-                   });
+    search.forEach(window, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {
+        const seek::Address caller = probe.memory().word(probe.registers().sp());
+        const std::string& name = entries.at(hit.trigger.address);
+        // At the entry, the arguments on the stack have moved.
+        if (const auto one = argumentLike(text, name, probe);
+            one && (flow::isRegister(one->cell.address) || name.starts_with("_gfortran")) &&
+            search.image().functionAt(caller - 1) != nullptr) {
+            found = one;
+            found->moment = hit.position.at;
+            call = seek::CodeMap().callBefore(probe.memory(), caller);
+        }
+        return !first || !found;
+    });
     const auto calling = found && call != 0 ? search.last(found->moment, {{{call}}}) : std::nullopt;
     if (!found || !calling) {
         return std::nullopt;
     }
     found->moment = calling->moment();
-    return found;
+    return Formatted{*found, *calling};
 }
 
 } // namespace
@@ -177,10 +196,31 @@ seek::Operand findPrintedValue(const Setup& setup) {
             return *found;
         }
     }
-    if (const auto formatted = findFormatted(search, {seek::Position::on({first}), end}, text)) {
-        return *formatted;
+    // A program can format a number into a string anywhere, and print that later.
+    auto entries = formattersOf(search.image());
+    std::erase_if(entries, [](const auto& one) {
+        return one.second.find("sprintf") == std::string::npos &&
+               one.second.find("snprintf") == std::string::npos;
+    });
+    if (const auto formatted =
+            findFormatted(search, {seek::Position::on({first}), end}, entries, text, false)) {
+        return formatted->argument;
     }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
+}
+
+void findFormattedNan(const Setup& setup, seek::Answer& answer) {
+    const seek::HistorySearch& search = setup.search;
+    const seek::Mark begin{search.replays().roots().front().firstSegment};
+    const std::uint64_t end =
+        seek::CallLog(setup.inquiry, search.replays()).callOfEvent(setup.request.change.event);
+    if (const auto found =
+            end > begin.calls ? findFormatted(search, {seek::Position::on(begin), seek::Mark::endOf(end - 1)},
+                                              formattersOf(search.image()), "nan", true)
+                              : std::nullopt) {
+        answer.computation.operands = {found->argument};
+        answer.spot = seek::authorsSpot(search.image(), found->call);
+    }
 }
 
 } // namespace stopline::experiment

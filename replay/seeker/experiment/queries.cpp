@@ -67,6 +67,9 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::Printed:
         answer.computation.operands = {findPrintedValue(setup)};
         break;
+    case Request::Kind::FormattedNan:
+        findFormattedNan(setup, answer);
+        break;
     case Request::Kind::Memory:
         readMemory(setup, answer);
         break;

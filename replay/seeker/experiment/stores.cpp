@@ -97,6 +97,15 @@ void tryBranch(const Setup& setup, const seek::Hit& hit, SkippedStores& found) {
     });
 }
 
+/// A fault that has acted before leaves small errors everywhere, so the wanted value is seldom met exactly.
+bool isAbout(const Change& wanted, const std::string& value) {
+    constexpr double kMostRemainder = 1e-3;
+    const double goal = flow::realOf(wanted.value);
+    return areClose(wanted.value, value) ||
+           (std::isnormal(goal) && std::abs(flow::realOf(value) - goal) <
+                                       kMostRemainder * std::abs(flow::realOf(wanted.cell.bytes) - goal));
+}
+
 } // namespace
 
 std::vector<seek::Link> findSkippedStores(const Setup& setup) {
@@ -163,7 +172,7 @@ std::vector<seek::Link> findNextStore(const Setup& setup) {
         stores += isStore ? 1 : 0;
         const std::string value = probe->memory().read(from.cell.address, from.cell.bytes.size());
         if (!isStore || hit->inCall || hit->threadPc != 0 || value == from.cell.bytes ||
-            (!from.value.empty() && !areClose(from.value, value))) {
+            (!from.value.empty() && !isAbout(from, value))) {
             continue;
         }
         seek::Found write = search.describe(*hit, *probe);

@@ -74,9 +74,9 @@ Task<> applyRules(Inquest& inquest) {
 
 } // namespace
 
-Explainer::Explainer(const Implementations& session, Core& core, SearchSystem& search,
+Explainer::Explainer(const Implementations& session, Core& core, SearchSystem& search, JobFiles& files,
                      GoodChain::SessionFactory sessions)
-    : m_session(session), m_core(core), m_search(search), m_sessions(std::move(sessions)) {
+    : m_session(session), m_core(core), m_search(search), m_files(files), m_sessions(std::move(sessions)) {
     m_budget.setSingleShot(true);
     connect(&m_budget, &QTimer::timeout, this, [this] {
         interrupt(tr("The time budget of %1 s is used up.").arg(m_budget.interval() / 1000.0));
@@ -103,7 +103,7 @@ Status Explainer::start(const ExplainRequest& request) {
         return failure(why);
     }
     m_result.reset();
-    m_inquest = std::make_unique<Inquest>(m_session, m_core.ranks, m_search, m_sessions, request);
+    m_inquest = std::make_unique<Inquest>(m_session, m_core.ranks, m_search, m_files, m_sessions, request);
     m_inquest->setActivity(tr("looking for a symptom"));
     m_budget.start(request.budget);
     m_tasks.start(applyRules(*m_inquest), [this](const Status& status) {

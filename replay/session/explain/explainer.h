@@ -10,7 +10,7 @@ class Inquest;
 /// Runs the rules within their time budget, and keeps the explanation.
 class Explainer final : public QObject, public ExplainApi {
   public:
-    Explainer(const Implementations& session, Core& core, SearchSystem& search,
+    Explainer(const Implementations& session, Core& core, SearchSystem& search, JobFiles& files,
               GoodChain::SessionFactory sessions);
     ~Explainer() override;
 
@@ -31,6 +31,7 @@ class Explainer final : public QObject, public ExplainApi {
     const Implementations& m_session;
     Core& m_core;
     SearchSystem& m_search;
+    JobFiles& m_files;
     GoodChain::SessionFactory m_sessions;
     std::optional<explain::Explanation> m_result;
     std::unique_ptr<Inquest> m_inquest;

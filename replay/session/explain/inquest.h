@@ -7,10 +7,14 @@
 #include "replay/session/search/search_system.h"
 
 #include <QDeadlineTimer>
+#include <QThreadPool>
 
+#include <future>
 #include <list>
 
 namespace stopline::replay {
+
+class JobFiles;
 
 /// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
 /// as they are added, since a rule can be cancelled at any wait.
@@ -20,13 +24,14 @@ class Inquest {
     static constexpr std::chrono::milliseconds kPollTime{5};
 
     Inquest(const Implementations& interfaces, const RankTable& table, SearchSystem& system,
-            const GoodChain::SessionFactory& sessions, ExplainRequest asked)
-        : session(interfaces), ranks(table), searches(system), request(std::move(asked)),
+            JobFiles& jobFiles, const GoodChain::SessionFactory& sessions, ExplainRequest asked)
+        : session(interfaces), ranks(table), searches(system), files(jobFiles), request(std::move(asked)),
           deadline(request.budget), goodRun(sessions), m_sessions(sessions) {}
 
     const Implementations& session;
     const RankTable& ranks;
     SearchSystem& searches;
+    JobFiles& files;
     const ExplainRequest request;
     const QDeadlineTimer deadline;
     GoodChain goodRun;
@@ -64,6 +69,19 @@ class Inquest {
     /// Waits for a command of the session's interfaces. endQueries() must precede the command.
     Task<> await(Status begun);
     static Task<> until(const Condition& condition);
+    /// Runs slow work outside the window's thread. The work must own its data, since the wait can be
+    /// cancelled.
+    template <typename T>
+    static Task<T> inBackground(std::function<T()> work) {
+        const auto task = std::make_shared<std::packaged_task<T()>>(std::move(work));
+        std::future<T> result = task->get_future();
+        QThreadPool::globalInstance()->start([task] { (*task)(); });
+        const Condition isReady = [&result] {
+            return result.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+        };
+        co_await until(isReady);
+        co_return result.get();
+    }
 
     [[nodiscard]] const Timeline& timeline() const { return session.recording.timeline(); }
     [[nodiscard]] explain::Step stepAt(RankId rank, const seek::Spot& spot, explain::Step::Role role,

@@ -1,7 +1,11 @@
 // A NaN or an infinity in the output.
 #include "replay/explanation/printed_numbers.h"
+#include "replay/explanation/written_nans.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
+#include "replay/session/jobs/job_files.h"
+
+#include <QFileInfo>
 
 #include <bit>
 
@@ -127,6 +131,58 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
     co_return co_await addInputs(inquest, verdict, operands, 2);
 }
 
+/// The first NaN that the lowest rank formats. The journal does not tell which rank has written a file.
+Task<PrintedValue> locateFormattedNan(Inquest& inquest) {
+    constexpr int kMostRanks = 16;
+    const Timeline& timeline = inquest.timeline();
+    for (int number = 0; number < std::min(timeline.rankCount(), kMostRanks); ++number) {
+        const RankId rank(number);
+        const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
+        const seek::Query query = experiment::Request{
+            experiment::Request::Kind::FormattedNan,
+            {.event = last ? timeline.call(*last).begin.value()
+                           : 0}}.query();
+        const seek::Answer answer = co_await inquest.ask(rank, query);
+        if (!answer.computation.operands.empty()) {
+            co_return PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
+                                       u"nan"_s);
+        }
+    }
+    co_return failure(u"no rank passes a NaN to printf, a C++ stream or a Fortran unit"_s);
+}
+
+Task<> explainWrittenNan(Inquest& inquest) {
+    constexpr qint64 kMostBytes = 256 << 20;
+    Future<QStringList> listed;
+    inquest.files.listOutputs(listed.handler());
+    const QStringList paths = co_await listed;
+    std::function<explain::WrittenNans()> work = std::bind_front(explain::findWrittenNans, paths, kMostBytes);
+    const explain::WrittenNans found = co_await Inquest::inBackground(std::move(work));
+    if (!found.first) {
+        inquest.result.ruledOut
+            << u"A NaN or an infinity in standard output or error, and a NaN in the job's text files so far."_s +
+                   (found.unread.isEmpty() ? QString()
+                                           : u" Binary or large files were not read: %1, such as %2."_s.arg(
+                                                 QString::number(found.unread.size()),
+                                                 QFileInfo(found.unread.first()).fileName()));
+        co_return Unit{};
+    }
+    const QString symptom = u"Line %1 of %2 has \"%3\""_s.arg(
+        QString::number(found.first->number), QFileInfo(found.first->file).fileName(), found.first->text);
+    const Result<PrintedValue> printed = co_await attempt(locateFormattedNan(inquest));
+    if (printed) {
+        inquest.setSymptom(u"nan"_s, symptom + u'.');
+        co_return co_await followNan(inquest, printed.value());
+    }
+    // The text can be a word, or the rest of an earlier run.
+    inquest.note(u"%1, which was not followed: %2"_s.arg(symptom, printed.error().text));
+    const Status made = co_await attempt(blameFirstNan(inquest));
+    if (made) {
+        inquest.setSymptom(u"nan"_s, symptom + u'.');
+    }
+    co_return Unit{};
+}
+
 } // namespace
 
 Task<> explainNan(Inquest& inquest) {
@@ -165,8 +221,7 @@ Task<> explainNan(Inquest& inquest) {
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
     if (unfollowed.isEmpty() && sent == inquest.findings.end()) {
-        inquest.result.ruledOut << u"A NaN or an infinity in standard output or error. Files are not read."_s;
-        co_return Unit{};
+        co_return co_await explainWrittenNan(inquest);
     }
     const Status found = co_await attempt(blameFirstNan(inquest));
     if (found || sent != inquest.findings.end()) {

@@ -143,12 +143,15 @@ Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::Query line
                                                   seek::Address(line.stream)}
                                   .query();
     const seek::Answer answer = co_await ask(query);
-    const seek::Operand& operand = answer.computation.operands.at(0);
-    const OriginChoice choice{rank,
-                              {u"the printed number"_s, operand.real ? u"real"_s : u"signed"_s, operand.cell},
-                              {seek::Query::Kind::Operand, {}, operand.moment, {}, operand.cell}};
-    co_return PrintedValue{choice,
-                           inquest.stepAt(rank, statement.spot, Step::Role::Effect, number + u" printed"_s)};
+    co_return PrintedValue::of(inquest, rank, answer.computation.operands.at(0), statement.spot, number);
+}
+
+PrintedValue PrintedValue::of(const Inquest& inquest, RankId rank, const seek::Operand& argument,
+                              const seek::Spot& statement, const QString& number) {
+    return {{rank,
+             {u"the printed number"_s, argument.real ? u"real"_s : u"signed"_s, argument.cell},
+             {seek::Query::Kind::Operand, {}, argument.moment, {}, argument.cell}},
+            inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
 }
 
 } // namespace stopline::replay

@@ -41,6 +41,9 @@ Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank
 struct PrintedValue {
     OriginChoice choice;
     explain::Step step;
+
+    [[nodiscard]] static PrintedValue of(const Inquest& inquest, RankId rank, const seek::Operand& argument,
+                                         const seek::Spot& statement, const QString& number);
 };
 /// `line` is a query for a line of output.
 Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::Query line, QString number,

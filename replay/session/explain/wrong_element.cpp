@@ -4,10 +4,6 @@
 #include "replay/explanation/lost_values.h"
 #include "replay/session/explain/omissions.h"
 
-#include <QThreadPool>
-
-#include <future>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -160,6 +156,7 @@ class ElementSearch {
         std::set<seek::Address> lost;
         seek::Mark moment;
         std::optional<WrongElement> element = {};
+        double difference = 0; ///< of the element that this comparison has found
     };
 
     Task<seek::Answer> ask(Run run, std::size_t rank, const seek::Query& query) {
@@ -190,16 +187,10 @@ class ElementSearch {
                 siblings.push_back(memoryIn(answer));
             }
         }
-        const auto work = std::make_shared<std::packaged_task<explain::LostValues()>>(
+        std::function<explain::LostValues()> work =
             std::bind_front(explain::findLostValues, memoryIn(own), std::move(others), m_last.lost,
-                            m_tolerance, std::move(siblings)));
-        std::future<explain::LostValues> result = work->get_future();
-        QThreadPool::globalInstance()->start([work] { (*work)(); });
-        const Inquest::Condition isReady = [&result] {
-            return result.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
-        };
-        co_await Inquest::until(isReady);
-        const explain::LostValues lost = result.get();
+                            m_tolerance, std::move(siblings));
+        const explain::LostValues lost = co_await Inquest::inBackground(std::move(work));
         STOPLINE_LOG(lost.addresses.size(), " values of rank ", m_rank, " are missing in the ",
                      m_run == Run::Good ? "bad" : "good", " run at ", own.spot.moment.text(),
                      lost.pair ? "" : ", without a counterpart");
@@ -212,15 +203,20 @@ class ElementSearch {
             found.element = {.before = meeting.location};
             found.element->choices[m_run] = choiceOf(m_rank, own.spot.moment, pair->own);
             found.element->choices[otherRun] = choiceOf(pair->rank, moments[pair->rank], pair->other);
+            found.difference = std::abs(found.element->choices.bad.scalar.text().toDouble() -
+                                        found.element->choices.good.scalar.text().toDouble());
+            STOPLINE_LOG("the chosen element differs by ", found.difference);
         }
         co_return found;
     }
 
     Task<std::size_t> bisect(const std::vector<Meeting>& meetings, std::size_t wrong) {
+        constexpr double kLeastShare = 1e-6; // rounding often differs with the layout from the start
         for (std::size_t unknown = 0; unknown < wrong;) {
             const std::size_t middle = (unknown + wrong) / 2;
             const Comparison earlier = co_await compare(meetings[middle]);
-            if (earlier.element || 4 * earlier.lost.size() > m_last.lost.size()) {
+            if (earlier.element ? earlier.difference >= m_last.difference * kLeastShare
+                                : 4 * earlier.lost.size() > m_last.lost.size()) {
                 wrong = middle;
                 m_last.element = earlier.element ? earlier.element : m_last.element;
             } else {

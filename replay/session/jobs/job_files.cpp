@@ -73,6 +73,10 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
     }
 }
 
+void JobFiles::listOutputs(const std::function<void(const QStringList&)>& then) {
+    m_protection.check(0, 0, [then](const FileFindings& found) { then(found.outputs); });
+}
+
 void JobFiles::report(const FileFindings& found, const std::function<void(bool)>& then) {
     m_launchFiles.noteAccesses(found.changedInputs, found.outputs);
     m_variant.changedInputs = found.changedInputs;

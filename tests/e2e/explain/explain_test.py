@@ -196,6 +196,15 @@ class Tests(Case):
                 self.explain(*job(self.build(source, options="-O3"), *["nan"] * source.endswith(".c")))
                 self.expect("confirmed", cause)
 
+    def test_nan_in_a_file(self):
+        for source, line, *arguments in (("profile.f90", 4), ("profile.cpp", 3), ("profile.cpp", 3, "stream")):
+            with self.subTest((source, arguments)):
+                self.explain(*job(self.build(source), *arguments))
+                self.expect("confirmed", "/ mass")
+                self.assertIn(f"Line {line} of speed1.txt", self.reply["symptom"])
+        self.expect_no_symptom(*job(self.build("profile.f90", ("3 * rank", "7 * rank"))))
+        self.assertIn("text files", self.reply["ruledOut"][0])
+
     def test_nan_from_skipped_assignment(self):
         self.explain(*job(self.build(DEMOS / "nan_through_halo.c"), ranks=4))
         self.assertLessEqual(len(self.expect("confirmed", "if (rank == size) u[5] = 0;")["steps"]), 9)
