@@ -27,7 +27,9 @@ Task<> blameFirstNan(Inquest& inquest) {
     inquest.endQueries();
     Task<> search = inquest.await(origin.findNan(NanList::Request::First));
     co_await search;
-    inquest.addLead(u"This is the run's first operation that makes a NaN or an infinity."_s)
+    inquest
+        .addLead(
+            u"This is the run's first operation that makes a NaN or an infinity. It can be a harmless one."_s)
         .addEffects(origin.chain().links);
     co_return Unit{};
 }
@@ -220,8 +222,11 @@ Task<> explainNan(Inquest& inquest) {
         }
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
-    if (unfollowed.isEmpty() && sent == inquest.findings.end()) {
-        co_return co_await explainWrittenNan(inquest);
+    if (unfollowed.isEmpty()) {
+        co_await explainWrittenNan(inquest);
+        if (!inquest.verdicts.empty() || sent == inquest.findings.end()) {
+            co_return Unit{};
+        }
     }
     const Status found = co_await attempt(blameFirstNan(inquest));
     if (found || sent != inquest.findings.end()) {
