@@ -4,6 +4,7 @@
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/dwarf_variables.h"
 #include "gdbmi/debuginfo/process_maps.h"
+#include "gdbmi/debuginfo/unit_tables.h"
 #include "tracelib/machine/machine.h"
 
 #include <algorithm>
@@ -158,27 +159,20 @@ std::vector<FunctionSymbol> ProcessImage::functionsOf(const std::string& file) {
     return functions;
 }
 
-void ProcessImage::forEachUnit(const std::string& file, const UnitVisitor& visit) {
+std::unique_ptr<UnitTables> ProcessImage::unitTablesOf(const std::string& file) {
     Dwfl_Module* module = withDebugInformation(file);
-    Dwarf_Addr bias = 0;
-    FunctionSources sources;
-    for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
-        std::vector<LineRow> rows = lineRowsOf(unit);
-        const PassedLines passed(*unit, sources);
-        std::map<const char*, std::string> paths;
-        for (LineRow& row : rows) {
-            row.address += bias;
-            std::string& path = paths[row.file];
-            if (path.empty()) {
-                path = sourcePath(unit, row.file);
-            }
-            // A step does not stop in code that is passed over.
-            row.statement = row.statement && !passed.contains(path, row.line);
-        }
-        Dwarf_Attribute attribute;
-        const char* directory = dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));
-        visit(directory != nullptr ? directory : "", rows);
+    UnitTables::Loaded code;
+    UnitTables::Loaded debug;
+    if (dwfl_module_getelf(module, &code.bias) == nullptr ||
+        dwfl_module_getdwarf(module, &debug.bias) == nullptr) {
+        return nullptr;
     }
+    const char* separate = nullptr;
+    const char* name =
+        dwfl_module_info(module, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr, &separate);
+    code.path = isReplacedProgram(m_programLink, name) ? m_programLink : file;
+    debug.path = separate != nullptr ? separate : code.path;
+    return std::make_unique<UnitTables>(code, debug);
 }
 
 std::string ProcessImage::fileAt(std::uint64_t address) const {

@@ -20,6 +20,7 @@ struct Dwfl_Module;
 namespace stopline::debuginfo {
 
 class DwarfLines;
+class UnitTables;
 
 /// A stopped thread.
 struct ThreadState {
@@ -41,9 +42,6 @@ struct FrameState : UnwoundFrame {
 /// Unlike DebugFile it maps the files, so the many seekers of a host share their memory.
 class ProcessImage {
   public:
-    /// Gets the directory of a compilation unit and its line table.
-    using UnitVisitor = std::function<void(const char* directory, std::span<const LineRow> rows)>;
-
     ProcessImage();
     ~ProcessImage();
     ProcessImage(const ProcessImage&) = delete;
@@ -54,7 +52,8 @@ class ProcessImage {
     [[nodiscard]] std::vector<std::string> files() const;
     /// Only files that these three are asked about get their separate debug information loaded.
     [[nodiscard]] std::vector<FunctionSymbol> functionsOf(const std::string& file);
-    void forEachUnit(const std::string& file, const UnitVisitor& visit);
+    /// Null if the file has no debug information.
+    [[nodiscard]] std::unique_ptr<UnitTables> unitTablesOf(const std::string& file);
     /// Null if the file is not mapped. Valid until the next map().
     [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
 
@@ -64,7 +63,7 @@ class ProcessImage {
     /// It lies in a segment of a loaded file, which includes the .bss.
     [[nodiscard]] bool isInSegment(std::uint64_t address) const;
     /// These are as in DwarfLines and DwarfVariables, with run-time addresses. They are for the files whose
-    /// units have been read.
+    /// debug information has been loaded.
     [[nodiscard]] std::optional<CodeLine> lineAt(std::uint64_t code);
     [[nodiscard]] std::vector<std::uint64_t> inlinedCalls(std::uint64_t code);
     [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);

@@ -5,6 +5,7 @@
 #include "gdbmi/debuginfo/statements.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
+#include "replay/seeker/probe/program_lines.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -20,44 +21,6 @@ std::string readableName(const std::string& symbol) {
                                : symbol.find("_MOD_") != std::string::npos ? name.find("::")
                                                                            : std::string::npos;
     return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
-}
-
-template <typename Map>
-auto* functionIn(Map& functions, Address address) {
-    const auto later = functions.upper_bound(address);
-    return later != functions.begin() && address < std::prev(later)->second.end ? &std::prev(later)->second
-                                                                                : nullptr;
-}
-
-std::vector<Row> rowsOfUnit(const char* directory, std::span<const debuginfo::LineRow> table,
-                            std::set<std::string>& files) {
-    std::vector<Row> rows;
-    std::map<const char*, const std::string*> paths;
-    Row before;
-    bool discriminated = false;
-    for (const debuginfo::LineRow& entry : table) {
-        if (entry.endsSequence || entry.file == nullptr || entry.line == 0) {
-            before = {};
-            continue;
-        }
-        const std::string*& path = paths[entry.file];
-        if (path == nullptr) {
-            path = &*files.insert((std::filesystem::path(directory) / entry.file).lexically_normal()).first;
-        }
-        Row row{entry.address, path, entry.line, entry.statement};
-        discriminated = entry.discriminator != 0 || (discriminated && row.sameLine(before));
-        row.continues = discriminated && row.sameLine(before);
-        rows.push_back(before = row);
-    }
-    return rows;
-}
-
-/// gdb steps over a prologue only if it sets up a frame pointer.
-Address bodyOf(const Function& function, const ProcessMemory& memory) {
-    const bool framed = processor::setsFramePointer(memory.read(function.begin, 16));
-    const auto second = std::find_if(function.rows.begin() + 1, function.rows.end(),
-                                     [](const Row& row) { return row.statement && !row.continues; });
-    return framed && second != function.rows.end() ? second->address : function.begin;
 }
 
 } // namespace
@@ -91,8 +54,13 @@ const StackFrame* programFrame(const Stack& stack, std::size_t level) {
     return level < stack.size() ? &stack[level] : nullptr;
 }
 
+ProgramImage::ProgramImage() : m_lines(std::make_unique<ProgramLines>()) {}
+
+ProgramImage::~ProgramImage() = default;
+
 void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
                              const std::function<void()>& tick) {
+    m_tick = tick;
     std::error_code error;
     std::set<std::string> own{debuginfo::withoutDeleted(
         std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).native())};
@@ -104,48 +72,13 @@ void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
     }
     for (const std::string& path : m_process.files()) {
         if (own.contains(path) && !m_read.contains(path)) {
-            readModule(path, ProcessMemory(pid), tick);
+            tick();
+            if (auto units = m_process.unitTablesOf(path)) {
+                m_lines->add(m_process.functionsOf(path), std::move(units));
+            }
             m_read.insert(path);
         }
     }
-}
-
-void ProgramImage::readModule(const std::string& path, const ProcessMemory& memory,
-                              const std::function<void()>& tick) {
-    std::map<Address, Function> functions;
-    for (const auto& [begin, size, name] : m_process.functionsOf(path)) {
-        functions[begin] = {begin, begin + size, begin, name};
-    }
-    m_process.forEachUnit(path, [&](const char* directory, std::span<const debuginfo::LineRow> table) {
-        tick();
-        // Only the first unit that starts a function describes it. Others have discarded copies.
-        Function* function = nullptr;
-        for (const Row& row : rowsOfUnit(directory, table, m_files)) {
-            if (function == nullptr || row.address >= function->end) {
-                const auto found = functions.find(row.address);
-                function = found != functions.end() && found->second.rows.empty() ? &found->second : nullptr;
-            }
-            if (function == nullptr) {
-                continue;
-            }
-            if (function->rows.empty() || function->rows.back().address != row.address) {
-                function->rows.push_back(row);
-            } else if ((row.statement && !row.continues) || !function->rows.back().statement) {
-                function->rows.back() = row;
-            }
-        }
-    });
-    std::erase_if(functions, [](const auto& entry) { return entry.second.rows.empty(); });
-    for (auto& [begin, function] : functions) {
-        function.rows.front().statement = true;
-        function.body = bodyOf(function, memory);
-        if (function.isAuthors()) {
-            std::ranges::copy(function.addresses(&Row::statement), std::back_inserter(m_statements));
-        }
-    }
-    m_functions.merge(functions);
-    std::ranges::sort(m_statements);
-    m_statements.erase(std::unique(m_statements.begin(), m_statements.end()), m_statements.end());
 }
 
 std::vector<Dwfl_Module*> ProgramImage::ownModules() {
@@ -159,7 +92,15 @@ std::vector<Dwfl_Module*> ProgramImage::ownModules() {
 }
 
 const Function* ProgramImage::functionAt(Address address) const {
-    return functionIn(m_functions, address);
+    return m_lines->functionAt(address);
+}
+
+bool ProgramImage::hasLines() const {
+    return !m_lines->empty();
+}
+
+const std::vector<Address>& ProgramImage::statements() const {
+    return m_lines->statements(m_tick);
 }
 
 std::string ProgramImage::nameAt(Address address) const {

@@ -49,18 +49,24 @@ using Stack = std::vector<StackFrame>; ///< innermost first
 /// The files that searches treat specially.
 enum class Module : std::uint8_t { Other, Stopline, Loader, Math, C };
 
+class ProgramLines;
+
 class ProgramImage {
   public:
+    ProgramImage();
+    ~ProgramImage();
+
     /// Notes where the process has mapped its files.
     void map(int pid) { m_process.map(pid); }
-    /// Reads the lines of its program and of these libraries, once.
+    /// Adds the lines of its program and of these libraries, once. Each unit is read at its first use.
     void readLines(int pid, const std::vector<std::string>& libraries, const std::function<void()>& tick);
 
     /// Those whose lines were read.
     [[nodiscard]] std::vector<Dwfl_Module*> ownModules();
     [[nodiscard]] const Function* functionAt(Address address) const;
-    /// The statements of all functions, ascending.
-    [[nodiscard]] const std::vector<Address>& statements() const { return m_statements; }
+    [[nodiscard]] bool hasLines() const;
+    /// The statements of all functions, ascending. This reads all units, and calls the latest `tick` meanwhile.
+    [[nodiscard]] const std::vector<Address>& statements() const;
     /// The function or else the library at any code address.
     [[nodiscard]] std::string nameAt(Address address) const;
     /// It lies in the data of a loaded file, or on the main stack, and so is the same in all replays.
@@ -72,13 +78,10 @@ class ProgramImage {
     [[nodiscard]] debuginfo::ProcessImage& files() { return m_process; }
 
   private:
-    void readModule(const std::string& path, const ProcessMemory& memory, const std::function<void()>& tick);
-
     debuginfo::ProcessImage m_process;
     std::set<std::string> m_read;
-    std::set<std::string> m_files;
-    std::map<Address, Function> m_functions;
-    std::vector<Address> m_statements;
+    std::unique_ptr<ProgramLines> m_lines;
+    std::function<void()> m_tick;
 };
 
 } // namespace stopline::seek

@@ -43,7 +43,7 @@ bool stepStopsAt(const Found& entry, const Found& before) {
 } // namespace
 
 Found ReverseStepper::lastOrFail(const Mark& before, const Wanted& wanted) const {
-    if (m_search.image().statements().empty()) {
+    if (!m_search.image().hasLines()) {
         throw SearchError(
             "has no line information; compile the program with -g, and do not replace it while it runs");
     }
