@@ -1,14 +1,12 @@
 #include "gdbmi/debuginfo/debug_file.h"
 
+#include "gdbmi/debuginfo/dwarf_file.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/dwarf_variables.h"
 #include "gdbmi/debuginfo/fortran_calls.h"
 #include "gdbmi/debuginfo/function_names.h"
 
-#include <elfutils/libdw.h>
-#include <elfutils/libdwelf.h>
 #include <fcntl.h>
-#include <gelf.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,77 +38,26 @@ struct DebugFile::Identity {
 
 namespace {
 
-struct DwarfEnd {
-    void operator()(Dwarf* dwarf) const { dwarf_end(dwarf); }
-};
-
 FileDescriptor openFile(const std::string& path) {
     return FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-}
-
-bool hasLines(const ElfFile& file) {
-    return file.hasSection(".debug_info") || file.hasSection(".zdebug_info");
-}
-
-/// Where debug information that was split off may be: by build id, and by the name that the file itself
-/// gives.
-std::vector<std::string> separatePlaces(const std::string& path, const ElfFile& file) {
-    static const std::string root = "/usr/lib/debug";
-    std::vector<std::string> places;
-    if (const std::string hex = file.buildId(); hex.size() > 2) {
-        places.push_back(root + "/.build-id/" + hex.substr(0, 2) + "/" + hex.substr(2) + ".debug");
-    }
-    GElf_Word checksum = 0;
-    if (const char* link = dwelf_elf_gnu_debuglink(file.handle(), &checksum); link != nullptr) {
-        const std::size_t slash = path.rfind('/');
-        const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash);
-        places.push_back(folder + "/" + link);
-        places.push_back(folder + "/.debug/" + link);
-        places.push_back(root + folder + "/" + link);
-    }
-    return places;
 }
 
 } // namespace
 
 /// Member order matters: what is below uses what is above.
 struct DebugFile::Contents {
-    ElfFile file;
-    std::unique_ptr<ElfFile>
-        separate; ///< holds the debug information, and mostly the symbols, when not in `file`
-    std::unique_ptr<Dwarf, DwarfEnd> dwarf;
+    DwarfFile debug;
+    const ElfFile& file = debug.code();
     std::optional<DwarfLines> lines;
     std::optional<DwarfVariables> variables;
     std::optional<FortranCalls> fortran;
     std::vector<FunctionSymbol> symbols;
 
-    Contents(const std::string& path, FileDescriptor fd) : file(std::move(fd)) {
-        if (file.valid() && !hasLines(file)) {
-            findSeparate(path);
-        }
-        const ElfFile& source = separate != nullptr ? *separate : file;
-        if (hasLines(source)) {
-            dwarf.reset(dwarf_begin_elf(source.handle(), DWARF_C_READ, nullptr));
-            if (dwarf != nullptr) {
-                lines.emplace(dwarf.get());
-                variables.emplace(dwarf.get());
-                fortran.emplace(file, *lines);
-            }
-        }
-        symbols = source.functions();
-        if (symbols.empty() && separate != nullptr) {
-            symbols = file.functions();
-        }
-    }
-
-    void findSeparate(const std::string& path) {
-        for (const std::string& place : separatePlaces(path, file)) {
-            auto candidate = std::make_unique<ElfFile>(place);
-            // Debug information of another build would give lines that are wrong but look right.
-            if (hasLines(*candidate) && candidate->buildId() == file.buildId()) {
-                separate = std::move(candidate);
-                return;
-            }
+    Contents(const std::string& path, FileDescriptor fd) : debug(path, std::move(fd)), symbols(debug.functions()) {
+        if (Dwarf* dwarf = debug.dwarf()) {
+            lines.emplace(dwarf);
+            variables.emplace(dwarf);
+            fortran.emplace(file, *lines);
         }
     }
 
@@ -167,6 +114,9 @@ std::string DebugFile::name() const {
 }
 
 void DebugFile::open() {
+    if (m_contents != nullptr && m_contents->debug.isOverwritten()) {
+        m_contents = std::make_unique<Contents>(m_path, FileDescriptor());
+    }
     if (m_contents == nullptr) {
         FileDescriptor fd = m_identity == nullptr ? std::move(m_fd) : openFile(m_path);
         struct stat status {};

@@ -16,9 +16,8 @@
 
 namespace stopline::debuginfo {
 
-/// Thread-safe. The file is opened at the first look-up. It is read, not mapped: a file that is overwritten
-/// in place then gives wrong answers at worst, not a bus error. So its debug information takes its own size
-/// in memory, once.
+/// Thread-safe. The file is opened at the first look-up, as a DwarfFile. A large file that is overwritten in
+/// place gives no new answers.
 class DebugFile {
   public:
     /// The file at `path`, the same object for all who ask while somebody has it. Null when there is none.

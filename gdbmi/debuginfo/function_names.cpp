@@ -127,6 +127,19 @@ static std::string flangProcedure(std::string_view name) {
     return {};
 }
 
+std::string functionSignature(std::string_view linkageName) {
+    const std::string mangled(linkageName.substr(0, linkageName.find('.'))); // without the suffix of a clone
+    const std::unique_ptr<char, void (*)(void*)> text(
+        mangled.starts_with("_Z") ? abi::__cxa_demangle(mangled.c_str(), nullptr, nullptr, nullptr) : nullptr,
+        std::free);
+    if (text == nullptr) {
+        return {};
+    }
+    const std::string_view whole = text.get();
+    const std::size_t name = whole.find(withoutParameters(whole) + '(');
+    return std::string(whole.substr(name != std::string_view::npos ? name : 0));
+}
+
 std::string readableFunctionName(std::string_view linkageName) {
     if (linkageName.starts_with("_Z")) {
         int status = 0;

@@ -11,6 +11,9 @@ namespace stopline::debuginfo {
 /// names come back unchanged.
 [[nodiscard]] std::string readableFunctionName(std::string_view linkageName);
 
+/// A function of C++ with its parameters, and without a return type. Empty for a name that is not mangled.
+[[nodiscard]] std::string functionSignature(std::string_view linkageName);
+
 /// The symbol of a Fortran main program, which `main` calls.
 [[nodiscard]] inline bool isFortranMain(std::string_view linkageName) {
     return linkageName == "MAIN__" || linkageName == "_QQmain";

@@ -1,22 +1,20 @@
 #include "gdbmi/debuginfo/source_files.h"
 
-#include "gdbmi/debuginfo/elf_file.h"
+#include "gdbmi/debuginfo/dwarf_file.h"
 
 #include <dwarf.h>
 #include <elfutils/libdw.h>
 #include <filesystem>
-#include <memory>
 
 namespace stopline::debuginfo {
 
 std::set<std::string> unchangedSourcesOf(const std::string& program) {
-    const ElfFile elf(program);
-    const std::unique_ptr<Dwarf, decltype(&dwarf_end)> dwarf(
-        elf.valid() ? dwarf_begin_elf(elf.handle(), DWARF_C_READ, nullptr) : nullptr, dwarf_end);
+    const DwarfFile file(program);
     std::set<std::string> sources;
     Dwarf_Die root;
     for (Dwarf_CU* unit = nullptr;
-         dwarf && dwarf_get_units(dwarf.get(), unit, &unit, nullptr, nullptr, &root, nullptr) == 0;) {
+         file.dwarf() != nullptr &&
+         dwarf_get_units(file.dwarf(), unit, &unit, nullptr, nullptr, &root, nullptr) == 0;) {
         Dwarf_Attribute attribute;
         const char* directory = dwarf_formstring(dwarf_attr(&root, DW_AT_comp_dir, &attribute));
         Dwarf_Files* files = nullptr;

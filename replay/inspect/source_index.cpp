@@ -1,11 +1,11 @@
 #include "replay/inspect/source_index.h"
 
-#include "gdbmi/gdb/gdb_libraries.h"
-#include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/function_list.h"
+#include "replay/timeline/background.h"
 
 #include <QDir>
 #include <QRegularExpression>
-#include <QSet>
 
 namespace stopline::replay {
 
@@ -33,21 +33,22 @@ std::optional<int> matchQuality(const QString& name, const QString& pattern) {
 }
 
 /// Of the Python files beside a script.
-QVector<mi::Frame> functionsBeside(const QString& script) {
+QVector<SourceLocation> functionsBeside(const QString& script) {
     constexpr qsizetype kMostFiles = 200;
     static const QRegularExpression definition(uR"(^\s*(?:async\s+)?def\s+(\w+))"_s);
-    QVector<mi::Frame> functions;
+    QVector<SourceLocation> entries;
     for (const QFileInfo& one :
          QFileInfo(script).dir().entryInfoList({u"*.py"_s}, QDir::Files).mid(0, kMostFiles)) {
-        functions << mi::Frame{0, 0, u"<module>"_s, {}, one.filePath(), {}, 1};
+        entries.append({one.filePath(), 0, {}, {}});
+        entries.append({one.filePath(), 1, u"<module>"_s, {}});
         QFile file(one.filePath());
         for (int line = file.open(QIODevice::ReadOnly) ? 1 : 0; line > 0 && !file.atEnd(); ++line) {
             if (const auto match = definition.match(QString::fromUtf8(file.readLine())); match.hasMatch()) {
-                functions << mi::Frame{0, 0, match.captured(1), {}, one.filePath(), {}, line};
+                entries.append({one.filePath(), line, match.captured(1), {}});
             }
         }
     }
-    return functions;
+    return entries;
 }
 
 } // namespace
@@ -56,40 +57,47 @@ SourceIndex::SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QStr
     const QStringList files =
         QStringList(program) + session.inspector().ownLibraries(session.ranks().shownRank());
     if (languageOfFile(program) == LanguageId::Python) {
-        add(functionsBeside(program));
+        m_entries = functionsBeside(program);
     }
-    m_pending = files.size();
-    m_gdb.initialise([](const Status&) {});
-    for (const QString& file : files) {
-        mi::listFunctions(m_gdb, file, [this, file](const Result<QVector<mi::Frame>>& functions) {
-            if (functions) {
-                add(functions.value());
-            } else if (m_problem.isEmpty()) {
-                m_problem = tr("gdb cannot list the functions of %1 (%2); try another one with STOPLINE_GDB")
-                                .arg(file, functions.error().text);
-            }
-            if (--m_pending == 0) {
-                m_gdb.quit();
-                emit finished();
-            }
-        });
+    if (canStartThread()) {
+        m_reader = std::thread(&SourceIndex::read, this, files);
+    } else {
+        read(files);
     }
-    m_process.start(session.job().gdbPath());
 }
 
-void SourceIndex::add(const QVector<mi::Frame>& functions) {
-    static const QRegularExpression systemHeader(u"^/usr/(include|lib)/|/include/c[+][+]/"_s);
-    QSet<QString> files;
-    for (const mi::Frame& function : functions) {
-        if (function.line <= 0 || function.fullName.contains(systemHeader)) {
-            continue;
-        }
-        if (!files.contains(function.fullName)) {
-            files << function.fullName;
-            m_entries.append({function.fullName, 0, {}, {}});
-        }
-        m_entries.append({function.fullName, function.line, function.function, {}});
+SourceIndex::~SourceIndex() {
+    m_cancelled = true;
+    if (m_reader.joinable()) {
+        m_reader.join();
     }
+}
+
+void SourceIndex::read(const QStringList& files) {
+    QVector<SourceLocation> entries;
+    QString problem;
+    for (const QString& file : files) {
+        const debuginfo::FunctionList list = debuginfo::listFunctions(toNative(file), m_cancelled);
+        for (const auto& [source, functions] : list.files) {
+            const QString path = fromNative(source);
+            entries.append({path, 0, {}, {}});
+            for (const auto& [name, line] : functions) {
+                entries.append({path, line, fromNative(name), {}});
+            }
+        }
+        if (list.lacksUnits && problem.isEmpty()) {
+            problem = tr("a .dwo file of %1 is missing or outdated; build the program again").arg(file);
+        }
+    }
+    QMetaObject::invokeMethod(
+        this,
+        [this, entries, problem] {
+            m_entries += entries;
+            m_problem = problem;
+            m_done = true;
+            emit finished();
+        },
+        Qt::QueuedConnection);
 }
 
 QVector<SourceLocation> matchSources(const QVector<SourceLocation>& entries, const QString& pattern) {
