@@ -109,24 +109,9 @@ void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QStri
         [](const Answer& answer) { return toBreakpoint(answer.record["bkpt"]); });
 }
 
-void listFunctions(GdbSession& gdb, const QString& file, GdbSession::Handler<QVector<Frame>> handler) {
-    gdb.post({.text = "-gdb-set language c++"}); // gdb 13 crashes on printing a region's type as Fortran
-    gdb.post({.text = "-file-symbol-file"});
-    gdb.post({.text = "-file-exec-and-symbols" + argument(file), .deadline = kSymbolDeadline});
-    ask(gdb, {.text = "-symbol-info-functions", .deadline = kSymbolDeadline}, std::move(handler),
-        [](const Answer& answer) {
-            QVector<Frame> functions;
-            for (const Value& source : answer.record["symbols"]["debug"].children()) {
-                Frame function;
-                function.fullName = toText(source["fullname"].text());
-                for (const Value& symbol : source["symbols"].children()) {
-                    function.function = toText(symbol["name"].text());
-                    function.line = symbol["line"].toInt();
-                    functions << function;
-                }
-            }
-            return functions;
-        });
+void loadIndexedProgram(GdbSession& gdb, qint64 pid) {
+    gdb.post({.text = "-interpreter-exec console" + argument(u"stopline-program %1"_s.arg(pid)),
+              .deadline = kSymbolDeadline});
 }
 
 } // namespace stopline::mi

@@ -27,7 +27,7 @@ void insertWatchpoint(GdbSession& gdb, std::optional<Scope> scope, const QString
 /// At the first instruction of a C function, where its arguments are still in their registers.
 void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QString& condition,
                            GdbSession::Handler<Breakpoint> handler);
-/// Makes `file` gdb's program, and lists its functions that have source lines.
-void listFunctions(GdbSession& gdb, const QString& file, GdbSession::Handler<QVector<Frame>> handler);
+/// Before gdb attaches: reads the program of a process through the index cache, if it is a large one.
+void loadIndexedProgram(GdbSession& gdb, qint64 pid);
 
 } // namespace stopline::mi

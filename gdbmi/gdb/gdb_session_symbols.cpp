@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/gdb_values.h"
 #include "gdbmi/gdb/rank_conditions.h"
 
+#include <QFileInfo>
 #include <QLoggingCategory>
 #include <QSet>
 
@@ -18,13 +19,41 @@ namespace {
 
 constexpr int kMostRounds = 100; ///< libraries loaded for one stack
 
+/// As in stopline_init.py. A file that only the rank's host has is read without the cache.
+bool usesIndexCache(const QString& path) {
+    constexpr qint64 kLeastIndexedBytes = qint64{16} << 20;
+    return QFileInfo(path).size() >= kLeastIndexedBytes &&
+           std::ranges::all_of(path, [](QChar c) { return c > u' ' && c <= u'~'; });
+}
+
 /// The console command that reads a library's symbols.
 QByteArray loadCommand(const QString& path) {
-    const QByteArray load = "sharedlibrary " + libraryPattern(path);
-    // gdb's printers for vectors, strings and maps are a script that comes with libstdc++, in gdb's own
-    // directory or beside the library. No other script is run.
-    return isCxxLibrary(path) ? "with auto-load safe-path / -- with auto-load python-scripts on -- " + load
-                              : load;
+    QByteArray load = "sharedlibrary " + libraryPattern(path);
+    if (isCxxLibrary(path)) {
+        // gdb's printers for vectors, strings and maps are a script that comes with libstdc++, in gdb's own
+        // directory or beside the library. No other script is run.
+        load.prepend("with auto-load safe-path / -- with auto-load python-scripts on -- ");
+    }
+    return usesIndexCache(path) ? "stopline-indexed " + path.toUtf8() + ' ' + load : load;
+}
+
+/// Moves the libraries that one command reads out of `paths`, and returns that command. After each command
+/// gdb looks for all breakpoints in all files again, which takes longer than reading a small library.
+QByteArray takeLoadCommand(QStringList& paths, QStringList& taken) {
+    constexpr qsizetype kMostAtOnce = 64;
+    const auto needsOwnCommand = [](const QString& path) { return isCxxLibrary(path) || usesIndexCache(path); };
+    taken = {paths.takeFirst()};
+    QByteArray command = loadCommand(taken.first());
+    for (qsizetype i = needsOwnCommand(taken.first()) ? paths.size() : 0;
+         i < paths.size() && taken.size() < kMostAtOnce;) {
+        if (needsOwnCommand(paths[i])) {
+            ++i;
+        } else {
+            taken << paths.takeAt(i);
+            command += "\\|" + libraryPattern(taken.last());
+        }
+    }
+    return command;
 }
 
 } // namespace
@@ -160,9 +189,9 @@ void GdbSession::Impl::loadNext(QStringList paths, GdbSession::Handler<Unit> han
         answerLater(handler, Unit{});
         return;
     }
-    const QString path = paths.takeFirst();
-    Command command{.text = consoleCommand(loadCommand(path)), .deadline = longDeadline()};
-    command.handler = [this, path, paths,
+    QStringList taken;
+    Command command{.text = consoleCommand(takeLoadCommand(paths, taken)), .deadline = longDeadline()};
+    command.handler = [this, taken, paths,
                        handler = std::move(handler)](const Result<Answer>& answer) mutable {
         if (!answer && answer.error().code != ErrorCode::GdbError) {
             if (handler) {
@@ -171,9 +200,11 @@ void GdbSession::Impl::loadNext(QStringList paths, GdbSession::Handler<Unit> han
             return;
         }
         if (!answer) {
-            qCWarning(gdbmiLog).noquote() << "symbols of" << path << "not read:" << answer.error().text;
+            qCWarning(gdbmiLog).noquote() << "symbols of" << taken.join(u' ') << "not read:" << answer.error().text;
         }
-        libraries.setSymbolsLoaded(path); // or tried in vain: not again
+        for (const QString& path : taken) {
+            libraries.setSymbolsLoaded(path); // or tried in vain: not again
+        }
         loadNext(std::move(paths), std::move(handler));
     };
     queue.postFirst(std::move(command));

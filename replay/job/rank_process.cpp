@@ -421,7 +421,12 @@ void RankProcess::tryJoin() {
         }
         m_gdb->postAs(mi::Deferred::Joining, [this] { onAttached(); });
     };
-    m_gdb->postAs(mi::Deferred::Joining, [&] { m_gdb->attach(status.pid, attached); });
+    m_gdb->postAs(mi::Deferred::Joining, [&] {
+        if (status.pid != status.gdbPid) { // not a core file
+            mi::loadIndexedProgram(*m_gdb, status.pid);
+        }
+        m_gdb->attach(status.pid, attached);
+    });
 }
 
 void RankProcess::deferGdb(const QVector<mi::Library>& libraries) {

@@ -16,6 +16,7 @@ _CALLED = {
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
     "patches": "patching.patches", "python": "python.inspection", "python_lines": "python.lines",
     "reverse": "searches.reverse", "steps": "stops.steps", "takeover": "patching.takeover", "visits": "searches.visits"}
+_LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 
 def _stopline_module(name: str) -> Any:
@@ -55,6 +56,38 @@ class StoplineQualified(gdb.Command):  # type: ignore
             raise gdb.GdbError(str(error)) from error
 
 
+def _is_large(path: str) -> bool:
+    return os.path.isfile(path) and os.path.getsize(path) >= _LEAST_INDEXED_BYTES
+
+
+class StoplineIndexed(gdb.Command):  # type: ignore
+    """stopline-indexed FILE COMMAND: runs a command that reads the file's symbols, with the index cache if it pays."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-indexed", gdb.COMMAND_NONE)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        path, command = text.split(" ", 1)
+        try:
+            if _is_large(path):
+                _stopline_module("frames.index_cache").read(path, command)
+            else:
+                gdb.execute(command)
+        except gdb.error as error:
+            raise gdb.GdbError(str(error)) from error
+
+
+class StoplineProgram(gdb.Command):  # type: ignore
+    """stopline-program PID: reads a large program with the index cache, before gdb attaches to its process."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-program", gdb.COMMAND_NONE)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        if _is_large(f"/proc/{text}/exe"):
+            _stopline_module("frames.index_cache").read_program(int(text))
+
+
 class StoplineHit(gdb.Function):  # type: ignore
     """$_stopline_hit(ID, PEER_ARGUMENTS, TAG_ARGUMENTS): whether a breakpoint stops. It works in every language."""
 
@@ -83,6 +116,8 @@ _stopline_module("values.stl_printers")
 _stopline_module("stops.detours")
 StoplineCall()
 StoplineQualified()
+StoplineIndexed()
+StoplineProgram()
 StoplineHit()
 StoplineFunction("_stopline_named", "expressions.scopes", "named")
 StoplineFunction("_stopline_pointer", "expressions.pointers", "pointer")

@@ -86,11 +86,11 @@ std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name
     const std::string script =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("stopline_init.py");
     const std::string pid = std::to_string(probe.tracee().pid());
-    const ChildProgram child(
-        {inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex", "set auto-solib-add off", "-iex",
-         "set debug-file-directory /nonexistent", "-iex", "set exec-file-mismatch off", "-ix", script, "-p",
-         pid, "-ex", command,
-         "/proc/" + pid + "/exe"}); // it leads to the running build, also after a rebuild
+    const std::string program = "/proc/" + pid + "/exe"; // it leads to the running build, also after a rebuild
+    const ChildProgram child({inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
+                              "set auto-solib-add off", "-iex", "set debug-file-directory /nonexistent",
+                              "-iex", "set exec-file-mismatch off", "-ix", script, "-iex",
+                              "stopline-indexed " + program + " file " + program, "-p", pid, "-ex", command});
     const std::string output = child.readAll(inquiry.tick);
     const std::size_t reply = output.rfind(kReply);
     if (reply == std::string::npos) {

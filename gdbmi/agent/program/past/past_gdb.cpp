@@ -46,7 +46,7 @@ bool PastGdb::warmUp(pid_t process) {
              "/fd/" + std::to_string(m_oldBuild.get()) + "\n");
     } else if (!m_debuggee.empty() && m_debuggee.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
         // Attaching finds the program in any case, so a path that would need quoting is left to that.
-        send("-file-exec-and-symbols " + m_debuggee + "\n");
+        send("stopline-indexed " + m_debuggee + " file " + m_debuggee + "\n");
     }
     return true;
 }

@@ -1,0 +1,72 @@
+"""Programs and libraries of 16 MiB and more are read through the index cache, and give the same answers."""
+import os
+import subprocess
+import unittest
+from pathlib import Path
+
+from foreign_case import LIBRARY, MPI, Case, job, line
+
+TOUR = (f"break {line('large_part.c', 'TRIPLE')}; run; wait; expect print value rank 1 = 2; reverse-step; "
+        "rollback; focus all; delete all; break triple; continue; wait; expect print value rank 0 = 1")
+
+
+class Tests(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        self.cache = self.gates / "cache"
+        self.environment["STOPLINE_INDEX_CACHE"] = str(self.cache)
+
+    def enlarge(self, name: str) -> None:
+        (self.gates / "padding").write_bytes(bytes(16 << 20))
+        subprocess.run(["objcopy", "--add-section", f".padding={self.gates}/padding", self.folder / name], check=True,
+                       timeout=120)
+
+    def build_large(self) -> None:
+        self.build("libpart.so", "large_part.c", *LIBRARY, "-Wl,--build-id")
+        self.build("app", "large_main.c", "-lpart", "-Wl,--build-id")
+        self.enlarge("libpart.so")
+        self.enlarge("app")
+
+    def indexes(self) -> dict[Path, int]:
+        return {path: path.stat().st_mtime_ns for path in self.cache.glob("*/*.gdb-index")}
+
+    def test_index_is_built_once(self) -> None:
+        self.build_large()
+        self.script(TOUR, *job("./app"))
+        built = self.indexes()
+        self.assertEqual(len(built), 2)
+        self.assertEqual(self.cache.stat().st_mode & 0o777, 0o700)
+        self.script(f"{TOUR}; expect sources triple contains large_part.c:2", *job("./app"))
+        self.assertEqual(self.indexes(), built)
+
+    def test_oldest_entries_are_removed(self) -> None:
+        self.build_large()
+        self.cache.mkdir(mode=0o700)
+        for age, name in enumerate(("index-1-1-gdb-13", "index-2-2-gdb-13", "notes")):
+            (self.cache / name).mkdir()
+            with open(self.cache / name / "sparse", "wb") as file:
+                file.truncate(300 << 20)
+            os.utime(self.cache / name, (0, 1000 - age))
+        self.script("break main; run; wait", *job("./app"))
+        self.assertEqual(sorted(path.parent.name for path in self.cache.glob("*/sparse")), ["index-1-1-gdb-13", "notes"])
+
+    def test_shared_directory_is_not_used(self) -> None:
+        self.build_large()
+        self.cache.mkdir()
+        self.cache.chmod(0o777)
+        self.script(TOUR, *job("./app"))
+        self.assertEqual(list(self.cache.iterdir()), [])
+
+    def test_fortran(self) -> None:
+        self.build("app", "large_main.f90", "-Wl,--build-id", compiler=f"mpifort.{MPI}")
+        self.enlarge("app")
+        for directory, indexes in ("", 0), (str(self.cache), 1), (str(self.cache), 1):
+            self.environment["STOPLINE_INDEX_CACHE"] = directory
+            self.script(f"break Advance; start; expect where 0 {line('large_main.f90', 'FIRST')}; continue; wait; "
+                        f"expect where 0 {line('large_main.f90', 'ADVANCE')}; expect print Steps = 7; "
+                        "expect print grid::steps = 7; rollback; expect print steps = 7", *job("./app", ranks=1))
+            self.assertEqual(len(self.indexes()), indexes)
+
+
+if __name__ == "__main__":
+    unittest.main()
