@@ -6,6 +6,7 @@ stopline_case_tests(python python_stops openmpi ${MPIRUN_OPENMPI} . "before_init
 stopline_case_tests(python python_edits openmpi ${MPIRUN_OPENMPI} . "assignments")
 stopline_case_tests(python python_edits python39 none "assignments" "")
 stopline_case_tests(python python_edits python314 none "assignments|waiting_thread" "")
+stopline_case_tests(python python_loads openmpi ${MPIRUN_OPENMPI} . "breakpoint_after_quiet_loads")
 stopline_case_tests(python python_prompt openmpi ${MPIRUN_OPENMPI} . "pdb_commands")
 stopline_case_tests(python python_packages openmpi ${MPIRUN_OPENMPI} . "")
 stopline_case_tests(python python_undo openmpi ${MPIRUN_OPENMPI} . ".*")

@@ -5,7 +5,9 @@
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/logged_library.h"
+#include "tracelib/preload/features/loader/quiet_load.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/rank/python/frame_reader.h"
 
 namespace stopline::preload::files {
 
@@ -57,6 +59,7 @@ void* loadLogged(const char* name, const char* path, int flags) {
 }
 
 void* openLibraryAt(const char* name, int flags) {
+    const QuietLoad quiet(isInstalledPath(name));
     void* library = nullptr;
     const auto open = [&](const char* path) {
         library = loadLogged(name, path, flags);

@@ -13,6 +13,7 @@ import gdb  # type: ignore
 from stopline_gdb.machine.processor import thread_pointer
 from stopline_gdb.python import control
 from stopline_gdb.python import inspection
+from stopline_gdb.python import quiet_loads
 from stopline_gdb.stops import breakpoints
 
 _REACHED = -1  # the number of the rule for steps and routes
@@ -77,6 +78,7 @@ def watch(has_mpi4py: bool) -> Optional[Dict[str, int]]:
     with open(f"/proc/{gdb.selected_inferior().pid}/maps", "rb") as mappings:
         if b"/libmpi" not in mappings.read():  # the script has not made its imports yet
             gdb.events.breakpoint_created.connect(_read_all_symbols)
+    quiet_loads.start()
     _break_at_lines(_BREAKPOINT_CALL, {"decide": _decide_breakpoint_call})
     return {"number": gdb.Breakpoint(f"*{control.get('uncaughtFunction'):#x}").number}
 
