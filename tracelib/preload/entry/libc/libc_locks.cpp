@@ -52,10 +52,16 @@ constexpr auto kLockMutex = callNextMutexFunction<kLockName>;
 template <typename Object, typename Attempt, typename Function>
 int takeLock(const void* caller, Object* object, Attempt attempt, Function wait, int (*release)(Object*)) {
     noteInReplay(object);
-    return !isOrdered(caller)
-               ? attempt()
-               : threadOrder.acquire({const_cast<std::remove_volatile_t<Object>*>(object), caller, attempt,
-                                      [&] { return wait(object); }, [&] { return release(object); }});
+    if (!isOrdered(caller)) {
+        return attempt();
+    }
+    const void* address = const_cast<std::remove_volatile_t<Object>*>(object);
+    std::optional<int> result;
+    if (!rank.replays() && threadOrder.logAttempt(result.emplace(attempt()), address, caller)) [[likely]] {
+        return *result;
+    }
+    return threadOrder.repeatAttempt(
+        {address, caller, attempt, [&] { return wait(object); }, [&] { return release(object); }}, result);
 }
 
 template <typename Attempt>

@@ -40,7 +40,7 @@ void ThreadLog::open(trace::DataControl& control) {
     thread.slot = thread.slot != 0 ? thread.slot : 1;
 }
 
-void ThreadLog::put(ThreadStep step) {
+[[gnu::flatten]] void ThreadLog::put(ThreadStep step) {
     if (const std::uint64_t calls = m_control->calls.load(std::memory_order_relaxed);
         std::exchange(stepCursor.calls, calls) != calls) {
         put(std::bit_cast<std::uint64_t>(ThreadStep{ThreadStep::Kind::Calls}));
@@ -62,8 +62,9 @@ void ThreadLog::put(std::uint64_t word) {
         flush(slot);
     }
     ring.words[stepCursor.word % ThreadRing::kWords].store(word, std::memory_order_relaxed);
-    ring.length.store(++stepCursor.word);
-    if (const std::uint64_t bit = std::uint64_t{1} << slot % 64; (m_changed[slot / 64].load() & bit) == 0) {
+    ring.length.store(++stepCursor.word, std::memory_order_release);
+    if (const std::uint64_t bit = std::uint64_t{1} << slot % 64;
+        (m_changed[slot / 64].load(std::memory_order_relaxed) & bit) == 0) {
         m_changed[slot / 64] |= bit;
     }
 }
@@ -76,16 +77,21 @@ void ThreadLog::put(std::span<const std::byte> bytes) {
     }
 }
 
+// put() has no fence, so it can see a bit that is being cleared while its word is not visible here yet. That
+// word is concurrent with this flush, and stays in the ring until the next one looks at the slot again.
 void ThreadLog::flush() {
     for (unsigned part = 0; part < std::size(m_changed); ++part) {
-        for (std::uint64_t rest = m_changed[part].load() != 0 ? m_changed[part].exchange(0) : 0; rest != 0;
-             rest &= rest - 1) {
+        const std::uint64_t changed = m_changed[part].load() != 0 ? m_changed[part].exchange(0) : 0;
+        const std::uint64_t before = changed != 0 || m_changedBefore[part].load() != 0
+                                         ? m_changedBefore[part].exchange(changed)
+                                         : 0;
+        for (std::uint64_t rest = changed | before; rest != 0; rest &= rest - 1) {
             flush(64 * part + static_cast<unsigned>(std::countr_zero(rest)));
         }
     }
 }
 
-void ThreadLog::flush(unsigned slot) {
+[[gnu::noinline]] void ThreadLog::flush(unsigned slot) {
     const ThreadRing& ring = m_control->threads[slot];
     const SpinGuard guard(m_flushing);
     for (std::uint64_t from = m_flushed[slot].load(), end = ring.length.load(); from < end;) {

@@ -91,7 +91,7 @@ bool ThreadOrder::log(ThreadStep step, std::span<const std::uint64_t> operands) 
     return true;
 }
 
-bool ThreadOrder::logTurn(Kind kind, std::uint8_t group, const void* caller) {
+[[gnu::flatten]] bool ThreadOrder::logTurn(Kind kind, std::uint8_t group, const void* caller) {
     const StepScope scope;
     if (rank.replays()) {
         return false;
@@ -111,18 +111,24 @@ bool ThreadOrder::logFailure(int error, std::uint8_t group, const void* caller) 
     return logged;
 }
 
+int ThreadOrder::acquire(const Acquisition& call) {
+    if (rank.replays()) {
+        return repeatAttempt(call, std::nullopt);
+    }
+    const auto result = static_cast<int>(call.attempt());
+    return logAttempt(result, call.object, call.caller) ? result : repeatAttempt(call, result);
+}
+
+bool ThreadOrder::logAttempt(int result, const void* object, const void* caller) {
+    return hasAcquired(result) ? logTurn(Kind::Turn, groupOf(object), caller)
+                               : logFailure(result, groupOf(object), caller);
+}
+
 // A checkpoint can be taken while a thread makes its live attempt. In the past, it then gives the object back
 // and starts again.
-int ThreadOrder::acquire(const Acquisition& call) {
-    if (!rank.replays()) {
-        const auto result = static_cast<int>(call.attempt());
-        if (hasAcquired(result) ? logTurn(Kind::Turn, groupOf(call.object), call.caller)
-                                : logFailure(result, groupOf(call.object), call.caller)) {
-            return result;
-        }
-        if (hasAcquired(result)) {
-            call.release();
-        }
+int ThreadOrder::repeatAttempt(const Acquisition& call, std::optional<int> liveResult) {
+    if (liveResult && hasAcquired(*liveResult)) {
+        call.release();
     }
     const std::optional<ThreadStep> step = awaitTurn(call.caller, groupOf(call.object), true);
     if (!step || step->kind == Kind::Failed) {
@@ -167,8 +173,7 @@ int ThreadOrder::awaitCondition(const ConditionWait& call) {
 
 long ThreadOrder::share(const void* caller, Call<> call) {
     if (!rank.replays()) {
-        while (!m_sharing.lock(UINT16_MAX)) { // only the debugger can keep its holder
-        }
+        m_sharing.lock();
         const StepScope scope;
         const bool live = !rank.replays();
         const long result = live ? call() : 0;

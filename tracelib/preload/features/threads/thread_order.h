@@ -2,6 +2,7 @@
 // groups, and each group numbers its turns. Threads at other objects therefore do not wait for each other.
 #pragma once
 
+#include "tracelib/preload/features/threads/brief_lock.h"
 #include "tracelib/preload/features/threads/patient_lock.h"
 #include "tracelib/preload/features/threads/thread_log.h"
 
@@ -31,6 +32,10 @@ class ThreadOrder {
   public:
     // These need ThreadLog::servesProgram().
     int acquire(const Acquisition& call);
+    /// The two halves of acquire(). The first logs the result of a live attempt, and is false in a replay.
+    bool logAttempt(int result, const void* object, const void* caller);
+    /// `liveResult` is that of an attempt which the thread has made before its checkpoint.
+    int repeatAttempt(const Acquisition& call, std::optional<int> liveResult);
     int awaitCondition(const ConditionWait& call);
     /// For a call of the OpenMP runtime that hands out work. Such calls are made one at a time, so it must
     /// not wait for another thread.
@@ -139,7 +144,7 @@ class ThreadOrder {
 
     Group m_groups[kTaskNews + 1] = {};
     std::atomic<std::uint32_t> m_signals[256] = {}; ///< by the group of the condition variable
-    PatientLock m_sharing;
+    BriefLock m_sharing;
     std::atomic<bool> m_taskLock{false};
     StallWatch m_stalls;
     std::atomic<std::uint32_t> m_extraPolls{0};
