@@ -1,3 +1,5 @@
+include(${CMAKE_CURRENT_LIST_DIR}/quick.cmake)
+
 # Repetitions of what other tests cover. They get the label `long`, and run under `tests/run --long` only.
 set(STOPLINE_REPETITIONS
     # The second MPI.
@@ -18,6 +20,39 @@ set(STOPLINE_REPETITIONS
     "^e2e.hangs.(spin_in_the_debugger|probes|work_between_polls|unstarted_receive|persistent_tag|same_counts)$"
     "^e2e.causes.(sleeping_polls|polls_at_the_time_limit|branches_are_no_cause|open_wildcard|(fortran|python)_communicators)$"
     "^e2e.data.(statuses|fortran_stale_handle|callbacks_without_checks)$" "^e2e.transfers.endless_transfer"
+    # Stress tests, sweeps and further seeds of unit tests.
+    "^Calls.ThreadsAreNumberedAndNothingIsLost$" "^Ends.ExitCodesAreThoseOfThePlainProgram$"
+    "^FileStore.AnAgentCanBeKilledAtAnyCallOfItsCleanUp$"
+    "^Programs/VaryingRecording.(TakesUnder40BytesPerCall/[013]|DropsTheOldestAndStillMatches/[023])$"
+    "^Shards/Twin.AgreesOnRandomTraces/[1-9]$" "^viewer.diagram_robust$"
+    "^RecordingFileTest.AllEventsAreCountedPieceByPiece$" "^RacesOracle.ReceivesThatAreFreed$"
+    "^Recording.GrowsAndStaysComplete$" "^PublishingModel.OnASmallDisk$"
+    # Further cases of recording and re-execution.
+    "^e2e.(prepared|session|spawn|spawn_missing|recording_full|tasks|copies|buffered)$"
+    "^e2e.(held_rank|freed|data_of_all|leavers|choice_ended|fortran08|python|random_points.smoke|racing_travel.smoke)$"
+    "^e2e.again.input$" "^e2e.record.(races_(online|freed|unfinished)|until_fail_interrupted)$"
+    "^e2e.record.(again_(addresses|clocks|ended)|rebuilt|full_disk)$"
+    "^e2e.(exec.after|python.start|discard.window|last_values.window)$"
+    "^e2e.files.openmpi.(language.streams.cpp|python|quit_in_the_past|restart).rerun$"
+    "^e2e.files.openmpi.(others_write.paused|repeated|replay_fails_early)$"
+    # Further cases of replays.
+    "^e2e.(alone.mpich.output|cuts.mpich.one_program|past.mpich.openmp|launchers.mpich.flux)$"
+    "^e2e.budgets.openmpi.(full_log_without_hole_punching|process_limit|rank_larger_than_its_budget)$"
+    "^e2e.kept.openmpi.(fortran_attributes|deleted_library|freed_receive)$"
+    "^e2e.past.openmpi.(python|openmp|pause_in_loop)$"
+    "^e2e.present.openmpi.(searches_after_exit|other_sends|decision_of_a_root|failed_move)$"
+    "^e2e.rdma.openmpi.(no_copy_on_fork|doctor)$" "^e2e.outside.openmpi.(calls_without_wrappers_are_marked|fortran)$"
+    "^e2e.windows.openmpi.(alone|checkpoint_of_a_shared_window)$"
+    "^e2e.threads.openmpi.(undo_in_a_live_worker_beside_a_blocked_call|polling_thread|steps_beside_a_blocked_call)$"
+    "^e2e.openmp.openmpi.(copyprivate|untied_polling)$" "^e2e.workers.openmpi.abort$" "^e2e.flight.openmpi.abort$"
+    "^e2e.verify.openmpi.(optimised_fortran|growing_heap|editor)$" "^e2e.python_undo.openmpi.by_re_execution$"
+    # Further cases of searches and comparisons.
+    "^e2e.parting.openmpi.(optimised_branch_and_address|source_edited_in_place|crash)$"
+    "^e2e.parting.openmpi.(limit_takes_over|zero_sum|one_contribution)$" "^e2e.diff.openmpi.rank_counts$"
+    "^e2e.sections.openmpi.verdict_on_a_message$" "^e2e.restart.openmpi.correct_restart$"
+    "^e2e.origin.openmpi.(tutorial|cancel)$" "^e2e.operands.openmpi.(optimised_sums|accessors)$"
+    "^e2e.filters.openmpi.back_from_a_condition$" "^e2e.stepping.openmpi.short_walks$"
+    "^e2e.truth.openmpi.(cxx|fortran)$" "^e2e.blocks.openmpi.fortran$"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.
@@ -35,6 +70,7 @@ function(stopline_mark_long name)
     if(name MATCHES "[.]long$")
         return() # labelled soak
     endif()
+    stopline_mark_quick(${name})
     foreach(pattern IN LISTS STOPLINE_SMOKE_SET)
         if(name MATCHES "${pattern}")
             return()
