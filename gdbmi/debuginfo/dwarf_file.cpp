@@ -78,7 +78,8 @@ void DwarfFile::findSeparate(const std::string& path) {
 }
 
 std::vector<FunctionSymbol> DwarfFile::functions() const {
-    std::vector<FunctionSymbol> symbols = m_separate ? m_separate->functions() : std::vector<FunctionSymbol>();
+    std::vector<FunctionSymbol> symbols =
+        m_separate ? m_separate->functions() : std::vector<FunctionSymbol>();
     return symbols.empty() ? m_code.functions() : std::move(symbols);
 }
 

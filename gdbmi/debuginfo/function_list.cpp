@@ -51,22 +51,25 @@ class FunctionLister {
   private:
     void add(Dwarf_Die function, const std::string& prefix) {
         const std::uint64_t address = firstAddressOf(function);
-        const auto line = address != 0 ? static_cast<int>(constantOf(function, DW_AT_decl_line).value_or(0)) : 0;
+        const auto line =
+            address != 0 ? static_cast<int>(constantOf(function, DW_AT_decl_line).value_or(0)) : 0;
         if (line <= 0) {
             return;
         }
         const std::string_view written = declaredFileOf(function);
         const auto [path, isNew] = m_paths.try_emplace(written.data());
         if (isNew && !written.empty()) {
-            path->second = sourcePath(&m_root, written.data());
+            path->second = sourcePath(&m_root, std::string(written).c_str());
         }
         if (path->second.empty() || isLibrarySource(path->second)) {
             return;
         }
-        const std::string name = m_fortran ? prefix + std::string(nameOf(function)) : nameInC(function, address);
+        const std::string name =
+            m_fortran ? prefix + std::string(nameOf(function)) : nameInC(function, address);
         std::multimap<std::string, int>& functions = m_list.files[path->second];
         const auto [first, last] = functions.equal_range(name);
-        if (!name.empty() && std::none_of(first, last, [line](const auto& one) { return one.second == line; })) {
+        if (!name.empty() &&
+            std::none_of(first, last, [line](const auto& one) { return one.second == line; })) {
             functions.emplace(name, line);
         }
     }
@@ -95,7 +98,8 @@ class FunctionLister {
 FunctionList listFunctions(const std::string& path, const std::atomic<bool>& cancelled) {
     constexpr int kUnitsPerOpening = 32; // libdw keeps their line tables
     DwarfFile file(path);
-    const std::vector<FunctionSymbol> symbols = file.dwarf() != nullptr ? file.functions() : std::vector<FunctionSymbol>();
+    const std::vector<FunctionSymbol> symbols =
+        file.dwarf() != nullptr ? file.functions() : std::vector<FunctionSymbol>();
     FunctionList list;
     std::size_t header = 0;
     Dwarf_Off next = 0;

@@ -13,7 +13,8 @@ struct FunctionList {
     bool lacksUnits = false; ///< a .dwo file cannot be read
 };
 
-/// Those of a program or library, without the headers of the system. The list ends early once `cancelled` is set.
+/// Those of a program or library, without the headers of the system. The list ends early once `cancelled` is
+/// set.
 [[nodiscard]] FunctionList listFunctions(const std::string& path, const std::atomic<bool>& cancelled);
 
 } // namespace stopline::debuginfo

@@ -27,8 +27,8 @@ void onBusError(int signal, siginfo_t* info, void* context) {
     for (const GuardedRange& range : guardedRanges) {
         if (const std::size_t bytes = range.bytes;
             info->si_code == BUS_ADRERR && address - range.begin < bytes &&
-            ::mmap(static_cast<char*>(info->si_addr) - address % guardedPageBytes, guardedPageBytes, PROT_READ,
-                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
+            ::mmap(static_cast<char*>(info->si_addr) - address % guardedPageBytes, guardedPageBytes,
+                   PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0) != MAP_FAILED) {
             return;
         }
     }

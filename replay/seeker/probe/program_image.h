@@ -65,7 +65,8 @@ class ProgramImage {
     [[nodiscard]] std::vector<Dwfl_Module*> ownModules();
     [[nodiscard]] const Function* functionAt(Address address) const;
     [[nodiscard]] bool hasLines() const;
-    /// The statements of all functions, ascending. This reads all units, and calls the latest `tick` meanwhile.
+    /// The statements of all functions, ascending. This reads all units, and calls the latest `tick`
+    /// meanwhile.
     [[nodiscard]] const std::vector<Address>& statements() const;
     /// The function or else the library at any code address.
     [[nodiscard]] std::string nameAt(Address address) const;

@@ -86,7 +86,8 @@ std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name
     const std::string script =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("stopline_init.py");
     const std::string pid = std::to_string(probe.tracee().pid());
-    const std::string program = "/proc/" + pid + "/exe"; // it leads to the running build, also after a rebuild
+    const std::string program =
+        "/proc/" + pid + "/exe"; // it leads to the running build, also after a rebuild
     const ChildProgram child({inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
                               "set auto-solib-add off", "-iex", "set debug-file-directory /nonexistent",
                               "-iex", "set exec-file-mismatch off", "-ix", script, "-iex",

@@ -48,7 +48,8 @@ class Tests(Case):
                 file.truncate(300 << 20)
             os.utime(self.cache / name, (0, 1000 - age))
         self.script("break main; run; wait", *job("./app"))
-        self.assertEqual(sorted(path.parent.name for path in self.cache.glob("*/sparse")), ["index-1-1-gdb-13", "notes"])
+        kept = sorted(path.parent.name for path in self.cache.glob("*/sparse"))
+        self.assertEqual(kept, ["index-1-1-gdb-13", "notes"])
 
     def test_shared_directory_is_not_used(self) -> None:
         self.build_large()

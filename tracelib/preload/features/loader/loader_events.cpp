@@ -42,7 +42,8 @@ ElfW(Addr) findLoaderHook() {
 /// /proc/self/mem can write to read-only
 /// code.
 bool replaceLoaderOpcode(unsigned char from, unsigned char to) {
-    if (findLoaderHook() == 0 || *reinterpret_cast<const volatile unsigned char*>(loaderHook.load()) != from) {
+    if (findLoaderHook() == 0 ||
+        *reinterpret_cast<const volatile unsigned char*>(loaderHook.load()) != from) {
         return false;
     }
     const int savedErrno = errno;

@@ -82,9 +82,8 @@ void ThreadLog::put(std::span<const std::byte> bytes) {
 void ThreadLog::flush() {
     for (unsigned part = 0; part < std::size(m_changed); ++part) {
         const std::uint64_t changed = m_changed[part].load() != 0 ? m_changed[part].exchange(0) : 0;
-        const std::uint64_t before = changed != 0 || m_changedBefore[part].load() != 0
-                                         ? m_changedBefore[part].exchange(changed)
-                                         : 0;
+        const std::uint64_t before =
+            changed != 0 || m_changedBefore[part].load() != 0 ? m_changedBefore[part].exchange(changed) : 0;
         for (std::uint64_t rest = changed | before; rest != 0; rest &= rest - 1) {
             flush(64 * part + static_cast<unsigned>(std::countr_zero(rest)));
         }

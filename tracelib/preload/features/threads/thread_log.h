@@ -102,7 +102,7 @@ class ThreadLog {
     std::uint64_t m_start = 0;
     std::atomic<bool> m_flushing{false}; ///< the lock of the next member
     std::atomic<std::uint64_t> m_flushed[trace::kThreadSlots] = {};
-    std::atomic<std::uint64_t> m_changed[trace::kThreadSlots / 64] = {}; ///< one bit for each slot
+    std::atomic<std::uint64_t> m_changed[trace::kThreadSlots / 64] = {};       ///< one bit for each slot
     std::atomic<std::uint64_t> m_changedBefore[trace::kThreadSlots / 64] = {}; ///< at the last flush
 };
 extern ThreadLog threadLog;
