@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from dataclasses import dataclass
 
 
@@ -32,11 +33,15 @@ class Run:
         return float(found[1] or found[2]) if found else self.wall
 
 
-def run(*command: object, codes: tuple[int, ...] = (0,)) -> Run:
+def run(*command: object, codes: tuple[int, ...] = (0,), on_line: Callable[[str], None] | None = None) -> Run:
     begin, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     with subprocess.Popen([str(word) for word in command], text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT) as process:
-        lines = [(time.monotonic(), text) for text in process.stdout or ()]
+        lines = []
+        for text in process.stdout or ():
+            lines.append((time.monotonic(), text))
+            if on_line:
+                on_line(text)
     result = Run(time.monotonic() - begin, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used, lines)
     if process.returncode not in codes:
         sys.exit(f"{command} failed:\n{result.text()}")
@@ -66,8 +71,8 @@ def is_settled(ratios: list[float]) -> bool:
     return upper / lower < 1.22 / 1.08
 
 
-def script(stopline: object, verbs: str, *arguments: object) -> Run:
+def script(stopline: object, verbs: str, *arguments: object, on_line: Callable[[str], None] | None = None) -> Run:
     """`verbs` are separated by semicolons."""
     with tempfile.NamedTemporaryFile("w") as file:
         print(verbs.replace("; ", "\n"), file=file, flush=True)
-        return run(stopline, "--wait", "3600", "--batch", file.name, *arguments)
+        return run(stopline, "--wait", "3600", "--batch", file.name, *arguments, on_line=on_line)

@@ -17,6 +17,7 @@ from random import Random
 from statistics import mean, median
 from time import monotonic
 
+import real_sizes
 from runs import Run, is_settled, run, script, spread
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -163,6 +164,18 @@ class Rows:
                                  ("first reverse-next", stepped.between("reverse-next"))):
             show(f"64 ranks: {name} / plain job", seconds / plain, f"{seconds:.2f} s; plain {plain:.2f} s")
 
+    def symbols(self) -> None:
+        for row in real_sizes.large_program(self.stopline, self.options.repeat):
+            show(*row)
+
+    def imports(self) -> None:
+        for row in real_sizes.imports(self.stopline, self.options.python, self.options.repeat):
+            show(*row)
+
+    def locks(self) -> None:
+        for row in real_sizes.fine_grained(self.stopline, 3 * self.options.repeat):
+            show(*row)
+
     def agents(self) -> None:
         def per_rank(ranks: int, times: int) -> float:
             return median(float(run(self.bin / "bench_agents", ranks).find(r"([\d.]+) per rank")[1])
@@ -217,13 +230,15 @@ class Rows:
 
 
 ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
-        "search")
+        "search", "symbols", "imports", "locks")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--build", type=lambda text: Path(text).resolve(), help="a finished build to measure instead")
     parser.add_argument("--npb", type=lambda text: Path(text).resolve(), help="the folder of cg.A.x and the others")
+    parser.add_argument("--python", type=lambda text: Path(text).absolute(),
+                        help="an interpreter with mpi4py, h5py, pandas and SciPy, and an mpirun beside it")
     parser.add_argument("--only", type=lambda text: text.split(","), default=list(NPB_RANKS), help="such as cg,is")
     parser.add_argument("--short", action="store_true", help="a fifth of the steps of LU, SP and BT, for more pairs")
     parser.add_argument("--repeat", type=int, default=5, help="the fewest pairs of runs")
@@ -245,6 +260,8 @@ def main() -> None:
         for name in options.rows or ROWS:
             if name in ("npb", "domino") and options.npb is None:
                 print(f"{name}: left out; build the NAS benchmarks of class A and give --npb")
+            elif name == "imports" and options.python is None:
+                print("imports: left out; give --python")
             elif name == "gromacs" and shutil.which("gmx_mpi") is None:
                 print("gromacs: left out; gmx_mpi is not installed")
             else:

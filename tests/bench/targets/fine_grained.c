@@ -1,0 +1,38 @@
+/* Prints the processor seconds of two kernels whose every iteration is a step of the thread log. */
+#include <mpi.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <time.h>
+
+static void mutex(void) {
+    pthread_mutex_t own = PTHREAD_MUTEX_INITIALIZER;
+#pragma omp for
+    for (int i = 0; i < 4000000; ++i) {
+        pthread_mutex_lock(&own);
+        pthread_mutex_unlock(&own);
+    }
+}
+
+static void dynamic(void) {
+#pragma omp for schedule(dynamic)
+    for (int i = 0; i < 2000000; ++i) {
+        for (int round = 0; round < 50; ++round) {
+            __asm__ volatile("");
+        }
+    }
+}
+
+static void measure(const char* name, void (*kernel)(void)) {
+    const clock_t begin = clock();
+#pragma omp parallel num_threads(2)
+    kernel();
+    printf("%s %.4f\n", name, (double)(clock() - begin) / CLOCKS_PER_SEC);
+}
+
+int main(int argc, char** argv) {
+    int provided;
+    MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
+    measure("mutex", mutex);
+    measure("dynamic", dynamic);
+    return MPI_Finalize();
+}
