@@ -35,12 +35,13 @@ function(stopline_precompile target name)
 endfunction()
 
 # stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...]
-#                    [GROUPED])
+#                    [GROUPED [APART <subfolder>...]])
 # Builds every source file of the folder and of its subfolder for this processor, or with GROUPED of all its subfolders.
 # USES names the components whose headers the folder may include.
 # ALONE names files that stay out of the unity build, because their file-local names clash with another file's.
+# APART names subfolders that are each compiled as a unit of their own. Nothing is inlined between units.
 function(stopline_component target folder)
-    cmake_parse_arguments(PARSE_ARGV 2 arg "GROUPED" "QT" "USES;PRIVATE;ALONE")
+    cmake_parse_arguments(PARSE_ARGV 2 arg "GROUPED" "QT" "USES;PRIVATE;ALONE;APART")
     set(patterns ${folder}/*.cpp ${folder}/*.h)
     if(arg_GROUPED)
         list(APPEND patterns ${folder}/*/*.cpp ${folder}/*/*.h)
@@ -51,6 +52,15 @@ function(stopline_component target folder)
     add_library(${target} STATIC ${sources})
     target_link_libraries(${target} PUBLIC ${arg_USES} PRIVATE ${arg_PRIVATE} stopline_warnings stopline_sanitizers)
     set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
+    if(arg_APART)
+        set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+        set_property(SOURCE ${sources} ${CMAKE_CURRENT_BINARY_DIR}/${target}_moc.cpp PROPERTY UNITY_GROUP rest)
+        foreach(subfolder IN LISTS arg_APART)
+            set(apart ${sources})
+            list(FILTER apart INCLUDE REGEX "/${folder}/${subfolder}/[^/]+$")
+            set_property(SOURCE ${apart} PROPERTY UNITY_GROUP ${subfolder})
+        endforeach()
+    endif()
     # GCC takes the files of a unity build for headers, where a member of a file-local type would be a mistake.
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
     list(TRANSFORM arg_ALONE PREPEND ${folder}/)
