@@ -21,11 +21,48 @@ std::uint64_t firstAddressOf(Dwarf_Die function) {
     return dwarf_ranges(&function, 0, &base, &begin, &end) > 0 ? begin : 0;
 }
 
+/// As gdb spells the usual types of C. The depth bounds a cycle in a damaged file.
+std::string spellingOf(std::optional<Dwarf_Die> type, int depth = 0) {
+    constexpr int kDeepestType = 16;
+    if (!type || depth == kDeepestType) {
+        return "void";
+    }
+    const auto target = [&] { return spellingOf(referenceOf(*type, DW_AT_type), depth + 1); };
+    switch (tagOf(*type)) {
+    case DW_TAG_pointer_type:
+        return target() + '*';
+    case DW_TAG_reference_type:
+        return target() + '&';
+    case DW_TAG_const_type:
+        return target() + (depth > 0 ? " const" : "");
+    default:
+        return nameOf(*type).empty() ? target() : std::string(nameOf(*type));
+    }
+}
+
+/// "(int, char**)"
+std::string parameterListOf(Dwarf_Die function) {
+    std::string list;
+    for (const Dwarf_Die child : childrenOf(function)) {
+        if (tagOf(child) == DW_TAG_formal_parameter) {
+            list += (list.empty() ? "" : ", ") + spellingOf(referenceOf(child, DW_AT_type));
+        }
+    }
+    return '(' + list + ')';
+}
+
+bool isCxxUnit(Dwarf_Die unit) {
+    const int language = dwarf_srclang(&unit);
+    return language == DW_LANG_C_plus_plus || language == DW_LANG_C_plus_plus_03 ||
+           language == DW_LANG_C_plus_plus_11 || language == DW_LANG_C_plus_plus_14;
+}
+
 class FunctionLister {
   public:
     FunctionLister(const std::vector<FunctionSymbol>& symbols, Dwarf_Die root, Dwarf_Die content,
                    FunctionList& list)
-        : m_symbols(symbols), m_root(root), m_list(list), m_fortran(isFortranUnit(&content)) {}
+        : m_symbols(symbols), m_root(root), m_list(list), m_fortran(isFortranUnit(&content)),
+          m_cxx(isCxxUnit(content)) {}
 
     /// `prefix` has the Fortran module and procedure around the children.
     void visit(Dwarf_Die scope, const std::string& prefix = {}, int depth = 0) {
@@ -83,13 +120,16 @@ class FunctionLister {
             linkage = symbol->name.c_str();
         }
         const std::string signature = linkage != nullptr ? functionSignature(linkage) : "";
-        return signature.empty() ? std::string(nameOf(function)) : signature;
+        return signature.empty() && !nameOf(function).empty()
+                   ? std::string(nameOf(function)) + (m_cxx ? parameterListOf(function) : "")
+                   : signature;
     }
 
     const std::vector<FunctionSymbol>& m_symbols;
     Dwarf_Die m_root;
     FunctionList& m_list;
     bool m_fortran;
+    bool m_cxx;
     std::map<const char*, std::string> m_paths;
 };
 

@@ -73,7 +73,7 @@ TEST(DebugFile, AnOverwrittenLargeFileGivesNoLines) {
 TEST(FunctionList, HasTheProgramsOwnFunctions) {
     const FunctionList list = listFunctions(FAKE_RANK, false);
     EXPECT_FALSE(list.lacksUnits);
-    EXPECT_EQ(list.files.at(FAKE_RANK_SOURCE).count("main"), 1U);
+    EXPECT_EQ(list.files.at(FAKE_RANK_SOURCE).count("main(int, char**)"), 1U);
     for (const auto& [path, functions] : list.files) {
         EXPECT_FALSE(path.starts_with("/usr/")) << path;
     }
