@@ -38,7 +38,8 @@ viewer::StopMark markOf(StopWhy why) {
 
 } // namespace
 
-std::vector<viewer::RowState> diagramRows(Uses<RankApi, HistoryApi, CheckpointApi, FindingApi> session) {
+std::vector<viewer::RowState>
+diagramRows(Uses<RankApi, RecordingApi, HistoryApi, CheckpointApi, FindingApi> session) {
     const auto& stops = session.history().stops();
     std::vector<viewer::RowState> rows;
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
@@ -50,6 +51,7 @@ std::vector<viewer::RowState> diagramRows(Uses<RankApi, HistoryApi, CheckpointAp
                       view.phase == RankPhase::Starting;
         row.ended = view.phase == RankPhase::Exited || view.phase == RankPhase::Failed ||
                     view.phase == RankPhase::Lost;
+        row.betweenTries = isBetweenTries(session.recording().timeline(), view);
         row.icon = rankIcon(view);
         row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
         if (const std::optional<Place> logEnd = session.checkpoints().logEnd(RankId{i})) {

@@ -6,8 +6,10 @@
 
 namespace stopline::app {
 
-[[nodiscard]] std::vector<viewer::RowState> diagramRows(
-    replay::Uses<replay::RankApi, replay::HistoryApi, replay::CheckpointApi, replay::FindingApi> session);
+[[nodiscard]] std::vector<viewer::RowState>
+diagramRows(replay::Uses<replay::RankApi, replay::RecordingApi, replay::HistoryApi, replay::CheckpointApi,
+                         replay::FindingApi>
+                session);
 [[nodiscard]] std::vector<viewer::StopPost> diagramStops(replay::Uses<replay::HistoryApi> session);
 [[nodiscard]] std::vector<viewer::RaceMark> diagramRaces(replay::Uses<replay::RaceApi> session);
 /// The links of the value that is being followed.

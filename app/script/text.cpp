@@ -99,7 +99,19 @@ QString locationText(const SourceLocation& location, bool fullPath) {
         .arg(location.line);
 }
 
+bool isBetweenTries(const Timeline& timeline, const RankView& view) {
+    const bool lives = view.phase == RankPhase::Stopped || view.phase == RankPhase::Running;
+    const auto call = lives && view.place.inside && !view.insideMpi && !view.deadlocked
+                          ? timeline.callAt(view.rank, view.place.event)
+                          : std::nullopt;
+    return call && timeline.call(*call).begin == view.place.event && view.why != StopWhy::MpiError &&
+           trace::isPoll(trace::functionClass(timeline.details(view.rank, timeline.call(*call).beginDetails).function));
+}
+
 QString placeText(const Timeline& timeline, const RankView& view) {
+    if (isBetweenTries(timeline, view)) {
+        return QStringLiteral("after %1 (nothing yet)").arg(placeText(timeline, view.rank, view.place).section(u' ', 1));
+    }
     if (view.untraced) {
         return QStringLiteral("no history");
     }
@@ -130,7 +142,8 @@ QString eventCountText(EventIndex event) {
 }
 
 QString liveStateText(const RankView& view) {
-    if (view.phase == RankPhase::Running && view.place.inside && !view.callName.isEmpty()) {
+    if (view.phase == RankPhase::Running && view.place.inside && (view.insideMpi || view.deadlocked) &&
+        !view.callName.isEmpty()) {
         return withSilence((view.deadlocked ? QStringLiteral("deadlocked in %1") : QStringLiteral("in %1")).arg(view.callName), view);
     }
     if (view.phase == RankPhase::Running && view.place.event.value() == 0 && !view.untraced) {

@@ -31,6 +31,8 @@ using replay::placeText;
 [[nodiscard]] QString locationText(const replay::SourceLocation& location, bool fullPath = false);
 /// Where a rank is now; "not started" of one that has no process.
 [[nodiscard]] QString placeText(const replay::Timeline& timeline, const replay::RankView& view);
+/// The last try of a poll has failed, and the rank is back in the program. The poll's call has no end event yet.
+[[nodiscard]] bool isBetweenTries(const replay::Timeline& timeline, const replay::RankView& view);
 /// "stopped by a signal: SIGSEGV, Segmentation fault": state and, where it adds something, the detail.
 [[nodiscard]] QString fullStateText(const replay::RankView& view);
 [[nodiscard]] QString eventCountText(EventIndex event); ///< "12,345", in the language of the system

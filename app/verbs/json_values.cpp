@@ -192,6 +192,9 @@ QJsonObject rankJson(const Timeline& timeline, const RankView& view) {
                                        : placeJson(timeline, view.rank, view.place);
     object.insert(u"state", phaseName(view.phase));
     object.insert(u"past", view.past);
+    if (isBetweenTries(timeline, view)) {
+        object.insert(u"betweenTries", true);
+    }
     if (view.phase == RankPhase::Stopped) {
         object.insert(u"reason", whyName(view.why));
     }

@@ -1,5 +1,7 @@
 #include "replay/analysis/range_profile.h"
 
+#include "tracelib/format/poll_time.h"
+
 #include <algorithm>
 
 namespace stopline::replay {
@@ -65,6 +67,13 @@ void RangeProfile::addCall(CallRef ref, bool atEdge) {
     }
     const DetailsPtr beginOwner = m_timeline->sharedDetails(ref.rank, call.beginDetails);
     const trace::EventDetails& begin = *beginOwner;
+    if (trace::isPoll(trace::functionClass(begin.function))) {
+        // Only its end tells how much of a poll was spent in MPI.
+        length =
+            call.end.value() == 0
+                ? 0
+                : trace::timeInsidePoll(length, m_timeline->sharedDetails(ref.rank, call.endDetails)->mode);
+    }
     m_sites[{begin.site, begin.function}].add({begin.function, {}, 1, length, length, ref});
     if (!atEdge || call.begin >= m_range.events(*m_timeline, ref.rank).first) {
         addMessages(ref, begin);

@@ -6,6 +6,7 @@
 #include "replay/describe/message_words.h"
 #include "replay/describe/time_words.h"
 #include "replay/describe/words.h"
+#include "tracelib/format/poll_time.h"
 
 #include <algorithm>
 
@@ -213,6 +214,10 @@ QStringList callLines(const Timeline& timeline, CallRef ref, const QString& site
     }
     if (call.pollFailures > 0) {
         lines << u"polled %1 times without success"_s.arg(call.pollFailures);
+        if (end != nullptr && end->mode != 0) {
+            lines << u"about %1% of this time is work between the tries"_s.arg(
+                trace::percentOfWork(end->mode));
+        }
     }
     if (end != nullptr && end->error != trace::ErrorClass::Success) {
         lines << u"failed with "_s + errorText(end->error, end->errorCode);

@@ -122,7 +122,7 @@ class Words {
         if (m_then.message != m_now.message) {
             m_parts << QStringLiteral("for another matched message");
         }
-        if (m_then.mode != m_now.mode) {
+        if (m_then.mode != m_now.mode && !trace::isPoll(trace::functionClass(m_now.function))) {
             m_parts << QStringLiteral("in mode %1 instead of %2").arg(m_now.mode).arg(m_then.mode);
         }
         if (m_then.peers != m_now.peers) {

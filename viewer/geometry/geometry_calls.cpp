@@ -1,5 +1,6 @@
 // The calls of a row: boxes where they are wide enough, cells of a strip where they are not, and shares of
 // states where there are too many to tell apart.
+#include "tracelib/format/poll_time.h"
 #include "viewer/geometry/geometry_builder.h"
 #include "viewer/geometry/share_rows.h"
 
@@ -97,11 +98,17 @@ class GeometryBuilder::RowCalls {
 
     void addCall(const TrackCall& call, std::uint32_t index) {
         constexpr int kNarrowestUnfinished = 6;
-        const std::int64_t end = m_model.end(m_row, call, m_axis);
+        const RowState* state = m_builder.rowState(m_row);
+        const bool returned =
+            call.open() && state != nullptr && state->betweenTries && call.eventBegin == m_place;
+        const std::int64_t end = returned ? call.begin(m_axis) : m_model.end(m_row, call, m_axis);
         if (end < m_view.begin || call.begin(m_axis) > m_view.end) {
             return;
         }
-        const int x0 = m_builder.column(call.begin(m_axis));
+        // The tries of a poll with work between them are drawn together, where the last one ends.
+        const int x0 = m_builder.column(m_axis == Axis::Time && call.pollMode != 0
+                                            ? end - trace::timeInsidePoll(end - call.timeBegin, call.pollMode)
+                                            : call.begin(m_axis));
         const int x1 = std::max(m_builder.column(end), x0 + (call.open() ? kNarrowestUnfinished : 1));
         if (x1 - x0 >= kNarrowBox) {
             const bool openLeft = x0 < -1;

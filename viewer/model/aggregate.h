@@ -22,6 +22,7 @@ struct TrackCall {
     Severity severity = Severity::Compute;
     bool post = false; ///< starts a request
     bool filtered = false; ///< the filter rejects it
+    std::uint8_t pollMode = 0; ///< see poll_time.h
     std::int64_t stepBegin = 0; ///< in units of the logical axis
     std::int64_t stepEnd = kOpen;
 

@@ -50,6 +50,7 @@ struct RowState {
         checkpoints{}; ///< ascending; from the first one to `logEnd` the rank can go back at once
     replay::Place logEnd{};
     StateIcon icon = StateIcon::None;
+    bool betweenTries = false; ///< its unfinished poll has returned to the program
 };
 
 /// One stop of the job, for the posts.

@@ -1,6 +1,7 @@
 #include "viewer/model/event_reader.h"
 
 #include "replay/analysis/call_reader.h"
+#include "tracelib/format/poll_time.h"
 #include "viewer/model/axis_view.h"
 
 namespace stopline::viewer {
@@ -23,14 +24,26 @@ EventReader::Kind EventReader::classify(RankId rank, DetailsId id) const {
     const replay::DetailsPtr detailsOwner = m_timeline->sharedDetails(rank, id);
     const trace::EventDetails& details = *detailsOwner;
     const trace::CallClass callClass = trace::functionClass(details.function);
-    const Kind kind{true, details.kind == trace::EventKind::Begin, isPost(callClass), styleOf(callClass),
-                    details.error == trace::ErrorClass::Success ? severityOf(details) : Severity::Error};
+    const Kind kind{true,
+                    details.kind == trace::EventKind::Begin,
+                    isPost(callClass),
+                    styleOf(callClass),
+                    details.error == trace::ErrorClass::Success ? severityOf(details) : Severity::Error,
+                    std::uint8_t(trace::isPoll(callClass) ? details.mode : 0),
+                    trace::isPoll(callClass) && !details.flag};
     if (id.value() < kMostCached) {
         std::vector<Kind>& kinds = m_kinds[std::size_t(rank.value())];
         kinds.resize(std::max<std::size_t>(kinds.size(), id.value() + 1));
         kinds[id.value()] = kind;
     }
     return kind;
+}
+
+TimeNs EventReader::lengthOfFailedPoll(RankId rank, EventIndex end, TimeNs onAxis) const {
+    constexpr TimeNs kShortestStop = 1'000'000;
+    const auto ref = onAxis < kShortestStop ? std::nullopt : m_timeline->callAt(rank, end);
+    const replay::Call call = ref ? m_timeline->call(*ref) : replay::Call();
+    return ref ? std::min(onAxis, call.endTime - call.beginTime) : onAxis;
 }
 
 void EventReader::load(RankId rank, EventIndex first, std::size_t count) const {
@@ -70,7 +83,12 @@ void EventReader::readCalls(replay::CallRef first, EventIndex last, std::span<Tr
             call.timeEnd = to.time;
             call.eventEnd = position(rank, end, Axis::Events);
             call.stepEnd = position(rank, end, Axis::Logical);
-            if (kindOf(rank, to.details).severity == Severity::Error) {
+            const Kind ending = kindOf(rank, to.details);
+            call.pollMode = ending.pollMode;
+            if (ending.gaveUp) {
+                call.timeEnd = from.time + lengthOfFailedPoll(rank, end, to.time - from.time);
+            }
+            if (ending.severity == Severity::Error) {
                 call.severity = Severity::Error;
             }
         }
@@ -96,6 +114,11 @@ std::span<const StatePoint> EventReader::readStates(RankId rank, EventIndex firs
         CallStyle& before = m_states[i - 1].state;
         if (kind.severity == Severity::Error) {
             before = CallStyle::Error;
+        } else if (const TimeNs length = m_events[i].time - m_events[i - 1].time;
+                   axis == Axis::Time &&
+                   (kind.pollMode >= trace::kMostlyWorkMode ||
+                    (kind.gaveUp && 2 * lengthOfFailedPoll(rank, event, length) < length))) {
+            before = CallStyle::Compute;
         } else if (before == CallStyle::Compute && !filtering) { // two ends in a row: threads overlap
             before = kind.style;
         }

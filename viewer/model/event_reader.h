@@ -37,9 +37,13 @@ class EventReader {
         bool post = false;
         CallStyle style = CallStyle::Other;
         Severity severity = Severity::Compute;
+        std::uint8_t pollMode = 0;
+        bool gaveUp = false; ///< the end of a poll that has not succeeded
     };
     [[nodiscard]] Kind kindOf(RankId rank, DetailsId id) const;
     [[nodiscard]] Kind classify(RankId rank, DetailsId id) const;
+    /// The axis counts a stop after the last try of a poll as part of it. This is its length without that.
+    [[nodiscard]] TimeNs lengthOfFailedPoll(RankId rank, EventIndex end, TimeNs onAxis) const;
     void load(RankId rank, EventIndex first, std::size_t count) const;
 
     const replay::Timeline* m_timeline;

@@ -9,6 +9,7 @@
 #include "app/widgets/theme.h"
 #include "replay/describe/completion_words.h"
 #include "replay/describe/words.h"
+#include "tracelib/format/poll_time.h"
 
 #include <QStringList>
 
@@ -323,6 +324,10 @@ QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi, FindingApi> sess
     if (call.pollFailures > 0) {
         table.row(QStringLiteral("polled"),
                   QStringLiteral("%1 times without success").arg(call.pollFailures));
+        if (const int mode = timeline.details(ref.rank, call.endDetails).mode; mode != 0) {
+            table.row(QStringLiteral("work"), QStringLiteral("about %1% of the time, between the tries")
+                                                  .arg(trace::percentOfWork(mode)));
+        }
     }
     awaitedRows(session, ref, dark, table);
     int shown = 0;

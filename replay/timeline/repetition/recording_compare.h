@@ -10,10 +10,13 @@ namespace stopline::replay {
 
 /// An event without what is chance: in which call a freed receive was seen to be complete, what stands in an error
 /// code beside its class (MPICH numbers the errors of a run there), how long a message was that was cut off (MPICH
-/// tells that only of some), and whether requests share a handle.
+/// tells that only of some), whether requests share a handle, and the work between the tries of a poll.
 [[nodiscard]] inline trace::EventDetails comparable(trace::EventDetails event) {
     event.errorCode = 0;
     event.shared = false;
+    if (trace::isPoll(trace::functionClass(event.function))) {
+        event.mode = 0;
+    }
     if (event.error == trace::ErrorClass::Truncate) {
         event.status.bytes = 0;
     }

@@ -1,5 +1,7 @@
 #include "tracelib/preload/features/trace/frame.h"
 
+#include "tracelib/format/poll_time.h"
+
 #include <bit>
 #include <cerrno>
 #include <sys/syscall.h>
@@ -44,9 +46,20 @@ void addFreedNow(DetailsView& d) {
     d.completionCount = static_cast<std::uint32_t>(complete.size());
 }
 
-std::uint64_t Frame::closePoll(const DetailsView& details, TimeNs execution) {
+void Frame::notePauseOfPoll() {
+    const RankLock lock;
+    if (const TimeNs pause = executionTime(clockNow()) - ownPoll().left;
+        pause >= trace::kShortestWorkNs && pollIsOpen()) {
+        ownPoll().work += pause;
+    }
+}
+
+std::uint64_t Frame::closePoll(DetailsView details, TimeNs execution) {
     const unsigned slot = details.thread % kPollSlots;
     const std::uint64_t failures = rank.polls[slot].failures;
+    if (const OpenPoll& poll = rank.polls[slot]; poll.work != 0) {
+        details.mode = trace::pollMode(execution - poll.began, poll.work);
+    }
     rank.openPolls.store(openPolls() & ~(std::uint64_t{1} << slot), std::memory_order_relaxed);
     if (ordering.forced.concernsPoll()) {
         ordering.forced.poll.on = false;
@@ -66,7 +79,7 @@ std::uint64_t Frame::abandonPoll(unsigned slot) {
     d.thread = rank.polls[slot].thread;
     d.site = rank.polls[slot].site;
     d.flag = false;
-    return closePoll(d, executionTime(clockNow()));
+    return closePoll(d, rank.polls[slot].left);
 }
 
 void Frame::endOpenPollNow() {

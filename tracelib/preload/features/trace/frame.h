@@ -244,6 +244,8 @@ class Frame {
                 return openPoll(fill);
             }();
             holdIfWanted(number);
+        } else {
+            notePauseOfPoll();
         }
         enterMpi();
         callTurn.suspend();
@@ -258,6 +260,7 @@ class Frame {
             openPoll(fill);
         }
         rank.header->pollFailures.store(++ownPoll().failures, std::memory_order_relaxed);
+        ownPoll().left = executionTime(clockNow());
         leaveMpi();
     }
 
@@ -322,7 +325,9 @@ class Frame {
         ownPoll().source = d.recvPeer;
         ownPoll().tag = d.recvTag;
         rank.openPolls.store(openPolls() | std::uint64_t{1} << pollSlot(), std::memory_order_relaxed);
-        const std::uint64_t number = rank.recorder.append(d, executionTime(clockNow()));
+        ownPoll().began = ownPoll().left = executionTime(clockNow());
+        ownPoll().work = 0;
+        const std::uint64_t number = rank.recorder.append(d, ownPoll().began);
         rank.header->pollFailures.store(0, std::memory_order_relaxed);
         rank.header->pollOpen.store(1, std::memory_order_relaxed);
         tell(d, number);
@@ -331,8 +336,10 @@ class Frame {
         }
         return number;
     }
-    static std::uint64_t closePoll(const DetailsView& details, TimeNs execution);
-    /// Ends a poll that has not succeeded, under the lock.
+    /// At the start of a further try.
+    static void notePauseOfPoll();
+    static std::uint64_t closePoll(DetailsView details, TimeNs execution);
+    /// Ends a poll that has not succeeded, at the time of its last try. Under the lock.
     static std::uint64_t abandonPoll(unsigned slot);
     [[nodiscard]] static std::uint64_t openPolls() { return rank.openPolls.load(std::memory_order_relaxed); }
     [[nodiscard]] static bool slotIsOpen() { return (openPolls() >> pollSlot() & 1U) != 0; }

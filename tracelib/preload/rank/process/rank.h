@@ -50,6 +50,10 @@ struct OpenPoll {
     std::atomic<std::uint16_t> thread;
     CodeAddress site;
     std::uint64_t failures;
+    // In execution time:
+    TimeNs began;
+    TimeNs left; ///< the last failed try has returned, or else `began`
+    TimeNs work; ///< the sum of the long pauses between tries
     // What its begin has asked for: of a probe, else nothing.
     CommIndex comm;
     std::int32_t source;
