@@ -10,6 +10,11 @@ CommunicatorLog::CommunicatorLog(const QByteArray& names, const QByteArray& hand
         if (record.kind == Kind::CommunicatorName) {
             m_names[CommIndex(std::uint32_t(record.count))].emplace_back(EventIndex(record.call.event),
                                                                          QString::fromUtf8(record.text));
+        } else if (record.kind == Kind::Communicator) {
+            // The extents of a grid follow the Fortran handle.
+            if (const std::vector<std::int64_t> numbers = numbersOf(record.text); numbers.size() > 1) {
+                m_grids.push_back({EventIndex(record.call.event), {numbers.begin() + 1, numbers.end()}});
+            }
         }
     });
     std::map<std::uint64_t, std::size_t> alive;

@@ -20,6 +20,14 @@ class CommunicatorLog {
     [[nodiscard]] std::optional<EventIndex> creationOf(std::uint64_t handle, bool fortran,
                                                        EventIndex event) const;
 
+    /// A call of MPI_Cart_create.
+    struct Grid {
+        EventIndex made;
+        std::vector<std::int64_t> extents;
+    };
+    /// In the order of their creation.
+    [[nodiscard]] const std::vector<Grid>& grids() const { return m_grids; }
+
   private:
     struct Life {
         EventIndex made;
@@ -30,6 +38,7 @@ class CommunicatorLog {
 
     std::map<CommIndex, std::vector<std::pair<EventIndex, QString>>> m_names;
     std::vector<Life> m_lives;
+    std::vector<Grid> m_grids;
     EventIndex m_end = kNoThreshold; ///< later changes of handles are missing
 };
 

@@ -95,7 +95,8 @@ def before_traced(function: str, arguments: Arguments) -> list[str]:
 def after_traced(function: str, arguments: Arguments) -> list[str]:
     lines = if_checking("checkAfter(returned)")
     if ("MPI_Comm*", "newcomm") in arguments:
-        lines.insert(0, "    if (returned == MPI_SUCCESS) { noteNewCommunicator(*newcomm); }")
+        grid = "ndims, dims" if function == "Cart_create" else "0, nullptr"
+        lines.insert(0, f"    if (returned == MPI_SUCCESS) {{ noteNewCommunicator(*newcomm, {grid}); }}")
     elif re.fullmatch(FREES_COMMUNICATOR, function):
         lines.insert(0, "    if (returned == MPI_SUCCESS) { noteFreedCommunicator(freed); }")
     return lines

@@ -53,7 +53,8 @@ struct EntryCall {
 void noteNestedFree(HandleKey handle);
 void noteNestedCall(const void* caller);
 void noteFileOffset(std::int64_t offset);
-void noteNewCommunicator(MPI_Comm comm);
+/// With the extents of its grid, if MPI_Cart_create has made it.
+void noteNewCommunicator(MPI_Comm comm, int dimensions, const int* extents);
 void noteFreedCommunicator(HandleKey handle);
 void noteCommunicatorName(MPI_Comm comm, const char* name);
 

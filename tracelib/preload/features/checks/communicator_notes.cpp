@@ -18,7 +18,7 @@ void writeCommunicatorNote(CheckRecord::Kind kind, std::uint64_t count, std::str
 
 } // namespace
 
-void noteNewCommunicator(MPI_Comm comm) {
+void noteNewCommunicator(MPI_Comm comm, int dimensions, const int* extents) {
     if (!isSome(comm)) {
         return;
     }
@@ -30,9 +30,13 @@ void noteNewCommunicator(MPI_Comm comm) {
     const auto convert = STOPLINE_LOCAL_MPI(Comm_c2f);
     const MPI_Fint fortran = convert != nullptr ? convert(comm) : -1;
 #endif
-    std::byte bytes[16];
+    constexpr int kMostDimensions = 8;
+    std::byte bytes[8 * (1 + kMostDimensions)];
     trace::ByteWriter writer(bytes, sizeof bytes);
     writer.signedVarint(fortran);
+    for (int axis = 0; axis < dimensions && dimensions <= kMostDimensions; ++axis) {
+        writer.signedVarint(extents[axis]);
+    }
     writeCommunicatorNote(CheckRecord::Kind::Communicator, keyOf(comm),
                           {reinterpret_cast<const char*>(bytes), writer.used()});
 }
