@@ -11,6 +11,8 @@ class TravelApi : public Interface {
   public:
     /// Goes to the stopline.
     virtual void go() = 0;
+    /// Takes each rank that has a place in `places` there. The others stay exactly where they are.
+    virtual void bring(const std::vector<std::optional<Place>>& places) = 0;
     /// Moves only the point's rank to the point.
     virtual void goAlone() = 0;
     [[nodiscard]] virtual QString whyNotAlone() const = 0;

@@ -9,6 +9,7 @@
 #include "replay/session/core/notices.h"
 #include "replay/session/core/rank_focus.h"
 #include "replay/session/record/command_history.h"
+#include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/stopline_selection.h"
 #include "replay/session/stops/command_tracker.h"
@@ -42,8 +43,8 @@ std::map<std::size_t, EventIndex> exactPlaces(const RankViews& views, const Past
 TravelCommands::TravelCommands(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
                                RewindOperation& operation)
     : m_notices(core.notices), m_focus(core.focus), m_views(stops.views), m_history(record.history),
-      m_selection(record.selection), m_planner(stops.planner), m_tracker(stops.tracker), m_rules(rules),
-      m_operation(operation), m_pasts(core.pasts) {}
+      m_selection(record.selection), m_recording(record.recording), m_planner(stops.planner),
+      m_tracker(stops.tracker), m_rules(rules), m_operation(operation), m_pasts(core.pasts) {}
 
 void TravelCommands::go() {
     const QString why = m_rules.whyNot(Verb::Go);
@@ -59,6 +60,28 @@ void TravelCommands::go() {
         m_focus.setShown(*rank);
     }
     m_operation.survey([this, to = targetsOf(line->cut)] { travelTo(Verb::Go, to); });
+}
+
+void TravelCommands::bring(const std::vector<std::optional<Place>>& places) {
+    if (m_rules.blocked(Verb::Go)) {
+        m_notices.refuse(m_rules.whyNot(Verb::Go));
+        return;
+    }
+    m_operation.survey([this, places] {
+        std::vector<Target> to = m_planner.present();
+        for (std::size_t i = 0; i < std::min(to.size(), places.size()); ++i) {
+            if (places[i]) {
+                to[i] = targetsOf({*places[i]}).front();
+            }
+        }
+        const bool closed = m_recording.timeline().isClosed(placesOf(to));
+        for (Target& target : to) {
+            target.alone = !closed;
+        }
+        if (!refusesPlaces(to)) {
+            travelTo(Verb::Go, to);
+        }
+    });
 }
 
 void TravelCommands::rollback() {

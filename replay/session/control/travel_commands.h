@@ -12,6 +12,7 @@ namespace stopline::replay {
 class CommandHistory;
 class CommandTracker;
 struct Core;
+class CurrentRecording;
 class CutPlanner;
 class Notices;
 class PastProcesses;
@@ -31,6 +32,8 @@ class TravelCommands {
                    RewindOperation& operation);
 
     void go();
+    /// Ranks without a place stay exactly where they are.
+    void bring(const std::vector<std::optional<Place>>& places);
     void rollback();
     void forward();
     /// Returns all ranks to their live processes.
@@ -57,6 +60,7 @@ class TravelCommands {
     const RankViews& m_views;
     CommandHistory& m_history;
     const StoplineSelection& m_selection;
+    const CurrentRecording& m_recording;
     const CutPlanner& m_planner;
     CommandTracker& m_tracker;
     const VerbRules& m_rules;

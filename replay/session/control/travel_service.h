@@ -13,6 +13,7 @@ class TravelService final : public TravelApi {
     void go() override { m_travel.go(); }
     void goAlone() override { m_travel.goAlone(); }
     QString whyNotAlone() const override { return m_travel.whyNotAlone(); }
+    void bring(const std::vector<std::optional<Place>>& places) override { m_travel.bring(places); }
     void goExact() override { m_travel.goExact(); }
     QString whyNotExact() const override { return m_travel.whyNotExact(); }
     void present() override { m_travel.present(); }

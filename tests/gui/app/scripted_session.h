@@ -183,6 +183,7 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void closeFiles() override {}
     void goAlone() override { m_script.calls << QStringLiteral("go alone"); }
     QString whyNotAlone() const override { return m_idle.api().travel.whyNotAlone(); }
+    void bring(const std::vector<std::optional<Place>>&) override { m_script.calls << QStringLiteral("bring"); }
     void goExact() override { m_script.calls << QStringLiteral("go exact"); }
     QString whyNotExact() const override { return m_idle.api().travel.whyNotExact(); }
     void present() override { m_script.calls << QStringLiteral("present"); }
