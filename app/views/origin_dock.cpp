@@ -76,12 +76,12 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     connect(firstNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s); });
     connect(m_nextNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s, u"next"_s); });
     for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) {
-        for (const auto& [list, verb] : {std::pair(m_nans, u"first-nan"_s), std::pair(m_links, u"visit"_s),
-                                         std::pair(m_operands, u"operand"_s)}) {
+        for (const auto& [list, verb] : {std::pair(m_nans, u"first-nan"_s), std::pair(m_links, u"visit"_s)}) {
             connect(list, signal, this, [this, verb = verb](const QModelIndex& index) {
                 start(verb, QString::number(index.row() + 1));
             });
         }
+        connect(m_operands, signal, this, [this](const QModelIndex& index) { follow(index.row() + 1); });
     }
     reload();
 }
@@ -97,6 +97,23 @@ void OriginDock::trace(const QString& expression) {
 void OriginDock::start(const QString& verb, const QString& word) {
     if (!m_session.searches().searching()) {
         emit m_look->commandWanted(verb, word.isEmpty() ? QStringList() : QStringList(word));
+    }
+}
+
+qsizetype OriginDock::selectedLink() const {
+    const OriginApi& origin = m_session.origin();
+    const auto& links = origin.chain().links;
+    // A last link without a place cannot be visited, so the rank stands at the one before it.
+    const qsizetype current = origin.current().value_or(links.size() - 1);
+    const bool isLastPlace = std::none_of(links.begin() + current + 1, links.end(),
+                                          [](const OriginLink& link) { return link.target.has_value(); });
+    return isLastPlace ? links.size() - 1 : current;
+}
+
+void OriginDock::follow(int operand) {
+    if (!m_session.searches().searching()) {
+        emit m_look->commandWanted(
+            u"operand"_s, {QString::number(operand), u"link"_s, QString::number(selectedLink() + 1)});
     }
 }
 
@@ -128,7 +145,14 @@ void OriginDock::reload() {
                                 link.placeText(), link.value, link.what};
         (new QTreeWidgetItem(m_links, cells))->setToolTip(4, u"<p>%1</p>"_s.arg(link.what.toHtmlEscaped()));
     }
-    for (const OriginChoice& choice : chain.choices) {
+    const qsizetype selected = selectedLink();
+    const bool atEnd = selected + 1 == chain.links.size();
+    const QVector<OriginChoice> operands = atEnd ? chain.choices : origin.operandsOf(selected);
+    m_operands->headerItem()->setText(0, atEnd ? tr("Follow next")
+                                         : operands.isEmpty()
+                                             ? tr("Link %1 only passes the value on").arg(selected + 1)
+                                             : tr("Operands of link %1").arg(selected + 1));
+    for (const OriginChoice& choice : operands) {
         auto* item = new QTreeWidgetItem(m_operands,
                                          {choice.scalar.expression, choice.scalar.text(), choice.comment()});
         for (int column = 0; column < item->columnCount() && choice.isIndex; ++column) {
@@ -136,12 +160,12 @@ void OriginDock::reload() {
         }
     }
     const auto likely = chain.likelyChoice();
-    if (likely) {
+    if (likely && atEnd) {
         QFont bold = font();
         bold.setBold(true);
         m_operands->topLevelItem(int(*likely))->setFont(0, bold);
     }
-    m_term->setVisible(!chain.partialSums.empty());
+    m_term->setVisible(atEnd && !chain.partialSums.empty());
     m_term->setMaximum(int(chain.partialSums.size()));
     m_term->setValue(int(chain.term));
     m_follow->setEnabled(likely.has_value());

@@ -25,6 +25,9 @@ class OriginDock : public QDockWidget {
   private:
     void reload();
     void reloadNans();
+    /// The one whose operands are listed.
+    [[nodiscard]] qsizetype selectedLink() const;
+    void follow(int operand);
     /// Does nothing during a search, because a double click comes as two signals.
     void start(const QString& verb, const QString& word = {});
 

@@ -46,10 +46,21 @@ Task<> originVerb(Context& c) {
 
 Task<> operandVerb(Context& c) {
     OriginApi& origin = c.session.origin();
-    const bool repeats = c.line.rest == u"auto";
+    const QStringList& words = c.line.words;
+    const bool repeats = words.value(0) == u"auto";
     std::optional<qsizetype> choice;
-    if (!repeats && !c.line.rest.isEmpty()) {
-        choice = qsizetype(c.line.rest.toInt()) - 1;
+    if (!repeats && !words.isEmpty()) {
+        choice = qsizetype(words.first().toInt()) - 1;
+    }
+    if (words.size() > 1) {
+        const qsizetype link = qsizetype(words.value(2).toInt()) - 1;
+        if (!choice || words.size() != 3 || words.at(1) != u"link") {
+            co_return failure(u"usage: operand N link K"_s);
+        }
+        if (*choice < 0 || *choice >= origin.operandsOf(link).size()) {
+            co_return failure(u"link %1 has no operand %2"_s.arg(words.at(2), words.first()));
+        }
+        co_await origin.returnTo(link);
     }
     if (repeats && origin.chain().verdict) {
         printOriginChain(c, origin.chain().links.size() - 1);
@@ -219,15 +230,14 @@ void addReverseVerbs(Registry& registry) {
                   .arguments = {arg::anyWords(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
                   .handler = originVerb});
-    registry.add(
-        {.usage = u"operand [N|auto]",
-         .help =
-             u"follow operand N of that line, or the one marked *; `auto` repeats while one is marked; waits",
-         .example = u"operand auto",
-         .arguments = {arg::optional(arg::Word, u"auto")},
-         .waits = true,
-         .repeatable = [](const QStringList& words) { return words.isEmpty(); },
-         .handler = operandVerb});
+    registry.add({.usage = u"operand [N [link K]|auto]",
+                  .help = u"follow operand N of that line or of link K, or the one marked *; `auto` repeats "
+                          u"while one is marked; waits",
+                  .example = u"operand auto",
+                  .arguments = {arg::optional(arg::Word, u"auto"), arg::clause(u"link", arg::Integer)},
+                  .waits = true,
+                  .repeatable = [](const QStringList& words) { return words.isEmpty(); },
+                  .handler = operandVerb});
     registry.add(
         {.usage = u"first-nan [next|all|N]",
          .help = u"go to the operation that made the first NaN or infinity, or to a later one; waits",

@@ -32,6 +32,10 @@ class OriginApi : public Interface {
     /// Lists the operands of another term of the last link's sum, from 1.
     virtual Status showTerm(quint64 term) = 0;
     virtual Status visit(qsizetype link) = 0;
+    /// The operands of a link at which a search has ended; none for a link that only passes the value on.
+    [[nodiscard]] virtual QVector<OriginChoice> operandsOf(qsizetype link) const = 0;
+    /// Drops the links after this one, so that follow() takes one of its operands. No rank moves.
+    virtual Status returnTo(qsizetype link) = 0;
     virtual void clear() = 0;
     /// Finds the block to which a pointer, an array or a container leads. It moves no rank and keeps the
     /// chain. The handler is called before a search that succeeds ends.

@@ -307,6 +307,34 @@ Status OriginCommands::visit(qsizetype link) {
     return m_search.begin(Verb::Origin, visitLink(link, chosen));
 }
 
+QVector<OriginChoice> OriginCommands::operandsOf(qsizetype link) const {
+    if (link + 1 >= m_chain.links.size()) {
+        return link + 1 == m_chain.links.size() ? m_chain.choices : QVector<OriginChoice>();
+    }
+    const auto fork = m_forks.find(link);
+    return fork != m_forks.end() ? fork->second.chain.choices : QVector<OriginChoice>();
+}
+
+Status OriginCommands::returnTo(qsizetype link) {
+    const QString why =
+        operandsOf(link).isEmpty() ? tr("link %1 has no operands").arg(link + 1) : m_search.whyNot();
+    if (!why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    if (link + 1 < m_chain.links.size()) {
+        m_reading.cancel();
+        m_comparison.cancel();
+        m_goodChain.stop();
+        Fork fork = std::move(m_forks.extract(link).mapped());
+        fork.chain.links = m_chain.links.first(link + 1);
+        m_chain = std::move(fork.chain);
+        m_lastQuery = std::move(fork.query);
+        m_current = m_current <= link ? m_current : std::nullopt;
+        emit changed();
+    }
+    return Unit{};
+}
+
 Task<Destinations> OriginCommands::visitLink(qsizetype number, OriginLink link) {
     m_visited = number;
     co_return Destinations{{link.rank, *link.target}};
@@ -357,6 +385,12 @@ void OriginCommands::onFinished(bool ok) {
     }
     m_current = outcome ? outcome->destination() : visited;
     if (outcome) {
+        const qsizetype kept = outcome->chain.newest;
+        m_forks.erase(m_forks.lower_bound(kept), m_forks.end());
+        if (kept > 0 && kept == m_chain.links.size()) {
+            m_chain.links.clear();
+            m_forks[kept - 1] = {m_chain, m_lastQuery};
+        }
         m_chain = outcome->chain;
         m_lastQuery = outcome->lastQuery;
         read(completeLastLink());

@@ -44,6 +44,8 @@ class OriginCommands final : public QObject, public OriginApi {
     Status follow(std::optional<qsizetype> choice, bool repeats = false) override;
     Status showTerm(quint64 term) override;
     Status visit(qsizetype link) override;
+    [[nodiscard]] QVector<OriginChoice> operandsOf(qsizetype link) const override;
+    Status returnTo(qsizetype link) override;
     void clear() override;
     Status findTarget(RankId rank, const QString& expression, const TargetHandler& handler) override;
 
@@ -110,6 +112,12 @@ class OriginCommands final : public QObject, public OriginApi {
     VerdictTest m_test{m_search, m_goodChain};
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;
+    /// What was known when a link was the last one. Its chain is stored without the links.
+    struct Fork {
+        OriginChain chain;
+        std::optional<ChainSearch::LastQuery> query;
+    };
+    std::map<qsizetype, Fork> m_forks; ///< by link
     std::optional<qsizetype> m_current;
     std::optional<ChainSearch::LastQuery> m_lastQuery; ///< of `m_chain`
     bool m_repeats = false;                            ///< a series of searches is under way
