@@ -7,13 +7,13 @@ const Registry& standardCommands() {
         Registry registry;
         // This is the order of the help.
         for (const auto add :
-             {addRunVerbs,      addStepVerbs,      addBreakpointVerbs, addStopActionVerbs, addRankVerbs,
-              addVariableVerbs, addEditVerbs,      addAcrossVerbs,     addThreadVerbs,     addGroupVerbs,
-              addSourceVerbs,   addConsoleVerbs,   addEventVerbs,      addFindingVerbs,    addRaceVerbs,
-              addTimelineVerbs, addAnalysisVerbs,  addStoplineVerbs,   addRefreshVerbs,    addTravelVerbs,
-              addReverseVerbs,  addPastValueVerbs, addDiffVerbs,       addExplainVerbs,    addCheckpointVerbs,
-              addVerifyVerb,    addDebugBuildVerb, addHistoryVerbs,    addWaitVerbs,       addExpectVerbs,
-              addOutsideVerbs,  addScriptVerbs}) {
+             {addRunVerbs,      addStepVerbs,       addBreakpointVerbs, addStopActionVerbs, addRankVerbs,
+              addVariableVerbs, addEditVerbs,       addAcrossVerbs,     addWholeArrayVerb,  addThreadVerbs,
+              addGroupVerbs,    addSourceVerbs,     addConsoleVerbs,    addEventVerbs,      addFindingVerbs,
+              addRaceVerbs,     addTimelineVerbs,   addAnalysisVerbs,   addStoplineVerbs,   addRefreshVerbs,
+              addTravelVerbs,   addAlignmentVerbs,  addReverseVerbs,    addPastValueVerbs,  addDiffVerbs,
+              addExplainVerbs,  addCheckpointVerbs, addVerifyVerb,      addDebugBuildVerb,  addHistoryVerbs,
+              addWaitVerbs,     addExpectVerbs,     addOutsideVerbs,    addScriptVerbs}) {
             add(registry);
         }
         return registry;

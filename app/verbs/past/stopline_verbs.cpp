@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "app/verbs/control/breakpoint_numbers.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {
@@ -78,6 +79,12 @@ QString whyNoFrontier(const Context& c) {
 }
 
 Task<> frontierVerb(Context& c) {
+    if (c.line.words.first() == u"nearest") {
+        const Point point = *c.session.stoplines().point();
+        const Line line = co_await findNearestCut(c, point);
+        printLine(c, u"nearest cut"_s, line);
+        co_return Unit{};
+    }
     printLine(c, c.line.words.first() + u" frontier"_s, *c.session.stoplines().frontier(namedFrontier(c)));
     co_return Unit{};
 }
@@ -87,7 +94,11 @@ QString whyNotStopline(const Context& c) {
 }
 
 Task<> stoplineVerb(Context& c) {
-    if (!c.line.words.isEmpty()) {
+    if (c.line.words.value(0) == u"nearest") {
+        const Point point = *c.session.stoplines().point();
+        const Line nearest = co_await findNearestCut(c, point);
+        c.session.stoplines().setStopline(nearest);
+    } else if (!c.line.words.isEmpty()) {
         c.session.stoplines().setStopline(namedFrontier(c));
     }
     const auto line = c.session.stoplines().stopline();
@@ -123,18 +134,21 @@ void addStoplineVerbs(Registry& registry) {
                        arg::required(arg::Word, u"before|after"), arg::optional(arg::Word, u"before|after")},
          .spelling = Spelling::Keywords,
          .handler = pointVerb});
-    registry.add({.usage = u"frontier past|future",
-                  .help = u"the frontier of the point, rank by rank",
-                  .example = u"frontier past",
-                  .arguments = {arg::required(arg::Keyword, u"past|future")},
-                  .spelling = Spelling::Keywords,
-                  .whyNot = whyNoFrontier,
-                  .handler = frontierVerb});
-    registry.add({.usage = u"stopline [past|future]",
-                  .help = u"make a frontier the stopline; print it",
+    registry.add(
+        {.usage = u"frontier past|future|nearest",
+         .help = u"the frontier of the point, rank by rank; nearest: the same collective or iteration",
+         .example = u"frontier past",
+         .arguments = {arg::required(arg::Keyword, u"past|future|nearest")},
+         .spelling = Spelling::Keywords,
+         .waits = true,
+         .whyNot = whyNoFrontier,
+         .handler = frontierVerb});
+    registry.add({.usage = u"stopline [past|future|nearest]",
+                  .help = u"make a frontier or the nearest cut the stopline; print it",
                   .example = u"stopline future",
-                  .arguments = {arg::optional(arg::Keyword, u"past|future")},
+                  .arguments = {arg::optional(arg::Keyword, u"past|future|nearest")},
                   .spelling = Spelling::Keywords,
+                  .waits = true,
                   .whyNot = whyNotStopline,
                   .handler = stoplineVerb});
     registry.add(

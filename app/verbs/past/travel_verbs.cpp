@@ -1,5 +1,6 @@
 // Taking the ranks to recorded places.
 #include "app/verbs/operations.h"
+#include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {
@@ -12,17 +13,32 @@ namespace {
 QString whyNotGo(const Context& c) {
     const TravelApi& travel = c.session.travel();
     const QString how = c.line.words.value(0);
+    if (how == u"nearest") {
+        const QString operation = c.session.control().operation();
+        return !operation.isEmpty()            ? c.session.control().whyNot(Verb::Go)
+               : c.session.stoplines().point() ? QString()
+                                               : u"there is no point: `point RANK EVENT before` picks one"_s;
+    }
     return how == u"alone"   ? travel.whyNotAlone()
            : how == u"exact" ? travel.whyNotExact()
                              : c.session.control().whyNot(Verb::Go);
 }
 
 Task<> goVerb(Context& c) {
-    return performMove(c, [&c] {
+    if (c.line.words.value(0) == u"nearest") {
+        const Point point = *c.session.stoplines().point();
+        const Line line = co_await findNearestCut(c, point);
+        c.session.stoplines().setStopline(line);
+        if (c.session.ranks().focus().contains(point.call.rank)) {
+            c.session.ranks().setShownRank(point.call.rank);
+        }
+    }
+    co_await performMove(c, [&c] {
         TravelApi& travel = c.session.travel();
         const QString how = c.line.words.value(0);
         how == u"alone" ? travel.goAlone() : how == u"exact" ? travel.goExact() : travel.go();
     });
+    co_return Unit{};
 }
 
 template <void (TravelApi::*kRequest)()>
@@ -33,11 +49,13 @@ Task<> moveVerb(Context& c) {
 } // namespace
 
 void addTravelVerbs(Registry& registry) {
-    registry.add({.usage = u"go [alone|exact]",
-                  .help = u"bring all ranks to the stopline; alone: one rank to the point; exact: differing "
-                          u"ranks to a checkpoint; waits",
+    registry.add({.usage = u"go [alone|exact|nearest]",
+                  .help =
+                      u"bring all ranks to the stopline; alone: one rank to the point; exact: differing "
+                      u"ranks to a checkpoint; nearest: all to the point's collective or iteration; waits",
                   .example = u"point 0 7 after\nstopline future\ngo",
-                  .arguments = {arg::optional(arg::Keyword, u"alone|exact", u"usage: go [alone|exact]")},
+                  .arguments = {arg::optional(arg::Keyword, u"alone|exact|nearest",
+                                              u"usage: go [alone|exact|nearest]")},
                   .waits = true,
                   .whyNot = whyNotGo,
                   .handler = goVerb});

@@ -2,6 +2,7 @@
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
@@ -39,6 +40,8 @@ Task<> stacksVerb(Context& c) {
     const StackNode tree = mergeStacks(stacks);
     c.reply.text << stackTreeLines(tree);
     c.reply.set(u"tree", calleesJson(tree));
+    const QVector<RankId> members = co_await readRanks(c.session, ranks);
+    co_await noteIterations(c, members);
     c.showPanel(u"stacks"_s, threads == Threads::All ? u"threads"_s : u"ranks"_s);
     co_return Unit{};
 }
@@ -84,6 +87,7 @@ Task<> acrossVerb(Context& c) {
         c.print(extremes);
     }
     co_await listCommunicators(c, expression, groups);
+    co_await noteIterations(c, ranks);
     c.showPanel(u"across"_s, expression);
     co_return Unit{};
 }
@@ -173,6 +177,7 @@ Task<> arrayVerb(Context& c) {
         list << object;
     }
     co_await failureIfAny(reader.problems().join(u'\n'));
+    co_await noteIterations(c, ranks);
     c.showPanel(u"array"_s, expression, ranks);
     if (!file.isEmpty()) {
         co_await exportArrays(c, reader.arrays(), file.first());

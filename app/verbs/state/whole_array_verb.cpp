@@ -1,0 +1,79 @@
+// The slices of all ranks as one array.
+#include "app/script/selected_frame.h"
+#include "app/script/variable_node.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/trace/analysis_scope.h"
+#include "app/verbs/verbs.h"
+#include "replay/inspect/array_placement.h"
+#include "replay/inspect/array_reader.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+void reportWholeArray(Context& c, const ArrayScan& scan) {
+    const WholeArray& whole = scan.array();
+    const QString shape = whole.shapeText(whole.origin, whole.extent);
+    c.print(u"%1 %2, %3: %4"_s.arg(shortType(whole.blocks.front().data->layout().type), shape,
+                                   whole.placement, scan.statisticsText()));
+    QJsonArray& blocks = c.reply.list(u"blocks");
+    for (const ArrayBlock& block : whole.blocks) {
+        const QString part = whole.shapeText(block.origin, block.extent);
+        c.print(block.data->rank(), part);
+        blocks << QJsonObject{{u"rank"_s, toJson(block.data->rank())}, {u"shape"_s, part}};
+    }
+    for (const QString& doubt : whole.doubts) {
+        c.print(u"note: "_s + doubt);
+    }
+    c.reply.set(u"shape", shape);
+    c.reply.set(u"placement", whole.placement);
+    c.reply.set(u"count", scan.count());
+    c.reply.set(u"min", scan.range().empty() ? QJsonValue() : scan.range().low);
+    c.reply.set(u"max", scan.range().empty() ? QJsonValue() : scan.range().high);
+    c.reply.set(u"allFinite", scan.nonFiniteCount() == 0);
+    c.reply.set(u"notes", QJsonArray::fromStringList(whole.doubts));
+}
+
+Task<> wholeArrayVerb(Context& c) {
+    QString text = c.line.rest;
+    const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(text, u"all"_s));
+    QString slice = text;
+    const PlacementRequest request = PlacementRequest::take(slice);
+    const QString function = selectedFunction(c.session);
+    const ArrayReader reader(c.session.inspector(), ranks, function, slice);
+    QObject::connect(&reader, &ArrayReader::progressed, &c,
+                     [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
+    c.waiter.wakeOn(&reader, &ArrayReader::finished);
+    co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
+    co_await failureIfAny(reader.problems().join(u'\n'));
+    const WholeArrayPtr whole = co_await c.ask<WholeArrayPtr>(
+        [&](const auto& done) { assembleArray(c.session, reader.arrays(), ranks, function, request, done); });
+    ArrayScan scan(whole, std::nullopt);
+    co_await runAnalysis(c, scan);
+    reportWholeArray(c, scan);
+    c.reply.text << reader.doubts();
+    co_await noteIterations(c, ranks);
+    c.showPanel(u"whole-array"_s, text, ranks);
+    co_return Unit{};
+}
+
+} // namespace
+
+void addWholeArrayVerb(Registry& registry) {
+    registry.add(
+        {.usage =
+             u"whole-array SLICE [grid AxB] [offset EXPRESSIONS] [ghost WIDTHS] [transposed] [rank RANKS]",
+         .help = u"join the slices of all ranks into one array; print its blocks and statistics",
+         .example = u"whole-array u grid 2x2 ghost 1",
+         .arguments = {arg::words(arg::Expression), arg::clause(u"grid", arg::Word),
+                       arg::clause(u"offset", arg::Expression), arg::clause(u"ghost", arg::Word),
+                       arg::clause(u"rank", arg::Ranks)},
+         .waits = true,
+         .handler = wholeArrayVerb});
+}
+
+} // namespace stopline::app
