@@ -66,7 +66,7 @@ std::string eventText(std::uint64_t number, const EventDetails& d, const Decoded
         }
         add("req=" + list);
     }
-    if (d.mode != 0) {
+    if (d.mode != 0 && !isPoll(functionClass(d.function))) { // that of a poll is a matter of timing
         add("mode=" + std::to_string(d.mode));
     }
     if (d.message != RequestRef{}) {
