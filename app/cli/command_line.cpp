@@ -88,7 +88,8 @@ bool isExternalCommand(const QString& word) {
     return word == u"attach" || word == u"cores";
 }
 
-/// `attach PID…` or `cores PROGRAM CORE…`
+} // namespace
+
 Result<replay::ExternalRanks> readExternal(const QStringList& words) {
     if (words.first() == u"cores") {
         return words.size() > 2 ? replay::findCoreRanks(words.at(1), words.mid(2))
@@ -104,8 +105,6 @@ Result<replay::ExternalRanks> readExternal(const QStringList& words) {
     return !pids.isEmpty() && !pids.contains(0) ? replay::findRunningRanks(pids)
                                                 : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline attach PID… | JOB.STEP")};
 }
-
-} // namespace
 
 bool isLauncherName(const QString& word) {
     static const QStringList kNames{

@@ -85,6 +85,9 @@ struct CommandLine {
 /// names one).
 [[nodiscard]] CommandLine parseCommandLine(const QStringList& arguments);
 
+/// `attach PID…` or `cores PROGRAM CORE…`
+[[nodiscard]] Result<replay::ExternalRanks> readExternal(const QStringList& words);
+
 /// True for the base names of MPI launchers whose own command line may be given: mpirun, mpiexec, srun, …
 [[nodiscard]] bool isLauncherName(const QString& word);
 

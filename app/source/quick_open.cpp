@@ -14,7 +14,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-QuickOpen::QuickOpen(const SourceIndex& index, QWidget* parent) : QDialog(parent), m_index(index) {
+QuickOpen::QuickOpen(std::shared_ptr<const SourceIndex> index, QWidget* parent)
+    : QDialog(parent), m_index(std::move(index)) {
     setAttribute(Qt::WA_DeleteOnClose);
     setWindowTitle(tr("Go to file or function"));
     m_entry->setPlaceholderText(tr("File, FILE:LINE or function"));
@@ -27,7 +28,7 @@ QuickOpen::QuickOpen(const SourceIndex& index, QWidget* parent) : QDialog(parent
     column->addWidget(m_entry);
     column->addWidget(m_view);
     resize(fontMetrics().averageCharWidth() * 100, fontMetrics().height() * 22);
-    connect(&index, &SourceIndex::finished, this, &QuickOpen::search);
+    connect(m_index.get(), &SourceIndex::finished, this, &QuickOpen::search);
     connect(m_entry, &QLineEdit::textChanged, this, &QuickOpen::search);
     connect(m_entry, &QLineEdit::returnPressed, this, &QuickOpen::choose);
     connect(m_view, &QTreeView::clicked, this, &QuickOpen::choose);
@@ -36,7 +37,7 @@ QuickOpen::QuickOpen(const SourceIndex& index, QWidget* parent) : QDialog(parent
 
 void QuickOpen::search() {
     static const QRegularExpression lineSuffix(u":\\d*$"_s);
-    m_matches = matchSources(m_index.entries(), m_entry->text().trimmed().remove(lineSuffix)).mid(0, 200);
+    m_matches = matchSources(m_index->entries(), m_entry->text().trimmed().remove(lineSuffix)).mid(0, 200);
     m_rows.setRowCount(0);
     for (const SourceLocation& match : std::as_const(m_matches)) {
         const QFileInfo file(match.file);
@@ -50,10 +51,10 @@ void QuickOpen::search() {
     }
     m_view->setCurrentIndex(m_rows.index(0, 0));
     m_view->setNote(
-        !m_index.done()                ? tr("Reading the program's symbols…")
-        : !m_index.problem().isEmpty() ? tr("Some files are not listed: %1").arg(m_index.problem())
-        : m_index.entries().isEmpty()  ? tr("The program has no debug information. Compile it with -g.")
-                                       : tr("Nothing matches."));
+        !m_index->done()                ? tr("Reading the program's symbols…")
+        : !m_index->problem().isEmpty() ? tr("Some files are not listed: %1").arg(m_index->problem())
+        : m_index->entries().isEmpty()  ? tr("The program has no debug information. Compile it with -g.")
+                                        : tr("Nothing matches."));
 }
 
 void QuickOpen::choose() {

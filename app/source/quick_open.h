@@ -13,8 +13,7 @@ namespace stopline::app {
 class QuickOpen : public QDialog {
     Q_OBJECT
   public:
-    /// The dialog is modal, so the index outlives it.
-    QuickOpen(const replay::SourceIndex& index, QWidget* parent);
+    QuickOpen(std::shared_ptr<const replay::SourceIndex> index, QWidget* parent);
 
   signals:
     void chosen(const stopline::replay::SourceLocation& location);
@@ -26,7 +25,7 @@ class QuickOpen : public QDialog {
     void search();
     void choose();
 
-    const replay::SourceIndex& m_index;
+    std::shared_ptr<const replay::SourceIndex> m_index;
     QVector<replay::SourceLocation> m_matches;
     QStandardItemModel m_rows;
     QLineEdit* m_entry = new QLineEdit(this);

@@ -385,7 +385,9 @@ QString SourceEditor::variableAt(const QPoint& point) const {
 }
 
 void SourceEditor::contextMenuEvent(QContextMenuEvent* event) {
-    const int line = lineAt(event->pos()) + 1;
+    // lineAt() knows no line in the margins, or right of the text.
+    const long position = SendScintilla(SCI_POSITIONFROMPOINT, static_cast<unsigned long>(qMax(0, event->pos().x())), static_cast<long>(event->pos().y()));
+    const int line = static_cast<int>(SendScintilla(SCI_LINEFROMPOSITION, position)) + 1;
     QMenu menu(this);
     if (line >= 1) {
         menu.addAction(tr("Toggle breakpoint at line %1").arg(line), this,

@@ -1,6 +1,7 @@
 #include "app/source/source_view.h"
 
 #include "app/source/find_bar.h"
+#include "app/widgets/breakpoint_dialog.h"
 #include "app/widgets/look.h"
 #include "app/source/source_watch.h"
 #include "app/source/value_hover.h"
@@ -9,6 +10,7 @@
 
 #include <QFileDialog>
 #include <QFileInfo>
+#include <QInputDialog>
 #include <QLabel>
 #include <QPushButton>
 #include <QShortcut>
@@ -219,8 +221,19 @@ void SourceView::connectEditor(SourceEditor* editor) {
     new ValueHover(m_session, m_look, editor);
     connect(editor, &SourceEditor::menuOpening, this, [this, editor](QMenu* menu, int line, const QString& expression) {
         const QString place = lineText({editor->debugPath(), line, {}, {}});
-        menu->addAction(tr("Conditional breakpoint…"), this,
-                        [this, place] { emit breakpointDrafted(QStringLiteral("break %1 if CONDITION").arg(place)); });
+        const QVector<UserBreakpoint> here = breakpointsAt(editor, line);
+        const auto edit = [this](const UserBreakpoint& b) { (new BreakpointDialog(m_session, b, this))->open(); };
+        for (const UserBreakpoint& b : here) {
+            menu->addAction(here.size() == 1 ? tr("Edit breakpoint…") : tr("Edit breakpoint %1…").arg(b.id), this,
+                            [edit, b] { edit(b); });
+        }
+        menu->addAction(tr("Conditional breakpoint…"), this, [this, place, here, edit] {
+            if (const auto stops = std::ranges::find(here, BreakpointKind::Line, &UserBreakpoint::kind); stops != here.end()) {
+                edit(*stops);
+            } else {
+                emit breakpointDrafted(QStringLiteral("break %1 if CONDITION").arg(place));
+            }
+        });
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
         addValueActions(*menu, m_session, *m_look, expression);
@@ -299,6 +312,24 @@ void SourceView::toggleBreakpointAtCursor() {
     if (SourceEditor* editor = currentEditor()) {
         toggleBreakpoint(editor, editor->cursorLine());
     }
+}
+
+bool SourceView::askForLine() {
+    SourceEditor* editor = currentEditor();
+    if (editor == nullptr) {
+        return false;
+    }
+    auto* dialog = new QInputDialog(this);
+    dialog->setAttribute(Qt::WA_DeleteOnClose);
+    dialog->setWindowTitle(tr("Go to line"));
+    dialog->setLabelText(tr("Line (1 to %1):").arg(editor->lines()));
+    dialog->setInputMode(QInputDialog::IntInput);
+    dialog->setIntRange(1, editor->lines());
+    dialog->setIntValue(editor->cursorLine());
+    connect(dialog, &QInputDialog::intValueSelected, editor,
+            [this, editor](int line) { goTo({editor->debugPath(), line, {}, {}}); });
+    dialog->open();
+    return true;
 }
 
 void SourceView::runToCursor() {

@@ -26,7 +26,7 @@ class SourceWatch;
 class SourceView : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::BreakpointApi, replay::InspectorApi>;
+    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi, replay::InspectorApi>;
 
     SourceView(Access session, Look* look, QWidget* parent = nullptr);
 
@@ -51,6 +51,7 @@ class SourceView : public QWidget {
     void toggleBreakpoint(SourceEditor* editor, int line);
     void toggleBreakpointAtCursor();
     void runToCursor();
+    bool askForLine(); ///< false: no file is on show
 
   signals:
     void problem(const QString& text, const QString& remedy);
@@ -69,6 +70,7 @@ class SourceView : public QWidget {
     void scheduleMarks();
     void updateMarks();
     void updateBreakpoints();
+    [[nodiscard]] QVector<replay::UserBreakpoint> breakpointsAt(const SourceEditor* editor, int line) const;
     void reload(const QString& file);
     void markOutdated();
     void sayIfOutdated(const SourceEditor* editor);

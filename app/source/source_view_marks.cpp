@@ -147,16 +147,22 @@ void SourceView::forgetOutdated() {
     m_outdatedSaid.clear();
 }
 
-void SourceView::toggleBreakpoint(SourceEditor* editor, int line) {
-    for (const UserBreakpoint& b : m_session.breakpoints().list()) {
+QVector<UserBreakpoint> SourceView::breakpointsAt(const SourceEditor* editor, int line) const {
+    QVector<UserBreakpoint> found = m_session.breakpoints().list();
+    found.removeIf([editor, line](const UserBreakpoint& b) {
         const qsizetype colon = b.location.lastIndexOf(u':');
         const bool resolved = b.line == line && sameSourceFile(b.file, editor->debugPath());
         const bool written = colon > 0 && b.location.mid(colon + 1).toInt() == line &&
                              sameSourceFile(b.location.left(colon), editor->debugPath());
-        if (resolved || written) {
-            m_session.breakpoints().remove(b.id);
-            return;
-        }
+        return !resolved && !written;
+    });
+    return found;
+}
+
+void SourceView::toggleBreakpoint(SourceEditor* editor, int line) {
+    if (const QVector<UserBreakpoint> found = breakpointsAt(editor, line); !found.isEmpty()) {
+        m_session.breakpoints().remove(found.first().id);
+        return;
     }
     m_session.breakpoints().addAt(QStringLiteral("%1:%2").arg(editor->debugPath()).arg(line));
 }

@@ -1,6 +1,7 @@
 #include "app/views/across_dock.h"
 
 #include "app/script/selected_frame.h"
+#include "app/views/moment_notice.h"
 #include "app/widgets/icons.h"
 #include "replay/inspect/rank_queries.h"
 
@@ -26,6 +27,7 @@ AcrossDock::AcrossDock(Access session, Look* look, QWidget* parent)
     splitter->addWidget(m_plot);
     splitter->setSizes({500, 500});
     setContent({m_entry, m_extremes}, splitter);
+    new MomentNotice(session, look, this);
     followValues();
     connect(m_entry, &QLineEdit::returnPressed, this, [this] { setExpression(m_entry->text()); });
     connect(m_plot, &RankPlot::rankClicked, look, &Look::showRank);

@@ -14,7 +14,8 @@ namespace stopline::app {
 /// One expression on all ranks.
 class AcrossDock : public FollowingDock {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::InspectorApi>;
+    using Access =
+        replay::Uses<replay::RankApi, replay::ControlApi, replay::InspectorApi, replay::RecordingApi>;
 
     AcrossDock(Access session, Look* look, QWidget* parent);
     void setExpression(const QString& expression);

@@ -5,11 +5,13 @@
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
 #include "app/views/csv_export.h"
+#include "app/views/iteration_slider.h"
+#include "app/views/moment_notice.h"
 #include "replay/inspect/message_data.h"
 #include "replay/inspect/rank_queries.h"
 
+#include <QBoxLayout>
 #include <QHeaderView>
-#include <QLayout>
 #include <QScrollBar>
 #include <QStackedWidget>
 
@@ -24,7 +26,7 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     m_rankEntry->setPlaceholderText(tr("shown rank"));
     m_rankEntry->setToolTip(tr("The ranks to show side by side: all, 0-3,7 or a group"));
     m_rankEntry->setMaximumWidth(fontMetrics().averageCharWidth() * 16);
-    m_page->addItems({tr("Table"), tr("Line plot"), tr("Heat map"), tr("Statistics")});
+    m_page->addItems({tr("Table"), tr("Line plot"), tr("Heat map"), tr("Statistics"), tr("Whole array")});
     m_table->setModel(&m_model);
     m_table->verticalHeader()->setDefaultSectionSize(fontMetrics().height() + 4);
     m_table->horizontalHeader()->setDefaultSectionSize(fontMetrics().horizontalAdvance(u" -0.0001234567 "_s));
@@ -36,18 +38,25 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     m_status->setWordWrap(true);
     m_status->setMargin(3);
     auto* pages = new QStackedWidget(this);
-    for (QWidget* page : QList<QWidget*>{m_table, m_line, m_heat, m_statistics}) {
+    for (QWidget* page : QList<QWidget*>{m_table, m_line, m_heat, m_statistics, buildWholePage()}) {
         pages->addWidget(page);
     }
     setContent({m_entry, new QLabel(tr("Ranks"), this), m_rankEntry, m_page, m_button}, pages);
     widget()->layout()->addWidget(m_status);
+    m_notice = new MomentNotice(session, look, this);
     followValues();
     connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
-        if (m_ranks.isEmpty()) {
+        if (m_ranks.isEmpty() && !showsWhole()) {
             invalidate();
         }
     });
     connect(m_page, &QComboBox::currentIndexChanged, pages, &QStackedWidget::setCurrentIndex);
+    connect(m_page, &QComboBox::currentIndexChanged, this, [this, wasWhole = false]() mutable {
+        if (std::exchange(wasWhole, showsWhole()) != showsWhole()) {
+            m_rankEntry->setPlaceholderText(showsWhole() ? tr("all") : tr("shown rank"));
+            setSlice(m_entry->text(), m_rankEntry->text());
+        }
+    });
     connect(m_button, &QPushButton::clicked, this, &ArrayDock::cancelOrExport);
     for (QLineEdit* entry : {m_entry, m_rankEntry}) {
         connect(entry, &QLineEdit::returnPressed, this,
@@ -61,7 +70,44 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     }
 }
 
+QWidget* ArrayDock::buildWholePage() {
+    auto* page = new QWidget(this);
+    auto* slider = new IterationSlider(m_session, &look(), page);
+    auto* column = new QVBoxLayout(page);
+    column->setContentsMargins({});
+    column->setSpacing(2);
+    column->addWidget(m_whole, 1);
+    column->addWidget(slider);
+    connect(m_whole, &WholeArrayView::requestChanged, this,
+            [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
+    connect(m_whole, &WholeArrayView::described, this, [this](const QString& text) {
+        const QStringList notes = m_reader ? m_reader->problems() + m_reader->doubts() : QStringList();
+        m_status->setText((notes.mid(0, 1) + QStringList{text}).join(u'\n'));
+    });
+    connect(m_whole->picture(), &ArrayPicture::cellClicked, this,
+            [this](const ArrayCell& cell) { trace(*cell.block->data, cell.element()); });
+    connect(slider, &IterationSlider::aboutToMove, this, [this] {
+        if (m_scopes.isEmpty()) {
+            for (const mi::Frame& frame : look().frames().mid(std::max(0, look().frame()))) {
+                if (frame.line > 0) {
+                    m_scopes << frame.function;
+                }
+            }
+        }
+    });
+    return page;
+}
+
+void ArrayDock::showWhole(QString text, const QString& ranks) {
+    m_whole->setRequest(PlacementRequest::take(text));
+    m_page->setCurrentIndex(m_page->count() - 1);
+    setSlice(text, ranks);
+}
+
 void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
+    if (expression.trimmed() != m_expression) {
+        m_scopes.clear();
+    }
     m_entry->setText(m_expression = expression.trimmed());
     m_rankEntry->setText(m_ranks = ranks.trimmed());
     invalidate();
@@ -72,27 +118,56 @@ void ArrayDock::reload() {
     const bool message = m_expression.startsWith(u"payload ");
     m_table->setContextMenuPolicy(message ? Qt::NoContextMenu
                                           : Qt::ActionsContextMenu); // it has no addresses
+    m_notice->setRanks({});
     if (message) {
         readMessage(m_expression.section(u' ', 1));
         return;
     }
-    const auto ranks = m_ranks.isEmpty()   ? QVector<RankId>{look().rank()}
-                       : m_ranks == u"all" ? everyRank(m_session.ranks())
-                                           : parseRanks(m_ranks, m_session.groups());
+    const auto ranks = m_ranks.isEmpty() && !showsWhole()       ? QVector<RankId>{look().rank()}
+                       : m_ranks.isEmpty() || m_ranks == u"all" ? everyRank(m_session.ranks())
+                                                                : parseRanks(m_ranks, m_session.groups());
     if (m_expression.isEmpty() || !ranks) {
         showArrays({}, {ranks ? tr("Type an array or a slice: grid, p[0:n], p[0:rows][0:columns], u(1,:,:)")
                               : tr("Ranks are all, a list like 0-3,7, or a group.")});
         return;
     }
-    m_reader = std::make_unique<ArrayReader>(m_session.inspector(), *ranks, selectedFunction(m_session),
-                                             m_expression);
+    m_notice->setRanks(*ranks);
+    if (const QString selected = selectedFunction(m_session); !selected.isEmpty() || m_scopes.isEmpty()) {
+        read(*ranks, selected);
+        return;
+    }
+    m_session.inspector().stack(
+        look().rank(), ifCurrent([this, ranks = *ranks](const Result<QVector<mi::Frame>>& stack) {
+            const QVector<mi::Frame> frames = stack ? stack.value() : QVector<mi::Frame>();
+            const auto active = std::ranges::find_first_of(m_scopes, frames, {}, {}, &mi::Frame::function);
+            read(ranks, active != m_scopes.end() ? *active : QString());
+        }));
+}
+
+void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
+    m_reader = std::make_unique<ArrayReader>(m_session.inspector(), ranks, function, m_expression);
     m_status->setText(tr("Reading…"));
     m_button->setText(tr("Cancel"));
     m_button->setEnabled(true);
     connect(m_reader.get(), &ArrayReader::progressed, this,
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
-    connect(m_reader.get(), &ArrayReader::finished, this,
-            [this] { showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts()); });
+    connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
+        showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
+        if (showsWhole() && !m_arrays.isEmpty()) {
+            assemble(ranks, function);
+        }
+    });
+}
+
+void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) {
+    awaitAnswer();
+    assembleArray(m_session, m_arrays, ranks, function, m_whole->request(),
+                  whenCurrent([this](const Result<WholeArrayPtr>& whole) {
+                      m_whole->setArray(whole ? whole.value() : nullptr);
+                      if (!whole) {
+                          m_status->setText(whole.error().text);
+                      }
+                  }));
 }
 
 void ArrayDock::readMessage(const QString& words) {
@@ -122,6 +197,9 @@ void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
     m_model.setArrays(arrays);
     m_line->setArrays(arrays);
     m_heat->setArrays(arrays);
+    if (!showsWhole() || arrays.isEmpty() || !m_reader) {
+        m_whole->setArray(nullptr);
+    }
     m_button->setText(tr("Export CSV…"));
     m_button->setEnabled(!arrays.isEmpty());
     QStringList lines = notes;
@@ -157,8 +235,15 @@ void ArrayDock::cancelOrExport() {
 
 void ArrayDock::traceElement() {
     if (const auto [array, element] = m_model.elementAt(m_table->currentIndex()); array != nullptr) {
-        look().showRank(array->rank());
-        emit look().viewWanted(u"origin"_s, array->layout().memoryOf(element));
+        trace(*array, element);
+    }
+}
+
+void ArrayDock::trace(const ArrayData& array, qint64 element) {
+    if (m_session.control().operation().isEmpty()) { // else the addresses belong to an earlier stop
+        const QString memory = array.layout().memoryOf(element);
+        look().showRank(array.rank());
+        emit look().viewWanted(u"origin"_s, memory);
     }
 }
 

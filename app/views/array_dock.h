@@ -3,6 +3,7 @@
 #include "app/views/array_plot.h"
 #include "app/views/array_table.h"
 #include "app/views/following_dock.h"
+#include "app/views/whole_array_view.h"
 #include "replay/inspect/array_reader.h"
 #include "replay/session/api/uses.h"
 
@@ -15,20 +16,29 @@
 
 namespace stopline::app {
 
+class MomentNotice;
+
 /// A slice of an array on one or more ranks.
 class ArrayDock : public FollowingDock {
   public:
     using Access =
         replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi,
-                     replay::InspectorApi, replay::RecordingApi, replay::SearchApi>;
+                     replay::InspectorApi, replay::RecordingApi, replay::SearchApi, replay::FindingApi>;
 
     ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
     void setSlice(const QString& expression, const QString& ranks);
+    /// `text` is a slice with the clauses of `whole-array`.
+    void showWhole(QString text, const QString& ranks);
 
   private:
     void reload() override;
     void showArrays(const replay::Arrays& arrays, const QStringList& notes);
+    [[nodiscard]] QWidget* buildWholePage();
+    [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
+    void read(const QVector<RankId>& ranks, const QString& function);
+    void assemble(const QVector<RankId>& ranks, const QString& function);
+    void trace(const replay::ArrayData& array, qint64 element);
     void cancelOrExport();
     void readMessage(const QString& words);
     void traceElement();
@@ -37,6 +47,9 @@ class ArrayDock : public FollowingDock {
     Access m_session;
     QString m_expression;
     QString m_ranks;
+    /// The stack from the selected frame outwards, when the slider first moved the ranks. The slice is read
+    /// in the innermost of these functions that is still active.
+    QStringList m_scopes;
     std::unique_ptr<replay::ArrayReader> m_reader;
     replay::Arrays m_arrays;
     ArrayTable m_model;
@@ -48,7 +61,9 @@ class ArrayDock : public FollowingDock {
     ArrayPlot* m_line = new ArrayPlot(ArrayPlot::Style::Line, this);
     ArrayPlot* m_heat = new ArrayPlot(ArrayPlot::Style::HeatMap, this);
     QPlainTextEdit* m_statistics = new QPlainTextEdit(this);
+    WholeArrayView* m_whole = new WholeArrayView(this);
     QLabel* m_status = new QLabel(this);
+    MomentNotice* m_notice = nullptr;
 };
 
 } // namespace stopline::app

@@ -11,16 +11,6 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-namespace {
-
-/// Dark blue to yellow, with steadily rising lightness.
-QColor heatColour(double fraction) {
-    return QColor::fromRgbF(float(0.1 + 0.88 * fraction * fraction * fraction), float(0.1 + 0.82 * fraction),
-                            float(0.4 + fraction - 1.15 * fraction * fraction));
-}
-
-} // namespace
-
 void ArrayPlot::setArrays(const Arrays& arrays) {
     m_arrays = arrays;
     m_images.clear();

@@ -1,6 +1,8 @@
 #include "app/views/console_dock.h"
 
+#include "app/dispatch/rank_lists.h"
 #include "app/script/text.h"
+#include "app/views/moment_notice.h"
 #include "app/widgets/theme.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/language/language.h"
@@ -30,6 +32,11 @@ ConsoleDock::ConsoleDock(Access session, Look* look, QWidget* parent)
     column->addWidget(m_entry);
     setWidget(body);
     setFocusProxy(m_entry);
+    auto* notice = new MomentNotice(session, look, this);
+    for (const auto signal : {&SessionEvents::ranksChanged, &SessionEvents::focusChanged}) {
+        connect(session.events(), signal, notice,
+                [session, notice] { notice->setRanks(focusRanks(session)); });
+    }
     connect(m_entry, &QLineEdit::returnPressed, this, &ConsoleDock::send);
     new QShortcut(
         Qt::Key_Up, m_entry, [this] { recall(-1); }, Qt::WidgetShortcut);

@@ -12,7 +12,8 @@ namespace stopline::app {
 /// gdb commands for the focused ranks. Up and Down recall earlier ones.
 class ConsoleDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::InspectorApi>;
+    using Access =
+        replay::Uses<replay::RankApi, replay::ControlApi, replay::InspectorApi, replay::RecordingApi>;
 
     ConsoleDock(Access session, Look* look, QWidget* parent);
 

@@ -27,15 +27,24 @@ class FollowingDock : public QDockWidget {
     /// Also reloads after a change of frame or an assignment.
     void followValues();
     void answered() { m_waiting = false; }
+    /// A further answer is needed.
+    void awaitAnswer() { m_waiting = true; }
     /// Wraps a handler so that it is dropped once a newer reload has begun.
     template <typename Handler>
-    auto whenCurrent(Handler handler) {
+    auto ifCurrent(const Handler& handler) {
         return [self = QPointer(this), request = m_request, handler](const auto& answer) {
             if (self && self->m_request == request) {
-                self->answered();
                 handler(answer);
             }
         };
+    }
+    /// The same for the last answer.
+    template <typename Handler>
+    auto whenCurrent(const Handler& handler) {
+        return ifCurrent([this, handler](const auto& answer) {
+            answered();
+            handler(answer);
+        });
     }
     [[nodiscard]] Look& look() const { return *m_look; }
     /// A row of controls above the content. Its first control takes the spare width.

@@ -2,6 +2,7 @@
 
 #include "app/views/explanation_dock.h"
 #include "app/widgets/look.h"
+#include "replay/findings/memory/memory_findings.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QHBoxLayout>
@@ -12,6 +13,24 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
+
+namespace {
+
+/// A finding of a debug build ends the offer of a search, but the job's own program still stands at its
+/// crash.
+std::optional<Finding> crashOnShow(MemoryBanner::Access session) {
+    if (const Finding* offered = session.memory().offer()) {
+        return *offered;
+    }
+    std::vector<Finding> crashes;
+    std::ranges::copy_if(session.findings().findings(), std::back_inserter(crashes),
+                         [](const Finding& one) { return one.kind == FindingKind::Crash; });
+    const bool eligible = session.memory().ranks().empty() && !session.ranks().isExternal();
+    const Finding* crash = eligible ? unexplainedCrash(crashes) : nullptr;
+    return crash != nullptr ? std::optional(*crash) : std::nullopt;
+}
+
+} // namespace
 
 MemoryBanner::MemoryBanner(Access session, Look* look, QWidget* parent)
     : Banner(QColor::fromRgb(0xd55e00), parent) {
@@ -37,18 +56,19 @@ MemoryBanner::MemoryBanner(Access session, Look* look, QWidget* parent)
                    one.kind == FindingKind::ExitCode ||
                    (one.kind == FindingKind::Crash && one.text.contains(u"SIGFPE"));
         });
-        const Finding* crash = session.memory().offer();
-        text->setText(crash != nullptr ? tr("%1 An earlier memory error may be the cause.").arg(crash->text)
-                      : failed != all.end() ? failed->text
-                                            : QString());
-        origin->setVisible(crash != nullptr &&
-                           (crash->text.contains(u"SIGSEGV") || crash->text.contains(u"SIGBUS")));
-        search->setVisible(crash != nullptr);
+        const std::optional<Finding> crash = crashOnShow(session);
+        const bool offered = session.memory().offer() != nullptr;
+        text->setText(!crash    ? (failed != all.end() ? failed->text : QString())
+                      : offered ? tr("%1 An earlier memory error may be the cause.").arg(crash->text)
+                                : tr("%1 The findings name a memory error.").arg(crash->text));
+        origin->setVisible(crash && (crash->text.contains(u"SIGSEGV") || crash->text.contains(u"SIGBUS")));
+        search->setVisible(offered);
+        setMinor(crash && !offered);
         setVisible(!text->text().isEmpty());
     });
     connect(origin, &QPushButton::clicked, look, [session, look] {
-        const Finding* crash = session.memory().offer();
-        const RankId rank = crash == nullptr || crash->ranks.contains(look->rank())
+        const std::optional<Finding> crash = crashOnShow(session);
+        const RankId rank = !crash || crash->ranks.contains(look->rank())
                                 ? look->rank()
                                 : crash->ranks.value(0, look->rank());
         emit look->viewWanted(u"origin"_s, {});

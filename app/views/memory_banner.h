@@ -11,7 +11,7 @@ class Look;
 /// error can cause, and the origin of a bad address.
 class MemoryBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::MemoryApi, replay::FindingApi>;
+    using Access = replay::Uses<replay::RankApi, replay::MemoryApi, replay::FindingApi>;
 
     MemoryBanner(Access session, Look* look, QWidget* parent);
 };

@@ -1,8 +1,10 @@
 #include "app/views/stacks_dock.h"
 
+#include "app/views/moment_notice.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/symbols/function_label.h"
 
+#include <QBoxLayout>
 #include <QHeaderView>
 #include <QPointer>
 #include <QTreeView>
@@ -15,7 +17,13 @@ using namespace replay;
 StacksDock::StacksDock(Access session, Look* look, QWidget* parent)
     : FollowingDock(tr("All stacks"), u"stacks"_s, session, look, parent), m_session(session),
       m_allThreads(tr("Include all threads")), m_view(new NoteView(this)) {
-    setWidget(m_view);
+    setWidget(new QWidget(this));
+    widget()->setFocusProxy(m_view);
+    auto* layout = new QVBoxLayout(widget());
+    layout->setContentsMargins({});
+    layout->setSpacing(0);
+    layout->addWidget(m_view);
+    new MomentNotice(session, look, this);
     m_rows.setHorizontalHeaderLabels({tr("Function"), tr("Line"), tr("Count"), tr("Ranks")});
     m_view->setModel(&m_rows);
     m_view->setRootIsDecorated(true);

@@ -14,7 +14,7 @@ namespace stopline::app {
 class StacksDock : public FollowingDock {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::ThreadApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::ThreadApi, replay::RecordingApi>;
 
     StacksDock(Access session, Look* look, QWidget* parent);
     void setAllThreads(bool on) { m_allThreads.setChecked(on); }

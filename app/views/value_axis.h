@@ -7,6 +7,9 @@
 
 namespace stopline::app {
 
+/// Dark blue at 0 to yellow at 1, with steadily rising lightness.
+[[nodiscard]] QColor heatColour(double fraction);
+
 /// The vertical axis of a plot.
 class ValueAxis {
   public:

@@ -30,6 +30,10 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
                  tr("Choose the program, the number of ranks and how they are started"));
     openRecording = add(tr("Open &recording…"), {}, key("Ctrl+Shift+O"),
                         tr("Open a file written by `stopline record`"));
+    attach = add(tr("A&ttach to a running job…"), {}, {}, tr("Stop and inspect a job that was started without Stopline"));
+    openCores = add(tr("Open &core files…"), {}, {}, tr("Inspect the core files of a job's ranks"));
+    files = add(tr("Source &files"), {}, key("Ctrl+Shift+E"), tr("Show the program's source files as a tree"));
+    goToLine = add(tr("Go to li&ne…"), {}, key("Ctrl+L"), tr("Move the cursor to a line of the source file"));
     openSource = add(tr("&Open source file…"), QStringLiteral("open-source"), key("Ctrl+O"),
                      tr("Show a source file, for example to set breakpoints before the first run"));
     quickOpen = add(tr("&Go to file or function…"), {}, key("Ctrl+P"), tr("Open a source file or function of the program by name"));
@@ -89,6 +93,10 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
             tr("The earliest places that include every cause of the point (P in the diagram)"));
     futureFrontier = add(tr("F&uture frontier"), QStringLiteral("future"), {},
                          tr("The last places that do not depend on the point (N in the diagram)"));
+    nearestCut = add(tr("Stopline at the same mo&ment"), QStringLiteral("nearest"), {},
+                     tr("Set the stopline to the consistent cut nearest to the point's collective or iteration"));
+    align = add(tr("&Bring the other ranks here"), {}, key("Ctrl+Shift+H"),
+                tr("Bring the other ranks to the shown rank's collective or iteration"));
     pastFrontier->setCheckable(true);
     futureFrontier->setCheckable(true);
     stoplineHere =
@@ -214,6 +222,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(forward, "forward", Verb::Forward);
     bind(go, "go", Verb::Go);
     bind(goAlone, "go alone", Verb::Go);
+    bind(align, "align", Verb::Go);
     bind(present, "present", Verb::Present);
     bind(firstNan, "first-nan", Verb::FirstNan);
     bind(crashOrigin, "origin", Verb::Origin);
@@ -270,6 +279,12 @@ void Actions::nameAll() {
         {checkThreads, "checkThreads"},
         {debugBuild, "debugBuild"},
         {openRecording, "openRecording"},
+        {attach, "attach"},
+        {openCores, "openCores"},
+        {files, "files"},
+        {goToLine, "goToLine"},
+        {nearestCut, "nearestCut"},
+        {align, "align"},
         {openSource, "openSource"},
         {palette, "palette"},
         {quit, "quit"},
@@ -450,7 +465,10 @@ void Actions::update() {
     const QString noCall = tr("Select a call in the diagram first.");
     const bool point = m_session.stoplines().point().has_value();
     setWhyNot(runToCursor, m_commands->whyNot(QStringLiteral("runto")));
-    setWhyNot(openRecording, job ? tr("There is a job: kill it first.") : QString());
+    for (QAction* action : {openRecording, attach, openCores}) {
+        setWhyNot(action, job ? tr("There is a job: kill it first.") : QString());
+    }
+    setWhyNot(nearestCut, point || m_callSelected ? QString() : noCall);
     setWhyNot(pointBefore, m_callSelected ? QString() : noCall);
     setWhyNot(pointAfter, m_callSelected ? QString() : noCall);
     setWhyNot(pastFrontier, point || m_callSelected ? QString() : noCall);

@@ -27,6 +27,10 @@ class Actions : public QObject {
     // Session
     QAction* launch;
     QAction* openRecording; ///< owner: window (asks for a file)
+    QAction* attach;    ///< owner: window
+    QAction* openCores; ///< owner: window
+    QAction* files;     ///< owner: window
+    QAction* goToLine;  ///< owner: window
     QAction* openSource;
     QAction* quickOpen;
     QAction* palette; ///< owner: window
@@ -61,6 +65,8 @@ class Actions : public QObject {
     QAction* pointAfter;  ///< owner: diagram
     QAction* pastFrontier;
     QAction* futureFrontier;
+    QAction* nearestCut; ///< owner: diagram
+    QAction* align;
     QAction* stoplineHere; ///< owner: diagram
     QAction* go;
     QAction* cancel;

@@ -12,8 +12,16 @@ inline constexpr QRgb kPastTint = 0x009e73;
 class Banner : public QFrame {
   public:
     Banner(QColor tint, QWidget* parent) : QFrame(parent), m_tint(tint) {}
+    /// A minor banner does not cover another one when it appears.
+    [[nodiscard]] bool isMinor() const { return m_minor; }
 
   protected:
+    /// After a change it counts as new.
+    void setMinor(bool minor) {
+        if (std::exchange(m_minor, minor) != minor) {
+            hide();
+        }
+    }
     void paintEvent(QPaintEvent*) override {
         QPainter painter(this);
         painter.fillRect(0, 0, 4, height(), m_tint);
@@ -23,6 +31,7 @@ class Banner : public QFrame {
 
   private:
     QColor m_tint;
+    bool m_minor = false;
 };
 
 } // namespace stopline::app

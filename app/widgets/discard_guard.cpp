@@ -79,6 +79,9 @@ std::optional<Question> DiscardGuard::questionFor(const QString& verb) const {
     if (verb == u"open") {
         return losesHistory(tr("Opening a recording"), tr("&Open"));
     }
+    if (verb == u"attach") {
+        return losesHistory(tr("Opening another job"), tr("&Open"));
+    }
     if (verb == u"quit") {
         return losesHistory(tr("Closing the window"), tr("&Quit"));
     }

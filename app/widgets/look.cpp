@@ -140,9 +140,11 @@ void Look::follow() {
 void Look::refresh() {
     const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
     const bool stopped = view.phase == RankPhase::Stopped && (!m_travels || m_asked);
+    // Its stack and values stay on show, as stale ones, while it runs or waits for a search.
+    const bool resumes = !stopped && (view.phase == RankPhase::Running || view.phase == RankPhase::Stopped);
     const Standing now{
         view.rank,           stopped, view.pid, view.place, view.why, view.location.file, view.location.line,
-        stopped ? m_stop : 0, view.thread};
+        stopped ? m_stop : 0, view.thread, resumes};
     if (now == m_standing) {
         return;
     }
@@ -150,7 +152,7 @@ void Look::refresh() {
     m_standing = now;
     if (!now.stopped) {
         ++m_request; // answers under way are about a stop that is over
-        const bool gone = otherRank || view.phase != RankPhase::Running;
+        const bool gone = otherRank || !resumes;
         if (gone) {
             m_frames.clear();
             m_frame = -1;

@@ -89,6 +89,7 @@ class Look : public QObject {
         int line = 0;
         int stop = 0;
         int thread = 0;
+        bool resumes = false;
         friend bool operator==(const Standing&, const Standing&) = default;
     };
     Standing m_standing;

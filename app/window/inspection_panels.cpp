@@ -42,7 +42,8 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
 }
 
 void InspectionPanels::open(const QString& name, const QString& text, const QVector<RankId>& ranks) {
-    auto* dock = m_window->findChild<QDockWidget*>(name);
+    const bool whole = name == u"whole-array";
+    auto* dock = m_window->findChild<QDockWidget*>(whole ? m_array->objectName() : name);
     if (!text.isNull()) {
         if (dock == m_stacks) {
             m_stacks->setAllThreads(text == u"threads");
@@ -52,6 +53,8 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
             origin->trace(text);
         } else if (auto* values = dynamic_cast<PastValuesDock*>(dock)) {
             values->plot(text);
+        } else if (whole) {
+            m_array->showWhole(text, ranksText(ranks));
         } else if (dock == m_array) {
             m_array->setSlice(text, ranksText(ranks));
         }

@@ -216,6 +216,7 @@ void LaunchDialog::update() {
 void LaunchDialog::browse(QLineEdit* target, bool directory) {
     auto* dialog = new QFileDialog(this);
     dialog->setAttribute(Qt::WA_DeleteOnClose);
+    dialog->setDirectory(QDir::current().absoluteFilePath(m_directory->text().trimmed()));
     dialog->setFileMode(directory ? QFileDialog::Directory : QFileDialog::ExistingFile);
     if (directory) {
         dialog->setOption(QFileDialog::ShowDirsOnly);

@@ -1,5 +1,6 @@
 #include "app/window/launch_memory.h"
 
+#include <QDir>
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QSettings>
@@ -117,7 +118,9 @@ QVector<LaunchSpec> recentLaunches() {
     return result;
 }
 
-void rememberLaunch(const LaunchSpec& spec) {
+void rememberLaunch(LaunchSpec spec) {
+    // The next Stopline may start elsewhere.
+    spec.workingDirectory = QDir::cleanPath(QDir::current().absoluteFilePath(spec.workingDirectory));
     const QJsonObject fresh = launchToJson(spec);
     QJsonArray all{fresh};
     for (const LaunchSpec& old : recentLaunches()) {

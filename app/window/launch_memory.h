@@ -11,7 +11,7 @@ namespace stopline::app {
 inline constexpr int kMostLaunches = 12;
 
 [[nodiscard]] QVector<replay::LaunchSpec> recentLaunches(); ///< newest first
-void rememberLaunch(const replay::LaunchSpec& spec);        ///< moves an equal one to the front
+void rememberLaunch(replay::LaunchSpec spec);        ///< moves an equal one to the front
 
 [[nodiscard]] QJsonObject launchToJson(const replay::LaunchSpec& spec);
 [[nodiscard]] replay::LaunchSpec launchFromJson(const QJsonObject& object);

@@ -1,5 +1,6 @@
 #include "app/window/main_window.h"
 
+#include "app/source/files_dock.h"
 #include "app/views/deadlock_banner.h"
 #include "app/views/memory_banner.h"
 #include "app/widgets/actions.h"
@@ -8,6 +9,7 @@
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/panels/history/executions_dock.h"
 #include "app/panels/history/history_dock.h"
+#include "app/widgets/banner_stack.h"
 #include "app/widgets/icons.h"
 #include "app/window/diagram_tools.h"
 #include "app/window/journey_words.h"
@@ -104,10 +106,12 @@ void MainWindow::buildCentre() {
     splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
-    layout->addWidget(m_bar);
-    layout->addWidget(new DeadlockBanner(m_session, m_look, centre));
-    layout->addWidget(new MemoryBanner(m_session, m_look, centre));
-    layout->addWidget(new PastBanner(m_session, m_actions, centre));
+    auto* banners = new BannerStack(centre);
+    for (QWidget* banner : QList<QWidget*>{m_bar, new DeadlockBanner(m_session, m_look, centre), new MemoryBanner(m_session, m_look, centre),
+                                           new PastBanner(m_session, m_actions, centre)}) {
+        banners->add(banner);
+    }
+    layout->addWidget(banners);
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);
     connect(m_diagram, &DiagramPane::hovered, this,
@@ -138,6 +142,11 @@ void MainWindow::buildDocks() {
         m_panels->addTab(dock, Tab::WhenCounted);
     }
     m_panels->addTab(m_historyDock, Tab::Hidden);
+    auto* files = new FilesDock([this] { return sourceIndex(); }, this);
+    m_panels->addTab(files, Tab::Hidden);
+    connect(files, &FilesDock::chosen, m_source, &SourceView::goTo);
+    connect(m_session.events(), &SessionEvents::ranksChanged, files, &FilesDock::refresh);
+    connect(m_programSource, &ProgramSource::found, files, &FilesDock::refresh);
     m_diagramTools = new DiagramTools(this, m_panels);
     connect(m_source, &SourceView::breakpointDrafted, m_breakpointsDock, &BreakpointsDock::draft);
     connect(m_breakpointsDock, &BreakpointsDock::sourceWanted, this, [this](const SourceLocation& location) {
@@ -293,6 +302,9 @@ void MainWindow::updateStrip() {
     RankStrip::Content content;
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
         content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), m_session.findings().deadlock());
+        if (isBetweenTries(m_session.recording().timeline(), content.ranks.last())) {
+            content.ranks.last().callName.clear();
+        }
     }
     content.shown = m_session.ranks().shownRank();
     content.focus = m_session.ranks().focus();
@@ -357,13 +369,17 @@ void MainWindow::showLaunchDialog() {
     dialog->open();
 }
 
-void MainWindow::quickOpen() {
+std::shared_ptr<const SourceIndex> MainWindow::sourceIndex() {
     const QString program = programPath(m_session.job().launch());
     const QString key = QStringLiteral("%1 %2").arg(m_session.job().launches()).arg(program);
     if (std::exchange(m_indexed, key) != key) {
-        m_sourceIndex = std::make_unique<SourceIndex>(m_session, program);
+        m_sourceIndex = std::make_shared<SourceIndex>(m_session, program);
     }
-    auto* dialog = new QuickOpen(*m_sourceIndex, this);
+    return m_sourceIndex;
+}
+
+void MainWindow::quickOpen() {
+    auto* dialog = new QuickOpen(sourceIndex(), this);
     connect(dialog, &QuickOpen::chosen, m_source, &SourceView::goTo);
     dialog->open();
 }

@@ -53,6 +53,8 @@ class MainWindow : public QMainWindow {
     void setAttended(bool attended);
     void setColourStyle(ColourStyle style, bool remember);
     void resetLayout();
+    /// Shrinks the window until it fits into this part of a screen, together with its frame.
+    void fitInto(const QRect& available);
     /// Next of: more source, more diagram, diagram alone, source alone.
     void cycleSplitter();
 
@@ -98,7 +100,9 @@ class MainWindow : public QMainWindow {
     void updateStrip();
     void updateTitle();
     void chooseRank();
+    [[nodiscard]] std::shared_ptr<const replay::SourceIndex> sourceIndex();
     void quickOpen();
+    void chooseExternal(bool cores);
     void chooseRecording();
     void onRecordingOpened();
     void splitForRecording();
@@ -131,7 +135,7 @@ class MainWindow : public QMainWindow {
     ExecutionsDock* m_executionsDock;
     InspectionPanels* m_inspection;
     ProgramMemory* m_programMemory;
-    std::unique_ptr<replay::SourceIndex> m_sourceIndex;
+    std::shared_ptr<const replay::SourceIndex> m_sourceIndex;
     QString m_indexed; ///< the program and launch of m_sourceIndex
     PanelLayout* m_panels;
     CommandPalette* m_palette = nullptr; ///< made at its first use

@@ -115,7 +115,7 @@ void MainWindow::buildMenus() {
     };
     Actions& a = *m_actions;
     fill(tr("&Session"),
-         {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
+         {a.launch, a.openRecording, a.attach, a.openCores, a.openSource, a.quickOpen, a.files, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
           a.commands()->guard()->toggle(), nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
                       nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.explain, a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
@@ -123,8 +123,8 @@ void MainWindow::buildMenus() {
         connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     }
     fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, a.debugBuild, nullptr, a.pointBefore, a.pointAfter,
-                         a.pastFrontier, a.futureFrontier, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
-    QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank});
+                         a.pastFrontier, a.futureFrontier, a.nearestCut, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
+    QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank, a.align});
     ranks->addMenu(m_inspection->groupsMenu());
     ranks->addSeparator();
     for (QAction* action : std::as_const(a.views)) {
@@ -132,7 +132,7 @@ void MainWindow::buildMenus() {
         connect(action, &QAction::triggered, this, [this, action] { m_inspection->open(action->objectName()); });
     }
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
-    QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
+    QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, a.goToLine, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
                                      a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
     QMenu* panels = view->addMenu(tr("&Panels"));
     for (auto* dock : findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
@@ -171,6 +171,14 @@ void MainWindow::buildMenus() {
 
     connect(a.launch, &QAction::triggered, this, &MainWindow::showLaunchDialog);
     connect(a.openRecording, &QAction::triggered, this, &MainWindow::chooseRecording);
+    connect(a.attach, &QAction::triggered, this, [this] { chooseExternal(false); });
+    connect(a.openCores, &QAction::triggered, this, [this] { chooseExternal(true); });
+    connect(a.files, &QAction::triggered, this, [this] { m_inspection->open(QStringLiteral("files")); });
+    connect(a.goToLine, &QAction::triggered, this, [this] {
+        if (!m_source->askForLine()) {
+            statusBar()->showMessage(tr("No source file is open."));
+        }
+    });
     connect(a.quit, &QAction::triggered, this, &QWidget::close);
     connect(a.openSource, &QAction::triggered, this, [this] {
         auto* dialog = new QFileDialog(this, tr("Open source file"));

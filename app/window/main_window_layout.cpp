@@ -98,6 +98,15 @@ void MainWindow::followPanelContents() {
     followJob();
 }
 
+void MainWindow::fitInto(const QRect& available) {
+    constexpr QMargins kFrame(4, 36, 4, 8); // unknown before the window is shown
+    const QRect room = available.marginsRemoved(kFrame);
+    if (!isMaximized() && (width() > room.width() || height() > room.height())) {
+        resize(size().boundedTo(room.size()));
+        move(available.topLeft());
+    }
+}
+
 void MainWindow::resetLayout() {
     m_panels->reset();
     splitAsDefault();

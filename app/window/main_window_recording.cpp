@@ -6,6 +6,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
+#include "app/window/external_dialog.h"
 
 #include <QDir>
 #include <QFileDialog>
@@ -26,6 +27,17 @@ void MainWindow::chooseRecording() {
             m_session.job().openRecording(file);
         });
     }, Qt::QueuedConnection); // the file dialog closes first
+    dialog->open();
+}
+
+void MainWindow::chooseExternal(bool cores) {
+    auto* dialog = new ExternalDialog(cores ? ExternalDialog::Kind::Cores : ExternalDialog::Kind::Attach, this);
+    connect(dialog, &ExternalDialog::found, this, [this](const ExternalRanks& ranks) {
+        m_actions->commands()->guard()->confirm(QStringLiteral("attach"), [this, ranks] {
+            m_bar->clear();
+            m_session.job().openExternal(ranks);
+        });
+    });
     dialog->open();
 }
 

@@ -12,6 +12,7 @@
 #include "replay/session/api/uses.h"
 
 #include <QApplication>
+#include <QScreen>
 #include <QSettings>
 #include <QTimer>
 
@@ -128,6 +129,7 @@ int runWindow(char* programName, const CommandLine& line) {
     window.setAttended(!unattended);
     if (!unattended) {
         askInDialogs(session, &window);
+        window.fitInto(window.screen()->availableGeometry());
     }
     if (line.hasProgram()) {
         window.setLaunch(line.launch);

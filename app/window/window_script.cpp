@@ -148,11 +148,12 @@ Registry commandsWithWindow() {
                   .needsWindow = true,
                   .handler = styleVerb});
     registry.add({.usage = u"dock NAME",
-                  .help = u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
-                          u"breakpoints,\n"
-                          "        history, executions, log, calls, matrix, profile, findings, origin, "
-                          "values, comparison,\n"
-                          "        explanation, stacks, threads, across, array or console",
+                  .help =
+                      u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
+                      u"breakpoints,\n"
+                      "        history, executions, log, files, calls, matrix, profile, findings, origin, "
+                      "values, comparison,\n"
+                      "        explanation, stacks, threads, across, array or console",
                   .example = u"dock findings",
                   .arguments = {arg::required(arg::Word)},
                   .needsWindow = true,

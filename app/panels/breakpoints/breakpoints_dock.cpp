@@ -1,6 +1,7 @@
 #include "app/panels/breakpoints/breakpoints_dock.h"
 
 #include "app/panels/breakpoints/breakpoints_model.h"
+#include "app/widgets/breakpoint_dialog.h"
 #include "app/widgets/key_bindings.h"
 #include "app/widgets/note_view.h"
 #include "app/script/breakpoint_syntax.h"
@@ -60,11 +61,21 @@ BreakpointsDock::BreakpointsDock(Access session, QWidget* parent)
             m_session.breakpoints().remove(b->id);
         }
     });
-    m_view->addAction(remove);
+    auto* edit = new QAction(tr("Edit…"), this);
+    edit->setShortcut(Qt::Key_F2);
+    edit->setShortcutContext(Qt::WidgetShortcut);
+    connect(edit, &QAction::triggered, this, [this] {
+        if (const UserBreakpoint* b = m_model->at(m_view->currentIndex().row())) {
+            (new BreakpointDialog(m_session, *b, this))->open();
+        }
+    });
+    m_view->addActions({edit, remove});
     m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
-    connect(m_view, &QTreeView::activated, this, [this](const QModelIndex& index) {
+    connect(m_view, &QTreeView::activated, this, [this, edit](const QModelIndex& index) {
         const UserBreakpoint* b = m_model->at(index.row());
-        if (b != nullptr && b->line > 0) {
+        if (index.column() != BreakpointsModel::Location) {
+            edit->trigger();
+        } else if (b != nullptr && b->line > 0) {
             emit sourceWanted({b->file, b->line, {}, {}});
         }
     });

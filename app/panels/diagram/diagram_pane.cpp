@@ -160,6 +160,7 @@ void DiagramPane::buildToolBar() {
     add(m_actions->pointAfter, {});
     add(m_actions->pastFrontier, tr("Past"));
     add(m_actions->futureFrontier, tr("Future"));
+    add(m_actions->nearestCut, {});
     m_bar->addSeparator();
     add(m_actions->stoplineHere, tr("Stopline"));
     m_bar->addSeparator();
@@ -187,6 +188,11 @@ void DiagramPane::buildToolBar() {
     connect(m_actions->futureFrontier, &QAction::triggered, this,
             [this](bool on) { chooseFrontier(Frontier::Future, on); });
     connect(m_actions->stoplineHere, &QAction::triggered, this, &DiagramPane::setStopline);
+    connect(m_actions->nearestCut, &QAction::triggered, this, [this] {
+        if (takeSelectedPoint()) {
+            m_actions->commands()->start(QStringLiteral("stopline nearest"));
+        }
+    });
     const std::array axisActions{m_actions->axisTime, m_actions->axisEvents, m_actions->axisLogical};
     for (const viewer::Axis axis : viewer::kAxes) {
         connect(axisActions[std::size_t(axis)], &QAction::triggered, this, [this, axis] { m_diagram->setAxis(axis); });
@@ -219,8 +225,7 @@ void DiagramPane::visit(const CallRef& call) {
     }
     m_look->showRank(call.rank);
     pickPoint({call, false});
-    makeChosenFrontierTheStopline();
-    perform(Verb::Go, QStringLiteral("go"));
+    perform(Verb::Go, QStringLiteral("go nearest"));
 }
 
 void DiagramPane::setPoint(bool after) {
@@ -249,7 +254,7 @@ void DiagramPane::chooseFrontier(Frontier which, bool shown) {
 }
 
 /// The selected call wins over a point set earlier: that is what the user looks at.
-void DiagramPane::setStopline() {
+bool DiagramPane::takeSelectedPoint() {
     const auto call = m_look->call();
     const auto point = m_session.stoplines().point();
     if (call && (!point || point->call != *call)) {
@@ -257,9 +262,15 @@ void DiagramPane::setStopline() {
     }
     if (!m_session.stoplines().point()) {
         emit hovered(tr("Select a call first: the stopline goes through it."));
-        return;
+        return false;
     }
-    makeChosenFrontierTheStopline();
+    return true;
+}
+
+void DiagramPane::setStopline() {
+    if (takeSelectedPoint()) {
+        makeChosenFrontierTheStopline();
+    }
 }
 
 void DiagramPane::pickPoint(const Point& point) {

@@ -41,10 +41,12 @@ class DiagramPane : public QWidget {
   private:
     void buildToolBar();
     void followTimeline();
-    /// Takes the job to just before the call, and shows its rank.
+    /// Takes the job to just before the call, with all ranks at the same moment, and shows its rank.
     void visit(const replay::CallRef& call);
     void setPoint(bool after);
     void chooseFrontier(replay::Frontier which, bool shown);
+    /// False if there is no point.
+    bool takeSelectedPoint();
     void setStopline();
     void updateLines();
     void updateRaces();

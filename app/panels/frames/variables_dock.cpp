@@ -16,6 +16,7 @@
 #include <QAction>
 #include <QBoxLayout>
 #include <QItemSelectionModel>
+#include <QLineEdit>
 #include <QPointer>
 
 namespace stopline::app {
@@ -53,7 +54,7 @@ void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, c
 VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Variables"), parent), m_session(session), m_look(look), m_model(new VariablesModel(this)),
       m_view(new NoteView(this)), m_lastValues(new LastValuesButton(session, m_model, this)),
-      m_debugBuild(new QPushButton(tr("Show in debug build"), this)) {
+      m_debugBuild(new QPushButton(tr("Show in debug build"), this)), m_filter(new QLineEdit(this)) {
     setObjectName(QStringLiteral("variables"));
     setWidget(new QWidget(this));
     widget()->setFocusProxy(m_view);
@@ -62,6 +63,11 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     column->setSpacing(0);
     column->addWidget(m_view, 1);
     auto* offers = new QHBoxLayout;
+    m_filter->setObjectName(QStringLiteral("variableFilter"));
+    m_filter->setPlaceholderText(tr("Filter by name"));
+    m_filter->setClearButtonEnabled(true);
+    connect(m_filter, &QLineEdit::textChanged, this, &VariablesDock::applyFilter);
+    offers->addWidget(m_filter, 1);
     offers->addWidget(m_lastValues);
     offers->addWidget(m_debugBuild);
     column->addLayout(offers);
@@ -73,6 +79,7 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
         chooseDebugBuild(m_session, this, [this](const QStringList& words) { emit m_look->commandWanted(QStringLiteral("debug-build"), words); });
     });
     m_view->setModel(m_model);
+    m_view->setMinimumHeight(3 * fontMetrics().height());
     m_view->setRootIsDecorated(true);
     m_view->setIndentation(m_view->fontMetrics().height());
     m_view->setEditTriggers(kEditTriggers);
@@ -109,6 +116,11 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     connect(m_model, &VariablesModel::valueDropped, this,
             [this](const QString& handle) { m_session.inspector().closeValue(m_rank, handle); });
     connect(m_model, &VariablesModel::rowsInserted, this, &VariablesDock::reopen);
+    connect(m_model, &VariablesModel::rowsInserted, this, [this](const QModelIndex& above, int first, int last) {
+        if (!m_filter->text().isEmpty()) {
+            filterRows(above, first, last);
+        }
+    });
     connect(m_model, &VariablesModel::openableChanged, m_view, &NoteView::scheduleDelayedItemsLayout);
     connect(m_model, &VariablesModel::dataChanged, this, [this](const QModelIndex& first) {
         if (first.isValid() && !m_view->isExpanded(first)) { // may have got something inside
@@ -151,6 +163,22 @@ void VariablesDock::setProgram(const QString& path) {
 
 QTreeView* VariablesDock::view() const {
     return m_view;
+}
+
+void VariablesDock::applyFilter() {
+    filterRows({}, 0, m_model->rowCount() - 1);
+}
+
+/// The filter applies to variables, also to those of a Fortran module.
+void VariablesDock::filterRows(const QModelIndex& parent, int first, int last) {
+    const auto isModule = [](const QModelIndex& index) { return index.data().toString().startsWith(u"module "); };
+    for (int row = first; row <= last && (!parent.isValid() || isModule(parent)); ++row) {
+        const QModelIndex index = m_model->index(row, VariablesModel::Name, parent);
+        const bool stays = m_model->isAdd(index) || m_model->isMore(index) || isModule(index) ||
+                           index.data().toString().contains(m_filter->text().trimmed(), Qt::CaseInsensitive);
+        m_view->setRowHidden(row, parent, !stays);
+        filterRows(index, 0, m_model->rowCount(index) - 1);
+    }
 }
 
 void VariablesDock::followChoice(const QModelIndex& index) {
@@ -261,6 +289,7 @@ void VariablesDock::reload() {
                 self->m_scope = scope;
                 // The opened values end with their process, and with their gdb.
                 const replay::RankView view = self->m_session.ranks().rank(rank);
+                self->m_model->setLineNames(self->m_lineNames.at(frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line));
                 self->m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
                 self->m_lastValues->offer(rank, frame, answer.value());
                 self->m_debugBuild->setHidden(self->m_lastValues->isHidden() || self->m_session.ranks().rank(rank).untraced);

@@ -4,6 +4,7 @@
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
 #include "tracelib/format/types.h"
 #include "replay/session/api/uses.h"
+#include "app/panels/frames/line_names.h"
 #endif
 
 #include <QDockWidget>
@@ -11,6 +12,7 @@
 #include <QSet>
 #include <QTimer>
 
+class QLineEdit;
 class QModelIndex;
 class QTreeView;
 
@@ -39,6 +41,8 @@ class VariablesDock : public QDockWidget {
   private:
     void reload();
     void clearValues();
+    void applyFilter();
+    void filterRows(const QModelIndex& parent, int first, int last);
     void assign(const QString& expression, const QString& value);
     void await();
     void answered(const QString& note = {});
@@ -55,6 +59,8 @@ class VariablesDock : public QDockWidget {
     NoteView* m_view;
     LastValuesButton* m_lastValues;
     QPushButton* m_debugBuild;
+    QLineEdit* m_filter;
+    LineNames m_lineNames;
     QString m_program;
     QTimer m_patience;                         ///< runs while values are awaited; then the panel says so
     QString m_scope;                           ///< rank and frame whose values are on show; empty: none are

@@ -41,6 +41,7 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
                                   qint64 process) {
     QVector<mi::Variable> sorted = variables;
     std::stable_partition(sorted.begin(), sorted.end(), [](const mi::Variable& v) { return v.argument; });
+    std::stable_partition(sorted.begin(), sorted.end(), [this](const mi::Variable& v) { return m_lineNames.contains(v.name); });
     setNote({});
     m_optimised.reset();
     const bool sameScope = scope == m_scope;
@@ -118,8 +119,11 @@ void VariablesModel::matchRows(const QVector<mi::Variable>& variables) {
         for (int j = i; j < variableCount() && found < 0; ++j) {
             found = same(*m_root->children[static_cast<std::size_t>(watchCount() + j)], wanted) ? j : -1;
         }
-        for (int j = i; j < found; ++j) {
-            removeTop(watchCount() + i);
+        if (found > i) {
+            const auto first = m_root->children.begin() + watchCount();
+            beginMoveRows({}, watchCount() + found, watchCount() + found, {}, watchCount() + i);
+            std::rotate(first + i, first + found, first + found + 1);
+            endMoveRows();
         }
         if (found < 0) {
             auto node = make(Kind::Variable, wanted.name);
@@ -362,7 +366,7 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     case Qt::FontRole: {
         QFont font = index.column() == Value ? fixedFont() : QFont();
         font.setItalic(plain || (node.kind == Kind::Watch && index.column() == Type));
-        font.setBold(changed);
+        font.setBold(changed || (index.column() == Name && node.kind == Kind::Variable && m_lineNames.contains(node.name)));
         return font;
     }
     case Qt::ForegroundRole:

@@ -6,6 +6,7 @@
 
 #include <QAbstractItemModel>
 #include <QHash>
+#include <QSet>
 #include <QStringList>
 
 #include <functional>
@@ -17,7 +18,7 @@ struct OptimisedVariables;
 
 namespace stopline::app {
 
-/// Top rows: watched expressions first, then arguments, then locals, then one empty row to type a new expression
+/// Top rows: watched expressions first, then the variables of the current line, arguments and locals, then one empty row to type a new expression
 /// into. Structures, arrays and pointers have their parts below them: asked for when somebody opens the row, at most
 /// kPartsAtOnce at a time. Rows of a scope stay what they are from stop to stop, and so do views' expansions.
 class VariablesModel : public QAbstractItemModel {
@@ -30,6 +31,8 @@ class VariablesModel : public QAbstractItemModel {
     /// `scope` identifies frame and rank: values that differ from the last ones of the same scope are marked.
     /// `process`: kept values of another one are gone with it, and are asked for again.
     void setVariables(const QString& scope, const QVector<mi::Variable>& variables, qint64 process = 0);
+    /// Applies to the next setVariables().
+    void setLineNames(QSet<QString> names) { m_lineNames = std::move(names); }
     void clearVariables();
     /// A last row that says why there is nothing to see, or not yet; empty: none. Variables take its place.
     void setNote(const QString& note);
@@ -102,6 +105,7 @@ class VariablesModel : public QAbstractItemModel {
     mutable quint64 m_nextId = 1;
     int m_watchCount = 0;
     QString m_scope;
+    QSet<QString> m_lineNames;
     QHash<QString, QString> m_last; ///< values of m_scope by name, also while no rows are shown
     qint64 m_process = 0;
     DifferenceFinder m_difference;

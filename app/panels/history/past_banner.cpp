@@ -115,6 +115,7 @@ void PastBanner::refresh() {
         }
     }
     const bool retired = m_session.ranks().retired();
+    setMinor(past.isEmpty());
     setVisible(!past.isEmpty() || retired);
     m_exact->setVisible(inexact);
     m_jobsBuild->setVisible(!past.isEmpty() &&

@@ -200,7 +200,9 @@ class LayoutTest : public WindowFixture {
         QTest::mouseDClick(diagram(), Qt::LeftButton, {}, at);
         QCOMPARE(m_session->point(), (Point{call, false}));
         QCOMPARE(m_session->shownRank(), RankId{3});
-        QCOMPARE(calls().sliced(calls().size() - 2), (QStringList{u"stopline past"_s, u"go"_s}));
+        QCOMPARE(calls().last(), u"go"_s);
+        QCOMPARE(m_session->stopline().value_or(Line()).cut.at(3),
+                 m_session->timeline().placeOf({call, false}));
     }
 
     void aDarkMenuHasABorder() {

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "gdbmi/source/source_file.h"
+
+#include <QDateTime>
+#include <QSet>
+
+#include <optional>
+
+namespace stopline::app {
+
+/// Finds the names that a source line uses. It keeps the last file.
+class LineNames {
+  public:
+    /// Of the statements that cover the line, without members and literals. Fortran's are in lower case.
+    [[nodiscard]] QSet<QString> at(const QString& debugPath, int line);
+
+  private:
+    std::pair<QString, QDateTime> m_version;
+    std::optional<source::SourceFile> m_file;
+    std::vector<source::Statement> m_statements; ///< of `m_file`
+};
+
+} // namespace stopline::app

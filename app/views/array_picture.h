@@ -1,0 +1,62 @@
+#pragma once
+
+#include "replay/inspect/whole_array.h"
+
+#include <QImage>
+#include <QWidget>
+
+namespace stopline::app {
+
+/// One plane of a distributed array, with axes, a colour scale and the borders of the ranks. Subscripts grow
+/// to the right and upwards.
+class ArrayPicture : public QWidget {
+    Q_OBJECT
+  public:
+    struct Style {
+        bool logarithmic = false; ///< of the absolute values
+        bool trueProportions = true;
+        bool borders = true;
+        bool keepsScale = false; ///< the scale covers all scans since it was turned on
+    };
+
+    using QWidget::QWidget;
+    /// A complete scan of a plane, or null.
+    void setScan(std::shared_ptr<const replay::ArrayScan> scan);
+    void setOptions(const Style& style);
+
+    [[nodiscard]] const replay::ArrayScan* scan() const { return m_scan.get(); }
+    /// Where the plane is drawn.
+    [[nodiscard]] QRectF plotRect() const;
+    [[nodiscard]] replay::ArrayCell cellAt(const QPointF& position) const;
+
+  signals:
+    void cellClicked(const stopline::replay::ArrayCell& cell);
+
+  protected:
+    bool event(QEvent* event) override;
+    void paintEvent(QPaintEvent* event) override;
+
+  private:
+    void colour();
+    [[nodiscard]] const replay::ValueRange& scale() const {
+        return m_style.logarithmic ? m_magnitudes : m_values;
+    }
+    [[nodiscard]] QStringList scaleLabels() const;
+    [[nodiscard]] qint64 firstOf(std::size_t side) const;
+    [[nodiscard]] qint64 lengthOf(std::size_t side) const;
+    /// Of subscripts, which need not be whole.
+    [[nodiscard]] QPointF pointAt(const QRectF& plot, double x, double y) const;
+    void drawAxes(QPainter& painter, const QRectF& plot) const;
+    void drawScale(QPainter& painter, const QRectF& plot) const;
+    void drawBorders(QPainter& painter, const QRectF& plot) const;
+    void drawMarks(QPainter& painter, const QRectF& plot) const;
+
+    std::shared_ptr<const replay::ArrayScan> m_scan;
+    Style m_style;
+    replay::ValueRange m_values;
+    replay::ValueRange m_magnitudes;
+    QImage m_image;
+    QVector<QPoint> m_nonFinite; ///< cells
+};
+
+} // namespace stopline::app

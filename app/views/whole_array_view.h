@@ -1,0 +1,48 @@
+#pragma once
+
+#include "app/views/array_picture.h"
+#include "replay/inspect/array_placement.h"
+
+#include <QComboBox>
+#include <QLineEdit>
+#include <QSpinBox>
+#include <QTimer>
+
+namespace stopline::app {
+
+/// The picture of a distributed array, with the controls for its placement, its plane and its colours.
+class WholeArrayView : public QWidget {
+    Q_OBJECT
+  public:
+    explicit WholeArrayView(QWidget* parent);
+
+    [[nodiscard]] replay::PlacementRequest request() const;
+    void setRequest(const replay::PlacementRequest& request);
+    /// Null clears the picture.
+    void setArray(replay::WholeArrayPtr array);
+    [[nodiscard]] ArrayPicture* picture() const { return m_picture; }
+
+  signals:
+    void requestChanged();
+    /// The progress, or the statistics of the plane.
+    void described(const QString& text);
+
+  private:
+    [[nodiscard]] QWidget* buildOptions();
+    void limitDepth();
+    void startScan();
+    void scan();
+
+    QLineEdit* m_grid = new QLineEdit(this);
+    QLineEdit* m_offsets = new QLineEdit(this);
+    QLineEdit* m_ghosts = new QLineEdit(this);
+    QAction* m_transposed = nullptr;
+    QComboBox* m_plane = new QComboBox(this); ///< its data is the fixed axis
+    QSpinBox* m_depth = new QSpinBox(this);
+    ArrayPicture* m_picture = new ArrayPicture(this);
+    replay::WholeArrayPtr m_array;
+    std::shared_ptr<replay::ArrayScan> m_scan; ///< under way
+    QTimer m_due;
+};
+
+} // namespace stopline::app
