@@ -10,7 +10,7 @@ namespace stopline::app {
 /// ranks than room, a cell sums several.
 class MatrixView : public QWidget {
   public:
-    explicit MatrixView(QWidget* parent) : QWidget(parent) { setMinimumSize(120, 100); }
+    explicit MatrixView(QWidget* parent) : QWidget(parent) { setMinimumSize(120, 60); }
     void setTraffic(std::vector<replay::Traffic> traffic, int ranks);
     void setShowsBytes(bool bytes);
     /// The tooltip of the cell at a point; empty outside the matrix.
