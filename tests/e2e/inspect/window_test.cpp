@@ -4,8 +4,10 @@
 #include "app/source/quick_open.h"
 #include "app/source/source_view.h"
 #include "app/verbs/verbs.h"
+#include "app/views/array_picture.h"
 #include "app/views/array_plot.h"
 #include "app/widgets/look.h"
+#include "app/window/external_dialog.h"
 #include "app/window/main_window.h"
 #include "replay/session/session.h"
 
@@ -17,16 +19,21 @@
 #include <QFile>
 #include <QFileDialog>
 #include <QHelpEvent>
+#include <QLabel>
 #include <QLineEdit>
 #include <QMenu>
 #include <QPlainTextEdit>
+#include <QProcess>
 #include <QPushButton>
+#include <QScopeGuard>
 #include <QSettings>
+#include <QSlider>
 #include <QTableView>
 #include <QTemporaryDir>
 #include <QTest>
 #include <QToolTip>
 #include <QTreeView>
+#include <QTreeWidget>
 
 using namespace stopline;
 using namespace stopline::app;
@@ -209,6 +216,100 @@ class InspectWindowTest : public QObject {
         QCOMPARE(perform(u"breakpoints\ngroups"_s), u"1 catch MPI_Barrier pending\nfirst: 0"_s);
         open(u"fields"_s, 1);
         QCOMPARE(perform(u"breakpoints\ngroups"_s), QString());
+    }
+
+    void wholeArrayOverTime() {
+        open(u"plate"_s, 4);
+        auto* files = choose(u"files"_s)->findChild<QTreeView*>();
+        click(files, u"plate.c"_s);
+        click(files, u"exchange"_s);
+        const SourceEditor* editor = m_window->sourceView()->currentEditor();
+        QVERIFY(editor->text(editor->cursorLine() - 1).startsWith(u"static void exchange"));
+        perform(u"break plate.c:39\nrun\nwait"_s);
+
+        QDockWidget* array = choose(u"array"_s);
+        array->findChild<QComboBox*>()->setCurrentText(u"Whole array"_s);
+        array->findChild<QLineEdit*>(u"arrayGhosts"_s)->setText(u"1"_s);
+        enter(array, u"heat"_s);
+        auto* picture = array->findChild<ArrayPicture*>();
+        SOON(picture->scan() != nullptr && picture->scan()->count() == 96);
+        const auto centreOf = [picture](int row, int column) {
+            const QRectF plot = picture->plotRect();
+            return (plot.bottomLeft() +
+                    QPointF((column + 0.5) * plot.width() / 12, -(row + 0.5) * plot.height() / 8))
+                .toPoint();
+        };
+        QCOMPARE(qRound(100 * picture->plotRect().width() / picture->plotRect().height()), 150);
+        QCOMPARE(picture->grab().toImage().pixelColor(centreOf(5, 8) + QPoint(0, 8)), QColor(Qt::red));
+
+        auto* slider = array->findChild<QSlider*>(u"arrayIteration"_s);
+        SOON(slider->maximum() == 6);
+        slider->setValue(4);
+        SOON(picture->scan() != nullptr && picture->scan()->range().low == 3000 &&
+             m_session->operation().isEmpty());
+        QCOMPARE(picture->cellAt(centreOf(6, 2)).value, 3122.0);
+        QTest::mouseClick(picture, Qt::LeftButton, {}, centreOf(6, 2));
+        auto* links = m_window->findChild<QTreeWidget*>(u"originLinks"_s);
+        auto* operands = m_window->findChild<QTreeWidget*>(u"originOperands"_s);
+        SOON(cell(operands, u"cell"_s, 1) == u"122");
+        QCOMPARE(cell(links, u"1"_s, 1), u"2"_s);
+        QCOMPARE(cell(links, u"1"_s, 3), u"3122"_s);
+
+        // An earlier link has its own operands, and the chain can branch there.
+        click(operands, u"base"_s);
+        SOON(cell(operands, u"step"_s, 1) == u"3");
+        click(links, u"2"_s);
+        SOON(cell(operands, u"base"_s, 1) == u"3000" && m_session->operation().isEmpty());
+        click(operands, u"cell"_s);
+        SOON(cell(links, u"3"_s, 3) == u"122" && m_session->operation().isEmpty());
+        QCOMPARE(links->topLevelItemCount(), 3);
+
+        auto* notice = choose(u"across"_s)->findChild<QWidget*>(u"momentNotice"_s);
+        SOON(notice->isVisible());
+        QCOMPARE(notice->findChild<QLabel*>()->text(),
+                 u"Ranks 0,1,3 are in a later iteration than rank 2."_s);
+        QTest::mouseClick(notice->findChild<QPushButton*>(), Qt::LeftButton);
+        SOON(!notice->isVisible());
+        QCOMPARE(perform(u"p step rank 0-1"_s), u"[0] step = 3\n[1] step = 3"_s);
+    }
+
+    void crashBannerReturnsFromADebugBuild() {
+        open(u"beyond"_s, 1);
+        const auto* crash = m_window->findChild<QWidget*>(u"memoryBanner"_s);
+        const auto* past = m_window->findChild<QWidget*>(u"pastBanner"_s);
+        perform(u"run\nwait"_s);
+        SOON(crash->isVisible());
+        QVERIFY(perform(QStringLiteral("debug-build " PROGRAMS "/beyond_checked\nfindings"))
+                    .contains(u"[failed-check]"));
+        SOON(past->isVisible() && !crash->isVisible());
+        perform(u"undo"_s);
+        SOON(crash->isVisible() && !past->isVisible());
+    }
+
+    void attachesFromTheMenu() {
+        QProcess job;
+        const auto ending = qScopeGuard([&job] {
+            job.terminate();
+            job.waitForFinished(20000);
+        });
+        job.start(u"mpirun"_s, {u"-n"_s, u"2"_s, QStringLiteral(PROGRAMS "/waits")});
+        QByteArray said;
+        SOON((said += job.readAll()).count("ready") == 2);
+        open(u"waits"_s, 2);
+        choose(u"openCores"_s);
+        auto* dialog = m_window->findChild<ExternalDialog*>();
+        dialog->findChild<QLineEdit*>(u"externalProgram"_s)->setText(QStringLiteral(PROGRAMS "/waits"));
+        dialog->findChild<QLineEdit*>(u"externalWords"_s)->setText(u"missing.core"_s);
+        dialog->accept();
+        SOON(dialog->findChild<QLabel*>(u"externalStatus"_s)->text().contains(u"missing.core"));
+        delete dialog;
+        choose(u"attach"_s);
+        dialog = m_window->findChild<ExternalDialog*>();
+        dialog->findChild<QLineEdit*>(u"externalWords"_s)->setText(QString::number(job.processId()));
+        dialog->accept();
+        SOON(m_session->rankCount() == 2 && m_session->allStopped());
+        SOON(row(dock(u"stacks"_s)->findChild<QTreeView*>(), u"main"_s).isValid());
+        QCOMPARE(perform(u"across numbers[1]"_s), u"[0,1] 10"_s);
     }
 
     void fortran() {

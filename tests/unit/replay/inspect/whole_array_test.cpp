@@ -14,7 +14,7 @@ std::shared_ptr<const ArrayData> numberedSlice(int rank, const QVector<qint64>& 
     layout.fortran = fortran;
     layout.blocks = {0x1000};
     for (const qint64 length : lengths) {
-        layout.axes.append({.length = length});
+        layout.axes << ArrayLayout::Axis{.length = length};
     }
     const auto data = std::make_shared<ArrayData>(RankId{rank}, layout);
     for (qint64 i = 0; i < layout.count(); ++i) {
