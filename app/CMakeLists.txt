@@ -19,6 +19,7 @@ add_executable(stopline main.cpp)
 target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_prompt stopline_commands stopline_dap stopline_replay stopline_libc_border)
 target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
+add_dependencies(stopline stopline-jobs)
 
 if(STOPLINE_DIAGRAM)
     stopline_component(stopline_dap_diagram dap_diagram QT ${STOPLINE_PAINT_HEADERS} USES stopline_dap PRIVATE stopline_viewer_paint)

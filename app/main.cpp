@@ -5,13 +5,16 @@
 #include "app/cli/quit_on_signal.h"
 #include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
+#include "app/commands/chosen_job.h"
 #include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
+#include "app/commands/each_job_main.h"
 #include "app/commands/explain_main.h"
 #include "app/commands/named_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
+#include "app/commands/trapped_launcher.h"
 #include "app/commands/verify_main.h"
 #include "app/dap_diagram/painting_application.h"
 #include "app/libc_border/libc_border.h"
@@ -107,12 +110,17 @@ int runDap(char** argv) {
     return app::dap::runServer(session, app::standardCommands(), diagram);
 }
 
-int runWithoutWindow(const app::CommandLine& line, char** argv) {
+int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments, char** argv) {
     // Qt's own options (-style, -platform …) are nobody's business here: the program gets one argument.
     int one = 1;
     QCoreApplication application(one, argv);
     QCoreApplication::setApplicationName(QStringLiteral("stopline"));
+    if (line.eachJob) {
+        return app::runEachJob(line, arguments);
+    }
     switch (line.mode) {
+    case app::RunMode::EachJob:
+        return app::runTrappedLauncher(line.launch.command);
     case app::RunMode::Record:
         return app::runWithOwnName(line, app::runRecord);
     case app::RunMode::Replay:
@@ -153,9 +161,14 @@ int main(int argc, char* argv[]) {
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
     std::signal(SIGXFSZ, SIG_IGN); // at `ulimit -f` our write fails, and we say so
     hideLocaleWarning();
-    const app::CommandLine line = app::parseCommandLine(arguments);
+    app::CommandLine line = app::parseCommandLine(arguments);
     if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
+        return app::kScriptWrong;
+    }
+    std::optional<app::ChosenJob> chosen;
+    if (const QString wrong = line.chosenJob.isEmpty() ? QString() : chosen.emplace(arguments).find(line); !wrong.isEmpty()) {
+        app::say(wrong);
         return app::kScriptWrong;
     }
     switch (line.mode) {
@@ -178,7 +191,8 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Info:
     case app::RunMode::Diff:
     case app::RunMode::Export:
-        return runWithoutWindow(line, argv);
+    case app::RunMode::EachJob:
+        return runWithoutWindow(line, arguments, argv);
     case app::RunMode::Dap:
         return runDap(argv);
     case app::RunMode::Window:

@@ -2,10 +2,12 @@
 
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
+#include "app/cli/each_job_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
 #include "replay/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
+#include "tracelib/format/each_job.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>
@@ -64,7 +66,7 @@ struct Options {
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + rewindOptions() + aloneOptions() + QList{referenceOption()} + diffOptions() +
+        return launch.all() + rewindOptions() + aloneOptions() + QList{referenceOption(), chosenJobOption()} + diffOptions() +
                QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
                                                         screenshots, transcript,  screenshot, style, historyEvents, historySize, replayBy, debugLogOption(), help, version};
     }
@@ -108,13 +110,7 @@ Result<replay::ExternalRanks> readExternal(const QStringList& words) {
 } // namespace
 
 bool isLauncherName(const QString& word) {
-    static const QStringList kNames{
-        QStringLiteral("mpirun"),        QStringLiteral("mpiexec"),        QStringLiteral("orterun"),
-        QStringLiteral("prterun"),       QStringLiteral("prun"),           QStringLiteral("srun"),
-        QStringLiteral("mpiexec.hydra"), QStringLiteral("mpirun.openmpi"), QStringLiteral("mpiexec.openmpi"),
-        QStringLiteral("mpirun.mpich"),  QStringLiteral("mpiexec.mpich"),  QStringLiteral("aprun"),
-        QStringLiteral("jsrun"),         QStringLiteral("mpirun_rsh"),     QStringLiteral("flux")};
-    return kNames.contains(QFileInfo(word).fileName());
+    return std::ranges::count(jobs::kLauncherNames, QFileInfo(word).fileName().toStdString()) != 0;
 }
 
 CommandLine parseCommandLine(const QStringList& arguments) {
@@ -129,6 +125,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline mpirun -n 4 ./app args       use the launcher's own command line\n"
                        "  stopline --cli -n 4 ./app             debug at a prompt in the terminal\n"
                        "  stopline --batch script -n 4 ./app    run a script without a window\n"
+                       "  stopline --job 1 ./job.sh             debug the first job that a script starts\n"
                        "  stopline dap                          serve an editor, such as VS Code\n"
                        "  stopline attach PID                   attach to the local ranks of a launcher\n"
                        "  stopline attach JOB.STEP              attach to all ranks of a Slurm step\n"
@@ -201,6 +198,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         return invalid(wrong);
     }
     if (const QString wrong = readAloneOptions(parser, result.alone); !wrong.isEmpty()) {
+        return invalid(wrong);
+    }
+    if (const QString wrong = readChosenJobOption(parser, result); !wrong.isEmpty()) {
         return invalid(wrong);
     }
     if (result.alone.rank >= 0 && result.openFile.isEmpty()) {

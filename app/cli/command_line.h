@@ -30,6 +30,7 @@ enum class RunMode {
     Doctor,  ///< doctor: check the installation and `launch`
     Check,   ///< check: run `launch` with all checks and report the findings
     Explain, ///< explain: find the cause of the failure of `launch` or `openFile`
+    EachJob, ///< a launcher that the command of --each-job has started, with its words in `launch.command`
     Dap,     ///< dap: serve an editor on standard input and output
     Print,   ///< `text` is all there is to do: help, version
     ScriptHelp, ///< --batch --help: list the verbs
@@ -75,6 +76,8 @@ struct CommandLine {
     replay::LauncherChoice replayLauncher; ///< of open and replay
     std::optional<replay::FlightOptions> flight; ///< of record: --last
     bool recordData = false;    ///< of record and replay: --data=all
+    bool eachJob = false;       ///< of check and record: `launch.command` starts the jobs
+    QString chosenJob;          ///< of the debugger: the number or a text of that job of `launch.command`
     std::chrono::seconds wait{60}; ///< default bound of every wait in a script
 
     [[nodiscard]] bool hasProgram() const { return !launch.program.isEmpty() || !launch.command.isEmpty(); }

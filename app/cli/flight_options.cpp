@@ -1,5 +1,6 @@
 #include "app/cli/flight_options.h"
 
+#include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "replay/recording/recording_file.h"
 
@@ -38,10 +39,33 @@ QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
     return {};
 }
 
-QString readSaveSignal(const QString& text, replay::FlightOptions& options) {
-    const QString name = text.startsWith(u"SIG") ? text.mid(3) : text;
-    options.saveSignal = name == u"USR1" ? SIGUSR1 : name == u"USR2" ? SIGUSR2 : 0;
-    return options.saveSignal != 0 ? QString() : u"--save-on needs USR1 or USR2, not `%1`."_s.arg(text);
+QString readSaveCauses(const QStringList& values, replay::FlightOptions& options) {
+    for (const QString& text : values.isEmpty() ? QStringList() : values.join(u',').split(u',')) {
+        const QString name = text.startsWith(u"SIG") ? text.mid(3) : text;
+        if (text.compare(u"nan", Qt::CaseInsensitive) == 0) {
+            options.savesAtNan = true;
+        } else if (name == u"USR1" || name == u"USR2") {
+            options.saveSignal = name == u"USR1" ? SIGUSR1 : SIGUSR2;
+        } else {
+            return u"--save-on needs USR1 or USR2, not `%1`. It also takes nan."_s.arg(text);
+        }
+    }
+    return {};
+}
+
+QString readSavePattern(const QString& text, replay::FlightOptions& options) {
+    options.savePattern = text;
+    const QRegularExpression pattern(text);
+    return pattern.isValid() && !text.isEmpty()
+               ? QString()
+               : u"--save-on-output needs a regular expression, not `%1`: %2."_s.arg(
+                     text, text.isEmpty() ? u"it is empty"_s : pattern.errorString());
+}
+
+QString readProgramSize(const QString& text, replay::FlightOptions& options) {
+    const std::optional<quint64> bytes = bytesOf(text);
+    options.programBytes = bytes.value_or(0);
+    return bytes ? QString() : u"--program-size needs a size such as 256M or 2G, or 0, not `%1`."_s.arg(text);
 }
 
 } // namespace
@@ -54,8 +78,15 @@ QList<QCommandLineOption> flightOptions() {
                {u"save"_s,
                 u"With --last, the ranks to save after the failed one: its recent senders (suspects, the default), all, or a list such as 0-3,7."_s,
                 u"ranks"_s, u"suspects"_s},
-               {u"save-on"_s, u"With --last, save when Stopline gets this signal, and let the job go on."_s,
-                u"USR1|USR2"_s},
+               {u"save-on"_s,
+                u"With --last, save when Stopline gets this signal, or at the first NaN in a reduction, and let the job go on; may be repeated."_s,
+                u"USR1|USR2|nan"_s},
+               {u"save-on-output"_s,
+                u"With --last, save at the first line of output that matches this regular expression, and let the job go on."_s,
+                u"pattern"_s},
+               {u"program-size"_s,
+                u"With --last, the limit for the copies of your program and libraries (default 256M). 0 keeps neither them nor the sources."_s,
+                u"size"_s},
                {u"html"_s,
                 u"With --last, write a report of a saved job, with the variables of the first saved rank."_s,
                 u"file"_s}} +
@@ -75,7 +106,11 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     replay::RewindSettings budgets;
     for (const QString& wrong :
          {readStretch(parser.value(u"last"_s), flight), readSavedRanks(parser.value(u"save"_s), flight),
-          parser.isSet(u"save-on"_s) ? readSaveSignal(parser.value(u"save-on"_s), flight) : QString(),
+          readSaveCauses(parser.values(u"save-on"_s), flight),
+          parser.isSet(u"save-on-output"_s) ? readSavePattern(parser.value(u"save-on-output"_s), flight)
+                                            : QString(),
+          parser.isSet(u"program-size"_s) ? readProgramSize(parser.value(u"program-size"_s), flight)
+                                          : QString(),
           readBudgetOptions(parser, budgets)}) {
         if (!wrong.isEmpty()) {
             return wrong;

@@ -2,10 +2,12 @@
 
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
+#include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
+#include "tracelib/format/each_job.h"
 #include "tracelib/format/mapping.h"
 
 #include <QCommandLineParser>
@@ -136,7 +138,8 @@ CommandLine parseRecord(const QStringList& arguments) {
         "Runs a job without gdb and records the MPI calls of all ranks in one file.\n\n"
         "  stopline record -o run.stopline mpirun -n 16 ./app args\n"
         "  stopline record --until-fail 500 --jitter random -n 4 ./app\n"
-        "  stopline record --last 60s srun ./app\n\n"
+        "  stopline record --last 60s srun ./app\n"
+        "  stopline record --each-job ./job.sh\n\n"
         "Input, output and exit code are the job's. Ctrl+C ends the job and writes the file."));
     acceptJobCommand(parser);
     const QCommandLineOption untilFail(QStringLiteral("until-fail"),
@@ -162,7 +165,7 @@ CommandLine parseRecord(const QStringList& arguments) {
         QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
                        "addresses. --data=all and --last imply it."));
     parser.addOption(output);
-    parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption()});
+    parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption(), eachJobOption()});
     parser.addOptions(flightOptions());
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("program"),
@@ -223,12 +226,15 @@ CommandLine parseRecord(const QStringList& arguments) {
                         QStringLiteral("--jitter needs a seed above 0, or `random`, not `%1`.").arg(parser.value(jitter)));
         }
     }
+    if (const QString wrong = readEachJobOption(parser, result); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
     if (!result.hasProgram()) {
         return only(
             RunMode::Invalid,
             QStringLiteral("record needs a program: stopline record -o run.stopline mpirun -n 4 ./app"));
     }
-    if (result.recordFile.isEmpty() || QFileInfo(result.recordFile).isDir()) {
+    if (result.recordFile.isEmpty() || (!result.eachJob && QFileInfo(result.recordFile).isDir())) {
         return only(RunMode::Invalid,
                     QStringLiteral("-o needs the name of a file, not `%1`.").arg(result.recordFile));
     }
@@ -241,11 +247,12 @@ CommandLine parseCheck(const QStringList& arguments) {
     parser.setApplicationDescription(QStringLiteral(
         "Runs a job and reports deadlocks, mismatches, misused buffers, leaks and harmful races.\n\n"
         "  stopline check -n 4 ./app args\n"
-        "  stopline check --timeout 600 --html report.html mpirun -n 16 ./app\n\n"
+        "  stopline check --timeout 600 --html report.html mpirun -n 16 ./app\n"
+        "  stopline check --each-job ctest -j 4\n\n"
         "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
     acceptJobCommand(parser);
     CheckOptions::declare(parser);
-    parser.addOption(debugBuildOption());
+    parser.addOptions({eachJobOption(), debugBuildOption()});
     parser.addOptions(budgetOptions());
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
@@ -259,7 +266,8 @@ CommandLine parseCheck(const QStringList& arguments) {
     result.debugLog = parser.value(debugLogOption());
     result.recordFile = parser.value(QStringLiteral("output"));
     result.launch.alsoNoted = trace::kNoteChecks;
-    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser), readBudgetOptions(parser, result.rewind)}) {
+    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser), readBudgetOptions(parser, result.rewind),
+                                 readEachJobOption(parser, result)}) {
         if (!wrong.isEmpty()) {
             return only(RunMode::Invalid, wrong);
         }
@@ -466,6 +474,11 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("export")) {
         return parseExport(arguments);
+    }
+    if (name == QLatin1StringView(jobs::kSubcommand) && arguments.size() >= 3) {
+        CommandLine result = only(RunMode::EachJob, {});
+        result.launch.command = arguments.mid(1);
+        return result;
     }
     return std::nullopt;
 }

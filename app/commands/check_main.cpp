@@ -4,8 +4,6 @@
 #include "app/commands/deep_check.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
-#include "gdbmi/base/native/native_text.h"
-#include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/report/report.h"
 #include "replay/session/api/debug_build_api.h"
@@ -46,16 +44,6 @@ QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     return problems.value(0);
 }
 
-bool writeReport(const QString& path, QByteArray (*format)(const CheckReport&), const CheckReport& report) {
-    QSaveFile file(path);
-    if (path.isEmpty() ||
-        (file.open(QIODevice::WriteOnly) && file.write(format(report)) >= 0 && file.commit())) {
-        return true;
-    }
-    say(u"%1 cannot be written: %2."_s.arg(path, file.errorString()));
-    return false;
-}
-
 bool hasLevel(const std::vector<Finding>& findings, FindingLevel level) {
     return std::ranges::count(findings, level, &Finding::level) > 0;
 }
@@ -91,12 +79,12 @@ int presentReport(const CommandLine& line, const CheckReport& report, bool inter
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
-    const bool html = writeReport(line.check.html, htmlReport, report);
-    const bool sarif = writeReport(line.check.sarif, sarifReport, report);
+    const bool html = writeReport(line.check.html, [&report] { return htmlReport(report); });
+    const bool sarif = writeReport(line.check.sarif, [&report] { return sarifReport(report); });
     return !html || !sarif || interrupted ? kScriptWrong : hasFailed(report) ? kScriptFailed : kScriptOk;
 }
 
-int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, bool interrupted) {
+void completeReport(const CommandLine& line, CheckRun& run, CheckReport& report, bool interrupted) {
     report.command = replay::publicCommand(run.loaded().file);
     report.timeline = &run.loaded().recording->timeline();
     report.output = run.output();
@@ -106,6 +94,9 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
         [&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
     report.recording = hasFailed(report) || interrupted ? run.keep(line.recordFile) : QString();
+}
+
+int presentFindings(const CommandLine& line, const CheckReport& report, bool interrupted) {
     return presentReport(
         line, report, interrupted,
         unexplainedCrash(report.findings) != nullptr
@@ -179,12 +170,18 @@ QString trialsText(const RaceTrials& trials) {
 
 } // namespace
 
-QStringList publicCommandOf(const LaunchSpec& launch) {
-    RecordingFile file;
-    for (const QString& word : launchWords(launch)) {
-        file.command.push_back(toNative(word));
+bool writeReport(const QString& path, const std::function<QByteArray()>& contents) {
+    QSaveFile file(path);
+    if (path.isEmpty() || (file.open(QIODevice::WriteOnly) && file.write(contents()) >= 0 && file.commit())) {
+        return true;
     }
-    return replay::publicCommand(file);
+    say(u"%1 cannot be written: %2."_s.arg(path, file.errorString()));
+    return false;
+}
+
+QString whyNoCheck(const CommandLine& line) {
+    Suppressions suppressions;
+    return prepareCheck(line, suppressions);
 }
 
 int runCheck(const CommandLine& line) {
@@ -195,6 +192,11 @@ int runCheck(const CommandLine& line) {
         }
         return kScriptOk;
     }
+    RunEnd end;
+    return checkJob(line, end, std::bind_front(presentFindings, std::cref(line)));
+}
+
+int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present) {
     Suppressions suppressions;
     if (const QString wrong = prepareCheck(line, suppressions); !wrong.isEmpty()) {
         say(wrong);
@@ -203,8 +205,11 @@ int runCheck(const CommandLine& line) {
     const bool reports = !line.check.html.isEmpty() || !line.check.sarif.isEmpty();
     CheckRun run(line.recordFile + u'.' + QString::number(QCoreApplication::applicationPid()),
                  line.check.timeout, reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
-    RunEnd end = runOnce(line.check.deep ? forDeepCheck(line) : line, run.file(), 0,
-                         [&run](RecordingJob& job) { run.watch(job); });
+    if (line.eachJob) {
+        run.awaitLauncher();
+    }
+    end = runOnce(line.check.deep ? forDeepCheck(line) : line, run.file(), 0,
+                  [&run](RecordingJob& job) { run.watch(job); });
     if (!end.started || !QFile::exists(run.file())) {
         return kScriptWrong; // the job has said why
     }
@@ -230,8 +235,9 @@ int runCheck(const CommandLine& line) {
     if (trials.failed) {
         selectFindings(line, findingsOfBoth(trials, run), suppressions, report);
     }
-    return presentFindings(line, trials.failed ? *trials.failed : run, std::move(report),
-                           end.interrupted || trials.interrupted);
+    const bool interrupted = end.interrupted || trials.interrupted;
+    completeReport(line, trials.failed ? *trials.failed : run, report, interrupted);
+    return present(report, interrupted);
 }
 
 int runMemoryCheck(UsesAll session, const CommandLine& line) {

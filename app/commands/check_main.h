@@ -1,7 +1,9 @@
 // `stopline check`: runs a job with all checks and reports its findings.
 #pragma once
 
-#include "app/cli/command_line.h"
+#include "app/commands/record_main.h"
+#include "replay/job/recorder/private_contents.h"
+#include "replay/report/report.h"
 
 namespace stopline::app {
 
@@ -10,7 +12,13 @@ int runCheck(const CommandLine& line);
 /// The same for `--memory` and `--threads`, in a session that has no job.
 int runMemoryCheck(replay::UsesAll session, const CommandLine& line);
 
-/// For a report: without the values of environment variables.
-[[nodiscard]] QStringList publicCommandOf(const replay::LaunchSpec& launch);
+/// Returns what would spoil the check only after its job had ended, or an empty string.
+[[nodiscard]] QString whyNoCheck(const CommandLine& line);
+/// Gets the report while its recording is loaded, and returns the exit code.
+using PresentCheck = std::function<int(const replay::CheckReport& report, bool interrupted)>;
+/// As runCheck(), but the caller presents the result. `end` is how the job itself has ended.
+int checkJob(const CommandLine& line, RunEnd& end, const PresentCheck& present);
+/// Says why if it fails. An empty path needs no file.
+[[nodiscard]] bool writeReport(const QString& path, const std::function<QByteArray()>& contents);
 
 } // namespace stopline::app

@@ -104,9 +104,14 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
         return;
     }
     const qint64 shortest = waited(std::ranges::min(deadlock.ranks, {}, waited));
-    const qint64 patience = deadlock.threadMayHelp ? kThreadPatienceMs
-                            : deadlock.probable    ? kPollPatienceMs
-                                                   : 0;
+    bool launcherMayEnd = false;
+    for (std::int32_t i = 0; m_awaitsLauncher && i < job.rankCount(); ++i) {
+        launcherMayEnd =
+            launcherMayEnd || (job.link(RankId(i)) != nullptr && job.link(RankId(i))->status().ended);
+    }
+    const qint64 patience = deadlock.threadMayHelp || launcherMayEnd ? kThreadPatienceMs
+                            : deadlock.probable                      ? kPollPatienceMs
+                                                                     : 0;
     if (shortest < patience) {
         m_repeatSearch.setRemainingTime(patience - shortest + StallTracker::kStuckMs);
     } else {

@@ -26,6 +26,8 @@ class CheckRun {
     CheckRun& operator=(const CheckRun&) = delete;
 
     [[nodiscard]] const QString& file() const { return m_file; }
+    /// After a rank has ended, the launcher gets time to end the job with its own messages and exit code.
+    void awaitLauncher() { m_awaitsLauncher = true; }
     /// Call it before the job starts.
     void watch(replay::RecordingJob& job);
     /// Call it after the job. Returns why the recording cannot be read, or an empty string.
@@ -51,6 +53,7 @@ class CheckRun {
     replay::StallTracker m_stalls;
     QDeadlineTimer m_nextSearch{0};
     QDeadlineTimer m_repeatSearch{QDeadlineTimer::Forever};
+    bool m_awaitsLauncher = false;
     bool m_ending = false;
     bool m_kept = false;
     OutputTail m_output;

@@ -8,8 +8,11 @@
 #include "replay/findings/suppressions.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/stored/kept_program.h"
 #include "replay/job/stored/saved_ranks.h"
+#include "replay/job/stored/saved_stack.h"
 #include "replay/report/report.h"
+#include "replay/symbols/function_label.h"
 
 #include <QCoreApplication>
 #include <QProcess>
@@ -41,6 +44,29 @@ QString variablesOfSavedRank(const QString& recording, RankId rank) {
     return finished ? text : text + u"Rank %1 was not restored: %2.\n"_s.arg(number, debugger.errorString());
 }
 
+/// The place and the stack of each saved rank that was outside MPI.
+QStringList computingRankLines(const replay::RecordingFile& file) {
+    QStringList problems;
+    QStringList lines;
+    for (const replay::SavedRank& rank : replay::savedRanksOf(file, problems)) {
+        const auto stack =
+            replay::savedStackOf(file.ranks.at(std::size_t(rank.events.rank.value())), rank.events.last);
+        replay::CallStack frames;
+        for (const peek::Frame& frame : stack ? stack->frames : std::vector<peek::Frame>()) {
+            frames.push_back({fromNative(frame.file), frame.line, fromNative(frame.function)});
+        }
+        if (!frames.empty()) {
+            lines << u"%1: note: Rank %2 was computing outside MPI in %3, after its event %4."_s.arg(
+                frames.front().shortText(), rankText(rank.events.rank),
+                replay::functionLabel(frames.front().function), QString::number(stack->event));
+        }
+        for (const QString& frame : frames.size() > 1 ? replay::stackLines(frames, false) : QStringList()) {
+            lines << u"    "_s + frame;
+        }
+    }
+    return lines;
+}
+
 void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loaded,
                        replay::CheckReport report) {
     QStringList problems;
@@ -48,7 +74,25 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
     report.command = replay::publicCommand(loaded.file);
     report.timeline = &loaded.recording->timeline();
     report.recording = loaded.path;
-    report.stacks = lastStacks(loaded, {});
+    SampledStacks samples;
+    for (const replay::SavedRank& rank : saved) {
+        const RankId number = rank.events.rank;
+        const auto stack =
+            replay::savedStackOf(loaded.file.ranks.at(std::size_t(number.value())), rank.events.last);
+        for (const peek::Frame& frame : stack ? stack->frames : std::vector<peek::Frame>()) {
+            // Inlined calls share an address, and the first one may be no return address.
+            const CodeAddress address(frame.address + (frame.address == stack->instruction ? 1 : 0));
+            if (std::vector<CodeAddress>& sample = samples[number];
+                sample.empty() || sample.back() != address) {
+                sample.push_back(address);
+            }
+        }
+    }
+    report.stacks = lastStacks(loaded, samples);
+    if (const auto output = loaded.file.outputs.find(-1); output != loaded.file.outputs.end()) {
+        report.output = QString::fromStdString(output->second);
+    }
+    const auto kept = replay::KeptProgram::unpack(loaded.path, loaded.file, problems);
     report.savedRanks =
         savedRankLines(loaded.file).mid(2).join(u'\n') + u"\n\n"_s +
         (saved.empty() ? QString() : variablesOfSavedRank(loaded.path, saved.front().events.rank));
@@ -77,7 +121,7 @@ QStringList savedRankLines(const replay::RecordingFile& file) {
                      .arg(rank.images.size())
                      .arg(rank.images.size() == 1 ? u"image"_s : u"images"_s, bytesText(bytes));
     }
-    for (const QString& problem : problems) {
+    for (const QString& problem : computingRankLines(file) + problems) {
         lines << u"  "_s + problem;
     }
     return lines.isEmpty() ? lines
@@ -101,7 +145,7 @@ void reportSavedJob(const QString& recording, const QString& html) {
     report.suppressed = suppressions.apply(report.findings);
     std::vector<replay::Finding> first = report.findings;
     first.resize(std::min(first.size(), kMostPrinted));
-    for (const QString& text : replay::findingLines(first, false)) {
+    for (const QString& text : replay::findingLines(first, false) + computingRankLines(loaded.file)) {
         say(text);
     }
     say(u"To debug the saved ranks: stopline open %1"_s.arg(recording));

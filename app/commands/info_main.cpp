@@ -6,6 +6,7 @@
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/stored/saved_places.h"
 #include "replay/recording/recording_summary.h"
 
 #include <cstdio>
@@ -20,6 +21,12 @@ int runInfo(const CommandLine& line) {
     }
     QStringList lines = replay::summaryLines(loaded);
     lines << savedRankLines(loaded.file);
+    if (const auto places = replay::decodePlaces(loaded.file.places, loaded.file.rankCount()); places && !places->bookmarks.empty()) {
+        lines << QString() << QStringLiteral("Bookmarks");
+        for (const replay::UserBookmark& one : places->bookmarks) {
+            lines << QStringLiteral("  ") + replay::printable(QStringLiteral("%1  %2  %3").arg(one.name, one.where, one.note)).trimmed();
+        }
+    }
     if (const QStringList contents = replay::privateContents(loaded.file); !contents.isEmpty()) {
         lines << QString() << QStringLiteral("Private contents (`stopline export --format stripped` leaves them out)");
         for (const QString& text : contents) {

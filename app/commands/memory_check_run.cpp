@@ -126,7 +126,12 @@ bool MemoryCheckRun::openRecording() {
     connect(m_session.events(), &SessionEvents::operationFinished, &scope,
             [&opened](bool ok) { opened = ok; });
     m_session.job().openRecording(m_line.openFile);
-    waitUntil([&] { return opened || m_interrupted; });
+    waitUntil([&] { return (opened && m_session.control().operation().isEmpty()) || m_interrupted; });
+    if (opened == true && m_session.control().whyNot(Verb::Present).isEmpty()) { // it is at a bookmark
+        opened.reset();
+        m_session.travel().present();
+        waitUntil([&] { return opened || m_interrupted; });
+    }
     return opened.value_or(false);
 }
 

@@ -25,7 +25,20 @@ void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle) 
     QObject::connect(&SignalRelay::start(SignalRelay::Scope::All), &SignalRelay::interrupted, owner, handle);
 }
 
+static std::function<void(const QString&)>& messageTaker() {
+    static std::function<void(const QString&)> take;
+    return take;
+}
+
+void divertMessages(std::function<void(const QString&)> take) {
+    messageTaker() = std::move(take);
+}
+
 void say(const QString& text) {
+    if (messageTaker()) {
+        messageTaker()(text);
+        return;
+    }
     std::fprintf(stderr, "stopline: %s\n", toNative(text).c_str());
 }
 

@@ -35,5 +35,7 @@ void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle);
 
 /// Prints a line of ours to standard error.
 void say(const QString& text);
+/// From now on say() passes its lines to `take`, and leaves the job's streams alone.
+void divertMessages(std::function<void(const QString&)> take);
 
 } // namespace stopline::app

@@ -50,7 +50,6 @@ QString adviceForGdbCommand(const QString& word) {
         Advice{u"directory dir", u"Use `sourcemap OLD NEW`"},
         Advice{u"interrupt", u"Use `pause` or Ctrl+C"},
         Advice{u"starti", u"Use `start`"},
-        Advice{u"save", u"The prompt restores a program's breakpoints in its next session"},
         Advice{u"inferior", u"Use `focus RANKS` or `show RANK`"},
         Advice{u"tui layout", u"Start Stopline without --cli for the window"},
         Advice{u"define document if while", u"Put verbs in a file and run it with `source FILE`"},

@@ -1,5 +1,8 @@
 #include "app/script/source_finder.h"
 
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
+
 #include <QDir>
 #include <QFileInfo>
 #include <QSettings>
@@ -33,8 +36,8 @@ QString SourceFinder::find(const QString& path) const {
     if (path.isEmpty()) {
         return {};
     }
-    if (QDir::isAbsolutePath(path) && readable(path)) {
-        return path;
+    if (QString kept = fromNative(source::keptPathOf(toNative(path))); QDir::isAbsolutePath(path) && readable(kept)) {
+        return kept;
     }
     for (const auto& [named, found] : m_replacements) {
         if (path.startsWith(named)) {

@@ -13,7 +13,7 @@ const Registry& standardCommands() {
               addTimelineVerbs, addAnalysisVerbs,  addStoplineVerbs,   addRefreshVerbs,    addTravelVerbs,
               addReverseVerbs,  addPastValueVerbs, addDiffVerbs,       addExplainVerbs,    addCheckpointVerbs,
               addVerifyVerb,    addDebugBuildVerb, addHistoryVerbs,    addWaitVerbs,       addExpectVerbs,
-              addOutsideVerbs,  addScriptVerbs}) {
+              addOutsideVerbs,  addSaveVerbs,      addExportVerb,      addScriptVerbs}) {
             add(registry);
         }
         return registry;

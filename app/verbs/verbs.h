@@ -36,6 +36,8 @@ void addCheckpointVerbs(Registry& registry);
 void addVerifyVerb(Registry& registry);
 void addDebugBuildVerb(Registry& registry);
 void addHistoryVerbs(Registry& registry);
+void addSaveVerbs(Registry& registry);
+void addExportVerb(Registry& registry);
 void addWaitVerbs(Registry& registry);
 void addExpectVerbs(Registry& registry);
 void addOutsideVerbs(Registry& registry);

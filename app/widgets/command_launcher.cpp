@@ -31,7 +31,10 @@ void CommandLauncher::launch(const ScriptLine& line) {
 void CommandLauncher::invoke(const ScriptLine& line) {
     auto* invocation = new Invocation(m_dispatcher, line, &m_invocations);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
-    connect(invocation, &Invocation::finished, this, [this, invocation] { report(invocation, {}); });
+    connect(invocation, &Invocation::finished, this, [this, invocation, verb = line.name] {
+        report(invocation, {});
+        emit replied(verb, invocation->reply());
+    });
     connect(invocation, &Invocation::progressed, this,
             [this, invocation](const QString& text) { report(invocation, text); });
     // One that still waits, such as a step into a deadlock, has been overtaken.

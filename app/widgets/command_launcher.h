@@ -29,6 +29,7 @@ class CommandLauncher : public QObject {
 
   signals:
     void progressChanged();
+    void replied(const QString& verb, const stopline::app::Reply& reply);
 
   private:
     [[nodiscard]] ScriptLine lineOf(const QString& command) const;

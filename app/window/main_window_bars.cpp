@@ -17,6 +17,7 @@
 #include "app/source/source_view.h"
 #include "app/widgets/theme.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/sharing_actions.h"
 
 #include <QAction>
 #include <QActionGroup>
@@ -117,6 +118,7 @@ void MainWindow::buildMenus() {
     fill(tr("&Session"),
          {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
           a.commands()->guard()->toggle(), nullptr, a.quit});
+    new SharingActions(m_session, a.commands(), this, a.stopAtStart);
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
                       nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.explain, a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
     for (QAction* check : {a.checkMemory, a.checkThreads}) {

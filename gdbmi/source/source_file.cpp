@@ -1,5 +1,7 @@
 #include "gdbmi/source/source_file.h"
 
+#include "gdbmi/source/kept_sources.h"
+
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -57,9 +59,10 @@ Form formOf(std::string_view path, std::string_view text, bool isFortran) {
 std::string readText(const std::string& path) {
     constexpr std::uintmax_t kMostBytes = 16 << 20;
     std::error_code error;
-    const std::uintmax_t bytes = std::filesystem::file_size(path, error);
+    const std::string file = keptPathOf(path);
+    const std::uintmax_t bytes = std::filesystem::file_size(file, error);
     std::string text(error || bytes > kMostBytes ? 0 : bytes, '\0');
-    if (!text.empty() && !std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text))) {
+    if (!text.empty() && !std::ifstream(file, std::ios::binary).read(text.data(), std::ssize(text))) {
         text.clear();
     }
     return text;

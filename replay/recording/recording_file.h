@@ -84,6 +84,11 @@ enum class ChunkType : std::uint32_t {
     ImageData = 22,    ///< a piece of the data of a rank's image (gdbmi/agent/protocol/checkpoint_image.h), as it is
     ImageEnd = 23,     ///< the description of the image whose pieces precede it; its position is the checkpoint's event
     Bookmark = 24,     ///< as Start, but the blocks before it remain; its position is that of the next blocks
+    Output = 25,       ///< the end of a rank's output, or for the job the launcher's; the last one counts
+    Places = 26,       ///< of the job: the user's bookmarks (replay/job/stored/saved_places.h)
+    CodeData = 27,     ///< of the job: a piece of a program or library
+    CodeEnd = 28,      ///< fields of the file whose pieces precede it: path, build, sha256
+    Stack = 29,        ///< of a rank that was computing when it was saved (replay/job/stored/saved_stack.h)
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

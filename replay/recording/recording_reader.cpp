@@ -145,6 +145,13 @@ class Parser {
             m_at = begin + header.storedBytes;
             return true;
         }
+        if (header.type == static_cast<std::uint32_t>(ChunkType::CodeData) && !m_visit &&
+            begin + header.storedBytes <= m_bytes.size()) {
+            m_codePieces.resize(header.position == 0 ? 0 : m_codePieces.size());
+            m_codePieces.push_back({begin, header.storedBytes, header.rawBytes, header.codec});
+            m_at = begin + header.storedBytes;
+            return true;
+        }
         const std::string_view stored = m_bytes.at(begin, header.storedBytes);
         if (stored.size() < header.storedBytes) {
             problem(header.rank, m_number, name(header) + ": it is cut off" + consequence(header));
@@ -214,8 +221,16 @@ class Parser {
 
     void take(const ChunkHeader& header, std::string_view bytes) {
         const auto type = static_cast<ChunkType>(header.type);
+        if (type == ChunkType::Output) {
+            m_file.outputs[header.rank] = bytes;
+            return;
+        }
         if (header.rank < 0) {
             takeJob(type, header, bytes);
+            return;
+        }
+        if (type == ChunkType::Stack) {
+            rank(header.rank).stack = bytes;
             return;
         }
         if (type >= ChunkType::DataCalls && type <= ChunkType::DataDigest) {
@@ -363,6 +378,14 @@ class Parser {
             }
             return;
         }
+        if (type == ChunkType::CodeEnd) {
+            m_file.code.push_back({std::string(bytes), std::exchange(m_codePieces, {})});
+            return;
+        }
+        if (type == ChunkType::Places) {
+            m_file.places = bytes;
+            return;
+        }
         if (type == ChunkType::Files) {
             m_file.fileJournal += bytes;
             return;
@@ -408,6 +431,7 @@ class Parser {
     BlocksIn m_blocks;
     ChunkVisitor m_visit; ///< if set, it gets the chunks instead of m_file
     BlockPiece m_piece;                           ///< the chunk that is taken
+    std::vector<BlockPiece> m_codePieces;         ///< that no description has followed yet
     std::map<std::int32_t, std::uint64_t> m_taken; ///< by rank: bytes of blocks that are left in the file
     std::uint64_t m_at = 0;
     std::uint64_t m_number = 0;

@@ -39,6 +39,12 @@ struct StoredImage {
     std::uint64_t event = 0; ///< of its checkpoint; 0 if the file does not say
 };
 
+/// Where a copy of a program or library is in a file.
+struct StoredCode {
+    std::string description; ///< see ChunkType::CodeEnd
+    std::vector<BlockPiece> pieces;
+};
+
 /// A place at which the reading of a rank's blocks can begin.
 struct Bookmark {
     std::uint64_t firstEvent = 0;
@@ -72,6 +78,7 @@ struct RecordedRank {
     std::string values;     ///< times and random bytes that it asked for (tracelib/values.h)
     std::string endedBy;    ///< "killed by stopline after 60 s without a new call": who ended it is not the program; empty otherwise
     std::string faults;     ///< what was said of it while it was recorded, lines
+    std::string stack;      ///< see ChunkType::Stack
 };
 
 /// Something in a file that is wrong.
@@ -104,6 +111,9 @@ struct RecordingFile {
     std::vector<RecordedRank> ranks;
     SiteTable sites;
     std::map<std::string, std::string> sources; ///< the texts by their paths
+    std::vector<StoredCode> code;
+    std::map<std::int32_t, std::string> outputs; ///< by rank; -1: the launcher's
+    std::string places;                          ///< see ChunkType::Places
     std::vector<FileProblem> problems;
 
     [[nodiscard]] std::int32_t rankCount() const { return static_cast<std::int32_t>(ranks.size()); }

@@ -175,7 +175,7 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
         packed.resize(size);
         if (compress2(reinterpret_cast<Bytef*>(packed.data()), &size,
                       reinterpret_cast<const Bytef*>(bytes.data()), static_cast<uLong>(bytes.size()),
-                      type == ChunkType::DataCalls ? 1 : 6) == Z_OK &&
+                      type == ChunkType::DataCalls || type == ChunkType::CodeData ? 1 : 6) == Z_OK &&
             size < bytes.size()) {
             header.codec = static_cast<std::uint32_t>(ChunkCodec::Zlib);
             stored = std::string_view(packed.data(), size);

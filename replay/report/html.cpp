@@ -1,5 +1,7 @@
 #include "replay/report/report.h"
 
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/report/diagram_excerpt.h"
 #include "replay/report/html_parts.h"
 #include "replay/symbols/function_label.h"
@@ -52,7 +54,7 @@ QString htmlText(const QString& text) {
 QString sourceExcerpt(const FindingSource& source) {
     constexpr int kContext = 3;
     constexpr qsizetype kLongestLine = 400;
-    QFile file(source.file);
+    QFile file(fromNative(source::keptPathOf(toNative(source.file))));
     if (source.line <= 0 || !QFileInfo(file).isFile() || !file.open(QIODevice::ReadOnly | QIODevice::Text)) {
         return source.line > 0 ? u"<small>The source file cannot be read.</small>"_s
                                : u"<small>No source line. Compile with -g.</small>"_s;
@@ -80,6 +82,27 @@ QString stackBlock(const FindingSide& side) {
                                                        : QString();
 }
 
+/// The frames of these ranks from `depth` inwards, as an indented tree.
+QString mergedStacks(const CheckReport& report, const QVector<RankId>& ranks, std::size_t depth) {
+    std::map<QString, QVector<RankId>> callees;
+    for (const RankId rank : ranks) {
+        if (const auto& stack = report.stacks[std::size_t(rank.value())]; depth < stack.size()) {
+            const FindingSource& frame = stack[depth];
+            const QString function = functionLabel(frame.function);
+            callees[frame.line > 0 ? function + u' ' + frame.shortText() : function] << rank;
+        }
+    }
+    QString text;
+    for (const auto& [frame, members] : callees) {
+        text += u"%1%2  <small>%3</small>\n"_s.arg(QString(qsizetype(2 * depth), u' '), htmlText(frame),
+                                                   ranksPhrase(members)) +
+                mergedStacks(report, members, depth + 1);
+    }
+    return text;
+}
+
+} // namespace
+
 QString findingSection(const CheckReport& report, const Finding& finding, int number) {
     constexpr std::size_t kMostSides = 8;
     QString html =
@@ -103,27 +126,6 @@ QString findingSection(const CheckReport& report, const Finding& finding, int nu
     }
     return html + u"</section>\n"_s;
 }
-
-/// The frames of these ranks from `depth` inwards, as an indented tree.
-QString mergedStacks(const CheckReport& report, const QVector<RankId>& ranks, std::size_t depth) {
-    std::map<QString, QVector<RankId>> callees;
-    for (const RankId rank : ranks) {
-        if (const auto& stack = report.stacks[std::size_t(rank.value())]; depth < stack.size()) {
-            const FindingSource& frame = stack[depth];
-            const QString function = functionLabel(frame.function);
-            callees[frame.line > 0 ? function + u' ' + frame.shortText() : function] << rank;
-        }
-    }
-    QString text;
-    for (const auto& [frame, members] : callees) {
-        text += u"%1%2  <small>%3</small>\n"_s.arg(QString(qsizetype(2 * depth), u' '), htmlText(frame),
-                                                   ranksPhrase(members)) +
-                mergedStacks(report, members, depth + 1);
-    }
-    return text;
-}
-
-} // namespace
 
 QByteArray htmlReport(const CheckReport& report) {
     const QString title =

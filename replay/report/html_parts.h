@@ -1,7 +1,7 @@
 // What all report pages share.
 #pragma once
 
-#include "replay/findings/evidence/call_stack.h"
+#include "replay/report/report.h"
 
 namespace stopline::replay {
 
@@ -9,5 +9,7 @@ namespace stopline::replay {
 [[nodiscard]] QString htmlHead(const QString& title, const QStringList& command);
 [[nodiscard]] QString htmlText(const QString& text);
 [[nodiscard]] QString sourceExcerpt(const FindingSource& source);
+/// `number` makes its anchor.
+[[nodiscard]] QString findingSection(const CheckReport& report, const Finding& finding, int number);
 
 } // namespace stopline::replay

@@ -480,11 +480,16 @@ void Approach::finishIfDone() {
     RewindOutcome outcome;
     outcome.ok = true;
     QStringList reasons;
+    QStringList strays;
+    const auto leftOut = std::ranges::count_if(m_travellers, [](const Traveller& one) { return one.process == nullptr; });
     for (std::size_t i = 0; i < m_travellers.size(); ++i) {
         const Traveller& traveller = m_travellers[i];
         if (traveller.leg == Leg::Absent && !mayCome(i)) {
             outcome.ok = false;
             reasons << QStringLiteral("rank %1 has not been spawned").arg(rankText(RankId(std::int32_t(i))));
+        } else if (traveller.leg == Leg::Elsewhere && m_acceptsFailures && !traveller.reason.isEmpty() &&
+                   std::ranges::count(m_travellers, Leg::There, &Traveller::leg) > leftOut) {
+            strays << traveller.reason; // restored ranks do not depend on each other
         } else if (traveller.leg == Leg::Elsewhere) {
             outcome.ok = false;
             reasons << traveller.reason;
@@ -500,6 +505,9 @@ void Approach::finishIfDone() {
     if (!m_unsignalled.isEmpty()) {
         outcome.warning = QStringLiteral("In %1, the fatal signal has not come again, so this is not where it struck. "
                                          "It may have come from outside.").arg(rankListText(m_unsignalled));
+    }
+    if (!strays.isEmpty()) {
+        outcome.warning = QStringLiteral("Not every restored rank has repeated the recording: %1. %2").arg(strays.join(u"; "), outcome.warning).trimmed();
     }
     if (m_guardFired) {
         outcome.retry = m_targets;

@@ -56,7 +56,15 @@ void ReExecution::start(const RewindRequest& request) {
     }
     connect(m_approach, &Approach::progressed, this, &Rewinder::progressed);
     connect(m_approach, &Approach::silent, this, &Rewinder::silent);
-    connect(m_approach, &Approach::finished, this, &ReExecution::onFinished);
+    connect(m_approach, &Approach::finished, this,
+            [this, to = request.to, lone = m_ranks.loneRanks().size()](RewindOutcome outcome) {
+                if (m_ranks.loneRanks().size() <
+                    lone) { // one could not be restored, and the others can do without it
+                    outcome.retry = m_services.close(to);
+                    outcome.text.clear();
+                }
+                onFinished(outcome);
+            });
     emit started();
     if (continues) {
         continueJob(request);

@@ -23,6 +23,7 @@ struct Subsystems {
     /// Ends all processes. This may still emit events.
     void shutDown() {
         explainer.abandon();
+        control.savingApi.cancelSave();
         core.rewind.reset();
         jobs.shutDown();
     }
@@ -59,7 +60,8 @@ struct Subsystems {
                         .comparison = search.comparisonApi(),
                         .pastValues = search.pastValuesApi(),
                         .memory = analysis.memoryApi(),
-                        .explainer = explainer};
+                        .explainer = explainer,
+                        .saving = control.savingApi};
 };
 
 } // namespace stopline::replay

@@ -44,6 +44,7 @@ Task<> restartVerb(Context& c) {
 Task<> openVerb(Context& c) {
     const QString summary =
         co_await performOperation(c, [&] { c.session.job().openRecording(c.line.words.first()); });
+    co_await c.until([&] { return c.session.control().operation().isEmpty(); }); // the way to its bookmark
     c.print(summary);
     c.reply.set(u"file", c.session.recording().openedRecording());
     c.reply.set(u"rankCount", c.session.ranks().rankCount());

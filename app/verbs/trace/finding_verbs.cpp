@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
+#include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/call_stack_reader.h"
 #include "replay/session/api/debug_build_api.h"
@@ -63,20 +64,6 @@ Task<> awaitDeadlockOrEnd(Context& c, FindingApi& monitor) {
             return monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, true);
         },
         failure(u"the job has neither deadlocked nor ended"_s));
-    co_return Unit{};
-}
-
-Task<> updateFindings(Context& c, FindingApi& monitor) {
-    auto stop = qScopeGuard([&monitor] { monitor.cancel(); });
-    const QObject receiver;
-    QObject::connect(c.session.events(), &SessionEvents::findingsProgressed, &receiver, [&] {
-        c.progress(u"Analysing: %1%"_s.arg(monitor.percent()));
-        c.waiter.wake();
-    });
-    monitor.update();
-    co_await c.until([&] { return !monitor.busy(); },
-                     failure(u"the analysis has not finished; give `findings` more time"_s));
-    stop.dismiss();
     co_return Unit{};
 }
 

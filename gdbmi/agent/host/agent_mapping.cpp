@@ -274,6 +274,11 @@ std::string Mapping::copyForWindow(const Fields& pull) {
     return body;
 }
 
+trace::CopiedBlocks Mapping::blocksFrom(std::uint64_t position) {
+    m_guard.lookAtAll();
+    return newBlocks(position, m_guard.recordedHeader(), fileBytes());
+}
+
 /// What there is behind the blocks that the window has, or, when the rank has overwritten those, what there is.
 trace::CopiedBlocks Mapping::newBlocks(std::uint64_t have, const trace::MappingHeader& recorded, std::size_t size) const {
     const std::uint64_t length = recorded.blockLength.load(std::memory_order_relaxed);

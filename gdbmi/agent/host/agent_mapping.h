@@ -55,6 +55,8 @@ class Mapping {
     /// Body of a Trace frame: everything beyond the lengths that the window says it has. When the program has
     /// overwritten the mapping: what was copied before.
     [[nodiscard]] std::string copyForWindow(const Fields& pull);
+    /// As many as fit into a frame, even if the window has had them before.
+    [[nodiscard]] trace::CopiedBlocks blocksFrom(std::uint64_t position);
 
     /// Appends a stop record; false when the region is full. The caller has added the time to heldNs.
     bool appendStop(std::uint64_t event, std::int64_t beginNs, std::int64_t endNs);

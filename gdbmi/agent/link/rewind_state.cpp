@@ -16,6 +16,7 @@ Fields DataConfig::fields() const {
             {"stream1", toNative(streams[1])},
             {"calls", std::to_string(calls)},
             {"last", std::to_string(lastNs)},
+            {"nan", holdsAtNan ? "1" : "0"},
             {"images", toNative(images)},
             {"neighbours", std::to_string(neighbours)},
             {"ignoresends", ignoreSends ? "1" : "0"}};

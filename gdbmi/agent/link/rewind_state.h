@@ -20,7 +20,9 @@ struct DataConfig {
     QString streams[trace::kDataStreams];
     quint64 calls = 0;
     bool ignoreSends = false;
-    qint64 lastNs = 0; ///< of DataUse::Recent
+    // Of DataUse::Recent.
+    qint64 lastNs = 0;
+    bool holdsAtNan = false;
     // Of DataUse::Restored.
     QString images;
     quint64 neighbours = 1;

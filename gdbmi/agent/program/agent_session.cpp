@@ -1,3 +1,4 @@
+#include "gdbmi/agent/protocol/restore_fault.h"
 #include "gdbmi/agent/program/agent_session.h"
 
 #include "gdbmi/agent/program/images/image_restorer.h"
@@ -176,6 +177,7 @@ std::optional<FaultText> Session::startRestored(const Fields& config) {
                                                                 : " has only its newest checkpoint";
         problem->text = "Rank " + std::to_string(m_setup.rank) + effect + ", because " + problem->text + ".";
         if (m_child <= 0) {
+            problem->code = kUnrestoredCode;
             return problem;
         }
         fault(*problem);

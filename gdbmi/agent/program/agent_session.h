@@ -67,6 +67,7 @@ class Session {
     void readSignals();
     void readWindow();
     void obey(const Fields& command);
+    void obeySaver(const Fields& command);
     void obeyWithoutGdb(std::string_view data);
     void onTracerReport(TracerReport report);
     void abandonTracing();

@@ -1,6 +1,9 @@
 // What the window asks for.
 #include "gdbmi/agent/program/agent_session.h"
 
+#include "gdbmi/agent/protocol/trace_piece.h"
+#include "gdbmi/agent/protocol/wire.h"
+
 #include "gdbmi/agent/program/connection/agent_diagnostics.h"
 
 #include <climits>
@@ -50,6 +53,9 @@ void Session::readWindow() {
         case Channel::Data:
             obeyWithoutGdb(frame.body);
             break;
+        case Channel::Rewind:
+            obeySaver(decodeFields(frame.body));
+            break;
         case Channel::Order:
             m_mapping.appendOrder(frame.body);
             break;
@@ -96,6 +102,20 @@ void Session::obeyWithoutGdb(std::string_view data) {
         m_tracer.seize(rankPid(), mapped.stopFunction.load());
     } else {
         m_tracer.release();
+    }
+}
+
+/// These commands also work without a data log.
+void Session::obeySaver(const Fields& command) {
+    const std::string what = textField(command, "do");
+    if (what == "modules") {
+        const pid_t process = !m_rankEnded ? rankPid() : m_rewind ? m_rewind->anyCheckpoint() : 0;
+        const std::string modules = process > 0 ? m_modules.read(process) : std::string();
+        tellModules(modules.empty() ? m_modulesTold : modules);
+    } else if (what == "blocks") {
+        trace::CopiedBlocks copied = m_mapping.blocksFrom(unsignedField(command, "from", 0));
+        const TracePiece piece{copied.from, std::move(copied.blocks), std::move(copied.start)};
+        m_window.send(Channel::Data, encodeData({DataHeader::Kind::Blocks, 0}, wire::encode(piece)));
     }
 }
 

@@ -11,8 +11,10 @@
 // budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
 // (trace::PastEnd) and why.
 //
-// Commands of a flight recorder: keep (the checkpoints and the log as they are now), save (save, order and
-// age: see CheckpointImage), resume (last: 1 lets failing ranks go on).
+// Commands for saving a rank: keep (the checkpoints and the log as they are now; near: an event that is to be
+// quick to reach), save (save, order and age: see CheckpointImage), resume (last: 1 lets failing ranks go on;
+// nan: 1 does so for those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks
+// for Kind::Blocks). The Config field nan 1 makes a rank hold at a NaN.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
@@ -71,6 +73,7 @@ struct DataHeader {
         // For a rank whose Config has defer 1.
         Tracer, ///< both ways: see tracer_protocol.h
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
+        Blocks, ///< agent: a TracePiece, see trace_piece.h
     };
     Kind kind;
     std::uint64_t value;

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/host_limits.h"
 #include "gdbmi/agent/launcher/job_hosts.h"
+#include "gdbmi/agent/launcher/job_script.h"
 #include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/agent/launcher/launcher_check.h"
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
@@ -53,6 +54,21 @@ Result<agent::LauncherCommand> commandOf(const LaunchSpec& spec) {
                                   : agent::parseCommand(spec.command, kindOf(spec.command.first()));
 }
 
+/// A launcher's own command line is taken at its word.
+std::optional<agent::Obstacle> findOwnLauncher(const LaunchSpec& spec) {
+    const QStringList words = QStringList(spec.program) + spec.arguments;
+    const QString how = spec.command.isEmpty() ? agent::howItStartsJobs(words, spec.workingDirectory) : QString();
+    if (how.isEmpty()) {
+        return std::nullopt;
+    }
+    return agent::Obstacle{
+        QStringLiteral("job-script"), how + QStringLiteral(", so Stopline does not start it once for each rank."),
+        QStringLiteral("For all its jobs, use `stopline check --each-job %1` or `stopline record --each-job %1`. To debug the first "
+                       "one, use `stopline --job 1 %1`. If each rank is to run it, put the launcher's command line before it.")
+            .arg(agent::joinWords(words)),
+        true};
+}
+
 /// PALS would copy the agent to the nodes, away from its helpers. With PMIx it does not tell the size of the job.
 void preparePals(const agent::LauncherCommand& command, QProcessEnvironment& environment) {
     environment.insert(QStringLiteral("PALS_TRANSFER"), QStringLiteral("false"));
@@ -96,6 +112,9 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
         }
     }
     QVector<agent::Obstacle> obstacles = agent::checkEnvironment(surroundings);
+    if (const auto obstacle = findOwnLauncher(spec)) {
+        obstacles.prepend(*obstacle);
+    }
     if (constexpr quint64 kFewestTasks = 6; agent::freeTasks(kFewestTasks) < kFewestTasks) {
         obstacles << agent::Obstacle{QStringLiteral("processes"), QStringLiteral("The limit of processes leaves no room for the job."),
                                      QStringLiteral("End other programs, or raise `ulimit -u` or the cgroup's pids.max."), true};

@@ -3,7 +3,9 @@
 #include "replay/describe/end_words.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/job/recorder/stack_sampler.h"
 #include "replay/timeline/waits/rank_end.h"
+#include "tracelib/format/control/recorder_holds.h"
 
 #include <csignal>
 #include <sys/wait.h>
@@ -13,9 +15,31 @@ namespace stopline::replay {
 using namespace std::chrono_literals;
 
 FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
-    : m_options(std::move(options)), m_file(std::move(file)) {
+    : m_options(std::move(options)), m_file(std::move(file)), m_programs(m_options.programBytes) {
+    m_outputDelay.setSingleShot(true);
+    m_outputDelay.callOnTimeout(this, &FlightRecorder::release);
     connect(&m_timeLimit, &TimeLimit::approaches, this,
             [this](qint64 seconds) { saveNow(tr("The job's time limit is in %1 s").arg(seconds)); });
+}
+
+void FlightRecorder::relayOutputOf(QProcess& launcher) {
+    m_output = std::make_unique<OutputRelay>(launcher, m_options.savePattern);
+    connect(m_output.get(), &OutputRelay::matched, this, [this] {
+        const Request matched{tr("A line of the output has matched --save-on-output"), std::nullopt, false};
+        saving() && !m_next ? void(m_next = matched) : request(matched);
+    });
+}
+
+void FlightRecorder::onJobOver() {
+    if (m_hasSaved) {
+        storeOutput();
+    }
+}
+
+void FlightRecorder::storeOutput() {
+    if (const QByteArray tail = m_output ? m_output->tail() : QByteArray(); !tail.isEmpty()) {
+        m_file.add(ChunkType::Output, RankId(-1), tail.toStdString(), 0);
+    }
 }
 
 void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig& config) {
@@ -24,6 +48,7 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     config.data.lastNs = std::chrono::nanoseconds(m_options.last).count();
     config.data.intervalNs =
         std::clamp<std::chrono::nanoseconds>(m_options.last / kTicksPerStretch, 10ms, 1s).count();
+    config.data.holdsAtNan = m_options.savesAtNan && !m_nanRequested;
     config.data.memoryBytes = m_options.memoryBytes;
     config.data.diskBytes = m_options.logBytes;
     config.data.directory = m_options.logDirectory;
@@ -34,6 +59,8 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, rank](const agent::RankStatus&, const agent::RankStatus& now) { onStatus(rank, now); });
     connect(link, &agent::AgentLink::rewindStateChanged, this, [this, rank] { warnOfLimits(rank); });
+    connect(link, &agent::AgentLink::modulesTold, this,
+            [this, link] { m_programs.add(parseModules(link->modules())); });
     connect(link, &agent::AgentLink::closed, this, &FlightRecorder::release);
 }
 
@@ -56,6 +83,8 @@ void FlightRecorder::onStatus(RankId rank, const agent::RankStatus& now) {
         const QString what =
             now.reason == trace::StopReason::Abort ? tr("called MPI_Abort") : tr("got a fatal MPI error");
         request({tr("Rank %1 %2").arg(rankText(rank), what), rank, true});
+    } else if (now.code == trace::kNanStopCode && !std::exchange(m_nanRequested, true)) {
+        request({tr("Rank %1 has passed a NaN to a reduction").arg(rankText(rank)), rank, false, true});
     }
 }
 
@@ -99,7 +128,7 @@ void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<voi
 }
 
 void FlightRecorder::request(const Request& request) {
-    if (m_lastRequested || m_links.empty() || (saving() && !request.last)) {
+    if (m_lastRequested || m_links.empty() || (saving() && !request.last && !request.atNan)) {
         return;
     }
     m_lastRequested = request.last;
@@ -112,10 +141,30 @@ void FlightRecorder::request(const Request& request) {
 
 void FlightRecorder::start(const Request& request) {
     emit said(tr("%1. Saving the recent past.").arg(request.cause));
-    m_saveIsLast = request.last;
+    m_current = request;
+    m_nanSaved = m_nanSaved || request.atNan;
     m_save = new FlightSave(m_links, m_file, m_options, request.failed, ++m_saves, this);
     connect(m_save, &FlightSave::said, this, &FlightRecorder::said);
-    connect(m_save, &FlightSave::finished, this, &FlightRecorder::onSaved);
+    connect(m_save, &FlightSave::finished, this, &FlightRecorder::onImagesSaved);
+}
+
+void FlightRecorder::onImagesSaved() {
+    FlightLinks sampled;
+    for (const int rank : m_current.last && !m_current.failed ? m_save->savedRanks() : QVector<int>()) {
+        sampled.insert(*m_links.find(RankId(rank)));
+    }
+    if (!m_save->savedRanks().isEmpty()) {
+        storeOutput();
+        const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
+            return m_file.add(type, RankId(-1), bytes, position);
+        };
+        QStringList remarks = m_programs.storeCode(add);
+        for (const QString& remark : remarks << m_programs.storeSources(add)) {
+            emit said(remark);
+        }
+    }
+    connect(new StackSampler(sampled, m_file, m_programs, m_save), &StackSampler::finished, this,
+            &FlightRecorder::onSaved);
 }
 
 void FlightRecorder::onSaved() {
@@ -134,7 +183,8 @@ void FlightRecorder::onSaved() {
     }
     for (const auto& [rank, link] : m_links) {
         if (link && link->connected()) {
-            link->requestRewind({{"do", "resume"}, {"last", m_lastRequested ? "1" : "0"}});
+            link->requestRewind(
+                {{"do", "resume"}, {"last", m_lastRequested ? "1" : "0"}, {"nan", m_nanSaved ? "1" : "0"}});
         }
     }
     if (m_endJob) {
@@ -151,6 +201,14 @@ void FlightRecorder::release() {
     };
     if (saving() || m_held.empty() || !(m_lastRequested || std::ranges::all_of(m_links, isOver))) {
         return;
+    }
+    if (!m_lastRequested && m_output && m_output->searches()) {
+        if (!std::exchange(m_outputAwaited, true)) {
+            m_outputDelay.start(500ms);
+        }
+        if (m_outputDelay.isActive()) {
+            return;
+        }
     }
     for (const RankId rank : std::exchange(m_held, {})) {
         if (m_links[rank]) {

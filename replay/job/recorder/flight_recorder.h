@@ -2,6 +2,8 @@
 #pragma once
 
 #include "replay/job/recorder/flight_save.h"
+#include "replay/job/recorder/output_relay.h"
+#include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/time_limit.h"
 
 #include <set>
@@ -15,6 +17,11 @@ class FlightRecorder : public QObject {
 
     /// It counts from the first rank's start, because srun may wait in the queue.
     void setStepLimit(std::optional<std::chrono::minutes> limit) { m_stepLimit = limit; }
+    /// Call it before the launcher starts.
+    void relayOutputOf(QProcess& launcher);
+    /// Stores the end of the output, if the job was saved.
+    void onJobOver();
+    [[nodiscard]] const ProgramKeeper& programs() const { return m_programs; }
     /// Call it before the link is configured with `config`.
     void add(RankId rank, agent::AgentLink* link, agent::RankConfig& config);
     /// The rank's end is in the file. This takes over AgentLink::finish(), which shows that end to the
@@ -27,7 +34,7 @@ class FlightRecorder : public QObject {
     void saveBeforeEnd(const QString& cause, const std::function<void()>& end);
     [[nodiscard]] bool saving() const { return m_save != nullptr; }
     /// The job is going on after the present save, and may need the disk.
-    [[nodiscard]] bool jobGoesOn() const { return !m_saveIsLast; }
+    [[nodiscard]] bool jobGoesOn() const { return !m_current.last; }
     /// Some agent is waiting for finish().
     [[nodiscard]] bool holdsRanks() const { return !m_held.empty(); }
     [[nodiscard]] bool hasSaved() const { return m_hasSaved; }
@@ -41,26 +48,35 @@ class FlightRecorder : public QObject {
         QString cause;
         std::optional<RankId> failed;
         bool last = false;
+        bool atNan = false; ///< `failed` holds until the save is over
     };
 
     void onStatus(RankId rank, const agent::RankStatus& now);
     void warnOfLimits(RankId rank);
     void request(const Request& request);
     void start(const Request& request);
+    void onImagesSaved();
     void onSaved();
+    void storeOutput();
     void release();
 
     FlightOptions m_options;
     FlightFile m_file;
     TimeLimit m_timeLimit;
     std::optional<std::chrono::minutes> m_stepLimit;
+    ProgramKeeper m_programs;
+    std::unique_ptr<OutputRelay> m_output;
+    QTimer m_outputDelay; ///< the last lines of an ended job may still be on their way
     FlightLinks m_links;
     std::set<RankId> m_held;
     FlightSave* m_save = nullptr; ///< a child
     std::optional<Request> m_next;
     std::function<void()> m_endJob;
     std::uint64_t m_saves = 0;
-    bool m_saveIsLast = false;
+    Request m_current;
+    bool m_nanRequested = false;
+    bool m_nanSaved = false;
+    bool m_outputAwaited = false;
     bool m_lastRequested = false;
     bool m_endRequested = false;
     bool m_hasSaved = false;

@@ -16,7 +16,8 @@ namespace {
 
 constexpr int kTracePatienceMs = 3000;
 constexpr int kImagePatienceMs = 60'000;
-constexpr std::uint64_t kImagesPerRank = 3; ///< the newest checkpoint, the oldest, and that of a crash
+constexpr std::uint64_t kImagesPerRank =
+    3; ///< the newest checkpoint, the oldest, and that of a crash or a bookmark
 
 bool isConnected(const QPointer<agent::AgentLink>& link) {
     return link && link->connected();
@@ -25,7 +26,8 @@ bool isConnected(const QPointer<agent::AgentLink>& link) {
 } // namespace
 
 FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options,
-                       std::optional<RankId> failed, std::uint64_t serial, QObject* parent)
+                       std::optional<RankId> failed, std::uint64_t serial, QObject* parent,
+                       const std::map<RankId, EventIndex>& visited)
     : QObject(parent), m_links(std::move(links)), m_file(std::move(file)), m_options(std::move(options)),
       m_failed(failed), m_serial(serial) {
     m_clock.start();
@@ -44,7 +46,8 @@ FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options
                 skipRank(tr("its agent was ended"));
             }
         });
-        link->requestRewind({{"do", "keep"}});
+        const std::uint64_t near = visited.contains(rank) ? visited.at(rank).value() : 0;
+        link->requestRewind({{"do", "keep"}, {"near", std::to_string(near)}});
         link->pull([self = QPointer(this)](bool) { // so the trace covers what is kept
             if (!self || self->m_fetching <= 0) {
                 return;
@@ -176,6 +179,7 @@ void FlightSave::onData(RankId rank, agent::DataHeader header, const QByteArray&
             return;
         }
         m_bytes += view.size();
+        emit advanced();
         m_patience.start(kImagePatienceMs);
         if (ends) {
             if (m_age++ == 0) {

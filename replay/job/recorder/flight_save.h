@@ -29,9 +29,10 @@ struct FlightFile {
 class FlightSave : public QObject {
     Q_OBJECT
   public:
-    /// Starts at once. `serial` counts the saves of the job.
+    /// Starts at once. `serial` counts the saves of the job. A rank gets a further image shortly before its
+    /// event in `visited`.
     FlightSave(FlightLinks links, FlightFile file, FlightOptions options, std::optional<RankId> failed,
-               std::uint64_t serial, QObject* parent);
+               std::uint64_t serial, QObject* parent, const std::map<RankId, EventIndex>& visited = {});
     ~FlightSave() override;
     FlightSave(const FlightSave&) = delete;
     FlightSave& operator=(const FlightSave&) = delete;
@@ -45,6 +46,7 @@ class FlightSave : public QObject {
 
   signals:
     void said(const QString& text);
+    void advanced(); ///< bytes() has grown
     void finished();
 
   private:

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
+#include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/recording/recording_writer.h"
@@ -80,6 +81,16 @@ QStringList privateContents(const RecordingFile& file) {
         })) {
         lines << u"images: the memory and environment of ranks, and their recent messages and inputs"_s;
     }
+    for (const StoredCode& one : file.code) {
+        lines << u"a copy of "_s +
+                     printable(fromNative(fileField(decodeFileFields(one.description), "path")));
+    }
+    if (!file.outputs.empty()) {
+        lines << u"the job's output"_s;
+    }
+    if (!file.places.empty()) {
+        lines << u"bookmarks, and values of variables at the saved places"_s;
+    }
     if (!file.sources.empty()) {
         lines << u"source files of the program (%1)"_s.arg(file.sources.size());
     }
@@ -89,6 +100,12 @@ QStringList privateContents(const RecordingFile& file) {
 
 QStringList publicCommand(const RecordingFile& file) {
     QStringList command = recordedCommand(file);
+    takeVariablesFrom(command);
+    return command;
+}
+
+QStringList publicCommandOf(const LaunchSpec& launch) {
+    QStringList command = launchWords(launch);
     takeVariablesFrom(command);
     return command;
 }

@@ -6,12 +6,14 @@
 
 namespace stopline::replay {
 
+struct LaunchSpec;
 struct RecordingFile;
 
 /// One line for each such part. A recording that has any is created for its owner alone.
 [[nodiscard]] QStringList privateContents(const RecordingFile& file);
 /// The recorded command without the values of environment variables.
 [[nodiscard]] QStringList publicCommand(const RecordingFile& file);
+[[nodiscard]] QStringList publicCommandOf(const LaunchSpec& launch);
 /// Copies a recording without those parts. Returns the reason for a failure, or nothing.
 [[nodiscard]] QString writeStrippedCopy(const QString& from, const QString& to);
 

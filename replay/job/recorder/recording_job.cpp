@@ -94,6 +94,7 @@ void RecordingJob::setFlight(const FlightOptions& options) {
     };
     m_writer.addBookmarks();
     m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }});
+    m_flight->relayOutputOf(m_launcher);
     connect(m_flight.get(), &FlightRecorder::said, this, &RecordingJob::said);
     connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::watchLauncher);
     connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::checkComplete, Qt::QueuedConnection);

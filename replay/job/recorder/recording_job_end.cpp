@@ -4,14 +4,13 @@
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/launch/replay_launch.h"
-#include "replay/recording/check_records.h"
 #include "replay/recording/recording_sites.h"
 #include "replay/recording/stored_sources.h"
-#include "replay/symbols/code_owner.h"
 #include "replay/describe/words.h"
 
 #include <QFile>
@@ -81,24 +80,11 @@ SiteTable RecordingJob::sites() const {
         if (rank == nullptr || rank->link.isNull()) {
             continue;
         }
-        const std::vector<CodeModule> modules = parseModules(rank->modules);
         std::set<std::uint64_t> addresses = callSitesOf(rank->link->image());
         addresses.insert(rank->sites.begin(), rank->sites.end());
-        // The debug information of MPI and libc is large, and findings leave out their frames.
-        forEachCheckRecord(rank->link->values(), [&](const trace::CheckRecord& record) {
-            const bool isFrame = record.kind == trace::CheckRecord::Kind::Frame;
-            const CodeModule* module = isFrame ? moduleOf(modules, CodeAddress{record.call.site}) : nullptr;
-            if (module != nullptr && ownerOfModule(QString::fromStdString(module->path)) != CodeOwner::Runtime) {
-                addresses.insert(record.call.site);
-            }
-        });
-        for (const std::uint64_t address : addresses) {
-            if (const CodeModule* module = moduleOf(modules, CodeAddress{address}); module != nullptr) {
-                keys.insert(siteKey(*module, CodeAddress{address}));
-            }
-        }
+        addSiteKeys(keys, parseModules(rank->modules), std::move(addresses), rank->link->values());
     }
-    return resolveSites(keys, m_started);
+    return m_flight ? m_flight->programs().resolve(keys, m_started) : resolveSites(keys, m_started);
 }
 
 void RecordingJob::writeFile() {
@@ -122,6 +108,9 @@ void RecordingJob::writeFile() {
         return;
     }
     m_writer.releaseReserve();
+    if (m_flight) {
+        m_flight->onJobOver();
+    }
     bool whole = true;
     for (const Chunk& chunk : m_unwritten) { // small ones first
         whole = m_writer.add(chunk.type, chunk.rank, chunk.bytes) && whole;

@@ -87,6 +87,12 @@ std::string computeSeal(const RecordingFile& file) {
             add(image.description);
         }
     }
+    for (const StoredCode& one : file.code) {
+        add(one.description);
+    }
+    if (!file.places.empty()) { // gdb evaluates their conditions
+        add(file.places);
+    }
     return code.result().toHex().toStdString();
 }
 

@@ -10,8 +10,8 @@ namespace stopline::replay {
 
 struct RecordingFile;
 
-/// Covers the commands, directories, standard input and file journal. It creates the key if there is none.
-/// Empty if that fails.
+/// Covers the commands, directories, standard input, file journal, images, programs and bookmarks. It creates
+/// the key if there is none. Empty if that fails.
 [[nodiscard]] std::string sealOf(const RecordingFile& file);
 [[nodiscard]] bool isOwnRecording(const QString& path, const RecordingFile& file);
 

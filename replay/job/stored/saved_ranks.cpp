@@ -5,9 +5,11 @@
 #include "gdbmi/agent/host/image_needs.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/describe/words.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/recording_seal.h"
+#include "replay/job/stored/kept_program.h"
 #include "replay/job/stored/stored_rank.h"
 
 #include <QDir>
@@ -95,7 +97,8 @@ std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& prob
 
 std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, const RecordingFile& file,
                                                            const AloneOptions& options,
-                                                           const QString& libraries, QStringList& problems) {
+                                                           const QString& libraries, QStringList& problems,
+                                                           std::shared_ptr<const KeptProgram> kept) {
     std::vector<SavedRank> saved = savedRanksOf(file, problems);
     if (saved.empty()) {
         return nullptr;
@@ -120,9 +123,13 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         problems << u"%1 cannot be opened again: %2."_s.arg(path, restored->m_recording.errorString());
         return nullptr;
     }
-    const agent::ImagePlaces places{toNative(libraries), toNative(options.program)};
+    restored->m_kept = std::move(kept);
     std::map<QString, QVector<int>> refused;
     for (const SavedRank& one : saved) {
+        const agent::ImagePlaces places{toNative(libraries),
+                                        options.program.isEmpty() && restored->m_kept
+                                            ? restored->m_kept->placeOf(one.images.front().process.program)
+                                            : toNative(options.program)};
         const auto need = agent::findUnmetNeed(one.images.front(), one.images.front().carried, places);
         if (const QString why = need ? printable(fromNative(need->text + ". " + need->remedy))
                                      : restored->add(one, places.program);
@@ -159,6 +166,10 @@ LaunchSpec RestoredRanks::launchOf(RankId rank) const {
     // Only the agent reads these. The restored process has its own environment.
     spec.environment = {{u"OMPI_COMM_WORLD_RANK"_s, QString::number(rank.value())},
                         {u"OMPI_COMM_WORLD_SIZE"_s, QString::number(m_jobSize)}};
+    if (m_kept) {
+        spec.environment.append(
+            {QString::fromLatin1(source::kKeptSourcesVariable), fromNative(m_kept->sourceFolder())});
+    }
     return spec;
 }
 

@@ -11,6 +11,8 @@
 
 namespace stopline::replay {
 
+class KeptProgram;
+
 /// The usable images of a rank's latest save.
 struct SavedRank {
     LoneRank events;
@@ -27,10 +29,11 @@ class RestoredRanks final : public LoneRanks, public std::enable_shared_from_thi
     static constexpr std::size_t kMostAtOnce = 8;
 
     /// Takes the most important ranks that this host can restore, or only `options.rank`. Null if there is
-    /// none. `problems` gets sentences that say why a saved rank is left out.
+    /// none. `problems` gets sentences that say why a saved rank is left out. `kept` may be null.
     static std::shared_ptr<const RestoredRanks> choose(const QString& path, const RecordingFile& file,
                                                        const AloneOptions& options, const QString& libraries,
-                                                       QStringList& problems);
+                                                       QStringList& problems,
+                                                       std::shared_ptr<const KeptProgram> kept = {});
 
     [[nodiscard]] std::vector<LoneRank> members() const override { return m_members; }
     [[nodiscard]] LaunchSpec launchOf(RankId rank) const override;
@@ -45,6 +48,7 @@ class RestoredRanks final : public LoneRanks, public std::enable_shared_from_thi
     [[nodiscard]] QString add(const SavedRank& rank, const std::string& program);
 
     QFile m_recording; ///< stays the same file if a later run takes its name
+    std::shared_ptr<const KeptProgram> m_kept;
     int m_jobSize = 0;
     std::vector<LoneRank> m_members;
     std::map<RankId, Start> m_starts;

@@ -30,6 +30,7 @@ class ComparisonApi;
 class ExplainApi;
 class MemoryApi;
 class PastValuesApi;
+class SavingApi;
 
 /// One implementation of each interface. A session has one, and so has a test that plays a session.
 struct Implementations {
@@ -57,6 +58,7 @@ struct Implementations {
     PastValuesApi& pastValues;
     MemoryApi& memory;
     ExplainApi& explainer;
+    SavingApi& saving;
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -96,6 +98,7 @@ class Uses {
     [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
     [[nodiscard]] MemoryApi& memory() const { return granted(m_all->memory); }
     [[nodiscard]] ExplainApi& explainer() const { return granted(m_all->explainer); }
+    [[nodiscard]] SavingApi& saving() const { return granted(m_all->saving); }
 
   private:
     template <typename...>
@@ -111,9 +114,9 @@ class Uses {
 };
 
 /// For the classes that assemble a front end.
-using UsesAll =
-    Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
-         InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi, CheckpointApi,
-         SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi, MemoryApi, ExplainApi>;
+using UsesAll = Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
+                     InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi,
+                     CheckpointApi, SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi,
+                     MemoryApi, ExplainApi, SavingApi>;
 
 } // namespace stopline::replay

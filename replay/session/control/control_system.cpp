@@ -10,12 +10,12 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       undoCommands(core, record, stops, jobs, rules, operation, travel),
       jobCommands(core, record, stops, jobs, rules, operation),
       m_pastRunner(core, record, stops, operation, m_restartGuard),
+      m_bookmarks(core, record, stops, rules, operation, travel),
       runControl(core, stops, rules, operation, m_pastRunner),
-      controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands) {
+      controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands),
+      savingApi(core, record, stops, rules, m_bookmarks) {
     addRewinders(core, record, stops, jobs);
-    jobs.setRestorer([this](const std::vector<Target>& ends) {
-        operation.survey([this, ends] { travel.travelTo(Verb::Go, ends); });
-    });
+    jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });
 }
 

@@ -1,11 +1,13 @@
 #pragma once
 
+#include "replay/session/control/bookmark_commands.h"
 #include "replay/session/control/control_service.h"
 #include "replay/session/control/job_commands.h"
 #include "replay/session/control/past_runner.h"
 #include "replay/session/control/restart_guard.h"
 #include "replay/session/control/rewind_operation.h"
 #include "replay/session/control/run_control.h"
+#include "replay/session/control/run_saver.h"
 #include "replay/session/control/travel_commands.h"
 #include "replay/session/control/travel_service.h"
 #include "replay/session/control/undo_commands.h"
@@ -34,11 +36,13 @@ class ControlSystem {
 
   private:
     PastRunner m_pastRunner;
+    BookmarkCommands m_bookmarks;
 
   public:
     RunControl runControl;
     ControlService controlApi;
     TravelService travelApi;
+    RunSaver savingApi;
 };
 
 } // namespace stopline::replay

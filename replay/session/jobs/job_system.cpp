@@ -1,6 +1,25 @@
 #include "replay/session/jobs/job_system.h"
 
+#include "gdbmi/agent/protocol/restore_fault.h"
+#include "replay/job/stored/remaining_ranks.h"
+
 namespace stopline::replay {
+
+namespace {
+
+/// If the rank cannot be restored, ReExecution starts again with the others.
+void dropIfUnrestored(const RankProcess& rank, RankTable& ranks, LaunchSpec& spec) {
+    QObject::connect(rank.link(), &agent::AgentLink::fault, &ranks,
+                     [&ranks, &spec, id = rank.rank()](const QString& code) {
+                         if (code == QLatin1StringView(agent::kUnrestoredCode) && spec.alone &&
+                             ranks.isLone(id) && ranks.loneRanks().size() > 1) {
+                             spec = std::make_shared<RemainingRanks>(spec.alone, id)->launch();
+                             ranks.setLoneRanks(spec.alone->members());
+                         }
+                     });
+}
+
+} // namespace
 
 JobSystem::JobSystem(Core& core, RecordSystem& record, StopSystem& stops)
     : m_files(core, record), outcome(core, record, stops), checkpoints(core, record),
@@ -41,7 +60,8 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
         stops.breakpoints.warnOfMissingRanks();
     });
     QObject::connect(&jobControl, &JobControl::spawned, &setup, &RecordingSetup::addJob);
-    QObject::connect(&jobControl, &JobControl::rankAdded, [this, &stops](RankProcess* rank) {
+    QObject::connect(&jobControl, &JobControl::rankAdded, [this, &core, &record, &stops](RankProcess* rank) {
+        dropIfUnrestored(*rank, core.ranks, record.recording.execution().spec);
         stops.assignments.watch(rank);
         m_files.watch(rank);
         stops.router.addLive(rank);

@@ -6,6 +6,7 @@
 #include "replay/job/rank_view.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/saved_ranks.h"
+#include "replay/job/stored/saved_stack.h"
 #include "replay/job/stored/stored_rank.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/api/session_types.h"
@@ -64,7 +65,7 @@ void RecordingImporter::open(const QString& file) {
 QString RecordingImporter::chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options) {
     QStringList problems;
     m_stored = RestoredRanks::choose(loaded.path, loaded.file, options,
-                                     m_launch.installation().libraryDirectory, problems);
+                                     m_launch.installation().libraryDirectory, problems, m_opener.kept());
     if (m_stored || options.rank < 0) {
         loaded.notes << problems;
         return {};
@@ -182,25 +183,53 @@ void RecordingImporter::announceLoneRanks() {
     }
     m_notices.say(Severity::Info,
                   m_ranks.restored()
-                      ? tr("The flight recorder has saved %1.").arg(stretches.join(QStringLiteral(", ")))
+                      ? (m_recording.execution().places.present.empty()
+                             ? tr("The flight recorder has saved %1.")
+                             : tr("The recording has images of %1."))
+                            .arg(stretches.join(QStringLiteral(", ")))
                       : tr("Replay and Go run rank %1 alone, from its data log.").arg(first->value()));
     emit openedAlone(*first);
 }
 
-/// A rank that has failed after its last event runs on into that failure.
+/// A rank that has failed after its last event runs on into that failure. One that was computing runs on to
+/// its first visit of the same instruction.
 std::vector<Target> RecordingImporter::savedEnds() const {
     std::vector<Target> ends(std::size_t(m_ranks.count()));
     for (const LoneRank& one : m_ranks.loneRanks()) {
-        Target& target = ends.at(std::size_t(one.rank.value()));
+        const std::vector<Target>& present = m_recording.execution().places.present;
+        const auto index = std::size_t(one.rank.value());
+        Target& target = ends.at(index);
         target.place = {one.last, false};
         const RankEnd* end = m_recording.timeline().endOf(one.rank);
         if (end != nullptr && end->isFailure() && end->event == one.last &&
             !m_recording.timeline().isBegin(one.rank, one.last)) {
             target.mark.kind = end->kind == RankEnd::Kind::Signal ? Mark::Kind::Signal : Mark::Kind::Abort;
             target.mark.stops.emplace_back(seek::Stop()); // its line is not known yet
+        } else if (index < present.size() && present[index].place.event == one.last) {
+            target = present[index];
+            target.mark.job = 0;
+        } else if (const auto stack = savedStackOf(m_opener.opened()->file.ranks.at(index), one.last);
+                   stack && stack->instruction != 0) {
+            target.why = StopWhy::Paused;
+            target.mark.kind = Mark::Kind::Code;
+            target.mark.stops.emplace_back(
+                seek::Stop{.pc = stack->instruction, .first = true, .line = stack->frames.front().line});
         }
     }
     return ends;
+}
+
+void RecordingImporter::takeUsersState(LoadedRecording& loaded) {
+    ExecutionState& execution = m_recording.execution();
+    for (const auto& [rank, text] : std::exchange(loaded.file.outputs, {})) {
+        execution.io.outputs[rank < m_ranks.count() ? rank : -1] += QByteArray::fromStdString(text);
+    }
+    m_io.announce();
+    if (auto places = decodePlaces(loaded.file.places, m_ranks.count())) {
+        execution.places = std::move(*places);
+    } else if (!loaded.file.places.empty()) {
+        loaded.problems << tr("The bookmarks of %1 are damaged, or of a later release.").arg(loaded.path);
+    }
 }
 
 void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
@@ -216,6 +245,7 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     emit installing(*loaded);
     m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
     m_launchFiles.noteBuilds(*loaded);
+    takeUsersState(*loaded);
     m_opener.show(std::move(loaded));
     std::vector<RankView> views(static_cast<std::size_t>(m_ranks.count()));
     const Timeline& timeline = m_recording.timeline();
@@ -243,6 +273,9 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
         m_notices.say(Severity::Warning, note);
     }
     m_ranks.setLoneRanks(m_stored ? m_stored->members() : std::vector<LoneRank>());
+    if (m_ranks.restored()) { // their files have been compared, and may be copies
+        m_launchFiles.note({});
+    }
     announceLoneRanks();
     emit m_events.timelineReplaced();
     emit m_events.timelineChanged();

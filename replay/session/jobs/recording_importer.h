@@ -55,6 +55,8 @@ class RecordingImporter : public QObject {
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options);
     void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
+    /// Its output and its bookmarks.
+    void takeUsersState(LoadedRecording& loaded);
     void announceLoneRanks();
     [[nodiscard]] std::vector<Target> savedEnds() const;
 

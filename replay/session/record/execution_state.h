@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/job/launch_spec.h"
+#include "replay/job/stored/saved_places.h"
 #include "replay/recording/recording.h"
 #include "replay/session/record/recorded_values.h"
 
@@ -47,7 +48,8 @@ struct ExecutionState {
     Transcript io;
     RecordedValues values;
     std::map<int, QString> programs; ///< by rank
-    bool outsideReported = false;    ///< the user knows of processes that Stopline does not see
+    SavedPlaces places;
+    bool outsideReported = false; ///< the user knows of processes that Stopline does not see
 };
 
 } // namespace stopline::replay

@@ -72,6 +72,9 @@ void ProgramIo::addLauncherOutput(int stream, const QByteArray& bytes) {
 }
 
 void ProgramIo::clearOutput() {
+    if (m_ranks.restored()) { // they print nothing, and the output is that of their recording
+        return;
+    }
     m_transcript.outputs.clear();
     emit m_events.outputCleared();
 }

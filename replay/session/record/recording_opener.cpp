@@ -1,5 +1,6 @@
 #include "replay/session/record/recording_opener.h"
 
+#include "replay/job/stored/kept_program.h"
 #include "replay/session/api/session_types.h"
 #include "replay/timeline/background.h"
 
@@ -38,8 +39,16 @@ void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& 
         const QString error =
             loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes,
                           {.eventsWithImages = mostEvents == kDefaultHistoryEvents ? kRecentEvents : 0});
-        post(serial, [this, loaded, error, done] {
+        QStringList notes;
+        const auto kept =
+            error.isEmpty() ? KeptProgram::unpack(path, (*loaded)->file, notes, &m_cancelled) : nullptr;
+        if (kept && kept->hasCode()) { // the warnings about rebuilt programs do not apply
+            (*loaded)->notes.remove(0, std::ssize((*loaded)->sites.changed()));
+        }
+        (*loaded)->notes << notes;
+        post(serial, [this, loaded, kept, error, done] {
             stopReading();
+            m_kept = kept;
             done(std::move(*loaded), error);
         });
     });
@@ -75,6 +84,7 @@ const LoadedRecording& RecordingOpener::beginReplay() {
 
 void RecordingOpener::close() {
     stopReading();
+    m_kept.reset();
     m_origin.reset();
     m_opened.reset();
 }

@@ -14,6 +14,8 @@
 
 namespace stopline::replay {
 
+class KeptProgram;
+
 /// Reads a recording file on a worker thread, and keeps the file's metadata while it is shown or replayed.
 class RecordingOpener : public QObject {
 
@@ -40,6 +42,8 @@ class RecordingOpener : public QObject {
     /// The file that is shown or that the job replays, or null.
     [[nodiscard]] const LoadedRecording* file() const { return m_opened ? m_opened.get() : m_origin.get(); }
     [[nodiscard]] QString openedPath() const;
+    /// Of the file that was read last. Null unless it has copies of files that have changed.
+    [[nodiscard]] const std::shared_ptr<const KeptProgram>& kept() const { return m_kept; }
     /// A job is about to replay the opened file.
     const LoadedRecording& beginReplay();
     void close();
@@ -53,6 +57,7 @@ class RecordingOpener : public QObject {
 
     std::unique_ptr<LoadedRecording> m_opened;
     std::unique_ptr<LoadedRecording> m_origin;
+    std::shared_ptr<const KeptProgram> m_kept;
     QString m_path;
     int m_percent = 0;
     int m_serial = 0; ///< results of earlier reads are dropped

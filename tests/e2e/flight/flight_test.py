@@ -287,7 +287,7 @@ class Tests(Case):
 
     def test_changed_program(self) -> None:
         program = Path(shutil.copy(LATE, self.folder))
-        self.record("--save", 2, *job(program, 20, "abort", ranks=3))
+        self.record("--save", 2, "--program-size", 0, *job(program, 20, "abort", ranks=3))
         shutil.copy(RING, program)
         output = self.script("expect state 2 exited; events 2 97 97", *OPEN)
         self.assertIn(f"Rank 2 cannot be restored, because {program} has changed since. Put the job's version", output)

@@ -11,6 +11,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "tracelib/format/control/crash_slot.h"
+#include "tracelib/format/control/recorder_holds.h"
 
 #include <csignal>
 
@@ -85,21 +86,23 @@ void awaitImageEntry(const ReplayProcess& process) {
 } // namespace
 
 FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control,
-                             DataLogFiles& files, CheckpointSet& checkpoints)
+                             DataLogFiles& files, CheckpointSet& checkpoints, std::uint32_t holds)
     : m_recorder(recorder), m_mapping(mapping), m_control(control), m_files(files),
-      m_checkpoints(checkpoints) {
-    m_control.holdsFailure = 1;
+      m_checkpoints(checkpoints), m_records(holds != 0) {
+    m_control.holdsFailure = holds;
 }
 
 void FlightService::obey(const Fields& command) {
     const std::string what = textField(command, "do");
     if (what == "keep") {
-        keep();
+        keep(unsignedField(command, "near", 0));
     } else if (what == "resume") {
         m_kept.clear();
         if (unsignedField(command, "last", 0) != 0) {
             m_pmixConnection.emplace();
             storeAndWake(m_control.holdsFailure, 0);
+        } else if (unsignedField(command, "nan", 0) != 0) {
+            storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
         }
     } else if (what == "save") {
         CheckpointImage image;
@@ -108,7 +111,8 @@ void FlightService::obey(const Fields& command) {
         image.order = unsignedField(command, "order", 0);
         try {
             if (image.age >= m_kept.size()) {
-                throw ImageError("");
+                const bool assigned = image.age == 0 && m_control.assignments.count.load() != 0;
+                throw ImageError(assigned ? "it has taken no checkpoint since your assignment" : "");
             }
             save(m_kept[image.age], image);
         } catch (const ImageError& error) {
@@ -118,7 +122,14 @@ void FlightService::obey(const Fields& command) {
 }
 
 void FlightService::update() {
-    if (!m_pmixConnection && m_mapping.header().worldRank.load() >= 0) {
+    const bool initialised = m_mapping.header().worldRank.load() >= 0;
+    if (const pid_t pid = m_mapping.header().pid.load(); initialised && !std::exchange(m_hasSeenInit, true)) {
+        m_libraries.holdUsersCode(pid);
+    }
+    if (!m_records) {
+        return;
+    }
+    if (!m_pmixConnection && initialised) {
         m_pmixConnection = copyPmixConnection(m_mapping.header().pid.load());
     }
     dropSurvivedCrash();
@@ -162,25 +173,39 @@ std::uint64_t FlightService::loggedEvent() const {
     }
 }
 
-void FlightService::keep() {
+/// Newest first. An image has no room for a stop of the debugger, or for the user's assignments.
+std::vector<trace::CheckpointInfo> FlightService::chooseCheckpoints(std::uint64_t nearEvent) const {
+    std::vector<trace::CheckpointInfo> all;
+    std::ranges::copy_if(
+        m_checkpoints.all(), std::back_inserter(all), [this](const trace::CheckpointInfo& one) {
+            return m_records || (one.kind != trace::CheckpointKind::AtStop &&
+                                 (one.replayed == 0 || one.replayed == trace::kStandsInForLive) &&
+                                 one.assignments == m_control.assignments.count.load());
+        });
+    std::vector<trace::CheckpointInfo> chosen;
+    const std::optional<std::size_t> newest = nearestCheckpoint(all, m_lastEvent);
+    if (!newest) {
+        return chosen;
+    }
+    chosen.push_back(all[*newest]);
+    for (const std::size_t older : {nearestCheckpoint(all, nearEvent).value_or(0), std::size_t{0}}) {
+        if ((older == 0 || nearEvent != 0) && all[older].position.calls < chosen.back().position.calls) {
+            chosen.push_back(all[older]);
+        }
+    }
+    return chosen;
+}
+
+void FlightService::keep(std::uint64_t nearEvent) {
     m_kept.clear();
     m_lastEvent = loggedEvent();
     m_rings = copyThreadRings(m_control); // first, so that the log has all earlier steps
     const trace::LogPosition logEnd = m_files.flush();
-    const std::span<const trace::CheckpointInfo> all = m_checkpoints.all();
-    const std::optional<std::size_t> newest = nearestCheckpoint(all, m_lastEvent);
     if (m_control.limit.load() != trace::DataLimit::None) {
         return;
     }
-    std::vector<trace::CheckpointInfo> chosen;
-    if (newest) {
-        chosen.push_back(all[*newest]);
-    }
-    if (newest && all.front().position.calls < all[*newest].position.calls) {
-        chosen.push_back(all.front());
-    }
     trace::LogPosition end = logEnd;
-    for (const trace::CheckpointInfo& checkpoint : chosen) {
+    for (const trace::CheckpointInfo& checkpoint : chooseCheckpoints(nearEvent)) {
         std::unique_ptr<ReplayProcess> process = prepareFork(end);
         if (!process) {
             return;
@@ -188,7 +213,9 @@ void FlightService::keep() {
         m_checkpoints.startAt(*process, checkpoint);
         m_kept.push_back({std::move(process), checkpoint, std::exchange(end, checkpoint.position)});
     }
-    keepCrash(logEnd);
+    if (m_records) {
+        keepCrash(logEnd);
+    }
 }
 
 std::unique_ptr<ReplayProcess> FlightService::prepareFork(trace::LogPosition end) {

@@ -1,4 +1,5 @@
-// The agent's part of the flight recorder: it sends images of the rank's checkpoints, with their logs.
+// The agent's part of the flight recorder and of `save`: it sends images of the rank's checkpoints, with
+// their logs.
 #pragma once
 
 #include "gdbmi/agent/host/agent_mapping.h"
@@ -12,8 +13,9 @@ namespace stopline::agent {
 
 class FlightService {
   public:
+    /// `holds` are bits of recorder_holds.h. They are 0 under a debugger, which stops the rank itself.
     FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control, DataLogFiles& files,
-                  CheckpointSet& checkpoints);
+                  CheckpointSet& checkpoints, std::uint32_t holds);
 
     [[nodiscard]] OwnLibraries& libraries() { return m_libraries; }
     /// Takes the commands keep, save and resume, and ignores others.
@@ -32,7 +34,8 @@ class FlightService {
         trace::LogPosition logEnd;
     };
 
-    void keep();
+    void keep(std::uint64_t nearEvent);
+    [[nodiscard]] std::vector<trace::CheckpointInfo> chooseCheckpoints(std::uint64_t nearEvent) const;
     void keepCrash(trace::LogPosition end);
     [[nodiscard]] std::unique_ptr<ReplayProcess> prepareFork(trace::LogPosition end);
     void dropSurvivedCrash();
@@ -49,6 +52,8 @@ class FlightService {
     std::vector<Kept> m_kept;                                  ///< newest first, and last that of a crash
     std::vector<ImageRing> m_rings;
     std::uint64_t m_lastEvent = 0;
+    bool m_records;             ///< the rank runs under a flight recorder
+    bool m_hasSeenInit = false; ///< the rank has loaded its libraries
 };
 
 } // namespace stopline::agent

@@ -20,8 +20,27 @@ void OwnLibraries::hold(const std::string& path) {
 }
 
 std::string OwnLibraries::sourceOf(const std::string& mapped) const {
-    const auto found = m_files.find(mapped);
-    return found != m_files.end() ? descriptorPath(found->second.get()) : std::string();
+    for (const auto* files : {&m_files, &m_usersFiles}) {
+        if (const auto found = files->find(mapped); found != files->end()) {
+            return descriptorPath(found->second.get());
+        }
+    }
+    return {};
+}
+
+void OwnLibraries::holdUsersCode(pid_t process) {
+    constexpr std::size_t kMostFiles = 128; // each takes a descriptor
+    for (const debuginfo::Mapping& code : debuginfo::mapsOf(process)) {
+        if (!code.isCode() || code.deleted || code.path.starts_with("/usr/lib") ||
+            code.path.starts_with("/lib") || m_usersFiles.size() >= kMostFiles ||
+            !sourceOf(code.path).empty()) {
+            continue;
+        }
+        const std::string path = "/proc/" + std::to_string(process) + "/root" + code.path;
+        if (debuginfo::ElfFile(path).valid()) {
+            m_usersFiles[code.path] = debuginfo::FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        }
+    }
 }
 
 std::vector<CarriedFile> OwnLibraries::save(pid_t process,

@@ -1,5 +1,5 @@
 // The libraries that Stopline preloads into a rank. An image carries them, because they are part of its
-// state.
+// state. It only names the user's program and libraries, which may be rebuilt while the job runs.
 #pragma once
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
@@ -16,6 +16,8 @@ class OwnLibraries {
   public:
     /// Call it before the rank starts. A missing file is ignored.
     void hold(const std::string& path);
+    /// Holds the code that the process has mapped from outside the system's directories.
+    void holdUsersCode(pid_t process);
     /// A path to the bytes that the rank has loaded from `mapped`. Empty for any other file.
     [[nodiscard]] std::string sourceOf(const std::string& mapped) const;
     /// Passes the bytes of those that the process maps to `sink`. Throws ImageError.
@@ -24,6 +26,7 @@ class OwnLibraries {
 
   private:
     std::map<std::string, debuginfo::FileDescriptor> m_files; ///< by their paths in /proc/PID/maps
+    std::map<std::string, debuginfo::FileDescriptor> m_usersFiles;
 };
 
 } // namespace stopline::agent

@@ -1,11 +1,13 @@
 #include "gdbmi/agent/program/live/agent_modules.h"
 
+#include "gdbmi/agent/host/held_file.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/debuginfo/process_maps.h"
 
 #include <iomanip>
 #include <sstream>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace stopline::agent {
 namespace {
@@ -57,7 +59,8 @@ std::string ModuleReader::read(pid_t pid) {
     std::ostringstream text;
     text << std::hex << std::setfill('0');
     for (const debuginfo::Mapping& code : mappings) {
-        const auto build = code.deleted ? debuginfo::ElfFile(debuginfo::pathOfDeleted(pid, code)).buildId()
+        const std::string held = code.deleted ? heldFileOf(::getpid(), code.path) : std::string(); // see OwnLibraries
+        const auto build = code.deleted ? debuginfo::ElfFile(held.empty() ? debuginfo::pathOfDeleted(pid, code) : held).buildId()
                                         : buildIdAt("/proc/" + std::to_string(pid) + "/root" + code.path);
         if (!build) {
             return {}; // the way through a process that is just ending leads nowhere: what was seen of it before stays

@@ -4,6 +4,7 @@
 #include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/protocol/debug_build_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
+#include "tracelib/format/control/recorder_holds.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -105,7 +106,11 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
         m_control.alone = m_control.fromImages = 1;
     } else if (m_use == DataUse::Recent) {
         m_limits.recentNs = numberField(config, "last", 0);
-        m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints);
+        m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints,
+                         trace::kHoldAtFailure |
+                             (unsignedField(config, "nan", 0) != 0 ? trace::kHoldAtNan : 0));
+    } else if (m_use == DataUse::Rewind) {
+        m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints, 0);
     }
     setBudgets();
     enforceBudgets();
@@ -224,8 +229,9 @@ void RewindService::shareMemory() {
     m_limits.currentEvent = m_mapping.guard().header().eventCount.load();
     m_checkpoints.update(m_limits);
     left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(trace::isHistory)));
-    m_control.spareBytes =
-        !m_flight && m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
+    m_control.spareBytes = m_use != DataUse::Recent && m_budget.hasAmpleProcesses()
+                               ? left - std::min(left, checkpointBytes())
+                               : 0;
 }
 
 /// The job comes before the view of its past.
@@ -246,7 +252,7 @@ void RewindService::endReplays(const std::string& reason) {
 }
 
 void RewindService::limitLog() {
-    if (m_flight && !m_checkpoints.all().empty()) {
+    if (m_use == DataUse::Recent && !m_checkpoints.all().empty()) {
         m_limits.firstLogByte =
             std::max(m_limits.firstLogByte, m_checkpoints.all().front().position.totalBytes());
     }
@@ -611,6 +617,11 @@ void RewindService::advanceShadow() {
 }
 
 /// A process that runs the rank's program. Checkpoints outlive the rank.
+pid_t RewindService::anyCheckpoint() const {
+    const std::vector<pid_t> checkpoints = m_checkpoints.pids();
+    return checkpoints.empty() ? 0 : checkpoints.back();
+}
+
 pid_t RewindService::sampleOfRank(pid_t live) {
     const std::vector<pid_t> checkpoints = shownCheckpoints().pids();
     return checkpoints.empty() ? live : checkpoints.back();

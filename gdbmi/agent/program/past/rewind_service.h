@@ -46,6 +46,8 @@ class RewindService {
         return m_digest.busy() ? m_digest.wait() : m_verifier.wait();
     }
     [[nodiscard]] OutputCopy& output() { return m_output; }
+    /// The newest one, or 0.
+    [[nodiscard]] pid_t anyCheckpoint() const;
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
 
@@ -112,7 +114,7 @@ class RewindService {
     IdleShadow m_shadow{m_control, m_checkpoints};
     std::list<Regenerator> m_regenerators;
     ShadowFollower m_follower{m_control, m_files};
-    std::optional<FlightService> m_flight; ///< of DataUse::Recent
+    std::optional<FlightService> m_flight; ///< of DataUse::Recent and DataUse::Rewind
 
     std::uint64_t m_localRanks;
     RewindBudget m_budget;

@@ -1,8 +1,10 @@
 #include "tracelib/preload/entry/stages/fatal_end.h"
 
+#include "tracelib/format/control/recorder_holds.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checks/checks.h"
+#include "tracelib/preload/features/checks/end_stacks.h"
 #include "tracelib/preload/features/trace/frame.h"
 #include "tracelib/preload/logs/values/values.h"
 
@@ -57,18 +59,17 @@ void noteFatalEnd(trace::StopReason reason, std::int32_t code) {
     valueLog.busy = false;
 }
 
-/// MPI is about to have the launcher kill the job, and with it the checkpoints that a flight recorder wants.
-void awaitRecorder(trace::StopReason reason) {
+/// Shows the rank as stopping until its flight recorder has cleared this bit of DataControl::holdsFailure.
+void awaitRecorder(std::uint32_t hold, trace::StopReason reason) {
     trace::DataControl* control = rank.dataControl;
-    if (control == nullptr || rank.replays() || reason == trace::StopReason::ExitNoFinalize ||
-        control->holdsFailure.load() == 0) {
+    if (control == nullptr || rank.replays() || (control->holdsFailure.load() & hold) == 0) {
         return;
     }
     const KeepErrno keep;
     rank.header->stopReason.store(static_cast<std::uint32_t>(reason));
     setState(trace::RankState::Stopping);
-    while (control->holdsFailure.load() != 0) {
-        futexWait(control->holdsFailure, 1, 1'000'000'000);
+    for (std::uint32_t holds = 0; ((holds = control->holdsFailure.load()) & hold) != 0;) {
+        futexWait(control->holdsFailure, holds, 1'000'000'000);
     }
     rank.header->stopReason.store(static_cast<std::uint32_t>(trace::StopReason::None));
     setState(trace::RankState::Running);
@@ -76,16 +77,23 @@ void awaitRecorder(trace::StopReason reason) {
 
 } // namespace
 
+void holdAtNan() {
+    rank.header->stopCode.store(trace::kNanStopCode);
+    awaitRecorder(trace::kHoldAtNan, trace::StopReason::None);
+    rank.header->stopCode.store(0);
+}
+
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
     if (thread.stoppedForEnd || rank.header == nullptr || !rank.owner || getpid() != rank.shownPid()) {
         return;
     }
     thread.stoppedForEnd = true;
     noteFatalEnd(reason, code);
-    if (rankChecker != nullptr) {
-        noteEndStack();
+    rankChecker != nullptr ? noteEndStack() : noteUncheckedEndStack();
+    // MPI is about to have the launcher kill the job, and with it the checkpoints that the recorder wants.
+    if (reason != trace::StopReason::ExitNoFinalize) {
+        awaitRecorder(trace::kHoldAtFailure, reason);
     }
-    awaitRecorder(reason);
     stopForDebugger(reason, code);
 }
 

@@ -39,5 +39,7 @@ inline constinit std::atomic<Word> worldErrorHandler{0};
 /// Stops before something that would end the rank, if a debugger is there. Once for each reason to end.
 /// `code` is as MappingHeader::stopCode.
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code);
+/// The rank has passed a NaN to a reduction. Waits until the flight recorder has saved the job.
+void holdAtNan();
 
 } // namespace stopline::preload

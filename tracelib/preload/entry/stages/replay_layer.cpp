@@ -1,11 +1,16 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 
 #include "tracelib/format/control/crash_slot.h"
+#include "tracelib/format/control/recorder_holds.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/unset_fill.h"
+#include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/features/checkpoint/crash_checkpoint.h"
 #include "tracelib/preload/features/checkpoint/shadow_affinity.h"
+#include "tracelib/preload/features/checks/checks.h"
+#include "tracelib/preload/features/checks/end_stacks.h"
+#include "tracelib/preload/features/checks/nan_watch.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
 #include "tracelib/preload/features/faults/library_fault.h"
 #include "tracelib/preload/features/files/past.h"
@@ -51,6 +56,10 @@ constinit CrashCheckpoint crashCheckpoint;
 /// The first replay of another build takes the checkpoints of that build's history.
 bool leadsOtherBuild() {
     return otherBuild.isOn() && (sendSampler.isOn() || !files::isPast());
+}
+
+bool watchesNans(const trace::DataControl& control) {
+    return (control.holdsFailure.load(std::memory_order_relaxed) & trace::kHoldAtNan) != 0;
 }
 
 bool keepCrash(const siginfo_t& info) {
@@ -99,6 +108,9 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
     rank.handlers.start();
     if (m_control->holdsFailure.load() != 0) {
         CrashWatch::setKeeper(keepCrash);
+        if (rankChecker == nullptr) {
+            startEndStacks();
+        }
     }
     if (m_control->interval != 0) {
         rank.signals.reserve(trace::kCheckpointSignal, onSignal, true);
@@ -303,6 +315,9 @@ bool ReplayLayer::beginCall() {
     if (spec.action == Action::Init) [[unlikely]] {
         rank.programThreads.beforeMpiInit();
     }
+    if (watchesNans(*m_control)) [[unlikely]] {
+        lookForNanBefore(threadCall.call);
+    }
     CallTurn::Suspension* suspension = thread.hasTurn ? callTurn.prepareSuspension(threadCall.call) : nullptr;
     if (suspension != nullptr && !suspension->keepsTurn && suspension->entry.save(threadCall.frame))
         [[unlikely]] {
@@ -365,6 +380,8 @@ void ReplayLayer::end(Word result) {
     }
     m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
     const bool replayable = dataLog.logger.after(threadCall.call, result);
+    const bool sentNan = watchesNans(*m_control) && result == MPI_SUCCESS &&
+                         lookForNanAfter(threadCall.call, threadCall.eventAtEntry);
     if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.afterCall();
     }
@@ -381,6 +398,9 @@ void ReplayLayer::end(Word result) {
                                                                 : CheckpointKind::AtEvent);
     }
     leaveCall();
+    if (sentNan) [[unlikely]] {
+        holdAtNan();
+    }
     errno = savedErrno;
 }
 

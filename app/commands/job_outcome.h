@@ -1,0 +1,45 @@
+#pragma once
+
+#include <QJsonArray>
+#include <QJsonObject>
+
+namespace stopline::app {
+
+/// What the Stopline of one job tells that of `--each-job`.
+struct JobOutcome {
+    enum class State : std::uint8_t {
+        Started,   ///< it has told nothing more, so it was killed
+        Unhandled, ///< the launcher has run without Stopline, or the check has failed
+        NoMpi,     ///< the job has ended well, and no rank has called MPI
+        Done,
+    };
+    State state = State::Started;
+    QString command;
+    int code = 0;
+    QString recording; ///< empty: none is kept
+    QStringList messages;
+    QString totals;     ///< of a check, as the next one
+    QJsonObject report; ///< see replay::portableReport()
+
+    [[nodiscard]] QJsonObject toJson() const {
+        using namespace Qt::StringLiterals;
+        return {{u"state"_s, int(state)},
+                {u"command"_s, command},
+                {u"code"_s, code},
+                {u"recording"_s, recording},
+                {u"messages"_s, QJsonArray::fromStringList(messages)},
+                {u"totals"_s, totals},
+                {u"report"_s, report}};
+    }
+    [[nodiscard]] static JobOutcome fromJson(const QJsonObject& json) {
+        return {State(json[u"state"].toInt()),
+                json[u"command"].toString(),
+                json[u"code"].toInt(),
+                json[u"recording"].toString(),
+                json[u"messages"].toVariant().toStringList(),
+                json[u"totals"].toString(),
+                json[u"report"].toObject()};
+    }
+};
+
+} // namespace stopline::app

@@ -1,0 +1,89 @@
+// Findings and chains as files.
+#include "app/dispatch/context.h"
+#include "app/script/program_path.h"
+#include "app/verbs/share/shared_text.h"
+#include "app/verbs/trace/finding_update.h"
+#include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
+#include "replay/job/recorder/private_contents.h"
+#include "replay/report/html_parts.h"
+
+#include <QSaveFile>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QByteArray exportedFindings(UsesAll session, const QString& file) {
+    CheckReport report;
+    report.command = publicCommandOf(session.job().launch());
+    report.timeline = &session.recording().timeline();
+    report.findings = session.findings().findings();
+    report.suppressed = session.findings().suppressed();
+    report.unchecked = session.findings().unchecked();
+    report.program = programPath(session.job().launch());
+    return file.endsWith(u".html")    ? htmlReport(report)
+           : file.endsWith(u".sarif") ? sarifReport(report)
+                                      : findingsAsText(session).toUtf8();
+}
+
+QByteArray chainPage(UsesAll session) {
+    QString html = htmlHead(u"Stopline: the origin of a value"_s, publicCommandOf(session.job().launch())) +
+                   u"<pre>%1</pre>"_s.arg(htmlText(chainAsText(session)));
+    int number = 0;
+    for (const OriginLink& link : session.origin().chain().links) {
+        const FindingSource source{link.location.file, link.location.line, link.location.function};
+        html += u"<section><h2>%1. %2 <small>rank %3</small></h2><p>%4: %5</p>%6</section>\n"_s.arg(
+            QString::number(++number), htmlText(source.shortText()), rankText(link.rank),
+            htmlText(link.value), htmlText(link.what), sourceExcerpt(source));
+    }
+    return (html + u"</body></html>\n"_s).toUtf8();
+}
+
+QString whyNotExport(const Context& c) {
+    if (c.line.words.value(0) != u"chain") {
+        return c.session.recording().hasEvents() ? QString() : u"there is no run yet"_s;
+    }
+    return c.session.origin().chain().links.isEmpty()  ? u"there is no chain; `origin` starts one"_s
+           : c.line.words.value(1).endsWith(u".sarif") ? u"a chain is exported as text or as HTML"_s
+                                                       : QString();
+}
+
+Task<> exportVerb(Context& c) {
+    const bool chain = c.line.words.first() == u"chain";
+    const QString path = c.line.words.last();
+    if (!chain) {
+        co_await updateFindings(c, c.session.findings());
+    }
+    const QByteArray bytes = !chain                    ? exportedFindings(c.session, path)
+                             : path.endsWith(u".html") ? chainPage(c.session)
+                                                       : chainAsText(c.session).toUtf8();
+    QSaveFile file(path);
+    if (!file.open(QIODevice::WriteOnly) || file.write(bytes) < 0 || !file.commit()) {
+        co_return failure(u"%1 cannot be written: %2"_s.arg(path, file.errorString()));
+    }
+    c.print(u"Exported the %1 to %2."_s.arg(c.line.words.first(), path));
+    c.reply.set(u"file", path);
+    co_return Unit{};
+}
+
+} // namespace
+
+void addExportVerb(Registry& registry) {
+    registry.add(
+        {.usage = u"export findings|chain FILE",
+         .help = u"write the findings or the origin chain as text; as a page if FILE ends in .html; "
+                 u"findings also as .sarif; waits",
+         .example = u"export findings findings.html",
+         .arguments = {arg::required(arg::Keyword, u"findings|chain", u"usage: export findings|chain FILE"),
+                       arg::required(arg::File)},
+         .spelling = Spelling::FirstKeyword,
+         .waits = true,
+         .whyNot = whyNotExport,
+         .handler = exportVerb});
+}
+
+} // namespace stopline::app

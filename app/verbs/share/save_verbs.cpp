@@ -1,0 +1,130 @@
+// Bookmarks, and saving the run.
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
+#include "replay/session/api/saving_api.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<> bookmarkVerb(Context& c) {
+    const QString name = c.line.words.first();
+    const QString note = c.line.words.mid(1).join(u' ');
+    if (name.isEmpty()) {
+        co_return failure(u"a bookmark needs a name"_s);
+    }
+    co_await c.ask<Unit>([&](const auto& done) { c.session.saving().addBookmark(name, note, done); });
+    c.print(u"Bookmark %1 at %2"_s.arg(name, c.session.saving().bookmarks().back().where));
+    co_return Unit{};
+}
+
+Task<> bookmarksVerb(Context& c) {
+    QJsonArray& list = c.reply.list(u"bookmarks");
+    for (const UserBookmark& one : c.session.saving().bookmarks()) {
+        const EventIndex event = one.targets.at(std::size_t(one.shown.value())).place.event;
+        c.print(
+            printable(u"%1  [%2] event %3  %4  %5"_s.arg(one.name, rankText(one.shown),
+                                                         QString::number(event.value()), one.where, one.note))
+                .trimmed());
+        list << QJsonObject{{u"name"_s, one.name},
+                            {u"note"_s, one.note},
+                            {u"rank"_s, toJson(one.shown)},
+                            {u"event"_s, toJson(event)},
+                            {u"where"_s, one.where}};
+    }
+    if (list.isEmpty()) {
+        c.print(u"no bookmarks"_s);
+    }
+    co_return Unit{};
+}
+
+QString whyNoSuchBookmark(const Context& c) {
+    const QString name = c.line.words.value(0);
+    return std::ranges::count(c.session.saving().bookmarks(), name, &UserBookmark::name) != 0
+               ? QString()
+               : u"there is no bookmark %1; `bookmarks` lists them"_s.arg(name);
+}
+
+Task<> goToBookmarkVerb(Context& c) {
+    return performMove(c, [&c] { c.session.saving().goToBookmark(c.line.words.first()); });
+}
+
+Task<> deleteBookmarkVerb(Context& c) {
+    c.session.saving().removeBookmark(c.line.words.first());
+    co_return Unit{};
+}
+
+Task<> saveVerb(Context& c) {
+    SavingApi::Request request;
+    request.file = c.line.words.first();
+    if (const QString ranks = c.line.words.value(1); ranks == u"none") {
+        request.imaged.emplace();
+    } else if (!ranks.isEmpty()) {
+        request.imaged = co_await readJobRanks(c.session, ranks);
+    }
+    const Pending<QString> answer(c.waiter);
+    const auto stop = qScopeGuard([&c, answer] {
+        if (!answer.ready()) {
+            c.session.saving().cancelSave();
+        }
+    });
+    request.progress = [&c](const QString& text) { c.progress(text); };
+    request.done = answer;
+    c.session.saving().save(request);
+    co_await c.until([&] { return answer.ready(); },
+                     timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s));
+    const Result<QString> result = answer.result();
+    const QString text = co_await result;
+    c.print(text);
+    c.reply.set(u"file", request.file);
+    co_return Unit{};
+}
+
+} // namespace
+
+void addSaveVerbs(Registry& registry) {
+    registry.add({.usage = u"bookmark NAME [NOTE]",
+                  .help = u"name the present places of all ranks, with a note",
+                  .example = u"bookmark spoiled the halo is wrong from here on",
+                  .arguments = {arg::words(arg::Word)},
+                  .spelling = Spelling::FreeText,
+                  .whyNot = [](const Context& c) { return c.session.saving().whyNoBookmark(); },
+                  .handler = bookmarkVerb});
+    registry.add({.usage = u"bookmarks",
+                  .help = u"list the bookmarks with their notes",
+                  .example = u"bookmarks",
+                  .handler = bookmarksVerb});
+    registry.add({.usage = u"goto-bookmark NAME",
+                  .help = u"bring all ranks to a bookmark; waits",
+                  .example = u"goto-bookmark spoiled",
+                  .arguments = {arg::required(arg::Word)},
+                  .waits = true,
+                  .whyNot = whyNoSuchBookmark,
+                  .handler = goToBookmarkVerb});
+    registry.add({.usage = u"delete-bookmark NAME",
+                  .help = u"forget a bookmark",
+                  .example = u"delete-bookmark spoiled",
+                  .arguments = {arg::required(arg::Word)},
+                  .whyNot = whyNoSuchBookmark,
+                  .handler = deleteBookmarkVerb});
+    registry.add(
+        {.usage = u"save FILE [RANKS|none]",
+         .help = u"write the run as a recording, with its output, its bookmarks, the program and images "
+                 u"of these ranks (default: up to 8); waits",
+         .example = u"bookmark spoiled\nsave bug.stopline",
+         .unlikeGdb = {u"`save` writes the run. The prompt restores a program's breakpoints in its next "
+                       u"session."},
+         .arguments = {arg::required(arg::File), arg::optional(arg::Ranks)},
+         .waits = true,
+         .whyNot = [](const Context& c) { return c.session.saving().whyNotSave(); },
+         .handler = saveVerb});
+}
+
+} // namespace stopline::app

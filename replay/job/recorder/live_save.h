@@ -1,0 +1,59 @@
+// Writes a job that runs under the debugger as a recording with images, as the flight recorder would.
+#pragma once
+
+#include "replay/job/launch_spec.h"
+#include "replay/job/recorder/flight_save.h"
+#include "replay/job/recorder/session_save.h"
+
+#include <set>
+
+namespace stopline::replay {
+
+class ProgramKeeper;
+
+/// What the session knows of the run.
+struct RunToSave {
+    LaunchSpec spec;
+    FlightLinks links;                    ///< of the live processes of all ranks
+    std::vector<int> imaged;              ///< the ranks that get images, the most important first
+    std::map<RankId, EventIndex> visited; ///< see FlightSave
+    std::map<RankId, QByteArray> values;  ///< of earlier jobs, which may reach further
+    std::map<int, QByteArray> outputs;
+    QByteArray input;
+    bool inputEnded = false;
+    std::string places; ///< see encodePlaces()
+};
+
+/// The ranks may run on meanwhile. Their traces are fetched after their images, and so cover them.
+class LiveSave final : public SessionSave {
+  public:
+    explicit LiveSave(RunToSave run);
+    ~LiveSave() override;
+    LiveSave(const LiveSave&) = delete;
+    LiveSave& operator=(const LiveSave&) = delete;
+
+  private:
+    void begin() override;
+    void onImagesSaved();
+    void releaseImages();
+    void fetchRank();
+    void onPulled();
+    void fetchBlocks();
+    void onBlocks(const QByteArray& bytes);
+    void writeRank();
+    void writeJob();
+    [[nodiscard]] agent::AgentLink* link() const { return m_next->second; }
+
+    RunToSave m_run;
+    std::unique_ptr<FlightSave> m_images;
+    QVector<int> m_saved;
+    FlightLinks::const_iterator m_next; ///< the rank whose trace is being fetched
+    std::unique_ptr<QObject> m_fetch;   ///< the receiver of its answers
+    trace::RankImage m_image;
+    std::uint64_t m_blocksEnd = 0;
+    std::set<SiteKey> m_keys;
+    std::shared_ptr<ProgramKeeper> m_programs;
+    QTimer m_patience;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,157 @@
+#include "replay/job/recorder/program_keeper.h"
+
+#include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/agent/host/held_file.h"
+#include "gdbmi/agent/protocol/sha256.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/source_files.h"
+#include "replay/describe/words.h"
+#include "replay/recording/check_records.h"
+#include "replay/recording/recording_sites.h"
+#include "replay/symbols/code_owner.h"
+#include "replay/timeline/background.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+debuginfo::FileDescriptor openBuild(const std::string& path, const std::string& build) {
+    debuginfo::FileDescriptor file(::open(escapeBytes(path).c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    const debuginfo::ElfFile elf(file.valid() ? agent::descriptorPath(file.get()) : std::string());
+    return elf.valid() && elf.buildId() == build ? std::move(file) : debuginfo::FileDescriptor();
+}
+
+} // namespace
+
+void ProgramKeeper::add(const std::vector<CodeModule>& modules, const std::vector<qint64>& holders) {
+    constexpr std::size_t kMostModules = 128; // each takes a descriptor
+    std::vector<std::string> opened;
+    for (const CodeModule& module : modules) {
+        if (m_mostBytes == 0 || m_modules.size() >= kMostModules ||
+            !m_seen.insert(module.build + module.path).second ||
+            ownerOfModule(fromNative(module.path)) != CodeOwner::User) {
+            continue;
+        }
+        debuginfo::FileDescriptor file = openBuild(module.path, module.build);
+        for (const qint64 holder : holders) {
+            file = file.valid() ? std::move(file)
+                                : openBuild(agent::heldFileOf(holder, module.path), module.build);
+        }
+        if (file.valid()) {
+            opened.push_back(agent::descriptorPath(file.get()));
+        }
+        if (file.valid() || !module.build.empty()) { // others are generated code, which an image holds
+            m_modules.push_back({module.path, module.build, std::move(file)});
+        }
+    }
+    if (!opened.empty()) {
+        m_readers.push_back(inBackground<std::jthread>([this, opened] {
+            for (const std::string& path : opened) {
+                const std::set<std::string> sources = debuginfo::unchangedSourcesOf(path);
+                const std::lock_guard guard(m_sourcesLock);
+                m_sources.read(sources);
+            }
+        }));
+    }
+}
+
+std::string ProgramKeeper::pathOf(const std::string& path, const std::string& build) const {
+    const auto kept = std::ranges::find_if(m_modules, [&](const Module& one) {
+        return one.path == path && one.build == build && one.file.valid();
+    });
+    return kept != m_modules.end() && !build.empty() && matchBuild(path, build, 0) != BuildMatch::Same
+               ? agent::descriptorPath(kept->file.get())
+               : path;
+}
+
+SiteTable ProgramKeeper::resolve(const std::set<SiteKey>& keys, std::int64_t notAfter) const {
+    SiteTable table;
+    for (auto key = keys.begin(); key != keys.end();) {
+        const SiteKey first = *key;
+        const std::string path = pathOf(first.path, first.build);
+        std::set<SiteKey> ofModule;
+        for (; key != keys.end() && key->path == first.path && key->build == first.build; ++key) {
+            ofModule.insert({path, first.build, key->offset});
+        }
+        for (auto& [found, text] : resolveSites(ofModule, notAfter)) {
+            table.emplace(SiteKey{first.path, first.build, found.offset}, std::move(text));
+        }
+    }
+    return table;
+}
+
+QStringList ProgramKeeper::storeCode(const AddChunk& add) {
+    QStringList remarks;
+    for (; m_stored < m_modules.size(); ++m_stored) {
+        if (const QString why = storeModule(m_modules[m_stored], add); !why.isEmpty()) {
+            remarks << u"The recording has no copy of %1, because %2. The saved ranks need that build."_s.arg(
+                fromNative(m_modules[m_stored].path), why);
+        }
+    }
+    return remarks;
+}
+
+QStringList ProgramKeeper::storeSources(const AddChunk& add) {
+    const bool hasNews = !m_readers.empty();
+    m_readers.clear();
+    for (const std::string& chunk : hasNews ? m_sources.chunks() : std::vector<std::string>()) {
+        if (const QString why = add(ChunkType::Source, chunk, 0); !why.isEmpty()) {
+            return {u"The recording lacks source files, because %1."_s.arg(why)};
+        }
+    }
+    return {};
+}
+
+QString ProgramKeeper::storeModule(const Module& module, const AddChunk& add) {
+    if (!module.file.valid() ||
+        debuginfo::ElfFile(agent::descriptorPath(module.file.get())).buildId() != module.build) {
+        return u"this host does not have the job's version of it"_s;
+    }
+    const auto size = std::uint64_t(::lseek(module.file.get(), 0, SEEK_END));
+    if (size > m_mostBytes - m_storedBytes) {
+        return u"its %1 exceed what is left of the limit of %2"_s.arg(bytesText(size),
+                                                                      bytesText(m_mostBytes));
+    }
+    m_storedBytes += size;
+    agent::Sha256 hash;
+    std::string piece(std::size_t{1} << 20, '\0');
+    for (std::uint64_t at = 0; at < size;) {
+        const ssize_t got = ::pread(module.file.get(), piece.data(), piece.size(), off_t(at));
+        if (got <= 0) {
+            return u"it cannot be read any more"_s;
+        }
+        const std::string_view bytes(piece.data(), std::size_t(got));
+        hash.add(bytes);
+        if (QString why = add(ChunkType::CodeData, bytes, std::exchange(at, at + bytes.size()));
+            !why.isEmpty()) {
+            return why;
+        }
+    }
+    return add(ChunkType::CodeEnd,
+               encodeFileFields({{"path", module.path}, {"build", module.build}, {"sha256", hash.finish()}}),
+               0);
+}
+
+void addSiteKeys(std::set<SiteKey>& keys, const std::vector<CodeModule>& modules,
+                 std::set<std::uint64_t> callSites, const QByteArray& values) {
+    // The debug information of MPI and libc is large, and findings leave out their frames.
+    forEachCheckRecord(values, [&](const trace::CheckRecord& record) {
+        const bool isFrame = record.kind == trace::CheckRecord::Kind::Frame;
+        const CodeModule* module = isFrame ? moduleOf(modules, CodeAddress{record.call.site}) : nullptr;
+        if (module != nullptr && ownerOfModule(QString::fromStdString(module->path)) != CodeOwner::Runtime) {
+            callSites.insert(record.call.site);
+        }
+    });
+    for (const std::uint64_t address : callSites) {
+        if (const CodeModule* module = moduleOf(modules, CodeAddress{address}); module != nullptr) {
+            keys.insert(siteKey(*module, CodeAddress{address}));
+        }
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,128 @@
+#include "replay/job/recorder/session_save.h"
+
+#include "gdbmi/base/native/native_text.h"
+#include "replay/describe/words.h"
+#include "replay/job/recorder/recording_seal.h"
+#include "replay/recording/recording_reader.h"
+#include "replay/timeline/background.h"
+
+#include <QFileInfo>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+bool holdsOtherContents(const QString& path) {
+    QFile file(path);
+    const QByteArray magic(reinterpret_cast<const char*>(&kFileMagic), sizeof kFileMagic);
+    return QFileInfo(file).isFile() && file.size() > 0 &&
+           !(file.open(QIODevice::ReadOnly) && file.read(magic.size()) == magic);
+}
+
+Error saveError(const QString& text) {
+    return {ErrorCode::Unavailable, text};
+}
+
+} // namespace
+
+SessionSave::~SessionSave() {
+    m_cancelled = true;
+    if (m_finisher.joinable()) {
+        m_finisher.join();
+    }
+    m_writer.discard();
+}
+
+void SessionSave::start(const QString& file) {
+    m_file = file;
+    if (holdsOtherContents(file)) {
+        fail(u"it exists and is no recording. Choose another name"_s);
+    } else if (const std::string wrong = m_writer.open(QFile::encodeName(file).toStdString());
+               !wrong.empty()) {
+        fail(fromNative(wrong));
+    } else {
+        begin();
+    }
+}
+
+QString SessionSave::add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position) {
+    return m_cancelled                                 ? u"saving was cancelled"_s
+           : m_writer.add(type, rank, bytes, position) ? QString()
+                                                       : whyUnwritten();
+}
+
+QString SessionSave::whyUnwritten() const {
+    return u"it cannot be written (%1)"_s.arg(
+        qt_error_string(m_writer.fault() != 0 ? m_writer.fault() : EFBIG));
+}
+
+void SessionSave::fail(const QString& why) {
+    if (!std::exchange(m_over, true)) {
+        emit finished(saveError(u"%1 is not saved: %2"_s.arg(m_file, why)));
+    }
+}
+
+void SessionSave::finishWith(const std::function<Result<FileFields>()>& work, bool signs,
+                             const QString& contents) {
+    emit progressed(tr("Saving: completing the file"));
+    m_finisher = inBackground([this, work, signs, contents] {
+        const Result<FileFields> end = work();
+        const QString why = end ? seal(end.value(), signs) : end.error().text;
+        const auto deliver = [this, why, contents] {
+            if (!why.isEmpty()) {
+                fail(why);
+            } else if (!std::exchange(m_over, true)) {
+                emit finished(u"(%1)%2"_s.arg(bytesText(m_writer.bytesWritten()), contents));
+            }
+        };
+        QMetaObject::invokeMethod(this, deliver, Qt::QueuedConnection);
+    });
+}
+
+QString SessionSave::seal(FileFields end, bool signs) {
+    if (m_writer.fault() != 0) {
+        return whyUnwritten();
+    }
+    m_writer.releaseReserve();
+    RecordingFile written;
+    const bool readable = readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty();
+    end["seal"] = signs && readable ? sealOf(written) : std::string();
+    const QString why = add(ChunkType::End, -1, encodeFileFields(end));
+    return why.isEmpty() ? fromNative(m_writer.finish()) : why;
+}
+
+RecordingCopy::RecordingCopy(QString original, std::string seal, bool isOwn, std::string places)
+    : m_original(std::move(original)), m_seal(std::move(seal)), m_isOwn(isOwn), m_places(std::move(places)) {}
+
+void RecordingCopy::begin() {
+    const auto copy = [this, original = m_original, seal = m_seal, isOwn = m_isOwn,
+                       places = m_places]() -> Result<FileFields> {
+        const std::string path = QFile::encodeName(original).toStdString();
+        RecordingFile file;
+        if (!readRecordingFile(path, file, BlocksIn::File).empty() || file.seal != seal ||
+            (isOwn && !isOwnRecording(original, file))) {
+            return saveError(u"%1 has been replaced since it was opened"_s.arg(original));
+        }
+        FileFields end;
+        QString why;
+        const std::string unread = forEachChunk(path, [&](const ChunkHeader& header, std::string_view bytes) {
+            if (const auto type = ChunkType(header.type); type == ChunkType::End) {
+                end = decodeFileFields(bytes);
+            } else if (type != ChunkType::Places && why.isEmpty()) {
+                why = add(type, header.rank, bytes, header.position);
+            }
+        });
+        if (!file.problems.empty()) {
+            end["lost"] = "it is a copy of a damaged or unfinished recording";
+        }
+        why = !why.isEmpty()    ? why
+              : !unread.empty() ? fromNative(unread)
+                                : add(ChunkType::Places, -1, places);
+        return why.isEmpty() ? Result<FileFields>(end) : saveError(why);
+    };
+    finishWith(copy, m_isOwn, {});
+}
+
+} // namespace stopline::replay

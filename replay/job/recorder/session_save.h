@@ -1,0 +1,69 @@
+// Writes the run of a debugging session to a file.
+#pragma once
+
+#include "gdbmi/mi/result.h"
+#include "replay/recording/recording_writer.h"
+
+#include <QObject>
+
+#include <atomic>
+#include <thread>
+
+namespace stopline::replay {
+
+/// Destroying it cancels it. An earlier file of that name stays until the new one is complete.
+class SessionSave : public QObject {
+    Q_OBJECT
+  public:
+    ~SessionSave() override;
+    SessionSave(const SessionSave&) = delete;
+    SessionSave& operator=(const SessionSave&) = delete;
+
+    /// finished() may come before this returns.
+    void start(const QString& file);
+
+  signals:
+    void said(const QString& text); ///< about something that the file lacks
+    void progressed(const QString& text);
+    /// Once. The value completes "Saved FILE ...".
+    void finished(const stopline::Result<QString>& contents);
+
+  protected:
+    SessionSave() = default;
+    virtual void begin() = 0;
+
+    /// Returns why the chunk could not be written, or nothing. One thread at a time may call it.
+    QString add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position = 0);
+    [[nodiscard]] RecordingWriter& writer() { return m_writer; }
+    [[nodiscard]] QString whyUnwritten() const;
+    void fail(const QString& why);
+    /// Runs `work` on a thread, adds the End chunk with the fields that it returns, and names the file.
+    /// `work` must not use the members of a derived class.
+    void finishWith(const std::function<Result<FileFields>()>& work, bool signs, const QString& contents);
+
+  private:
+    [[nodiscard]] QString seal(FileFields end, bool signs);
+
+    QString m_file;
+    RecordingWriter m_writer;
+    bool m_over = false;
+    std::atomic<bool> m_cancelled{false};
+    std::thread m_finisher;
+};
+
+/// A copy of a recording with other bookmarks.
+class RecordingCopy final : public SessionSave {
+  public:
+    /// Only a copy of the user's own recording is signed.
+    RecordingCopy(QString original, std::string seal, bool isOwn, std::string places);
+
+  private:
+    void begin() override;
+
+    QString m_original;
+    std::string m_seal;
+    bool m_isOwn;
+    std::string m_places;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,202 @@
+#include "replay/job/stored/saved_places.h"
+
+#include "gdbmi/agent/protocol/wire.h"
+
+namespace stopline::replay {
+
+namespace {
+
+// These structures are the stored format. They list their own members, so that those in memory may change.
+constexpr std::uint64_t kPlacesVersion = 1;
+
+struct StoredValue {
+    int frame = 0;
+    std::string name;
+    std::string value;
+
+    auto fields() { return std::tie(frame, name, value); }
+};
+
+struct StoredCell : seek::Cell {
+    auto fields() { return std::tie(address, bytes); }
+};
+
+struct StoredHop : seek::Hop {
+    auto fields() {
+        return std::tie(trigger.kind, trigger.address, trigger.size, trigger.instruction, count);
+    }
+};
+
+struct StoredLineHop : seek::LineHop {
+    auto fields() { return std::tie(line, visits, fingerprint); }
+};
+
+struct StoredStop : seek::Stop {
+    std::vector<StoredValue> variables;
+    std::vector<StoredCell> memory;
+    std::vector<StoredLineHop> lines;
+
+    auto fields() {
+        return std::tie(pc, thread.pointer, thread.number, python.present, python.event, python.calls, lines,
+                        first, sp, memory, unanswered, watched, faulted, condition, ordinal, counted, depth,
+                        variables, line, anyThread, besideCall, inCall);
+    }
+};
+
+struct StoredTarget {
+    std::uint64_t event = 0;
+    bool inside = false;
+    std::uint64_t why = 0;
+    std::uint64_t stop = 0;
+    bool alone = false;
+    std::uint64_t kind = 0;
+    bool holdsInImages = false;
+    std::uint64_t calls = 0;
+    std::vector<StoredHop> hops = {};
+    std::uint64_t covered = 0;
+    std::vector<StoredStop> stops = {};
+
+    auto fields() {
+        return std::tie(event, inside, why, stop, alone, kind, holdsInImages, calls, hops, covered, stops);
+    }
+};
+
+struct StoredBookmark {
+    std::string name;
+    std::string note;
+    int shown = 0;
+    std::string where;
+    std::vector<StoredTarget> targets;
+
+    auto fields() { return std::tie(name, note, shown, where, targets); }
+};
+
+struct StoredPlaces {
+    std::uint64_t version = kPlacesVersion;
+    std::vector<StoredTarget> present;
+    std::vector<StoredBookmark> bookmarks;
+
+    auto fields() { return std::tie(version, present, bookmarks); }
+};
+
+template <typename To, typename From>
+std::vector<To> converted(const std::vector<From>& from) {
+    std::vector<To> to;
+    std::ranges::transform(from, std::back_inserter(to), [](const From& one) { return To{one}; });
+    return to;
+}
+
+StoredStop storedStop(const seek::Stop& stop) {
+    StoredStop stored{
+        stop, {}, converted<StoredCell>(stop.cells), converted<StoredLineHop>(stop.python.hops)};
+    for (const auto& [variable, value] : stop.values) {
+        stored.variables.push_back({variable.first, variable.second, value});
+    }
+    return stored;
+}
+
+std::vector<StoredTarget> storedTargets(const std::vector<Target>& targets, int job) {
+    std::vector<StoredTarget> all;
+    for (const Target& target : targets) {
+        const Mark& mark = target.mark;
+        StoredTarget& stored =
+            all.emplace_back(StoredTarget{target.place.event.value(), target.place.inside,
+                                          std::uint64_t(target.why), target.stop, target.alone});
+        if (mark.build != 0 || mark.kind == Mark::Kind::Exit) { // the last event stands for these
+            stored.why = std::uint64_t(StopWhy::Stopline);
+            continue;
+        }
+        stored.kind = std::uint64_t(mark.kind);
+        // A lineage names a checkpoint of the saved job.
+        stored.holdsInImages =
+            (mark.job == kSavedJob || (mark.job != 0 && mark.job == job)) &&
+            std::ranges::all_of(mark.hops, [](const seek::Hop& hop) { return hop.trigger.lineage == 0; });
+        if (stored.holdsInImages) {
+            stored.calls = mark.calls;
+            stored.hops = converted<StoredHop>(mark.hops);
+            stored.covered = mark.covered;
+        }
+        std::ranges::transform(mark.stops, std::back_inserter(stored.stops), storedStop);
+    }
+    return all;
+}
+
+seek::Stop loadedStop(const StoredStop& stored) {
+    seek::Stop stop = static_cast<const seek::Stop&>(stored);
+    stop.cells.assign(stored.memory.begin(), stored.memory.end());
+    stop.python.hops.assign(stored.lines.begin(), stored.lines.end());
+    for (const StoredValue& one : stored.variables) {
+        stop.values[{one.frame, one.name}] = one.value;
+    }
+    return stop;
+}
+
+bool isSoundTarget(const StoredTarget& stored) {
+    const auto isSoundHop = [](const StoredHop& hop) {
+        return hop.trigger.kind <= seek::Trigger::Kind::Store;
+    };
+    const bool needsStop = stored.kind == std::uint64_t(Mark::Kind::Code) ||
+                           stored.kind == std::uint64_t(Mark::Kind::Signal) ||
+                           stored.kind == std::uint64_t(Mark::Kind::Abort);
+    return stored.kind <= std::uint64_t(Mark::Kind::Start) &&
+           stored.why <= std::uint64_t(StopWhy::Departure) && stored.covered <= stored.stops.size() &&
+           std::ranges::all_of(stored.hops, isSoundHop) && (!needsStop || !stored.stops.empty()) &&
+           (stored.kind != std::uint64_t(Mark::Kind::Code) || stored.stops.back().pc != 0);
+}
+
+/// Equal stops get equal numbers.
+std::vector<Target> loadedTargets(const std::vector<StoredTarget>& all,
+                                  std::map<std::uint64_t, quint64>& numbers) {
+    std::vector<Target> targets;
+    for (const StoredTarget& stored : all) {
+        Target& target = targets.emplace_back();
+        target.place = {EventIndex(stored.event), stored.inside};
+        target.why = StopWhy(stored.why);
+        target.stop = stored.stop == 0 ? 0 : numbers.try_emplace(stored.stop, newStopNumber()).first->second;
+        target.alone = stored.alone;
+        target.mark.kind = Mark::Kind(stored.kind);
+        target.mark.job = stored.holdsInImages ? kSavedJob : 0;
+        target.mark.calls = stored.calls;
+        target.mark.hops.assign(stored.hops.begin(), stored.hops.end());
+        target.mark.covered = stored.covered;
+        for (const StoredStop& stop : stored.stops) {
+            target.mark.stops.emplace_back(loadedStop(stop));
+        }
+    }
+    return targets;
+}
+
+} // namespace
+
+std::string encodePlaces(const SavedPlaces& places, int job) {
+    StoredPlaces stored;
+    stored.present = storedTargets(places.present, job);
+    for (const UserBookmark& one : places.bookmarks) {
+        stored.bookmarks.push_back({one.name.toStdString(), one.note.toStdString(), one.shown.value(),
+                                    one.where.toStdString(), storedTargets(one.targets, job)});
+    }
+    return wire::encode(std::move(stored));
+}
+
+std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {
+    const std::optional<StoredPlaces> stored = wire::decode<StoredPlaces>(bytes);
+    const auto fit = [ranks](const std::vector<StoredTarget>& targets) {
+        return std::ssize(targets) <= ranks && std::ranges::all_of(targets, isSoundTarget);
+    };
+    if (!stored || stored->version != kPlacesVersion || !fit(stored->present)) {
+        return std::nullopt;
+    }
+    std::map<std::uint64_t, quint64> numbers;
+    SavedPlaces places{loadedTargets(stored->present, numbers), {}};
+    for (const StoredBookmark& one : stored->bookmarks) {
+        if (!fit(one.targets) || one.shown < 0 || one.shown >= std::ssize(one.targets)) {
+            return std::nullopt;
+        }
+        places.bookmarks.push_back({QString::fromStdString(one.name), QString::fromStdString(one.note),
+                                    RankId(one.shown), QString::fromStdString(one.where),
+                                    loadedTargets(one.targets, numbers)});
+    }
+    return places;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,164 @@
+#include "replay/session/control/run_saver.h"
+
+#include "replay/describe/words.h"
+#include "replay/job/recorder/live_save.h"
+#include "replay/job/recorder/recording_seal.h"
+#include "replay/job/stored/saved_ranks.h"
+#include "replay/session/control/verb_rules.h"
+#include "replay/session/core/core.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/stops/stop_system.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+RunSaver::RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
+                   BookmarkCommands& bookmarks)
+    : m_core(core), m_record(record), m_stops(stops), m_rules(rules), m_bookmarks(bookmarks) {}
+
+RunSaver::~RunSaver() = default;
+
+bool RunSaver::showsFile() const {
+    return m_record.opener.opened() != nullptr || (m_record.opener.file() != nullptr && m_core.ranks.alone());
+}
+
+QString RunSaver::whyNotSave() const {
+    return m_request ? u"the run is being saved"_s : whyNoRun();
+}
+
+QString RunSaver::whyNoRun() const {
+    if (m_core.ranks.isExternal()) {
+        return u"attached ranks and core files have no recording"_s;
+    }
+    if (m_rules.busy()) {
+        return u"the ranks are being moved; wait or cancel"_s;
+    }
+    if (showsFile()) {
+        return {};
+    }
+    const std::vector<RankProcess*> live = m_core.ranks.liveProcesses();
+    if (!m_record.recording.hasEvents() && live.empty()) {
+        return u"there is no run yet"_s;
+    }
+    const auto connected = [](const RankProcess* one) { return one->link()->connected(); };
+    return !live.empty() && std::ssize(live) == m_core.ranks.count() && std::ranges::all_of(live, connected)
+               ? QString()
+               : u"it needs the processes of all ranks; `replay` starts them again"_s;
+}
+
+void RunSaver::save(const Request& request) {
+    if (const QString why = whyNotSave(); !why.isEmpty()) {
+        request.done(Error{ErrorCode::Unavailable, why});
+        return;
+    }
+    m_request = std::make_unique<QObject>();
+    m_stops.targets.refresh([this, request, wanted = QPointer(m_request.get())] {
+        if (const QString why = wanted ? whyNoRun() : QString(); !why.isEmpty()) {
+            cancelSave();
+            request.done(Error{ErrorCode::Unavailable, why});
+        } else if (wanted) {
+            begin(request);
+        }
+    });
+}
+
+void RunSaver::cancelSave() {
+    m_request.reset();
+    m_save.reset();
+}
+
+/// A run that is saved in its past opens there, unless it has a bookmark.
+SavedPlaces RunSaver::currentPlaces() const {
+    SavedPlaces places = m_record.recording.execution().places;
+    if (places.bookmarks.empty() && m_core.ranks.inPast()) {
+        places.bookmarks.push_back(m_bookmarks.here(u"saved"_s, {}));
+    }
+    if (showsFile()) {
+        return places;
+    }
+    places.present = m_stops.planner.present();
+    for (std::size_t i = 0; i < places.present.size(); ++i) {
+        if (const RankArrival* live = m_core.pasts.present(RankId(int(i)));
+            live != nullptr && m_core.pasts.process(RankId(int(i))) != nullptr) {
+            places.present[i] = live->target;
+        }
+    }
+    return places;
+}
+
+std::vector<int> RunSaver::imagedRanks(const Request& request, const SavedPlaces& places) const {
+    QVector<RankId> wanted = request.imaged.value_or(QVector<RankId>());
+    if (!request.imaged) {
+        for (const UserBookmark& one : places.bookmarks) {
+            wanted.prepend(one.shown);
+        }
+        wanted << m_core.focus.shown() << m_core.focus.get().group;
+        for (int i = 0; i < m_core.ranks.firstCount(); ++i) {
+            wanted << RankId(i);
+        }
+    }
+    const RewindSettings& settings = m_core.pasts.settings();
+    if (!wanted.isEmpty() && (settings.mode == RewindMode::Rerun || settings.domino)) {
+        m_core.notices.say(Severity::Warning,
+                           u"The run is saved without images, because it has no whole data log."_s,
+                           u"Its replay needs the same build of the program."_s);
+        return {};
+    }
+    std::vector<int> ranks;
+    std::set<RankId> seen;
+    for (const RankId rank : std::as_const(wanted)) {
+        if (seen.insert(rank).second && rank.value() < m_core.ranks.firstCount() &&
+            (request.imaged || ranks.size() < RestoredRanks::kMostAtOnce)) {
+            ranks.push_back(rank.value());
+        }
+    }
+    return ranks;
+}
+
+RunToSave RunSaver::liveRun(const Request& request) const {
+    const ExecutionState& execution = m_record.recording.execution();
+    const SavedPlaces places = currentPlaces();
+    RunToSave run{execution.spec,
+                  {},
+                  imagedRanks(request, places),
+                  {},
+                  {},
+                  execution.io.outputs,
+                  execution.io.input,
+                  execution.io.inputEnded,
+                  encodePlaces(places, m_core.job.serial())};
+    for (const RankProcess* live : m_core.ranks.liveProcesses()) {
+        const auto index = std::size_t(live->rank().value());
+        run.links[live->rank()] = live->link();
+        run.values[live->rank()] = execution.values.of(live->rank());
+        if (!places.bookmarks.empty() && index < places.bookmarks.back().targets.size()) {
+            run.visited.emplace(live->rank(), places.bookmarks.back().targets[index].place.event);
+        }
+    }
+    return run;
+}
+
+void RunSaver::begin(const Request& request) {
+    if (const LoadedRecording* file = m_record.opener.file(); showsFile()) {
+        m_save = std::make_unique<RecordingCopy>(
+            file->path, file->file.seal, isOwnRecording(file->path, file->file),
+            encodePlaces(currentPlaces(), m_core.ranks.restored() ? m_core.job.serial() : 0));
+    } else {
+        m_save = std::make_unique<LiveSave>(liveRun(request));
+    }
+    QObject::connect(m_save.get(), &SessionSave::said, m_request.get(),
+                     [this](const QString& text) { m_core.notices.say(Severity::Warning, text); });
+    QObject::connect(m_save.get(), &SessionSave::progressed, m_request.get(), request.progress);
+    QObject::connect(m_save.get(), &SessionSave::finished, m_request.get(),
+                     [this, request](const Result<QString>& contents) {
+                         m_save->disconnect();
+                         m_save.release()->deleteLater();
+                         m_request.release()->deleteLater();
+                         request.done(contents ? u"Saved %1 %2."_s.arg(request.file, contents.value())
+                                               : contents);
+                     });
+    m_save->start(request.file);
+}
+
+} // namespace stopline::replay

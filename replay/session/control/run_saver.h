@@ -1,0 +1,47 @@
+#pragma once
+
+#include "replay/session/api/saving_api.h"
+#include "replay/session/control/bookmark_commands.h"
+
+namespace stopline::replay {
+
+struct RunToSave;
+class SessionSave;
+
+/// Saves the run on show: a live job through its agents, and an opened recording as a copy.
+class RunSaver final : public SavingApi {
+  public:
+    RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
+             BookmarkCommands& bookmarks);
+    ~RunSaver() override;
+
+    const std::vector<UserBookmark>& bookmarks() const override { return m_bookmarks.all(); }
+    QString whyNoBookmark() const override { return m_bookmarks.whyNotAdd(); }
+    void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) override {
+        m_bookmarks.add(name, note, done);
+    }
+    void removeBookmark(const QString& name) override { m_bookmarks.remove(name); }
+    void goToBookmark(const QString& name) override { m_bookmarks.goTo(name); }
+
+    QString whyNotSave() const override;
+    void save(const Request& request) override;
+    void cancelSave() override;
+
+  private:
+    [[nodiscard]] bool showsFile() const;
+    [[nodiscard]] QString whyNoRun() const;
+    [[nodiscard]] SavedPlaces currentPlaces() const;
+    [[nodiscard]] std::vector<int> imagedRanks(const Request& request, const SavedPlaces& places) const;
+    [[nodiscard]] RunToSave liveRun(const Request& request) const;
+    void begin(const Request& request);
+
+    Core& m_core;
+    RecordSystem& m_record;
+    StopSystem& m_stops;
+    const VerbRules& m_rules;
+    BookmarkCommands& m_bookmarks;
+    std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way
+    std::unique_ptr<SessionSave> m_save;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,51 @@
+"""Builds programs/relax.c and its library in the test's folder."""
+import re
+import shutil
+import struct
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import MEANWHILE, MPI, STOPLINE, Case, job  # noqa: E402
+
+__all__ = ["MEANWHILE", "MPI", "STOPLINE", "RelaxCase", "job", "line"]
+SOURCES = Path(__file__).resolve().parent / "programs"
+
+
+def line(marker: str, source: str = "relax.c") -> str:
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*] {marker} ', text))}"
+
+
+class RelaxCase(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        for name in ("relax.c", "weight.c"):
+            shutil.copy(SOURCES / name, self.folder)
+        self.build()
+
+    def build(self) -> None:
+        for command in (["gcc", "-g", "-shared", "-fPIC", "weight.c", "-o", "libweight.so"],
+                        [f"mpicc.{MPI}", "-g", "relax.c", "-o", "relax", "-L.", "-lweight", "-lm",
+                         f"-Wl,-rpath,{self.folder}"]):
+            subprocess.run(command, cwd=self.folder, check=True, timeout=120)
+
+    def rebuild(self) -> None:
+        """Moves all lines, and changes the code of both files."""
+        for name, old, new in (("relax.c", "step == 30", "step == 31"), ("weight.c", "0.5", "0.25")):
+            source = self.folder / name
+            source.write_text("/* edited */\n" * 3 + source.read_text().replace(old, new))
+        self.build()
+
+    def damage(self, name: str, kind: int, rank: int) -> None:
+        """Overwrites the middle of each such chunk."""
+        data, at, found = bytearray((self.folder / name).read_bytes()), 16, 0
+        while at < len(data):
+            _, stored_kind, owner, _, _, stored = struct.unpack_from("<IIiIII", data, at)
+            if (stored_kind, owner) == (kind, rank) and stored >= 12:
+                data[at + 40 + stored // 2:at + 46 + stored // 2] = b"damage"
+                found += 1
+            at += 40 + stored
+        self.assertGreater(found, 0)
+        (self.folder / name).write_bytes(data)
