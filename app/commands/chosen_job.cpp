@@ -105,7 +105,8 @@ QString ChosenJob::start(const replay::LaunchSpec& launch) {
     m_command = ::fork();
     if (m_command == 0) {
         replay::SignalRelay::restoreInheritedActions();
-        if (::setpgid(0, 0) == 0 && ::dup2(::open(paths.get()[1], O_RDONLY | O_CLOEXEC), STDIN_FILENO) >= 0 &&
+        const int input = ::open(paths.get()[1], O_RDONLY | O_CLOEXEC);
+        if (input >= 0 && ::setpgid(0, 0) == 0 && ::dup2(input, STDIN_FILENO) >= 0 &&
             ::dup2(STDERR_FILENO, STDOUT_FILENO) >= 0 && ::chdir(paths.get()[2]) == 0) {
             ::execve(paths.get()[0], words.get(), variables.get());
         }

@@ -142,7 +142,7 @@ QString KeptProgram::unpackCode(const QString& path, const StoredCode& code,
         }
         const std::string_view bytes = piece.codec == std::uint32_t(ChunkCodec::Stored) ? stored : raw;
         hash.add(bytes);
-        copy.write(bytes.data(), std::ssize(bytes));
+        copy.write(bytes.data(), qint64(bytes.size()));
     }
     if (hash.finish() != fileField(fields, "sha256")) {
         return u"is damaged"_s;

@@ -17,29 +17,38 @@ struct StoredValue {
     auto fields() { return std::tie(frame, name, value); }
 };
 
-struct StoredCell : seek::Cell {
-    auto fields() { return std::tie(address, bytes); }
+struct StoredCell {
+    seek::Cell value;
+
+    auto fields() { return std::tie(value.address, value.bytes); }
 };
 
-struct StoredHop : seek::Hop {
+struct StoredHop {
+    seek::Hop value;
+
     auto fields() {
-        return std::tie(trigger.kind, trigger.address, trigger.size, trigger.instruction, count);
+        seek::Trigger& trigger = value.trigger;
+        return std::tie(trigger.kind, trigger.address, trigger.size, trigger.instruction, value.count);
     }
 };
 
-struct StoredLineHop : seek::LineHop {
-    auto fields() { return std::tie(line, visits, fingerprint); }
+struct StoredLineHop {
+    seek::LineHop value;
+
+    auto fields() { return std::tie(value.line, value.visits, value.fingerprint); }
 };
 
-struct StoredStop : seek::Stop {
+struct StoredStop {
+    seek::Stop at;
     std::vector<StoredValue> variables;
     std::vector<StoredCell> memory;
     std::vector<StoredLineHop> lines;
 
     auto fields() {
-        return std::tie(pc, thread.pointer, thread.number, python.present, python.event, python.calls, lines,
-                        first, sp, memory, unanswered, watched, faulted, condition, ordinal, counted, depth,
-                        variables, line, anyThread, besideCall, inCall);
+        return std::tie(at.pc, at.thread.pointer, at.thread.number, at.python.present, at.python.event,
+                        at.python.calls, lines, at.first, at.sp, memory, at.unanswered, at.watched,
+                        at.faulted, at.condition, at.ordinal, at.counted, at.depth, variables, at.line,
+                        at.anyThread, at.besideCall, at.inCall);
     }
 };
 
@@ -122,9 +131,9 @@ std::vector<StoredTarget> storedTargets(const std::vector<Target>& targets, int 
 }
 
 seek::Stop loadedStop(const StoredStop& stored) {
-    seek::Stop stop = static_cast<const seek::Stop&>(stored);
-    stop.cells.assign(stored.memory.begin(), stored.memory.end());
-    stop.python.hops.assign(stored.lines.begin(), stored.lines.end());
+    seek::Stop stop = stored.at;
+    std::ranges::transform(stored.memory, std::back_inserter(stop.cells), &StoredCell::value);
+    std::ranges::transform(stored.lines, std::back_inserter(stop.python.hops), &StoredLineHop::value);
     for (const StoredValue& one : stored.variables) {
         stop.values[{one.frame, one.name}] = one.value;
     }
@@ -133,7 +142,7 @@ seek::Stop loadedStop(const StoredStop& stored) {
 
 bool isSoundTarget(const StoredTarget& stored) {
     const auto isSoundHop = [](const StoredHop& hop) {
-        return hop.trigger.kind <= seek::Trigger::Kind::Store;
+        return hop.value.trigger.kind <= seek::Trigger::Kind::Store;
     };
     const bool needsStop = stored.kind == std::uint64_t(Mark::Kind::Code) ||
                            stored.kind == std::uint64_t(Mark::Kind::Signal) ||
@@ -141,7 +150,7 @@ bool isSoundTarget(const StoredTarget& stored) {
     return stored.kind <= std::uint64_t(Mark::Kind::Start) &&
            stored.why <= std::uint64_t(StopWhy::Departure) && stored.covered <= stored.stops.size() &&
            std::ranges::all_of(stored.hops, isSoundHop) && (!needsStop || !stored.stops.empty()) &&
-           (stored.kind != std::uint64_t(Mark::Kind::Code) || stored.stops.back().pc != 0);
+           (stored.kind != std::uint64_t(Mark::Kind::Code) || stored.stops.back().at.pc != 0);
 }
 
 /// Equal stops get equal numbers.
@@ -157,7 +166,7 @@ std::vector<Target> loadedTargets(const std::vector<StoredTarget>& all,
         target.mark.kind = Mark::Kind(stored.kind);
         target.mark.job = stored.holdsInImages ? kSavedJob : 0;
         target.mark.calls = stored.calls;
-        target.mark.hops.assign(stored.hops.begin(), stored.hops.end());
+        std::ranges::transform(stored.hops, std::back_inserter(target.mark.hops), &StoredHop::value);
         target.mark.covered = stored.covered;
         for (const StoredStop& stop : stored.stops) {
             target.mark.stops.emplace_back(loadedStop(stop));
