@@ -21,6 +21,7 @@
 #include "replay/session/record/recorded_values.h"
 #include "replay/session/record/recording_opener.h"
 #include "replay/timeline/timeline.h"
+#include "replay/timeline/waits/rank_end.h"
 
 #include <QByteArray>
 #include <QFileInfo>
