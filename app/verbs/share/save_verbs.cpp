@@ -80,7 +80,7 @@ Task<> saveVerb(Context& c) {
     c.session.saving().save(request);
     co_await c.until([&] { return answer.ready(); },
                      timeout(u"the run is not saved, because that takes longer; add `within SECONDS`"_s));
-    const Result<QString> result = answer.result();
+    const Result<QString>& result = answer.result();
     const QString text = co_await result;
     c.print(text);
     c.reply.set(u"file", request.file);
