@@ -13,7 +13,8 @@ const Registry& standardCommands() {
               addRaceVerbs,     addTimelineVerbs,   addAnalysisVerbs,   addStoplineVerbs,   addRefreshVerbs,
               addTravelVerbs,   addAlignmentVerbs,  addReverseVerbs,    addPastValueVerbs,  addDiffVerbs,
               addExplainVerbs,  addCheckpointVerbs, addVerifyVerb,      addDebugBuildVerb,  addHistoryVerbs,
-              addWaitVerbs,     addExpectVerbs,     addOutsideVerbs,    addScriptVerbs}) {
+              addWaitVerbs,     addExpectVerbs,     addOutsideVerbs,    addSaveVerbs,       addExportVerb,
+              addScriptVerbs}) {
             add(registry);
         }
         return registry;
