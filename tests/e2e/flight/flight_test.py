@@ -256,6 +256,9 @@ class Tests(Case):
         with self.recording(*job(LATE, STEPS, "hang", ranks=3)) as process:
             self.wait_until(lambda: "Saved ranks" in self.printed())
             process.kill()
+        # As in test_killed_recorder, the launcher can deadlock at its exit.
+        self.wait_until(lambda: all(name.startswith(("mpirun", "prterun")) for name in self.processes().values()))
+        self.end_processes()
         self.assertRegex(self.printed(), r"The job's time limit is in 4 s. Saving the recent past.")
         self.assertEqual(self.saved("run.stopline.part")[2][-1], LAST_EVENT + 1)
 
