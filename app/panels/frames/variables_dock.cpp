@@ -67,7 +67,7 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     m_filter->setPlaceholderText(tr("Filter by name"));
     m_filter->setClearButtonEnabled(true);
     connect(m_filter, &QLineEdit::textChanged, this, &VariablesDock::applyFilter);
-    offers->addWidget(m_filter, 1);
+    column->addWidget(m_filter);
     offers->addWidget(m_lastValues);
     offers->addWidget(m_debugBuild);
     column->addLayout(offers);
