@@ -166,8 +166,8 @@ class Alignment {
     /// runs. The values then agree for at least as far beyond the landmark as the lost one lies before it.
     [[nodiscard]] bool continuesAlike(Slot own, Slot other, std::ptrdiff_t length) const {
         constexpr std::ptrdiff_t kSamples = 32;
-        int numbers = 0;
-        int agreeing = 0;
+        std::ptrdiff_t numbers = 0;
+        std::ptrdiff_t agreeing = 0;
         for (std::ptrdiff_t i = 1; i <= kSamples; ++i) {
             const std::ptrdiff_t away = length * i / kSamples;
             if ((own + away).value() != 0) {
