@@ -4,7 +4,7 @@ import shutil
 import subprocess
 import unittest
 
-from relax_case import STOPLINE, RelaxCase, job, line
+from relax_case import MPI, STOPLINE, RelaxCase, job, line
 
 LAUNCHER = shutil.which(str(job()[0]))
 STEPS = "".join(f"step {step} total 2\n" for step in (9, 19, 29, 39))
@@ -38,7 +38,9 @@ class Tests(RelaxCase):
                           "mkdir sub; cd sub\nfor i in 1 2; do LAUNCHER -n 2 ../relax exit > /dev/null 2>&1 & done\n"
                           "wait $!; echo status $?")
         done = self.apart("check", "--each-job", "--sarif", "all.sarif", "--html", "all.html", "./job.sh")
-        self.assertEqual((done.returncode, done.stdout), (1, STEPS + "status 0\nstatus 3\n"), done.stderr)
+        statuses = (3, 9) if MPI == "mpich" else (3,)  # the limit in job-scripts.md
+        self.assertIn((done.returncode, done.stdout), [(1, f"{STEPS}status 0\nstatus {one}\n") for one in statuses],
+                      done.stderr)
         self.assertEqual(done.stderr.count(f"{line('EXIT')}: error: Rank 1 exits without MPI_Finalize"), 1, done.stderr)
         self.assertIn("    in jobs 2, 3\nstopline: 3 jobs checked: 2 errors.\n", done.stderr)
         self.assertIn(f"job 2: {LAUNCHER} -n 2 ../relax exit: 2 errors. stopline open check.jobs/2-relax.stopline",
