@@ -46,6 +46,13 @@ void forEachNumber(const RankMemory& memory, const auto& visit) {
     }
 }
 
+std::optional<Slot> slotAt(const RankMemory& memory, seek::Address address) {
+    const auto block = std::ranges::find_if(
+        memory, [address](const seek::Cell& one) { return address - one.address < one.bytes.size(); });
+    return block != memory.end() ? std::optional(Slot{&*block, std::ptrdiff_t(address - block->address)})
+                                 : std::nullopt;
+}
+
 double distanceOf(double one, double other) {
     return one == other ? 0 : std::abs(one - other) / std::max(std::abs(one), std::abs(other));
 }
@@ -78,17 +85,22 @@ class ValueIndex {
 
 /// Finds the place of a lost value in the other run. A landmark is a value that both runs have, and that
 /// differs from its neighbour. The counterpart lies as far from a copy of the nearest landmark.
+/// The cell's own earlier value is a landmark too.
 class Alignment {
   public:
     struct Counterpart {
         ValueIndex::Entry entry;
         int evidence;    ///< the distinct numbers around the landmark that are the same in both runs
-        int breadth = 0; ///< the same in a wider range
+        int breadth = 0; ///< the same in a wider range, now and earlier
+        History history = History::Unknown;
     };
     static constexpr std::ptrdiff_t kAdjacent = 3;
 
-    Alignment(const RankMemory& own, const ValueIndex& index, double tolerance)
-        : m_index(index), m_tolerance(tolerance) {
+    /// `index` is that of `others`.
+    Alignment(const RankMemory& own, const std::vector<RankMemory>& others, const ValueIndex& index,
+              const EarlierMemory& earlier, double tolerance)
+        : m_others(others), m_index(index), m_earlier(earlier), m_earlierIndex(earlier.others, tolerance),
+          m_tolerance(tolerance) {
         forEachNumber(own, [this](Slot slot) {
             if ((areDistinct(slot, slot + 1) || areDistinct(slot, slot + -1)) &&
                 !m_index.near(slot.value()).empty()) {
@@ -111,12 +123,14 @@ class Alignment {
         return distances;
     }
 
-    /// Among those with the most evidence, it has the closest value.
+    /// Among those with the best history and the most evidence, it has the closest value.
     [[nodiscard]] std::optional<Counterpart> counterpartOf(Slot lost) const {
         constexpr std::size_t kMostCopies = 256;
         const auto meritOf = [&lost](const Counterpart& one) {
-            return std::pair(one.evidence, -distanceOf(one.entry.value, lost.value()));
+            return std::tuple(one.evidence >= 2, one.history, one.evidence,
+                              -distanceOf(one.entry.value, lost.value()));
         };
+        const std::optional<Slot> old = slotAt(m_earlier.own, lost.address());
         std::optional<Counterpart> best;
         for (const std::ptrdiff_t away : landmarksNear(lost)) {
             const Slot landmark = lost + away;
@@ -127,21 +141,55 @@ class Alignment {
                 if (!slot.holdsNumber() || !agree(landmark + next, copy.slot + next)) {
                     continue;
                 }
-                const Counterpart one{{slot.value(), slot, copy.rank},
-                                      evidenceFor(landmark, copy.slot, 8, 4)};
+                Counterpart one{{slot.value(), slot, copy.rank}, evidenceFor(landmark, copy.slot, 8, 4)};
+                one.history = historyOf(old, lost, one.entry);
                 if ((!best || meritOf(one) > meritOf(*best)) &&
                     (std::abs(away) <= kAdjacent || continuesAlike(landmark, copy.slot, away))) {
                     best = one;
                 }
             }
         }
+        const auto equals = old && old->value() != 0 ? m_earlierIndex.near(old->value())
+                                                     : std::span<const ValueIndex::Entry>();
+        for (const ValueIndex::Entry& copy : equals.first(std::min(equals.size(), kMostCopies))) {
+            // Other arrays can have been copies of this one, so the runs must still agree somewhere near.
+            const std::optional<Slot> slot = slotAt(m_others[copy.rank], copy.slot.address());
+            const int evidence = slot && slot->holdsNumber() ? evidenceFor(*old, copy.slot, 8, 4) : 0;
+            if (evidence >= 2) {
+                const Counterpart one{{slot->value(), *slot, copy.rank},
+                                      std::min(evidence, 2 + evidenceFor(lost, *slot, 128, 2)),
+                                      0,
+                                      History::Agrees};
+                best = !best || meritOf(one) > meritOf(*best) ? one : best;
+            }
+        }
         if (best) {
-            best->breadth = evidenceFor(lost, best->entry.slot, 128, 12);
+            const std::optional<Slot> other = earlierSlotOf(best->entry);
+            best->breadth = evidenceFor(lost, best->entry.slot, 128, 12) +
+                            (old && other ? evidenceFor(*old, *other, 128, 12) : 0);
         }
         return best;
     }
 
   private:
+    [[nodiscard]] std::optional<Slot> earlierSlotOf(const ValueIndex::Entry& other) const {
+        return other.rank < m_earlier.others.size()
+                   ? slotAt(m_earlier.others[other.rank], other.slot.address())
+                   : std::nullopt;
+    }
+    /// An earlier difference counts only if it is not much smaller than the present one.
+    [[nodiscard]] History historyOf(const std::optional<Slot>& old, Slot lost,
+                                    const ValueIndex::Entry& other) const {
+        constexpr double kNegligible = 1e-5;
+        const std::optional<Slot> otherOld = old ? earlierSlotOf(other) : std::nullopt;
+        if (!old || !otherOld || (old->value() == 0 && otherOld->value() == 0)) {
+            return History::Unknown;
+        }
+        return agree(*old, *otherOld) || std::abs(old->value() - otherOld->value()) <
+                                             kNegligible * std::abs(lost.value() - other.value)
+                   ? History::Agrees
+                   : History::Differs;
+    }
     [[nodiscard]] bool agree(Slot own, Slot other) const {
         return distanceOf(own.value(), other.value()) <= m_tolerance;
     }
@@ -178,7 +226,10 @@ class Alignment {
         return 4 * numbers > kSamples && 8 * agreeing >= 7 * numbers;
     }
 
+    const std::vector<RankMemory>& m_others;
     const ValueIndex& m_index;
+    const EarlierMemory& m_earlier;
+    ValueIndex m_earlierIndex;
     double m_tolerance;
     std::vector<Slot> m_landmarks;
 };
@@ -204,7 +255,7 @@ void choosePair(const std::vector<Slot>& lost, const Alignment& alignment,
                 const std::function<bool(double)>& isCopy, LostValues& found) {
     constexpr std::size_t kSamples = 2000;
     const auto isAdjacent = [](std::ptrdiff_t away) { return std::abs(away) <= Alignment::kAdjacent; };
-    std::tuple<int, int, bool, double> best(0, 0, false, 0);
+    std::tuple<bool, int, History, int, bool, double> best;
     for (std::size_t i = 0; i < lost.size(); ++i) {
         const Slot slot = lost[i];
         if (i % (lost.size() / kSamples + 1) != 0 &&
@@ -219,13 +270,15 @@ void choosePair(const std::vector<Slot>& lost, const Alignment& alignment,
         const double value = counterpart->entry.value;
         STOPLINE_ASSERT(value != slot.value(), "no rank of the other run has a lost value");
         // A small difference is hard to follow, but another magnitude may be that of an unrelated cell.
-        const std::tuple score(counterpart->evidence, counterpart->breadth,
+        const std::tuple score(counterpart->history != History::Differs, counterpart->evidence,
+                               counterpart->history, counterpart->breadth,
                                distanceOf(value, slot.value()) < 0.9, std::abs(value - slot.value()));
         if (isCopy(value)) {
             found.addresses.erase(slot.address());
         } else if (score > best) {
             best = score;
-            found.pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell()};
+            found.pair = {slot.cell(), counterpart->entry.rank, counterpart->entry.slot.cell(),
+                          counterpart->history};
         }
     }
 }
@@ -234,7 +287,7 @@ void choosePair(const std::vector<Slot>& lost, const Alignment& alignment,
 
 LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
                           const std::set<seek::Address>& among, double tolerance,
-                          const std::vector<RankMemory>& siblings) {
+                          const std::vector<RankMemory>& siblings, const EarlierMemory& earlier) {
     constexpr std::size_t kMostValues = 200'000;
     const ValueIndex index(others, tolerance);
     LostValues found;
@@ -257,7 +310,7 @@ LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& 
         const std::size_t elsewhere = owners.near(value).size();
         return elsewhere != 0 && elsewhere + here.near(value).size() >= index.near(value).size();
     };
-    choosePair(lost, Alignment(own, index, tolerance), isCopy, found);
+    choosePair(lost, Alignment(own, others, index, earlier, tolerance), isCopy, found);
     return found;
 }
 

@@ -11,11 +11,21 @@ namespace stopline::explain {
 
 using RankMemory = std::vector<seek::Cell>;
 
+/// The same ranks at an earlier moment, at which the runs still agreed.
+struct EarlierMemory {
+    RankMemory own;
+    std::vector<RankMemory> others;
+};
+
+/// How two cells compare in the EarlierMemory.
+enum class History : std::uint8_t { Differs, Unknown, Agrees };
+
 struct LostValues {
     struct Pair {
         seek::Cell own;
         std::size_t rank = 0; ///< of the other run
         seek::Cell other;
+        History history = History::Unknown;
     };
     std::set<seek::Address> addresses; ///< in `own`
     std::optional<Pair> pair;          ///< the most credible one of them with its counterpart
@@ -25,6 +35,7 @@ struct LostValues {
 /// With `among`, only those addresses count. Otherwise those do that lie in arrays. `tolerance` is relative.
 [[nodiscard]] LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& others,
                                         const std::set<seek::Address>& among, double tolerance,
-                                        const std::vector<RankMemory>& siblings = {});
+                                        const std::vector<RankMemory>& siblings = {},
+                                        const EarlierMemory& earlier = {});
 
 } // namespace stopline::explain

@@ -311,10 +311,11 @@ class DifferenceRule {
         co_await followPastReductions(*element, scope);
         const auto& fault = m_inquest.session.origin.chain().verdict;
         if (fault && fault->basis == FaultVerdict::Basis::None && !fault->certain &&
-            std::ranges::count(m_inquest.session.origin.chain().links, seek::Link::Kind::Assigned,
-                               &OriginLink::kind) <= 1) {
-            m_inquest.note(u"The element was paired with one of the good run by its neighbours. That one can "
-                           u"belong to another array with equal values; `--section` names the array"_s);
+            (element->isDoubtful || std::ranges::count(m_inquest.session.origin.chain().links,
+                                                       seek::Link::Kind::Assigned, &OriginLink::kind) <= 1)) {
+            m_inquest.note(
+                u"The element was paired with one of the good run by its neighbours. That one can "
+                u"belong to another array or place with equal values; `--section` names the array"_s);
         }
         const QString text = u"at %1, an element has %2 instead of %3"_s.arg(
             lineText(element->before), element->choices.bad.scalar.text(),

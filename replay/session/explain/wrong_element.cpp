@@ -13,7 +13,8 @@ namespace {
 using parting::Both;
 using parting::Run;
 
-constexpr std::size_t kMostRanks = 8; ///< each rank of the good run needs a replay of its own
+constexpr std::size_t kFewestLost = 4; ///< a few scalars can look like an array
+constexpr std::size_t kMostRanks = 8;  ///< each rank of the good run needs a replay of its own
 
 /// Corresponding moments of the ranks of both runs: a collective of all ranks, or an entry of a function.
 struct Meeting {
@@ -120,15 +121,19 @@ class ElementSearch {
     Task<bool> beginAt(const Meeting& meeting) {
         m_last = {};
         m_last = co_await compare(meeting);
-        constexpr std::size_t kFewest = 4; // a few scalars can look like an array
-        co_return m_last.element || m_last.lost.size() >= kFewest;
+        m_elementAt = meeting;
+        co_return m_last.element || m_last.lost.size() >= kFewestLost;
     }
 
     /// Goes back from the meeting `wrong` to the first difference, which has the shortest chain.
     Task<std::optional<WrongElement>> narrow(const std::vector<Meeting>& meetings, std::size_t wrong) {
         wrong = co_await bisect(meetings, wrong);
+        m_firstWrong = meetings[wrong];
+        if (wrong > 0) {
+            m_lastRight = meetings[wrong - 1];
+        }
         if (meetings[wrong].firstEvent(Run::Good) == 0) { // entries are counted between calls
-            co_return m_last.element;
+            co_return co_await checkedElement();
         }
         Meeting before = meetings[wrong > 0 ? wrong - 1 : 0];
         for (const Run run : parting::kRuns) {
@@ -143,10 +148,18 @@ class ElementSearch {
                 co_await attempt(entriesBetween(before, meetings[wrong]));
             narrows = entries && !entries.value().empty();
             if (narrows) {
-                co_await bisect(entries.value(), entries.value().size());
+                const std::vector<Meeting>& calls = entries.value();
+                const std::size_t first = co_await bisect(calls, calls.size());
+                if (first < calls.size()) {
+                    m_firstWrong = calls[first];
+                    m_lastRight = wrong > 0 ? std::optional(before) : std::nullopt;
+                }
+                if (first > 0 && (first < calls.size() || m_functions.size() == 1)) {
+                    m_lastRight = calls[first - 1];
+                }
             }
         }
-        co_return m_last.element;
+        co_return co_await checkedElement();
     }
 
     [[nodiscard]] std::size_t lostCount() const { return m_last.lost.size(); }
@@ -164,10 +177,33 @@ class ElementSearch {
                                 : m_inquest.ask(RankId(int(rank)), query);
     }
 
+    static explain::RankMemory memoryIn(const seek::Answer& answer) {
+        return wire::decode<explain::RankMemory>(answer.data).value_or(explain::RankMemory());
+    }
+
+    /// Symmetric and constant regions mislead the neighbours. True counterparts were equal before the first
+    /// difference, so the pair is chosen again with that memory.
+    Task<std::optional<WrongElement>> checkedElement() {
+        if (!m_lastRight) {
+            co_return m_last.element;
+        }
+        const seek::Query ownQuery = memoryQuery(m_lastRight->ranks[m_run][m_rank]);
+        const seek::Answer own = co_await ask(m_run, m_rank, ownQuery);
+        m_earlier.own = memoryIn(own);
+        for (const experiment::Witness& at : m_lastRight->ranks[otherThan(m_run)]) {
+            const seek::Query query = memoryQuery(at);
+            const seek::Answer answer = co_await ask(otherThan(m_run), m_earlier.others.size(), query);
+            m_earlier.others.push_back(memoryIn(answer));
+        }
+        const Comparison first = co_await compare(m_firstWrong);
+        if ((first.element && !first.element->isDoubtful && isLargeEnough(first)) || !m_last.element) {
+            co_return first.element;
+        }
+        const Comparison later = co_await compare(m_elementAt);
+        co_return later.element ? later.element : m_last.element;
+    }
+
     Task<Comparison> compare(const Meeting& meeting) {
-        const auto memoryIn = [](const seek::Answer& answer) {
-            return wire::decode<explain::RankMemory>(answer.data).value_or(explain::RankMemory());
-        };
         const Run otherRun = otherThan(m_run);
         const seek::Query ownQuery = memoryQuery(meeting.ranks[m_run][m_rank]);
         const seek::Answer own = co_await ask(m_run, m_rank, ownQuery);
@@ -189,7 +225,7 @@ class ElementSearch {
         }
         std::function<explain::LostValues()> work =
             std::bind_front(explain::findLostValues, memoryIn(own), std::move(others), m_last.lost,
-                            m_tolerance, std::move(siblings));
+                            m_tolerance, std::move(siblings), m_earlier);
         const explain::LostValues lost = co_await Inquest::inBackground(std::move(work));
         STOPLINE_LOG(lost.addresses.size(), " values of rank ", m_rank, " are missing in the ",
                      m_run == Run::Good ? "bad" : "good", " run at ", own.spot.moment.text(),
@@ -200,25 +236,37 @@ class ElementSearch {
         };
         Comparison found{lost.addresses, own.spot.moment};
         if (const auto& pair = lost.pair) {
-            found.element = {.before = meeting.location};
+            found.element = {.before = meeting.location,
+                             .isDoubtful = pair->history == explain::History::Differs};
             found.element->choices[m_run] = choiceOf(m_rank, own.spot.moment, pair->own);
             found.element->choices[otherRun] = choiceOf(pair->rank, moments[pair->rank], pair->other);
             found.difference = std::abs(found.element->choices.bad.scalar.text().toDouble() -
                                         found.element->choices.good.scalar.text().toDouble());
-            STOPLINE_LOG("the chosen element differs by ", found.difference);
+            STOPLINE_LOG("the chosen element differs by ", found.difference, "; history ",
+                         int(pair->history));
         }
         co_return found;
     }
 
-    Task<std::size_t> bisect(const std::vector<Meeting>& meetings, std::size_t wrong) {
+    [[nodiscard]] bool isLargeEnough(const Comparison& earlier) const {
         constexpr double kLeastShare = 1e-6; // rounding often differs with the layout from the start
+        return earlier.difference >= m_last.difference * kLeastShare;
+    }
+
+    Task<std::size_t> bisect(const std::vector<Meeting>& meetings, std::size_t wrong) {
         for (std::size_t unknown = 0; unknown < wrong;) {
             const std::size_t middle = (unknown + wrong) / 2;
             const Comparison earlier = co_await compare(meetings[middle]);
-            if (earlier.element ? earlier.difference >= m_last.difference * kLeastShare
-                                : 4 * earlier.lost.size() > m_last.lost.size()) {
+            // Work space can depend on the layout. It is no excuse if all values were there at some time.
+            m_hasAgreed = m_hasAgreed || earlier.lost.empty();
+            if (earlier.element ? isLargeEnough(earlier)
+                                : 4 * earlier.lost.size() > m_last.lost.size() ||
+                                      (m_hasAgreed && earlier.lost.size() >= kFewestLost)) {
                 wrong = middle;
-                m_last.element = earlier.element ? earlier.element : m_last.element;
+                if (earlier.element) {
+                    m_last.element = earlier.element;
+                    m_elementAt = meetings[middle];
+                }
             } else {
                 unknown = middle + 1;
             }
@@ -287,6 +335,11 @@ class ElementSearch {
     bool m_asksSiblings;               ///< the other ranks of its own run
     std::set<std::string> m_functions; ///< whose entries have been bisected
     Comparison m_last;                 ///< its element is the earliest one so far
+    bool m_hasAgreed = false;          ///< at some meeting, none of its addresses had a lost value
+    Meeting m_elementAt;
+    Meeting m_firstWrong;
+    std::optional<Meeting> m_lastRight;
+    explain::EarlierMemory m_earlier; ///< at m_lastRight, once the search is over
 };
 
 /// The meetings at which values can be lost, the likeliest first.

@@ -9,6 +9,7 @@ namespace stopline::replay {
 struct WrongElement {
     parting::Both<OriginChoice> choices = {};
     SourceLocation before = {}; ///< near which the memory was compared
+    bool isDoubtful = false;    ///< the two cells differed already while the runs still agreed
 };
 
 struct ElementScope {
