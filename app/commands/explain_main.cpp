@@ -27,14 +27,13 @@ Result<explain::Explanation> explainJob(replay::ExplainApi& explainer, MemoryChe
 }
 
 /// Only a proven endless loop ends the run.
-bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run) {
+bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run, std::chrono::seconds budget) {
     for (int rank = 0; rank < session.ranks().rankCount(); ++rank) {
         if (session.ranks().live(RankId(rank)).place.event.value() < 2) {
             return false;
         }
     }
-    const auto found =
-        explainJob(session.explainer(), run, {.budget = std::chrono::seconds(20), .onlyEndless = true});
+    const auto found = explainJob(session.explainer(), run, {.budget = budget, .onlyEndless = true});
     if (found && !found.value().verdicts.empty() && !found.value().isConfirmed()) {
         const explain::Verdict& lead = found.value().verdicts.front();
         say(u"%1: %2 Ctrl+C stops the job and explains the loop."_s.arg(
@@ -57,7 +56,11 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     }
     applySessionOptions(session, line);
     MemoryCheckRun run(session, line);
-    if (!run.runJob([&] { return loopsForEver(session, run); })) {
+    // The job stands still during each test for a loop. Most jobs are healthy and end soon after the first
+    // one.
+    std::chrono::seconds budget(7);
+    if (!run.runJob(
+            [&] { return loopsForEver(session, run, std::exchange(budget, std::chrono::seconds(20))); })) {
         return kScriptWrong; // the session has said why
     }
     if (run.interrupted()) {
