@@ -18,6 +18,7 @@ from statistics import mean, median
 from time import monotonic
 
 import real_sizes
+import stencil_rows
 from runs import Run, is_settled, run, script, spread
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -164,6 +165,14 @@ class Rows:
                                  ("first reverse-next", stepped.between("reverse-next"))):
             show(f"64 ranks: {name} / plain job", seconds / plain, f"{seconds:.2f} s; plain {plain:.2f} s")
 
+    def stencil(self) -> None:
+        for row in stencil_rows.moves(self.stopline, self.options.repeat):
+            show(*row)
+
+    def scaling(self) -> None:
+        for row in stencil_rows.scaling(self.stopline):
+            show(*row)
+
     def symbols(self) -> None:
         for row in real_sizes.large_program(self.stopline, self.options.repeat):
             show(*row)
@@ -230,7 +239,7 @@ class Rows:
 
 
 ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
-        "search", "symbols", "imports", "locks")
+        "search", "stencil", "scaling", "symbols", "imports", "locks")
 
 
 def main() -> None:
