@@ -166,7 +166,7 @@ void OriginDock::reload() {
         m_operands->topLevelItem(int(*likely))->setFont(0, bold);
     }
     m_term->setVisible(atEnd && !chain.partialSums.empty());
-    m_term->setMaximum(int(chain.partialSums.size()));
+    m_term->setMaximum(int(std::min<quint64>(chain.terms, INT_MAX)));
     m_term->setValue(int(chain.term));
     m_follow->setEnabled(likely.has_value());
     m_links->scrollToBottom();

@@ -79,6 +79,7 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
     chain.partialSums.resize(computation.partialSums.size() / sizeof(double));
     computation.partialSums.copy(reinterpret_cast<char*>(chain.partialSums.data()),
                                  chain.partialSums.size() * sizeof(double));
+    chain.terms = computation.terms;
     chain.listsAll = computation.gap.empty();
     if (!computation.gap.empty()) {
         chain.notes << u"operands of link %1 may be missing: %2"_s.arg(

@@ -99,11 +99,12 @@ struct FaultVerdict {
 struct OriginChain {
     QVector<OriginLink> links; ///< backwards in time
     QVector<OriginChoice> choices;
-    QString summary;                    ///< about the choices: "a sum of 1000 terms; the largest are listed"
-    bool listsAll = true;               ///< no operand is missing
-    std::vector<double> partialSums;    ///< if the last link is one sum: its value after each term
-    quint64 term = 0;                   ///< whose operands are listed; 0: those of the largest
-    bool compared = false;              ///< with those of a good run
+    QString summary;                 ///< about the choices: "a sum of 1000 terms; the largest are listed"
+    bool listsAll = true;            ///< no operand is missing
+    std::vector<double> partialSums; ///< if the last link is one sum: its value after each term
+    quint64 terms = 0;               ///< of that sum; outside a comparison, only the first have partial sums
+    quint64 term = 0;                ///< whose operands are listed; 0: those of the largest
+    bool compared = false;           ///< with those of a good run
     std::optional<qsizetype> differing; ///< the choice that differs most from the good run
     QStringList notes;                  ///< why the chain may be inexact, or why it has no choices
     qsizetype newest = 0;               ///< the first link of the latest search

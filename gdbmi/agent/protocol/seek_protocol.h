@@ -224,12 +224,15 @@ struct Computation {
     std::vector<Operand> operands = {};
     std::string summary = {};     ///< "a sum of 1000 terms; the largest are listed"
     std::string gap = {};         ///< why operands may be missing
-    std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles
+    std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles; see `terms`
     /// With Query::compares: the last instruction of each source line that has taken part, the latest first.
     std::vector<Spot> statements = {};
     std::vector<double> compared = {}; ///< the two numbers whose comparison has given a branch or a flag
     std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
-    auto fields() { return std::tie(operands, summary, gap, partialSums, statements, compared, overflow); }
+    std::uint64_t terms = 0; ///< of that sum. Without Query::compares, only the first have partial sums.
+    auto fields() {
+        return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms);
+    }
 };
 
 /// For Computation::compared: it tells nothing about how close the outcome was.

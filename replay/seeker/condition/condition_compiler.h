@@ -3,6 +3,7 @@
 
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/seeker/probe/filter_stub.h"
+#include "replay/seeker/probe/loop_copy.h"
 
 #include <span>
 #include <string>
@@ -17,5 +18,8 @@ namespace stopline::condition {
 
 /// Nothing else may use the image while a probe runs.
 [[nodiscard]] seek::FilterWriter filterWriterFor(debuginfo::ProcessImage& image);
+
+/// A seek::LoopCopier.
+[[nodiscard]] std::optional<seek::LoopCopy> copyLoop(const seek::CopyRequest& request);
 
 } // namespace stopline::condition

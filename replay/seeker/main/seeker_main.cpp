@@ -108,8 +108,9 @@ void reportProgress(const seek::Inquiry& inquiry) {
         progressIsDue = 0;
         sendToAgent({DataHeader::Kind::QueryProgress, inquiry.context.number},
                     "at event " + std::to_string(inquiry.event) + ", " +
-                        (inquiry.activity.empty() ? std::to_string(inquiry.passes) + " hits so far"
-                                                  : inquiry.activity));
+                        (inquiry.activity.empty()
+                             ? std::to_string(inquiry.coverage.percent()) + "% of its history replayed"
+                             : inquiry.activity));
     }
 }
 
@@ -150,6 +151,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     if (const char* mode = std::getenv("STOPLINE_CONDITIONS");
         mode == nullptr || std::string_view(mode) != "gdb") {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());
+        inquiry.copyLoop = condition::copyLoop;
     }
     inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
     debug_build::BuildRun run(inquiry, seeker.search().replays(), seeker.search().image());

@@ -1,55 +1,17 @@
 #include "replay/seeker/probe/hit_filter.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "gdbmi/base/processor/restoration.h"
 #include "replay/seeker/probe/inquiry.h"
-#include "replay/seeker/probe/ptrace_calls.h"
+#include "replay/seeker/probe/probe_area.h"
 
 #include <algorithm>
 #include <csignal>
-#include <sys/mman.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 
 namespace stopline::seek {
 
 namespace {
 
-// An area has this text, by which the forks of a probe know it, two stubs, and the slots.
-constexpr std::string_view kAreaTitle = "stopline filter\n";
-constexpr std::uint64_t kAreaCodeBytes = 128 << 10;
-constexpr std::uint64_t kLongestFilter = 60 << 10;
-constexpr std::uint64_t kAreaSlots = 1024;
-
-/// Within the reach of a jump, and far from the program's next mappings.
-Address areaFor(Address site) {
-    constexpr Address kBelowFixedProgram = 2 << 20;
-    constexpr Address kDistance = 3 << 29;
-    constexpr Address kSharedWithin = 64 << 20;
-    return site < kDistance + (Address{1} << 32) ? kBelowFixedProgram
-                                                 : ((site - kDistance) / kSharedWithin - 1) * kSharedWithin;
-}
-
-/// The thread makes the system call at its present address.
-bool mapArea(const ProcessMemory& memory, int thread, Registers registers, Address area) {
-    constexpr int kFixedNoReplace = 0x100000;
-    const std::string code = memory.read(registers.pc(), processor::kSystemCall.size());
-    if (!memory.write(registers.pc(), processor::kSystemCall)) {
-        return false;
-    }
-    Registers call = registers;
-    processor::prepareSystemCall(call, registers.pc(), SYS_mmap,
-                                 {area, kAreaCodeBytes + kAreaSlots * FilterSlot::kBytes,
-                                  PROT_READ | PROT_WRITE | PROT_EXEC,
-                                  MAP_PRIVATE | MAP_ANONYMOUS | kFixedNoReplace, UINT64_MAX, 0});
-    transfer(checkedPtrace, PTRACE_SETREGSET, thread, call);
-    do { // a late signal of the kernel's counter can come first
-        checkedPtrace({PTRACE_SINGLESTEP, thread});
-    } while (awaitThread(thread) != W_STOPCODE(SIGTRAP));
-    transfer(checkedPtrace, PTRACE_GETREGSET, thread, call);
-    transfer(checkedPtrace, PTRACE_SETREGSET, thread, registers);
-    return memory.write(registers.pc(), code) && Address(processor::systemCallResult(call)) == area;
-}
+constexpr std::uint64_t kAreaSlots = ProbeArea::kSlotsBytes / FilterSlot::kBytes;
 
 bool isSameTerm(const expression::Term& one, const expression::Term& other) {
     return one.operator->() == other.operator->() || (one.integer() && one.integer() == other.integer());
@@ -62,10 +24,10 @@ bool HitFilter::compile(std::size_t index, Address site, const expression::Term&
     if (m_refused.contains(site) || (site == detour.site && isSameTerm(term, detour.term))) {
         return !m_refused.contains(site);
     }
-    const Address origin = areaFor(site) + kAreaTitle.size() + index * kLongestFilter;
+    const Address origin = ProbeArea(site).filter(index);
     auto stub = m_writer({site, term, origin, index,
                           [this](Address at, std::uint64_t size) { return m_patches.read(at, size); }});
-    if (!stub || stub->code.size() > kLongestFilter) {
+    if (!stub || stub->code.size() > ProbeArea::kFilterBytes) {
         m_refused.insert(site);
         return false;
     }
@@ -98,13 +60,11 @@ bool HitFilter::prepare(const FilteredHits& hits, std::span<const Trigger> hardw
 bool HitFilter::insert(int followed, Registers& registers) {
     STOPLINE_ASSERT(registers.pc() == m_hits.site, "the followed thread stands at the site");
     for (Detour& detour : used()) {
-        if (const Address area = areaFor(detour.site); !detour.loaded) {
-            if (m_memory.read(area, kAreaTitle.size()) != kAreaTitle &&
-                !mapArea(m_memory, followed, registers, area)) {
+        if (!detour.loaded) {
+            if (!ProbeArea(detour.site).provide(m_memory, followed, registers)) {
                 m_refused.insert(detour.site);
                 return false;
             }
-            store(area, kAreaTitle);
             store(detour.origin, detour.stub.code);
             detour.loaded = true;
         }
@@ -133,7 +93,7 @@ void HitFilter::store(Address address, std::string_view bytes) const {
 }
 
 void HitFilter::giveSlot(Registers& registers, const FilterSlot& start) {
-    const Address next = areaFor(m_hits.site) + kAreaCodeBytes + m_slots.size() * FilterSlot::kBytes;
+    const Address next = ProbeArea(m_hits.site).slots() + m_slots.size() * FilterSlot::kBytes;
     const auto [slot, isNew] = m_slots.try_emplace(registers.threadPointer(), Slot{next});
     if (m_slots.size() > kAreaSlots) {
         throw SearchError("starts too many threads in a loop; set STOPLINE_CONDITIONS=gdb");
@@ -186,7 +146,7 @@ std::optional<Address> HitFilter::original(Address pc) const {
 
 /// The followed thread has the first slot.
 std::uint64_t HitFilter::passedBeside() const {
-    return m_memory.word(areaFor(m_hits.site) + kAreaCodeBytes + offsetof(FilterSlot, counts[1].passed));
+    return m_memory.word(ProbeArea(m_hits.site).slots() + offsetof(FilterSlot, counts[1].passed));
 }
 
 std::uint64_t HitFilter::takePassed(Address thread) {

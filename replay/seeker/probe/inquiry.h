@@ -2,7 +2,9 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/seek_protocol.h"
+#include "replay/seeker/probe/coverage.h"
 #include "replay/seeker/probe/filter_stub.h"
+#include "replay/seeker/probe/loop_copy.h"
 #include "tracelib/format/control/checkpoint_control.h"
 
 #include <functional>
@@ -34,6 +36,7 @@ struct Inquiry {
     std::set<std::string> doubts = {};
     std::string gdb = {};                            ///< the program
     FilterWriter writeFilter = {};                   ///< empty: probes stop at each hit
+    LoopCopier copyLoop = {};                        ///< likewise
     bool sawThreads = false;                         ///< in any probe so far
     std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
     trace::VerifyOrder order = {};                   ///< for the next probes
@@ -43,7 +46,8 @@ struct Inquiry {
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;
-    std::string activity = {}; ///< in place of the passes
+    Coverage coverage = {};
+    std::string activity = {}; ///< in place of the coverage
 
     /// The process that the user sees.
     [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }

@@ -45,11 +45,16 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
         ::kill(pid, SIGKILL);
         fail();
     }
-    m_tracee.emplace(pid, inquiry.writeFilter, [this, pid] {
-        m_inquiry.event = event();
-        m_inquiry.tick();
-        m_polling.look(pid, replay().calls.load());
-    });
+    m_tracee.emplace(pid, inquiry.writeFilter,
+                     [this, pid, first = replay().calls.load(), seen = std::uint64_t{0}]() mutable {
+                         if (const std::uint64_t calls = replay().calls.load();
+                             std::exchange(seen, calls) != calls) {
+                             m_inquiry.coverage.add(double(first), double(calls));
+                         }
+                         m_inquiry.event = event();
+                         m_inquiry.tick();
+                         m_polling.look(pid, replay().calls.load());
+                     });
     m_tracee->setRestServer([this](int thread) { return serveRest(thread); });
     m_tracee->adoptThreads();
     agent::storeAndWake(replay().probe.attached, 1);

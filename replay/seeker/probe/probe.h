@@ -18,6 +18,7 @@ class Probe {
     Probe(const Probe&) = delete;
     Probe& operator=(const Probe&) = delete;
 
+    [[nodiscard]] Inquiry& inquiry() const { return m_inquiry; }
     [[nodiscard]] Tracee& tracee() { return *m_tracee; }
     [[nodiscard]] const ProcessMemory& memory() const { return m_tracee->memory(); }
     [[nodiscard]] const Registers& registers() const { return m_tracee->registers(); }

@@ -15,9 +15,11 @@ namespace {
 
 /// The moments at which a snapshot would serve further steps back, and the destination.
 std::vector<Mark> stagesTo(const Mark& moment) {
-    constexpr std::uint64_t kCallsBefore = 8;
     constexpr std::uint64_t kPassesBefore = 24;
-    std::vector<Mark> stages{{moment.calls - std::min(moment.calls, kCallsBefore)}, {moment.calls}};
+    std::vector<Mark> stages;
+    for (const std::uint64_t callsBefore : {512U, 64U, 8U, 0U}) {
+        stages.push_back({moment.calls - std::min(moment.calls, callsBefore)});
+    }
     Mark passed{moment.calls};
     for (const Hop& hop : moment.hops) {
         passed = passed.then(hop.trigger, hop.count);
@@ -60,17 +62,24 @@ std::vector<Root> withoutLastResorts(const std::vector<Root>& all, bool alone) {
 
 void Replays::refresh() {
     m_roots.clear();
+    m_shortcuts.clear();
     const bool alone = !m_inquiry.control.descendsFromLive(); // MPI allocates nothing in any of its processes
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         const trace::CheckpointInfo& info = slot.info;
-        if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
-            info.kind != trace::CheckpointKind::AtStop &&
-            (alone || trace::isHistory(info) || (info.replayed == trace::kFillsGap && info.inexact == 0))) {
-            const std::uint64_t first =
-                info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+        if (slot.state.load() != trace::CheckpointSlot::State::Ready ||
+            info.kind == trace::CheckpointKind::AtStop) {
+            continue;
+        }
+        const std::uint64_t first =
+            info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+        if (alone || trace::isHistory(info) || (info.replayed == trace::kFillsGap && info.inexact == 0)) {
             m_roots.push_back({&slot, info, first, alone ? 1 : first + 1});
         }
+        if (!alone && !trace::isHistory(info) && info.inexact == 0 && slot.lineage != 0) {
+            m_shortcuts.push_back({&slot, info, first, slot.lineage});
+        }
     }
+    std::ranges::sort(m_shortcuts, std::greater(), &Root::firstSegment);
     std::ranges::sort(
         m_roots, {}, [](const Root& root) { return std::pair(root.firstSegment, root.info.position.calls); });
     m_roots = withoutLastResorts(m_roots, alone);
@@ -127,17 +136,96 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
             return probe;
         }
     }
+    if (auto probe = takeShortcut(root, moment, start)) {
+        return probe;
+    }
     if (best != m_snapshots.end()) {
-        m_snapshots.splice(m_snapshots.begin(), m_snapshots, best);
+        touch(best);
         auto probe = std::make_unique<Probe>(m_inquiry, *best->slot);
         probe->returnTo(best->registers);
         return probe;
     }
-    auto probe = std::make_unique<Probe>(m_inquiry, *root.slot);
-    if (probe->replay().calls.load() != root.info.position.calls) {
+    return startAt(root);
+}
+
+/// A later step back will need the starts of the segments before it, which took longest to reach.
+void Replays::touch(std::list<Snapshot>::iterator used) {
+    constexpr std::size_t kMostStarts = 4;
+    std::vector<std::list<Snapshot>::iterator> starts;
+    for (auto one = m_snapshots.begin(); one != m_snapshots.end(); ++one) {
+        if (one->moment.hops.empty() && one->lineage == used->lineage && one->moment.leadsTo(used->moment)) {
+            starts.push_back(one);
+        }
+    }
+    std::ranges::sort(starts, {}, [](const auto& one) { return one->moment.calls; });
+    for (const auto one : std::span(starts).last(std::min(starts.size(), kMostStarts))) {
+        m_snapshots.splice(m_snapshots.begin(), m_snapshots, one);
+    }
+    m_snapshots.splice(m_snapshots.begin(), m_snapshots, used);
+}
+
+std::set<std::uint64_t> Replays::quickSegments(const Root& root) const {
+    const std::vector<std::uint64_t> shortcuts = shortcutsFrom(root);
+    std::set<std::uint64_t> segments(shortcuts.begin(), shortcuts.end());
+    for (const Snapshot& one : m_snapshots) {
+        if (one.moment.hops.empty() && one.lineage == root.lineage && one.moment.calls > root.firstSegment &&
+            !m_inquiry.sawThreads && &rootOf(one.moment.calls) == &root) {
+            segments.insert(one.moment.calls);
+        }
+    }
+    return segments;
+}
+
+/// Threads can stand at other places in a shadow, and the verifier must replay everything itself.
+std::vector<std::uint64_t> Replays::shortcutsFrom(const Root& root) const {
+    std::vector<std::uint64_t> segments;
+    for (const Root& one : m_shortcuts) {
+        if (!m_inquiry.sawThreads && m_inquiry.order.verifier == 0 && one.lineage == root.slot->lineage &&
+            one.info.assignments == root.info.assignments && one.firstSegment > root.firstSegment &&
+            &rootOf(one.firstSegment) == &root) {
+            segments.push_back(one.firstSegment);
+        }
+    }
+    return segments;
+}
+
+std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& moment, Mark& start) {
+    for (const std::uint64_t segment : shortcutsFrom(root)) {
+        if (segment <= start.calls || segment > moment.calls) {
+            continue;
+        }
+        const auto shortcut = std::ranges::find_if(m_shortcuts, [&](const Root& one) {
+            return one.firstSegment == segment && one.lineage == root.slot->lineage;
+        });
+        // The agent ends these checkpoints first when it needs room, and reuses their slots.
+        const auto isIntact = [&shortcut] {
+            const trace::CheckpointSlot& slot = *shortcut->slot;
+            return slot.state.load() == trace::CheckpointSlot::State::Ready &&
+                   slot.lineage == shortcut->lineage && slot.info.time == shortcut->info.time &&
+                   !agent::hasEnded(slot.pid.load());
+        };
+        try {
+            if (auto probe = isIntact() ? startAt(*shortcut) : nullptr;
+                probe && !probe->tracee().hasThreads()) {
+                start = {segment};
+                return probe;
+            }
+        } catch (const SearchError&) {
+            if (isIntact()) {
+                throw;
+            }
+        }
+        m_shortcuts.erase(shortcut);
+    }
+    return nullptr;
+}
+
+std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
+    auto probe = std::make_unique<Probe>(m_inquiry, *checkpoint.slot);
+    if (probe->replay().calls.load() != checkpoint.info.position.calls) {
         throw SearchError("has replaced a checkpoint during the search; pause the job first");
     }
-    probe->replay().probe.afterCalls = root.firstSegment;
+    probe->replay().probe.afterCalls = checkpoint.firstSegment;
     if (probe->run({}).kind != Trap::Kind::Library ||
         probe->replay().probe.trap != trace::ProbeTrap::AfterCall) {
         probe->fail();
@@ -146,7 +234,7 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
 }
 
 bool Replays::trimSnapshots(std::uint64_t bytes) {
-    constexpr int kMostSnapshots = 8;
+    constexpr int kMostSnapshots = 12;
     m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
         return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
     });

@@ -22,7 +22,8 @@ class Replays {
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
     /// For another thread. It knows the same checkpoints, and has no snapshots.
     Replays(Inquiry& inquiry, const Replays& other)
-        : m_inquiry(inquiry), m_roots(other.m_roots), m_assignments(other.m_assignments) {}
+        : m_inquiry(inquiry), m_roots(other.m_roots), m_shortcuts(other.m_shortcuts),
+          m_assignments(other.m_assignments) {}
 
     [[nodiscard]] const trace::DataControl& control() const { return m_inquiry.control; }
     [[nodiscard]] bool sawThreads() const { return m_inquiry.sawThreads; }
@@ -33,6 +34,8 @@ class Replays {
     /// Oldest first; not empty.
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
+    /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
+    [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
@@ -54,6 +57,13 @@ class Replays {
     using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
+    void touch(std::list<Snapshot>::iterator used);
+    /// Latest first.
+    [[nodiscard]] std::vector<std::uint64_t> shortcutsFrom(const Root& root) const;
+    /// A probe at the checkpoint's first segment.
+    std::unique_ptr<Probe> startAt(const Root& checkpoint);
+    /// Null unless a shortcut lies after `start` and leads to `moment`. Otherwise it moves `start`.
+    std::unique_ptr<Probe> takeShortcut(const Root& root, const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;
     bool keep(Probe& probe, const Mark& moment);
 
@@ -61,7 +71,8 @@ class Replays {
     Clock::duration m_forkTime{};
     Clock::time_point m_reached; ///< the end of the last reach()
     std::vector<Root> m_roots;
-    std::list<Snapshot> m_snapshots;                                 ///< most recently used first
+    std::vector<Root> m_shortcuts;   ///< of shadows, latest first; their lineage is that of their slots
+    std::list<Snapshot> m_snapshots; ///< most recently used first
     std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
 };
 

@@ -191,8 +191,20 @@ void Walk::advance() {
     STOPLINE_ASSERT(m_base.passed.calls <= m_segment && !arrived(), "a walk never passes its destination");
     promoteHotCode();
     trace::ReplayControl& replay = m_probe.replay();
-    const Resumption how = plan();
+    Resumption how = plan();
+    const bool standsAtHit = std::exchange(m_standsAtHit, false);
+    if (isWorthLogging(how)) {
+        if (standsAtHit && advanceInCopy(how)) {
+            return;
+        }
+        how.counted.reset(); // the next hit leads into the copy again
+    }
     m_probe.holdCallsForThreads(concernsOthers());
+    if (inSegment() && (how.counted || how.filtered)) { // a long hop is the only measure inside a segment
+        const auto passed = double(m_base.passed.length());
+        m_probe.inquiry().coverage.add(double(m_segment),
+                                       double(m_segment) + passed / (passed + double(m_hops.front().count)));
+    }
     replay.probe.afterCalls = m_segment;
     replay.probe.beforeCall =
         (how.counted || how.filtered ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
@@ -202,10 +214,7 @@ void Walk::advance() {
     const Trap trap = how.follow == m_probe.registers().threadPointer()
                           ? Trap{Trap::Kind::Followed}
                           : m_probe.run(how, !m_observed.servesTrap);
-    if (trap.countedBeside > 0) { // m_counts still hold, so `at` stays
-        m_hops.front().count -= trap.countedBeside;
-        m_base.passed = m_base.passed.then(m_hops.front().trigger, trap.countedBeside);
-    }
+    passGoal(trap.countedBeside);
     if (trap.counted > 0) {
         occurred({m_streak.trigger}, trap.counted);
         for (Hit& hit : m_hits) {
@@ -256,10 +265,97 @@ void Walk::advance() {
             triggers.push_back(Trigger::code(trap.pc));
         }
         occurred(triggers, 1);
+        m_standsAtHit = m_streak.count != 0 && std::ranges::count(triggers, m_streak.trigger) != 0;
     } else if (const auto call = m_probe.registers().systemCall();
                trap.kind == Trap::Kind::CallEntry && (call == SYS_write || call == SYS_writev)) {
         occurred({{Trigger::Kind::Output, m_probe.registers().argument(0), 0, 0}}, 1);
     }
+}
+
+/// m_counts still hold, so `at` stays.
+void Walk::passGoal(std::uint64_t times) {
+    if (times > 0) {
+        STOPLINE_ASSERT(times < m_hops.front().count, "the last occurrence of a hop is a stop");
+        m_hops.front().count -= times;
+        m_base.passed = m_base.passed.then(m_hops.front().trigger, times);
+    }
+}
+
+bool Walk::isWorthLogging(const Resumption& how) const {
+    constexpr std::uint64_t kWorthCopy = 200;
+    const Trigger& hot = m_streak.trigger;
+    const bool watches = std::ranges::count(how.hardware, Trigger::Kind::Write, &Trigger::kind) != 0;
+    if (m_streak.count == 0 || m_totals.at(hot) < kWorthCopy || !m_log.paysOff() || m_observed.servesTrap ||
+        how.oneInstruction || how.systemCalls || how.exceptions != 0 || how.othersCode != 0 ||
+        how.follow != 0 || sharedGoal() || (watches && m_probe.tracee().hasThreads()) ||
+        (isGoal(hot) && m_hops.front().count < kWorthCopy)) {
+        return false;
+    }
+    return hot.kind == Trigger::Kind::Code ? m_observed.samples.contains(hot.address)
+           : observes(hot)                 ? m_observed.skims || m_observed.onLogged
+                                           : isGoal(hot);
+}
+
+bool Walk::advanceInCopy(const Resumption& how) {
+    const Trigger hot = m_streak.trigger;
+    LoggedTriggers logged;
+    if (hot.kind == Trigger::Kind::Write) {
+        logged.write = hot;
+    } else {
+        logged.samples = m_observed.samples;
+    }
+    std::ranges::copy_if(how.hardware, std::back_inserter(logged.otherWrites), [&hot](const Trigger& one) {
+        return one.kind == Trigger::Kind::Write && one != hot;
+    });
+    if (const Trigger goal = inSegment() ? m_hops.front().trigger : Trigger();
+        inSegment() && (goal == hot || (goal.kind == Trigger::Kind::Code &&
+                                        (logged.samples.contains(goal.address) || !observes(goal))))) {
+        logged.goal = goal;
+    }
+    const auto run = m_log.run(logged, logged.goal ? m_hops.front().count - 1 : 0,
+                               [this](Address pc) { return observes(Trigger::code(pc)); });
+    if (!run) {
+        return false;
+    }
+    onLogged(run->hits, hot, logged.goal);
+    if (run->hasMoved) {
+        const Trigger here = Trigger::code(m_probe.registers().pc());
+        occurred({here}, 1);
+        m_standsAtHit = m_streak.trigger == here;
+    }
+    return run->hasMoved;
+}
+
+void Walk::onLogged(std::span<const LoggedHit> hits, const Trigger& hot, const std::optional<Trigger>& goal) {
+    const auto isOf = [](const Trigger& trigger, const LoggedHit& hit) {
+        return trigger.kind == Trigger::Kind::Write ? hit.isWrite() : hit.place == trigger.address;
+    };
+    const auto countIn = [&isOf](std::span<const LoggedHit> some, const std::optional<Trigger>& trigger) {
+        return trigger ? std::uint64_t(std::ranges::count_if(
+                             some, [&](const auto& one) { return isOf(*trigger, one); }))
+                       : 0;
+    };
+    if (m_observed.onLogged && observes(hot)) {
+        m_observed.onLogged(hits);
+        for (const auto& sample : m_observed.samples) {
+            m_counts[Trigger::code(sample.first)] += countIn(hits, Trigger::code(sample.first));
+        }
+        m_counts[hot] += hot.kind == Trigger::Kind::Write ? countIn(hits, hot) : 0;
+        passGoal(countIn(hits, goal));
+        return;
+    }
+    const auto last =
+        std::find_if(hits.rbegin(), hits.rend(), [&](const auto& one) { return isOf(hot, one); });
+    const std::span<const LoggedHit> upToLast(hits.begin(), last.base());
+    passGoal(goal != hot ? countIn(upToLast, goal) : 0);
+    if (const std::uint64_t times = countIn(upToLast, hot); times > 0) {
+        occurred({hot}, times);
+        for (Hit& hit : m_hits) {
+            hit.skimmed = true;
+            hit.times = times;
+        }
+    }
+    passGoal(countIn(hits.subspan(upToLast.size()), goal));
 }
 
 std::optional<Trigger> Walk::sharedGoal() const {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/seeker/probe/probe.h"
+#include "replay/seeker/probe/hit_log.h"
 
 #include <deque>
 
@@ -40,6 +40,10 @@ struct Observed {
     std::map<Address, expression::Term> filters = {};
     /// The pointer of the thread to follow on the way to the destination's segment, whenever it exists.
     Address thread = 0;
+    /// If it is set, frequent hits of a write or of `samples` come here in their order, instead of as a Hit.
+    /// They follow the last Hit that was reported.
+    std::function<void(std::span<const LoggedHit>)> onLogged = {};
+    std::map<Address, Sample> samples = {}; ///< of observed code
 };
 
 /// The start of a segment, for the thread with this pointer.
@@ -75,6 +79,14 @@ class Walk {
     void planCounting(Resumption& how) const;
     void promoteHotCode();
     void advance();
+    /// True if the latest trigger is frequent, and a LoopCopy can log it.
+    [[nodiscard]] bool isWorthLogging(const Resumption& how) const;
+    /// Goes on in a LoopCopy. False if there is none.
+    bool advanceInCopy(const Resumption& how);
+    /// Counts the hits of a run in the copy. `goal` is the next hop's trigger, if the copy logs it.
+    void onLogged(std::span<const LoggedHit> hits, const Trigger& hot, const std::optional<Trigger>& goal);
+    /// The next hop's trigger has passed so often, in a known or unknown order with the counted hits.
+    void passGoal(std::uint64_t times);
     /// The watchpoint that the next hop needs, if any thread can take that hop.
     [[nodiscard]] std::optional<Trigger> sharedGoal() const;
     /// `old` is the memory before the write.
@@ -96,6 +108,8 @@ class Walk {
     std::map<Trigger, std::uint64_t> m_totals; ///< in the whole walk
     Hop m_streak{{}, 0};                       ///< the latest trigger, and how often it has come in a row
     std::deque<Hit> m_hits;
+    bool m_standsAtHit = false; ///< of m_streak
+    HitLog m_log{m_probe};
 };
 
 } // namespace stopline::seek

@@ -6,6 +6,7 @@
 #include "replay/seeker/probe/relocation.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace stopline::seek {
@@ -72,10 +73,18 @@ std::vector<Window> HistorySearch::windowsBefore(const Mark& moment) const {
     }
     const std::vector<Root>& roots = m_replays.roots();
     for (auto root = roots.rbegin(); root != roots.rend(); ++root) {
-        for (const std::uint64_t calls : {1, 8, 128}) {
-            if (root->firstSegment + calls < moment.calls) {
-                extend({moment.calls - calls});
+        // A window starts where a probe comes quickly, unless it would be much longer or shorter than
+        // planned.
+        std::set<std::uint64_t> segments = m_replays.quickSegments(*root);
+        for (const std::uint64_t calls : {1, 8, 64, 512}) {
+            const auto near = segments.lower_bound(moment.calls - std::min(moment.calls, 2 * calls - 1));
+            if (root->firstSegment + calls < moment.calls &&
+                (near == segments.end() || *near >= moment.calls - calls / 2)) {
+                segments.insert(moment.calls - calls);
             }
+        }
+        for (const std::uint64_t segment : std::views::reverse(segments)) {
+            extend({segment});
         }
         extend({root->firstSegment});
     }
@@ -257,6 +266,9 @@ Mark HistorySearch::throughNeighbour(const Found& write) const {
     constexpr int kMostHits = 200;
     Mark moment = write.moment();
     if (moment.endsWith(Trigger::Kind::Write)) {
+        if (m_lastDetour.first == moment) {
+            return m_lastDetour.second;
+        }
         std::vector<Trigger> neighbours(2, write.hit.trigger);
         neighbours[0].address -= kDistance;
         neighbours[1].address += kDistance;
@@ -270,6 +282,7 @@ Mark HistorySearch::throughNeighbour(const Found& write) const {
                     moment = hit.position.onTo(write.moment());
                     return ++hits < kMostHits;
                 });
+        m_lastDetour = {write.moment(), moment};
     }
     return moment;
 }

@@ -66,6 +66,7 @@ class HistorySearch {
 
     Replays& m_replays;
     ProgramImage& m_image;
+    mutable std::pair<Mark, Mark> m_lastDetour; ///< the argument and result of throughNeighbour()
 };
 
 /// The spot at which gdb can stop for a hit.

@@ -91,6 +91,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     using Kind = Query::Kind;
     const QueryContext& context = m_inquiry.context;
     m_replays.refresh();
+    m_inquiry.coverage =
+        Coverage(double(context.end.calls + 1) -
+                 double(std::min(m_replays.roots().front().firstSegment, context.end.calls)));
     // A checkpoint has no breakpoints in its code, and outlives the rank.
     const int newest = m_replays.roots().back().slot->pid.load();
     m_image.map(newest);

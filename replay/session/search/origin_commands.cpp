@@ -267,7 +267,7 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
 }
 
 Status OriginCommands::showTerm(quint64 term) {
-    const std::size_t terms = m_chain.partialSums.size();
+    const quint64 terms = m_chain.partialSums.empty() ? 0 : m_chain.terms;
     // In a comparison, only the other run may have that term.
     const bool mayLack = m_lastQuery && m_chain.compares &&
                          (term <= terms + 1 || term == seek::kLastUpdate) &&

@@ -155,7 +155,7 @@ class Tests(ReverseCase):
         output = self.debug(f"""break {at('TURN')}; run; wait; -reverse-step within 2; cancel; {stands('TURN', turn=0)}
             expect checkpoints contains in the present; origin cells[19000000]; {stands('STORE', i=19000000)}""",
                             "loops_c plain 20000000")
-        self.assertRegex(output, r"Reverse step: searching rank 0 at event \d+, \d+ hits")
+        self.assertRegex(output, r"Reverse step: searching rank 0 at event \d+, \d+% of its history replayed")
 
     def test_threads(self) -> None:
         output = self.debug(f"""break {at('LAST')}; run; wait; origin cells[90]; {stands('PARALLEL', i=90)}; present

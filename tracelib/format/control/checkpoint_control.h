@@ -75,8 +75,19 @@ struct CheckpointSlot {
     std::atomic<State> state; // L claims and fills a slot, A frees it
     std::atomic<std::int32_t> pid;
     std::atomic<std::uint32_t> request; // A: futex word, descriptor of a PastControl to start. L resets it
+    /// L: lineageOf() the latest checkpoint of the live rank from which it descends, or of itself.
+    /// 0 after one at a stop.
+    std::uint32_t lineage;
     CheckpointInfo info;
 };
+static_assert(offsetof(CheckpointSlot, info) == 16, "stored images have this layout");
+
+/// Tells the periodic checkpoints of the live rank apart. 0 for one at a stop.
+[[nodiscard]] constexpr std::uint32_t lineageOf(const CheckpointInfo& info) {
+    return info.kind == CheckpointKind::AtStop
+               ? 0
+               : std::uint32_t(info.position.calls * 4 + std::uint32_t(info.kind) + 1);
+}
 
 /// Precedes the bytes of a regenerated message.
 struct SentMessage {

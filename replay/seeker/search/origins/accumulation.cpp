@@ -9,77 +9,15 @@ namespace stopline::seek {
 
 namespace {
 
-constexpr std::size_t kListedTerms = 4;
-constexpr std::uint64_t kMostFiniteTerms = 100'000;
-
 bool isFiniteReal(const std::string& bytes) {
     return std::isfinite(flow::realOf(bytes));
 }
 
-bool isZero(const std::string& bytes) {
-    return bytes.find_first_not_of('\0') == std::string::npos;
+std::uint64_t wordIn(const std::string& bytes) {
+    std::uint64_t word = 0;
+    bytes.copy(reinterpret_cast<char*>(&word), sizeof word);
+    return word;
 }
-
-/// Collects the last accumulation of a window, and joins it to that of the later windows.
-class TermCollector {
-  public:
-    TermCollector(bool seeksNan, bool startsAtZero) : m_seeksNan(seeksNan), m_startsAtZero(startsAtZero) {}
-
-    void add(Term term) {
-        const std::string& old = term.carried.value;
-        const bool starts = m_seeksNan ? isFiniteReal(old) : m_startsAtZero && isZero(old);
-        if (starts || (m_window.count != 0 && !continues(old))) {
-            restart();
-        }
-        m_latest = term.result.value;
-        if (++m_window.count == 1 || !m_seeksNan) {
-            m_window.terms.push_back(std::move(term));
-        }
-        if (m_window.terms.size() > kMostFiniteTerms) {
-            m_window.terms.pop_front();
-            --m_window.count;
-            m_window.isWhole = false;
-        }
-    }
-    /// For an instruction that may just as well serve another purpose.
-    void addIfItContinues(Term term) {
-        if (m_window.count == 0 || continues(term.carried.value)) {
-            add(std::move(term));
-        }
-    }
-    /// Something else has replaced the value.
-    void restart() { m_window = {.isWhole = true}; }
-
-    /// True if earlier windows need not be looked at.
-    bool endWindow() {
-        Accumulation earlier = std::exchange(m_window, {});
-        if (earlier.count == 0 || (m_all.count != 0 && !continues(m_all.terms.front().carried.value))) {
-            m_all.isWhole = earlier.isWhole || earlier.count != 0;
-            return m_all.isWhole;
-        }
-        m_all.terms.insert(m_all.terms.begin(), earlier.terms.begin(), earlier.terms.end());
-        m_all.count += earlier.count;
-        m_all.isWhole = earlier.isWhole;
-        return m_all.isWhole || (!m_seeksNan && m_all.count >= kMostFiniteTerms);
-    }
-    [[nodiscard]] Accumulation result() && {
-        // Terms before a zero add nothing to the value.
-        m_all.isWhole = m_all.isWhole || (!m_all.terms.empty() && isZero(m_all.terms.front().carried.value));
-        return std::move(m_all);
-    }
-
-  private:
-    [[nodiscard]] bool continues(const std::string& old) const {
-        return old == m_latest ||
-               (m_seeksNan && std::isnan(flow::realOf(old)) && std::isnan(flow::realOf(m_latest)));
-    }
-
-    bool m_seeksNan;
-    bool m_startsAtZero;
-    Accumulation m_window;
-    Accumulation m_all;
-    std::string m_latest;
-};
 
 /// They reach back to the start of the segment, and grow slowly enough for a search that stops at each hit.
 std::vector<Window> growingWindows(const Mark& end) {
@@ -103,8 +41,8 @@ flow::Operation familyOf(const flow::Flow& flow, std::size_t source) {
     return !flow.real ? Other : adds ? Add : flow.operation;
 }
 
-double weightOf(const flow::Flow& update, double old, double result) {
-    switch (update.operation) {
+double weightOf(flow::Operation operation, double old, double result) {
+    switch (operation) {
     case flow::Operation::Multiply:
         return std::abs(std::log(std::abs(result / old)));
     case flow::Operation::Minimum:
@@ -115,19 +53,15 @@ double weightOf(const flow::Flow& update, double old, double result) {
     }
 }
 
-} // namespace
+/// An instruction that updates a value in a register.
+struct UpdateSite {
+    Input input;
+    flow::Operation operation = flow::Operation::Add;
+    bool inCycle = false;
+    std::uint64_t logged = 0; ///< hits since the last stop
+};
 
-std::vector<std::size_t> Accumulation::largest() const {
-    std::vector<std::size_t> positions;
-    for (std::size_t i = 0; i < terms.size(); ++i) {
-        if (terms[i].weight > 0) {
-            positions.push_back(i);
-        }
-    }
-    std::ranges::stable_sort(positions, std::greater(), [this](std::size_t i) { return terms[i].weight; });
-    positions.resize(std::min(positions.size(), kListedTerms));
-    return positions;
-}
+} // namespace
 
 bool AccumulationSearch::accumulates(const Cycle& cycle) {
     using enum flow::Operation;
@@ -169,89 +103,189 @@ std::map<Address, Input> AccumulationSearch::inputsLike(const Cycle& cycle,
     return inputs;
 }
 
-Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
+Accumulation AccumulationSearch::collect(const std::vector<Window>& windows, bool seeksNan,
+                                         std::uint64_t size, std::uint64_t wanted, const Scan& scan) const {
+    constexpr std::uint64_t kMostStops = 100'000;
+    using Purpose = TermCollector::Purpose;
+    const Purpose purpose = seeksNan ? Purpose::Nan : m_compares ? Purpose::Comparison : Purpose::Largest;
+    std::vector<std::uint64_t> counts; // after each window
+    const auto pass = [&](const std::function<std::uint64_t(std::size_t)>& wantedIn) {
+        TermCollector terms(purpose, size);
+        std::uint64_t stops = 0;
+        for (std::size_t i = 0; i < windows.size() && (seeksNan || stops < kMostStops); ++i) {
+            terms.keep(wantedIn(i));
+            const std::optional<std::uint64_t> taken = scan(windows[i], terms);
+            const bool isComplete = !taken || terms.endWindow();
+            stops += taken.value_or(0);
+            counts.push_back(terms.count());
+            if (isComplete) {
+                break;
+            }
+        }
+        return std::move(terms).result();
+    };
+    Accumulation sum = pass([wanted](std::size_t) { return wanted; });
+    if (purpose != Purpose::Largest || wanted >= sum.count || sum.at(wanted) != nullptr) {
+        return sum;
+    }
+    // Only now it is known which position the term has in its window.
+    return pass([&](std::size_t i) { return wanted - (sum.count - counts.at(i)); });
+}
+
+std::optional<Term> AccumulationSearch::termOf(const Input& input, const Mark& moment, Probe& probe) const {
+    const flow::Instruction& instruction = *m_code.at(probe.memory(), input.pc); // decoded before any patch
+    flow::Flow update = flow::flowsOf(instruction, probe.tracee().machine()).at(input.flow);
+    if (update.operation == flow::Operation::Copy) {
+        return std::nullopt;
+    }
+    update.to.value = flow::resultOf(update);
+    return Term{moment.then(Trigger::code(instruction.next)), update.to, moment, update.from.at(input.source),
+                input};
+}
+
+Term AccumulationSearch::termAt(const KeptTerm& place) const {
+    const auto& [trigger, count] = place.further;
+    if (count == 0) {
+        return *place.stopped;
+    }
+    Term term = *place.stopped;
+    if (trigger.kind == Trigger::Kind::Write) {
+        term.after = term.after.then(trigger, count);
+        term.before = term.after.back(1);
+        term.carried.value = std::string(bytesIn(place.update.old, term.carried.size));
+        term.result.value = std::string(bytesIn(place.update.result, term.result.size));
+        return term;
+    }
+    const Mark moment = term.before.then(trigger, count);
+    if (auto found = termOf(place.input, moment, *m_search.replays().reach(moment))) {
+        return *std::move(found);
+    }
+    throw SearchError("takes another path in each replay of that loop");
+}
+
+Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t wanted) const {
     const Passage& head = *cycle.passages.front();
-    const bool chooses =
-        head.flow.operation == flow::Operation::Minimum || head.flow.operation == flow::Operation::Maximum;
+    const bool chooses = !m_compares && (head.flow.operation == flow::Operation::Minimum ||
+                                         head.flow.operation == flow::Operation::Maximum);
+    const std::uint64_t size = head.flow.to.size;
     const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
-    const std::map<Address, Input> inputs = inputsLike(cycle, unpatched);
-    Wanted wanted;
-    std::ranges::transform(inputs, std::back_inserter(wanted.observed.code),
-                           [](const auto& one) { return one.first; });
-    TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)), !m_compares);
-    for (const Window& window : growingWindows(head.before.then(Trigger::code(head.next)))) {
-        m_search.forEach(window, wanted, [&](const Hit& hit, Probe& probe) {
-            const Input& input = inputs.at(hit.trigger.address);
-            const flow::Instruction& instruction = *m_code.at(unpatched, input.pc);
-            flow::Flow update = flow::flowsOf(instruction, probe.tracee().machine()).at(input.flow);
-            if (update.operation == flow::Operation::Copy) { // the lane is masked
-                return true;
+    std::map<Address, UpdateSite> sites;
+    Observed observed;
+    for (const auto& [pc, input] : inputsLike(cycle, unpatched)) {
+        const flow::Instruction& instruction = *m_code.at(unpatched, pc);
+        const flow::Flow update = flow::flowsOf(instruction).at(input.flow);
+        const auto isOwn = [own = input](const auto& one) { return one->input == own; };
+        sites[pc] = {input, instruction.mask == 0 ? update.operation : head.flow.operation,
+                     std::ranges::any_of(cycle.passages, isOwn)};
+        observed.code.push_back(pc);
+        if (instruction.mask == 0 && flow::isVector(update.to.at) && update.to.size == size) {
+            const flow::Location carried = update.from.at(input.source).at;
+            // Only the first lane of a memory operand lies at its address.
+            if (flow::isVector(carried) || update.to.at % flow::kRegisterBytes == 0) {
+                observed.samples[pc] = {flow::isVector(carried) ? carried : 0, update.to.at, size};
             }
-            const flow::Part& carried = update.from.at(input.source);
-            update.to.value = flow::resultOf(update);
-            if (chooses && !m_compares && flow::chosenSource(update) != input.source) {
-                terms.restart();
-            }
-            Term term{hit.position.at.then(Trigger::code(instruction.next)),
-                      update.to,
-                      hit.position.at,
-                      carried,
-                      input,
-                      weightOf(update, flow::realOf(carried.value), flow::realOf(update.to.value))};
-            const bool inCycle = std::ranges::any_of(
-                cycle.passages, [&input](const auto& one) { return one->input == input; });
-            inCycle ? terms.add(std::move(term)) : terms.addIfItContinues(std::move(term));
-            return true;
-        });
-        if (terms.endWindow()) {
-            break;
         }
     }
-    return std::move(terms).result();
+    const auto scan = [&](const Window& window, TermCollector& terms) {
+        std::shared_ptr<const Term> stopped;
+        const auto add = [&](const UpdateSite& site, std::uint64_t old, std::uint64_t result,
+                             KeptTerm& place) {
+            if (chooses && old != result) {
+                terms.restart();
+            }
+            place.input = site.input;
+            place.update = {old, result,
+                            weightOf(site.operation, flow::realOf(bytesIn(old, size)),
+                                     flow::realOf(bytesIn(result, size)))};
+            site.inCycle ? terms.add(place) : terms.addIfItContinues(place);
+        };
+        observed.onLogged = [&](std::span<const LoggedHit> hits) {
+            KeptTerm place{stopped};
+            for (const LoggedHit& hit : hits) {
+                if (const auto site = sites.find(hit.place); site != sites.end()) {
+                    place.further = {Trigger::code(hit.place), ++site->second.logged};
+                    add(site->second, hit.before, hit.after, place);
+                }
+            }
+        };
+        std::uint64_t stops = 0;
+        m_search.forEach(window, {observed}, [&](const Hit& hit, Probe& probe) {
+            ++stops;
+            if (auto term = termOf(sites.at(hit.trigger.address).input, hit.position.at, probe)) {
+                KeptTerm place{stopped = std::make_shared<const Term>(*std::move(term))};
+                add(sites.at(hit.trigger.address), wordIn(stopped->carried.value),
+                    wordIn(stopped->result.value), place);
+                std::ranges::for_each(sites, [](auto& one) { one.second.logged = 0; });
+            }
+            return true;
+        });
+        return stops;
+    };
+    return collect(growingWindows(head.before.then(Trigger::code(head.next))),
+                   !isFiniteReal(flow::resultOf(head.flow)), size, wanted, scan);
 }
 
 Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, bool real,
+                                          std::uint64_t wanted,
                                           const std::function<bool(const Term&)>& updates) const {
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
-    const auto valueOf = real ? flow::realOf : flow::integerOf;
+    const std::uint64_t size = cell.bytes.size();
+    const auto valueOf = [real, size](std::uint64_t word) {
+        return real ? flow::realOf(bytesIn(word, size)) : flow::integerOf(bytesIn(word, size));
+    };
     auto probe = m_search.replays().reach(write);
     const Function* function = m_search.image().functionAt(probe->registers().pc());
     std::map<Address, bool> isUpdate{{probe->registers().pc(), true}}; // by the address after the store
-    std::vector<Trigger> watched{m_search.watch(*probe, cell.address, cell.bytes.size()).front()};
+    const Trigger latest = m_search.watch(*probe, cell.address, size).front();
+    std::vector<Trigger> watched;
     std::vector<Window> windows = growingWindows(write);
     if (seeksNan) { // otherwise each time step would be a link
         std::ranges::copy(m_search.windowsBefore({write.calls}), std::back_inserter(windows));
     }
-    TermCollector terms(seeksNan, !m_compares);
-    for (const Window& window : windows) {
+    const auto scan = [&](const Window& window, TermCollector& terms) -> std::optional<std::uint64_t> {
+        if (&window == &windows.front()) {
+            watched = {latest};
+        }
         if (!m_search.carryInto(window, watched)) {
-            break;
+            return std::nullopt;
         }
         probe = m_search.replays().reach(window.from.at);
-        flow::Part value{watched.front().address, cell.bytes.size()};
-        value.value = probe->memory().read(value.at, value.size);
-        Walk walk(*probe, window.from, window.to, {{}, watched});
-        while (const auto hit = walk.next()) {
-            const flow::Part old = value;
-            value.value = probe->memory().read(value.at, value.size);
-            Term term{hit->position.at,
-                      value,
-                      hit->position.at.back(1),
-                      old,
-                      {},
-                      std::abs(valueOf(value.value) - valueOf(old.value))};
-            const Address pc = hit->inCall || hit->threadPc != 0 ? 0 : probe->registers().pc();
+        const Address address = watched.front().address;
+        KeptTerm place;
+        place.update.result = probe->memory().word(address, size);
+        const auto add = [&](Address pc, std::uint64_t result) {
+            const std::uint64_t old = place.update.result;
+            place.update = {old, result, std::abs(valueOf(result) - valueOf(old))};
             const auto [known, isNew] = isUpdate.try_emplace(pc);
             if (isNew && function != nullptr && m_search.image().functionAt(pc) == function) {
-                known->second = updates(term);
+                known->second = updates(termAt(place));
             }
-            known->second ? terms.add(std::move(term)) : terms.restart();
+            known->second ? terms.add(place) : terms.restart();
+        };
+        Observed observed{{}, watched};
+        if (watched.front().size == size) {
+            observed.onLogged = [&](std::span<const LoggedHit> hits) {
+                for (const LoggedHit& hit : hits) {
+                    if (hit.isWrite()) {
+                        ++place.further.count;
+                        add(hit.place - LoggedHit::kWrite, hit.after);
+                    }
+                }
+            };
         }
-        if (terms.endWindow()) {
-            break;
+        std::uint64_t stops = 0;
+        Walk walk(*probe, window.from, window.to, observed);
+        for (; const auto hit = walk.next(); ++stops) {
+            const flow::Part old{address, size, 0, 0, std::string(bytesIn(place.update.result, size))};
+            const flow::Part value{address, size, 0, 0, probe->memory().read(address, size)};
+            place.stopped =
+                std::make_shared<const Term>(Term{hit->position.at, value, hit->position.at.back(1), old});
+            place.further = {watched.front(), 0};
+            add(hit->inCall || hit->threadPc != 0 ? 0 : probe->registers().pc(), wordIn(value.value));
         }
-    }
-    return std::move(terms).result();
+        return stops;
+    };
+    return collect(windows, seeksNan, size, wanted, scan);
 }
 
 } // namespace stopline::seek

@@ -1,29 +1,9 @@
 // Finds the terms that a loop has accumulated into one value.
 #pragma once
 
-#include "replay/seeker/search/origins/slice.h"
+#include "replay/seeker/search/origins/term_collector.h"
 
 namespace stopline::seek {
-
-/// One update of the value.
-struct Term {
-    Mark after;
-    flow::Part result; ///< where the new value is, with that value
-    Mark before;       ///< a moment at which the old value is still in `carried`
-    flow::Part carried;
-    Input input = {};  ///< of an update in a register
-    double weight = 0; ///< the larger, the more the term matters
-};
-
-/// Consecutive updates, each of which starts from the result of the one before.
-struct Accumulation {
-    std::uint64_t count = 0;
-    std::deque<Term> terms = {}; ///< of a NaN or an infinity, only the first
-    bool isWhole = false;        ///< its start was found
-
-    /// Positions in `terms`, the largest first.
-    [[nodiscard]] std::vector<std::size_t> largest() const;
-};
 
 class AccumulationSearch {
   public:
@@ -33,14 +13,24 @@ class AccumulationSearch {
 
     /// The loop adds, multiplies, or takes a minimum or maximum, and does nothing else with the value.
     [[nodiscard]] static bool accumulates(const Cycle& cycle);
-    /// Of a value that is NaN or infinite, the result starts with the update that has made it so.
-    [[nodiscard]] Accumulation inRegisters(const Cycle& cycle) const;
+    /// Of a value that is NaN or infinite, the result starts with the update that has made it so. It has no
+    /// gap at the position `wanted`.
+    [[nodiscard]] Accumulation inRegisters(const Cycle& cycle, std::uint64_t wanted) const;
     /// The same for the stores to `cell`, of which the last one is `write`. `updates` tells whether a store
     /// by another instruction of the same function has added to the value too.
-    [[nodiscard]] Accumulation inMemory(const Mark& write, const Cell& cell, bool real,
+    [[nodiscard]] Accumulation inMemory(const Mark& write, const Cell& cell, bool real, std::uint64_t wanted,
                                         const std::function<bool(const Term&)>& updates) const;
+    /// A term that has only been logged takes a replay.
+    [[nodiscard]] Term termAt(const KeptTerm& place) const;
 
   private:
+    /// Gives the updates of a window to the collector. It returns the stops that this has taken, or nothing
+    /// if the value cannot be found there.
+    using Scan = std::function<std::optional<std::uint64_t>(const Window&, TermCollector&)>;
+    [[nodiscard]] Accumulation collect(const std::vector<Window>& windows, bool seeksNan, std::uint64_t size,
+                                       std::uint64_t wanted, const Scan& scan) const;
+    /// The probe stands at the update. Nothing if its lane is masked.
+    [[nodiscard]] std::optional<Term> termOf(const Input& input, const Mark& moment, Probe& probe) const;
     /// The cycle's inputs, and those of other branches of its function that may add to the same register.
     [[nodiscard]] std::map<Address, Input> inputsLike(const Cycle& cycle, const ProcessMemory& memory) const;
 

@@ -183,37 +183,38 @@ void OperandSearch::addTerm(const Term& term, bool real, const std::string& rema
 void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, bool isLast,
                                    Computation& computation) {
     // The terms of several sums are numbered in a row. The other run can have more of them.
-    const std::uint64_t earlier = computation.partialSums.size() / sizeof(double);
-    const std::uint64_t term = m_term <= earlier ? 0
-                               : m_compares && isLast
-                                   ? std::min<std::uint64_t>(m_term - earlier, sum.terms.size())
-                                   : m_term - earlier;
-    const bool chosen = term != 0 && term <= sum.terms.size();
-    const std::vector<std::size_t> listed = chosen                      ? std::vector{std::size_t(term - 1)}
-                                            : m_compares && m_term != 0 ? std::vector<std::size_t>()
-                                                                        : sum.largest();
-    for (const std::size_t i : listed) {
-        addTerm(sum.terms[i], real, "in term " + std::to_string((m_compares ? earlier : 0) + i + 1),
-                computation);
+    const std::uint64_t earlier = computation.terms;
+    const std::uint64_t term = m_term <= earlier      ? 0
+                               : m_compares && isLast ? std::min(m_term - earlier, sum.count)
+                                                      : m_term - earlier;
+    const KeptTerm* chosen = term != 0 ? sum.at(term - 1) : nullptr;
+    const std::vector<KeptTerm> listed = chosen != nullptr           ? std::vector{*chosen}
+                                         : m_compares && m_term != 0 ? std::vector<KeptTerm>()
+                                                                     : sum.largest();
+    for (const KeptTerm& one : listed) {
+        addTerm(accumulations().termAt(one), real,
+                "in term " + std::to_string((m_compares ? earlier : 0) + one.position + 1), computation);
     }
     computation.summary = (multiplies ? "a product of " : "a sum of ") +
                           std::string(sum.isWhole ? "" : "at least ") + std::to_string(sum.count) + " terms" +
-                          (chosen ? "; term " + std::to_string(earlier + term) + " is listed"
+                          (chosen != nullptr ? "; term " + std::to_string(earlier + term) + " is listed"
                            : sum.count > listed.size() ? "; the largest are listed"
                                                        : "");
-    for (const Term& one : sum.terms) {
-        const double value = real ? flow::realOf(one.result.value) : flow::integerOf(one.result.value);
+    computation.terms += sum.count;
+    for (std::uint64_t position = 0; const KeptTerm* one = sum.at(position); ++position) {
+        const std::string_view bytes = bytesIn(one->update.result, one->stopped->result.size);
+        const double value = real ? flow::realOf(bytes) : flow::integerOf(bytes);
         computation.partialSums.append(reinterpret_cast<const char*>(&value), sizeof value);
     }
 }
 
 void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computation& computation) {
-    const Accumulation sum = accumulations().inRegisters(cycle);
+    const Accumulation sum = accumulations().inRegisters(cycle, m_term - computation.terms - 1);
     if (sum.count == 0) {
         throw SearchError("takes another path in each replay of that loop");
     }
     const flow::Operation operation = cycle.passages.front()->flow.operation;
-    const Term& first = sum.terms.front();
+    const Term first = accumulations().termAt(sum.terms.front());
     const double start = flow::realOf(first.carried.value);
     const bool chooses = operation == flow::Operation::Minimum || operation == flow::Operation::Maximum;
     std::string nameOfStart = start != 0 || m_compares ? "the value before the loop" : "";
@@ -231,7 +232,10 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
             computation.summary =
                 m_compares ? "several sums" : "several sums; their largest terms are listed";
         }
-        computation.partialSums.resize(isOnly || m_compares ? computation.partialSums.size() : 0);
+        if (!isOnly && !m_compares) {
+            computation.partialSums.clear();
+            computation.terms = 0;
+        }
     } else if (std::isfinite(start)) {
         computation.summary = "an accumulation; the term that made it NaN or infinite is listed";
         nameOfStart = start != 0 ? "the earlier terms" : "";
@@ -314,12 +318,13 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
         const Leaf* replaced = previousValue(other, term.result.at);
         return replaced != nullptr && (m_compares || isOnlyAdded(*replaced));
     };
-    const Accumulation sum =
-        adds || (wasBad && isBad) ? accumulations().inMemory(end, cell, real, updates) : Accumulation();
+    const Accumulation sum = adds || (wasBad && isBad)
+                                 ? accumulations().inMemory(end, cell, real, m_term - 1, updates)
+                                 : Accumulation();
     if (sum.count < 2) {
         return explainSlice(slice, end);
     }
-    const Term& first = sum.terms.front();
+    const Term first = accumulations().termAt(sum.terms.front());
     if (isBad) {
         Result result = explainSlice(sliceBefore(first.after, first.result, real), first.after);
         result.earlierWrite = first;

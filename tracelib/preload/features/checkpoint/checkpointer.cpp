@@ -138,6 +138,10 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     } else {
         slot->state.store(CheckpointSlot::State::Claimed);
         slot->info = info;
+        m_lineage = trace::isHistory(info) || info.kind == trace::CheckpointKind::AtStop
+                        ? trace::lineageOf(info)
+                        : m_lineage;
+        slot->lineage = m_lineage;
         m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
         noteDescriptorOffsets();
         const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());

@@ -33,6 +33,7 @@ class Checkpointer {
 
     WindowCopies m_windows;
     std::uint64_t m_signalMask = 0;
+    std::uint32_t m_lineage = 0; ///< see CheckpointSlot
     std::int64_t m_forkedNs = 0; ///< the time of day at which this process left the live rank
     char m_name[16] = {};
 };

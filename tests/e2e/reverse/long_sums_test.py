@@ -1,0 +1,61 @@
+"""Accumulations of a million terms, whose hits a copy of the loop logs."""
+import re
+import unittest
+from pathlib import Path
+
+from reverse_case import ReverseCase, at
+
+COLUMNS = 1001
+
+
+def terms(answer):
+    """The values of the listed terms, by their numbers."""
+    return {int(number): value for value, number in re.findall(r" = (\S+)  \(in term (\d+)", answer)}
+
+
+def number(row, column):
+    return row * COLUMNS + column + 1
+
+
+class Tests(ReverseCase):
+    def answers(self, program, questions):
+        verbs = "".join(f"; origin {question}; present" for question in questions)
+        output = self.debug(f"break {at('LAST', 'long_sums.c')}; run; wait; delete all{verbs}", program)
+        return [re.split(r"^> .*\n", part, flags=re.M)[-1] for part in output.split("> present")[:-1]]
+
+    def expect_sums(self, program, to_sum):
+        plain, chosen, single, bad = self.answers(
+            program, [f"plain{to_sum}", f"plain{to_sum}; term 777777", f"single{to_sum}", f"bad{to_sum}"])
+        self.assertIn("a sum of 1001000 terms; the largest are listed", plain)
+        self.assertEqual(terms(plain), {number(500, 7): "4096", number(3, 1000): "900", number(998, 0): "100", 1: "1"})
+        self.assertRegex(chosen, r"\[776\]\[1000\] = 1  \(in term 777777")
+        self.assertIn("a sum of 1001000 terms", single)
+        self.assertEqual(terms(single), {number(700, 2): "512", 1: "1", 2: "1", 3: "1"})
+        self.assertRegex(bad, r"\* operand \d: \w+\[250\]\[9\] = -?nan")
+
+    def test_in_memory(self):
+        self.expect_sums("long_sums_c", "; operand 1")
+
+    def test_in_registers(self):
+        self.expect_sums("long_sums_O2", "")
+
+    def test_calls_in_the_loop(self):
+        for program, to_sum in ("long_sums_c", "; operand 1"), ("long_sums_O2", "; operand 2"):
+            called, = self.answers(program, [f"called{to_sum}"])
+            self.assertIn("a sum of 1001000 terms", called)
+            self.assertEqual(terms(called),
+                             {number(500, 7): "4096", number(3, 1000): "900", number(998, 0): "100", 1: "1"})
+
+    def test_maximum(self):
+        largest, = self.answers("long_sums_O2", ["largest"])
+        self.assertRegex(largest, r"\* operand 1: values\[500\]\[7\] = 4096")
+
+    def test_vector_lanes(self):
+        if not {"avx2", "fma"} <= set(Path("/proc/cpuinfo").read_text().split()):
+            self.skipTest("the processor has no AVX2")
+        plain, bad = self.answers("long_sums_avx", ["plain", "bad; operand auto"])
+        self.assertIn("[3][1000] = 900", plain)  # the other large terms lie in the lanes of their rows' sums
+        self.assertIn("spoilt[250][9] = zero / zero", bad)
+
+
+unittest.main()
