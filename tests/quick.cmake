@@ -19,7 +19,7 @@ set(STOPLINE_QUICK_END_TO_END
     "one_sided.conflicts" "memory_check.crash_and_reports" "data_races.loops"
     # Front ends and languages.
     "inspect.(json|prompt|window)" "diagram.verbs" "protocol.openmpi.session" "scopes.openmpi.modules"
-    "python.openmpi.steps_and_undo" "transcripts.openmpi.checkpoints")
+    "python.openmpi.steps_and_undo" "transcripts.openmpi.guide_tutorial")
 # All other tests are quick, except these.
 set(STOPLINE_NOT_QUICK
     "^e2e[.]" "^Mpich[.]" "^Programs/VaryingRecording[.]" "^PublishingModel[.]" "^structure.long_sample$"

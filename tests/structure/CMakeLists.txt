@@ -19,5 +19,7 @@ add_test(NAME structure.documented_names
 set_tests_properties(structure.documented_names PROPERTIES LABELS structure)
 add_test(NAME structure.manual_links COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/manual_links_test.py)
 set_tests_properties(structure.manual_links PROPERTIES LABELS structure)
+add_test(NAME structure.manual_text COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/manual_text_test.py)
+set_tests_properties(structure.manual_text PROPERTIES LABELS structure)
 add_test(NAME structure.gdb_package COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/gdb_package_test.py)
 set_tests_properties(structure.gdb_package PROPERTIES LABELS structure)

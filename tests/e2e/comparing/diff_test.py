@@ -179,7 +179,7 @@ class Tests(Case):
 
     def test_tutorial(self) -> None:
         self.stopline("record", "--data=all", "-o", "good", *job(BUILD / "demo/river_old", ranks=4))
-        tutorial = (SOURCES.parents[3] / "resources/docs/tutorial-nan.md").read_text()
+        tutorial = (SOURCES.parents[3] / "resources/docs/comparing.md").read_text()
         verbs = re.findall(r"```\n(run\n.*?)\n```", tutorial, re.S)[0].replace("\n", "; ")
         output = self.script(f"{verbs}; expect where 0 river.c:37; focus 0; reverse-step; reverse-step; "
                              "expect where 0 river.c:15",

@@ -1,7 +1,8 @@
 """Performs the manual's transcripts, and compares the whole output of each command.
 
 A test gives one prelude for each transcript of its page: the commands that the text only describes. Verbs run as a
-script, whose output is the prompt's without the announcements of stops. The tutorials have tests of their own.
+script, whose output is the prompt's without the announcements of stops. The flight recorder's tests
+perform tutorial-batch.md.
 """
 import itertools
 import os
@@ -18,8 +19,9 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "tests/e2e/checkpoints"))
 from checkpoint_case import BUILD, Case  # noqa: E402
 
-PROFILE = "$ cp $E2E/memory_check/programs/profile_overruns_heap.f90 profile.f90"
-BUILT_PROFILE = f"{PROFILE}; $ mpif90 -g -O3 profile.f90 -o profile"
+BUILT_PROFILE = ("$ cp $E2E/memory_check/programs/profile_overruns_heap.f90 profile.f90; "
+                 "$ mpif90 -g -O3 profile.f90 -o profile")
+FINISHED = "> run; > wait exited"
 DROPPED = "$ stopline --cli -n 1 $BUILT/registers/dropped_O2 2000"
 
 
@@ -43,7 +45,7 @@ class Tests(Case):
         done = subprocess.run(["bash", "-c", shell.command.replace(" --cli ", " --batch - ")], cwd=folder,
                               input="".join(verb.command + "\n" for verb in verbs), env=self.environment, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
-        reports = shell.command.startswith(("stopline check", "stopline diff"))
+        reports = shell.command.startswith(("stopline check", "stopline diff", "stopline explain"))
         self.assertEqual(done.returncode, int(reports), f"{shell.command}\n{done.stdout}")
         # A busy machine adds the notice of a slow gdb.
         printed = re.sub(r"^(job ended|info: The gdb of rank).*\n", "", done.stdout, flags=re.M)
@@ -70,64 +72,84 @@ class Tests(Case):
         texts = ("[0] n = 0x10\nlast\n", "[0] n = 0x\na\nb\nlast\n", "[0] n = 1\nlast\n", "[0] n = 0x1\nlast\nmore\n")
         self.assertEqual([step.matches(text) for text in texts], [True, True, False, False])
 
-    def test_readme(self) -> None:
-        self.check("../../README.md", BUILT_PROFILE)
+    def test_every_page_is_performed(self) -> None:
+        checked = set(re.findall(r'self\.check\("(.*?)"', Path(__file__).read_text())) | {"tutorial-batch.md"}
+        self.assertEqual([page.name for page in (ROOT / "resources/docs").glob("*.md")
+                          if transcripts_of(page) and page.name not in checked], [])
 
-    def test_checkpoints(self) -> None:
-        self.check("checkpoints.md", demo("tally"), demo("tally"))
+    def test_readme(self) -> None:
+        self.check("../../README.md", demo("rows"))
+
+    def test_guide_tutorial(self) -> None:
+        self.check("tutorial.md", f"{demo('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait", demo("rows"))
+
+    def test_guide_hang(self) -> None:
+        self.check("tutorial-hang.md", demo("heat"), demo("rows"), demo("seasons"))
+
+    def test_guide_crash(self) -> None:
+        self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), BUILT_PROFILE)
+
+    def test_guide_number(self) -> None:
+        river, old = demo("river"), demo("river_old")
+        self.check("tutorial-nan.md", river, f"{river}; {old}", old, river,
+                   f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
+
+    def test_guide_check(self) -> None:
+        self.check("tutorial-check.md", demo("heat"))
+
+    def test_guide_fortran(self) -> None:
+        self.check("fortran.md", demo("heat"))
 
     def test_comparing(self) -> None:
-        record = "$ stopline record --data=all -n 3 -o {}.stopline $BUILT/comparing/openmpi/drift"
-        self.check("comparing.md", f"{record.format('good')}; {record.format('bad')} value")
-
-    def test_diagram(self) -> None:
-        self.check("diagram.md", "$ stopline --cli -n 4 $BUILT/diagram/sweeps; > run; > wait exited")
-
-    def test_files(self) -> None:
-        self.check("files.md", demo("tally"), demo("tally"))
-
-    def test_findings(self) -> None:
-        self.check("findings.md", "$ cp $DEMO/rows.c .", demo("rows"), compiled("manual/programs/early_read.c"))
-
-    def test_layouts(self) -> None:
+        drift = "$ stopline record --data=all -n 3 -o {}.stopline $BUILT/comparing/openmpi/drift"
         record, debug = "$ stopline record --data=all -o good", "$ stopline --cli --reference good"
         plate = "$BUILT/comparing/openmpi/plate"
-        self.check("layouts.md",
+        self.check("comparing.md", f"{drift.format('good')}; {drift.format('bad')} value",
                    f"{compiled('comparing/programs/restarts.c', 'waves')}; {record} -n 3 ./waves every=4; "
-                   f"{debug} -n 3 ./waves from=4 forget=1; > run; > wait exited",
-                   f"{record} -n 2 {plate}; {debug} -n 3 {plate} halo; > run; > wait exited")
+                   f"{debug} -n 3 ./waves from=4 forget=1; {FINISHED}",
+                   f"{record} -n 2 {plate}; {debug} -n 3 {plate} halo; {FINISHED}")
+
+    def test_diagram(self) -> None:
+        self.check("diagram.md", f"$ stopline --cli -n 4 $BUILT/diagram/sweeps; {FINISHED}")
+
+    def test_files(self) -> None:
+        self.check("files.md", demo("tally"))
+
+    def test_findings(self) -> None:
+        self.check("findings.md", demo("rows"), compiled("manual/programs/early_read.c"))
+
+    def test_going_back(self) -> None:
+        self.check("going-back.md", demo("tally"))
 
     def test_memory(self) -> None:
-        self.check("memory.md", PROFILE, f"{BUILT_PROFILE}; $ stopline --cli -n 2 ./profile")
+        self.check("memory.md", f"{BUILT_PROFILE}; $ stopline --cli -n 2 ./profile; > run; > findings wait")
 
     def test_one_sided(self) -> None:
         self.check("one-sided.md", compiled("manual/programs/open_epoch.c"))
 
-    def test_past_values(self) -> None:
-        self.check("past-values.md", f"{demo('tally')}; $ stopline --cli -n 2 ./tally; > run; > wait exited")
-
     def test_prompt(self) -> None:
-        self.check("prompt.md", demo("tally"), f"{demo('tally')}; $ stopline --cli -n 2 ./tally")
+        self.check("prompt.md", demo("tally"))
 
     def test_python(self) -> None:
         debug = "$ stopline --cli -n 2 python3"
-        self.check("python.md", f"{debug} $E2E/python/programs/surprises.py chained; > run; > wait; > focus 1",
-                   f"{debug} $E2E/python/programs/heat.py; > break heat.py:42 if step == 1; > run; > wait",
+        self.check("python.md", f"{debug} $E2E/python/programs/heat.py; > break heat.py:42 if step == 1; > run; > wait",
                    f"{debug} $DEMO/jacobi.py; > break jacobi.py:32; > run; > wait")
 
+    def test_recordings(self) -> None:
+        self.check("recordings.md", demo("tally"))
+
     def test_reverse(self) -> None:
-        self.check("reverse.md", f"{demo('river')}; $ stopline --cli -n 4 ./river; > run; > wait exited",
+        self.check("reverse.md",
                    "$ cp $DEMO/nan_through_halo.c halo.c; $ mpicc -g halo.c -o halo; $ stopline --cli -n 4 ./halo; "
                    "> break halo.c:22; > run; > wait",
                    "$ stopline --cli -n 1 $BUILT/registers/crashes_O3 null; > run; > wait",
-                   "$ stopline --cli -n 3 $BUILT/reverse/openmpi/routes_c; > run; > wait exited")
+                   f"{demo('tally')}; $ stopline --cli -n 2 ./tally; {FINISHED}",
+                   f"$ stopline --cli -n 3 $BUILT/reverse/openmpi/routes_c; {FINISHED}")
 
     def test_variables(self) -> None:
-        self.check("variables.md",
+        self.check("variables.md", f"{DROPPED}; > break dropped.c:46; > run; > wait",
                    "$ mpicxx -g -O2 -DOMPI_SKIP_MPICXX $E2E/scopes/programs/hidden.cpp; $ stopline --cli -n 1 ./a.out; "
                    "> break hidden.cpp:25; > run; > wait",
-                   f"{DROPPED}; > break dropped.c:46; > run; > wait",
-                   f"{DROPPED}; > break dropped.c:96; > run; > wait",
                    "$ stopline --cli -n 1 $BUILT/reverse/openmpi/blocks_cpp; > break blocks.cpp:91; > run; > wait")
 
 

@@ -38,7 +38,7 @@ class Tests(RelaxCase):
                           "mkdir sub; cd sub\nfor i in 1 2; do LAUNCHER -n 2 ../relax exit > /dev/null 2>&1 & done\n"
                           "wait $!; echo status $?")
         done = self.apart("check", "--each-job", "--sarif", "all.sarif", "--html", "all.html", "./job.sh")
-        statuses = (3, 9) if MPI == "mpich" else (3,)  # the limit in job-scripts.md
+        statuses = (3, 9) if MPI == "mpich" else (3,)  # see internals/corner-cases.md
         self.assertIn((done.returncode, done.stdout), [(1, f"{STEPS}status 0\nstatus {one}\n") for one in statuses],
                       done.stderr)
         self.assertEqual(done.stderr.count(f"{line('EXIT')}: error: Rank 1 exits without MPI_Finalize"), 1, done.stderr)

@@ -1,4 +1,4 @@
-# Kernels, containers, launchers, MPIs and compilers of other sites. install.md says which of them are imitated.
+# Kernels, containers, launchers, MPIs and compilers of other sites. limits.md says which of them are imitated.
 include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
