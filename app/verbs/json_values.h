@@ -1,4 +1,4 @@
-// The values that occur in the data of many replies. resources/docs/scripting.md describes their shapes.
+// The values that occur in the data of many replies. resources/docs/json.md describes their shapes.
 #pragma once
 
 #include "replay/inspect/rank_values.h"
