@@ -171,6 +171,36 @@ class Alignment {
         return best;
     }
 
+    /// Those with the most evidence, evenly spread over the memory.
+    [[nodiscard]] std::vector<LostValues::Pair> lookalikesOf(Slot lost) const {
+        constexpr std::size_t kMostCells = 8;
+        const std::optional<Slot> old = slotAt(m_earlier.own, lost.address());
+        std::vector<LostValues::Pair> all;
+        int most = 0;
+        for (const ValueIndex::Entry& copy : old && old->value() != 0
+                                                 ? m_earlierIndex.near(old->value())
+                                                 : std::span<const ValueIndex::Entry>()) {
+            const std::optional<Slot> slot = slotAt(m_others[copy.rank], copy.slot.address());
+            if (!slot || !slot->holdsNumber() ||
+                !(agree(*old + 1, copy.slot + 1) && agree(*old + -1, copy.slot + -1))) {
+                continue;
+            }
+            const int evidence = evidenceFor(*old, copy.slot, 8, 4);
+            all.resize(evidence > most ? 0 : all.size());
+            most = std::max(most, evidence);
+            if (evidence == most) {
+                all.push_back({lost.cell(), copy.rank, slot->cell(), History::Agrees});
+            }
+        }
+        std::ranges::sort(all, {}, [](const auto& one) { return std::pair(one.rank, one.other.address); });
+        const std::size_t count = std::min(all.size(), kMostCells);
+        std::vector<LostValues::Pair> chosen;
+        for (std::size_t i = 0; i < count; ++i) {
+            chosen.push_back(all[(2 * i + 1) * all.size() / (2 * count)]);
+        }
+        return chosen;
+    }
+
   private:
     [[nodiscard]] std::optional<Slot> earlierSlotOf(const ValueIndex::Entry& other) const {
         return other.rank < m_earlier.others.size()
@@ -310,7 +340,17 @@ LostValues findLostValues(const RankMemory& own, const std::vector<RankMemory>& 
         const std::size_t elsewhere = owners.near(value).size();
         return elsewhere != 0 && elsewhere + here.near(value).size() >= index.near(value).size();
     };
-    choosePair(lost, Alignment(own, others, index, earlier, tolerance), isCopy, found);
+    const Alignment alignment(own, others, index, earlier, tolerance);
+    choosePair(lost, alignment, isCopy, found);
+    std::erase_if(lost, [&found](Slot one) {
+        return found.pair ? one.address() != found.pair->own.address
+                          : !found.addresses.contains(one.address());
+    });
+    constexpr std::size_t kMostTries = 8;
+    const std::size_t tries = std::min(lost.size(), kMostTries);
+    for (std::size_t i = 0; i < tries && found.lookalikes.empty(); ++i) {
+        found.lookalikes = alignment.lookalikesOf(lost[(2 * i + 1) * lost.size() / (2 * tries)]);
+    }
     return found;
 }
 

@@ -29,6 +29,9 @@ struct LostValues {
     };
     std::set<seek::Address> addresses; ///< in `own`
     std::optional<Pair> pair;          ///< the most credible one of them with its counterpart
+    /// With EarlierMemory: a few cells that had the same value as one lost cell, which is that of `pair` if
+    /// there is one. They can lie in other arrays, and in a constant region anywhere.
+    std::vector<Pair> lookalikes;
 };
 
 /// `siblings` are the other ranks of the run of `own`; without them, a stale ghost cell counts as lost.

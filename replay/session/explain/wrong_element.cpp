@@ -170,6 +170,7 @@ class ElementSearch {
         seek::Mark moment;
         std::optional<WrongElement> element = {};
         double difference = 0; ///< of the element that this comparison has found
+        std::vector<WrongElement> lookalikes = {};
     };
 
     Task<seek::Answer> ask(Run run, std::size_t rank, const seek::Query& query) {
@@ -197,10 +198,41 @@ class ElementSearch {
         }
         const Comparison first = co_await compare(m_firstWrong);
         if ((first.element && !first.element->isDoubtful && isLargeEnough(first)) || !m_last.element) {
-            co_return first.element;
+            co_return co_await inSameArray(first);
         }
         const Comparison later = co_await compare(m_elementAt);
-        co_return later.element ? later.element : m_last.element;
+        if (!later.element) {
+            co_return m_last.element;
+        }
+        co_return co_await inSameArray(later);
+    }
+
+    /// Empty if it is not known.
+    Task<std::string> statementOf(Run run, const OriginChoice& choice) {
+        const seek::Answer store = co_await ask(run, std::size_t(choice.rank.value()), choice.query);
+        co_return store.links.empty() || store.links.front().spot.line == 0
+            ? std::string()
+            : store.links.front().spot.place();
+    }
+
+    /// An array and its copies have equal values, but other statements store them.
+    Task<std::optional<WrongElement>> inSameArray(Comparison found) {
+        std::vector<WrongElement> candidates = found.lookalikes;
+        if (found.element) {
+            candidates.insert(candidates.begin(), *found.element);
+        }
+        if (found.lookalikes.size() > (found.element ? 1 : 0)) {
+            const std::string own = co_await statementOf(m_run, candidates.front().choices[m_run]);
+            for (const WrongElement& one : candidates) {
+                const std::string other =
+                    co_await statementOf(otherThan(m_run), one.choices[otherThan(m_run)]);
+                STOPLINE_LOG("the element was stored at ", own, ", and a candidate at ", other);
+                if (other == own && !own.empty()) {
+                    co_return one;
+                }
+            }
+        }
+        co_return found.element;
     }
 
     Task<Comparison> compare(const Meeting& meeting) {
@@ -235,11 +267,17 @@ class ElementSearch {
                 RankId(int(rank)), {{}, u"real"_s, cell}, {seek::Query::Kind::Operand, {}, moment, {}, cell}};
         };
         Comparison found{lost.addresses, own.spot.moment};
+        const auto elementOf = [&](const explain::LostValues::Pair& pair, bool isDoubtful) {
+            WrongElement element{.before = meeting.location, .isDoubtful = isDoubtful};
+            element.choices[m_run] = choiceOf(m_rank, own.spot.moment, pair.own);
+            element.choices[otherRun] = choiceOf(pair.rank, moments[pair.rank], pair.other);
+            return element;
+        };
+        for (const explain::LostValues::Pair& one : lost.lookalikes) {
+            found.lookalikes.push_back(elementOf(one, !lost.pair));
+        }
         if (const auto& pair = lost.pair) {
-            found.element = {.before = meeting.location,
-                             .isDoubtful = pair->history == explain::History::Differs};
-            found.element->choices[m_run] = choiceOf(m_rank, own.spot.moment, pair->own);
-            found.element->choices[otherRun] = choiceOf(pair->rank, moments[pair->rank], pair->other);
+            found.element = elementOf(*pair, pair->history == explain::History::Differs);
             found.difference = std::abs(found.element->choices.bad.scalar.text().toDouble() -
                                         found.element->choices.good.scalar.text().toDouble());
             STOPLINE_LOG("the chosen element differs by ", found.difference, "; history ",

@@ -9,7 +9,7 @@ namespace stopline::replay {
 struct WrongElement {
     parting::Both<OriginChoice> choices = {};
     SourceLocation before = {}; ///< near which the memory was compared
-    bool isDoubtful = false;    ///< the two cells differed already while the runs still agreed
+    bool isDoubtful = false;    ///< it lies in a constant region, or its cells differed while the runs agreed
 };
 
 struct ElementScope {
