@@ -20,6 +20,7 @@ target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> s
 target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
 add_dependencies(stopline stopline-jobs)
+add_custom_command(TARGET stopline POST_BUILD COMMAND stopline help --man > stopline.1 BYPRODUCTS stopline.1 VERBATIM)
 
 if(STOPLINE_DIAGRAM)
     stopline_component(stopline_dap_diagram dap_diagram QT ${STOPLINE_PAINT_HEADERS} USES stopline_dap PRIVATE stopline_viewer_paint)

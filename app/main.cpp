@@ -199,7 +199,7 @@ int main(int argc, char* argv[]) {
 #if STOPLINE_GUI
         return app::runWindow(argv[0], line);
 #else
-        std::fputs("stopline: this build has no window. Use --cli, --batch, dap, check, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
+        std::fputs("stopline: this build has no window. Use --cli, --batch or a subcommand (see `stopline help`), or build with -DSTOPLINE_GUI=ON.\n", stderr);
         return app::kScriptWrong;
 #endif
     }

@@ -4,12 +4,8 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 
-void CheckOptions::declare(QCommandLineParser& parser) {
-    parser.addOptions({
-        {{u"o"_s, u"output"_s},
-         u"Where to keep the recording of a failed run (default check.stopline)."_s,
-         u"file"_s,
-         u"check.stopline"_s},
+QList<QCommandLineOption> CheckOptions::ofChecks() {
+    return {
         {u"timeout"_s, u"End the job after this time, and report where the ranks are."_s, u"seconds"_s},
         {u"explore"_s, u"Rerun the job with up to this many other outcomes of its races."_s, u"runs"_s},
         {u"deep"_s,
@@ -17,6 +13,15 @@ void CheckOptions::declare(QCommandLineParser& parser) {
         {u"memory"_s,
          u"Replay each rank to find overruns, uses after free, uninitialised values and growing memory."_s},
         {u"threads"_s, u"Replay each rank to find data races between its threads."_s},
+    };
+}
+
+QList<QCommandLineOption> CheckOptions::ofReport() {
+    return {
+        {{u"o"_s, u"output"_s},
+         u"Where to keep the recording of a failed run (default check.stopline)."_s,
+         u"file"_s,
+         u"check.stopline"_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
         {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
         {u"suppress"_s,
@@ -25,7 +30,7 @@ void CheckOptions::declare(QCommandLineParser& parser) {
         {u"suppressions"_s, u"Read such rules from a file, besides .stopline-suppressions."_s, u"file"_s},
         {u"strict"_s, u"Report misuse inside system libraries as errors and warnings, not as notes."_s},
         {u"list"_s, u"Print the finding ids."_s},
-    });
+    };
 }
 
 QString CheckOptions::read(const QCommandLineParser& parser) {

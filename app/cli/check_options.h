@@ -22,7 +22,8 @@ struct CheckOptions {
 
     /// The job runs in the debugger, whose seekers then search its history.
     [[nodiscard]] bool searchesHistory() const { return memory || threads; }
-    static void declare(QCommandLineParser& parser);
+    [[nodiscard]] static QList<QCommandLineOption> ofChecks();
+    [[nodiscard]] static QList<QCommandLineOption> ofReport();
     /// Returns what is wrong, or an empty string.
     [[nodiscard]] QString read(const QCommandLineParser& parser);
 };

@@ -1,10 +1,14 @@
 #include "app/cli/command_line.h"
 
+#include "app/cli/command_table.h"
 #include "app/cli/debug_log_option.h"
+#include "app/cli/debugger_options.h"
 #include "app/cli/diff_options.h"
 #include "app/cli/each_job_options.h"
+#include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
+#include "app/cli/usage_errors.h"
 #include "replay/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
 #include "tracelib/format/each_job.h"
@@ -16,61 +20,6 @@
 namespace stopline::app {
 
 namespace {
-
-struct Options {
-    LaunchOptions launch;
-    QCommandLineOption run{QStringLiteral("run"), QStringLiteral("Start the job at once.")};
-    QCommandLineOption stopAtStart{QStringLiteral("stop-at-start"),
-                                   QStringLiteral("Stop every rank before main.")};
-    QCommandLineOption cli{QStringLiteral("cli"), QStringLiteral("Debug at a prompt in this terminal, without a window.")};
-    QCommandLineOption batch{
-        QStringLiteral("batch"),
-        QStringLiteral("Run a script without a window; - reads standard input. `--batch --help` lists the verbs."),
-        QStringLiteral("file")};
-    QCommandLineOption json{QStringLiteral("json"), QStringLiteral("With --batch, print one JSON object per verb.")};
-    QCommandLineOption wait{QStringLiteral("wait"),
-                            QStringLiteral("Time limit of each wait in a script (default 60)."),
-                            QStringLiteral("seconds")};
-    QCommandLineOption verbose{
-        QStringLiteral("verbose"),
-        QStringLiteral("Include pids, addresses, full paths and notes in script output.")};
-    QCommandLineOption sessionScript{
-        QStringLiteral("session-script"),
-        QStringLiteral("Run a script in the window, then close it."), QStringLiteral("file")};
-    QCommandLineOption screenshots{QStringLiteral("screenshots"),
-                                   QStringLiteral("Directory for the `screenshot` verb of --session-script."),
-                                   QStringLiteral("directory")};
-    QCommandLineOption transcript{QStringLiteral("transcript"),
-                                  QStringLiteral("Copy script output to this file."),
-                                  QStringLiteral("file")};
-    QCommandLineOption screenshot{QStringLiteral("screenshot"),
-                                  QStringLiteral("Save a picture of the window as it opens, then quit."),
-                                  QStringLiteral("file")};
-    QCommandLineOption style{QStringLiteral("style"), QStringLiteral("Colours: light, dark or system."),
-                             QStringLiteral("name")};
-    QCommandLineOption historyEvents{
-        QStringLiteral("history-events"),
-        QStringLiteral("Maximum number of events to keep, over all ranks (default 500000000; 0 keeps all). The oldest are "
-                       "dropped."),
-        QStringLiteral("count")};
-    QCommandLineOption historySize{
-        QStringLiteral("history-size"),
-        QStringLiteral("Maximum memory for the events of all ranks (default 1G; 0 keeps all). The oldest are dropped."),
-        QStringLiteral("size")};
-    QCommandLineOption replayBy{
-        QStringLiteral("replay-by"),
-        QStringLiteral("How replay reproduces wildcard matches. source (default) forces the recorded source. tag marks "
-                       "only the messages that raced. tag-bounded also limits how many of them MPI buffers."),
-        QStringLiteral("source|tag|tag-bounded")};
-    QCommandLineOption help{{QStringLiteral("h"), QStringLiteral("help")}, QStringLiteral("Show this text.")};
-    QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
-
-    [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + rewindOptions() + aloneOptions() + QList{referenceOption(), chosenJobOption()} + diffOptions() +
-               QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
-                                                        screenshots, transcript,  screenshot, style, historyEvents, historySize, replayBy, debugLogOption(), help, version};
-    }
-};
 
 CommandLine invalid(const QString& text) {
     CommandLine result;
@@ -95,7 +44,7 @@ bool isExternalCommand(const QString& word) {
 Result<replay::ExternalRanks> readExternal(const QStringList& words) {
     if (words.first() == u"cores") {
         return words.size() > 2 ? replay::findCoreRanks(words.at(1), words.mid(2))
-                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline cores PROGRAM CORE…")};
+                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline cores PROGRAM CORE…\nName the program first, then its core files.")};
     }
     if (const QString step = words.size() == 2 ? replay::slurmStepOf(words.last()) : QString(); !step.isEmpty()) {
         return replay::findStepRanks(step);
@@ -105,7 +54,7 @@ Result<replay::ExternalRanks> readExternal(const QStringList& words) {
         pids << std::max(0, word.toInt());
     }
     return !pids.isEmpty() && !pids.contains(0) ? replay::findRunningRanks(pids)
-                                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline attach PID… | JOB.STEP")};
+                                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline attach PID… | JOB.STEP\nGive the pid of mpirun or mpiexec, or a step that `squeue -s` lists.")};
 }
 
 bool isLauncherName(const QString& word) {
@@ -116,60 +65,35 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     if (const auto subcommand = parseSubcommand(arguments)) {
         return *subcommand;
     }
-    const Options options;
+    const DebuggerOptions options;
+    const LaunchOptions launch;
     QCommandLineParser parser;
-    parser.setApplicationDescription(
-        QStringLiteral("Stopline is a debugger for MPI programs that can go back to any message.\n\n"
-                       "  stopline -n 4 ./app args              debug 4 ranks, started by mpirun\n"
-                       "  stopline mpirun -n 4 ./app args       use the launcher's own command line\n"
-                       "  stopline --cli -n 4 ./app             debug at a prompt in the terminal\n"
-                       "  stopline --batch script -n 4 ./app    run a script without a window\n"
-                       "  stopline --job 1 ./job.sh             debug the first job that a script starts\n"
-                       "  stopline dap                          serve an editor, such as VS Code\n"
-                       "  stopline attach PID                   attach to the local ranks of a launcher\n"
-                       "  stopline attach JOB.STEP              attach to all ranks of a Slurm step\n"
-                       "  stopline cores ./app core.*           open core files as ranks\n"
-                       "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"
-                       "  stopline open run.stopline            view and replay a recording\n"
-                       "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
-                       "  stopline verify run.stopline          check that its ranks replay exactly\n"
-                       "  stopline info run.stopline            summarise a recording\n"
-                       "  stopline diff good.stopline bad.stopline  find the first difference between two runs\n"
-                       "  stopline export --help                convert a recording for other tools\n"
-                       "  stopline explain -n 4 ./app           find the cause of a hang, crash or wrong number\n"
-                       "  stopline check -n 4 ./app             report deadlocks and misuse of MPI\n"
-                       "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
-                       "Arguments after the program are passed to the program."));
     parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
     parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
-    parser.addOptions(options.all());
-    parser.addPositionalArgument(QStringLiteral("program"),
-                                 QStringLiteral("Program to debug, or an MPI launcher."),
-                                 QStringLiteral("[program"));
-    parser.addPositionalArgument(QStringLiteral("args"), QStringLiteral("Its arguments."),
-                                 QStringLiteral("[args…]]"));
+    // The options may come before `open`, `attach` and `cores`, so these share the parser.
+    parser.addOptions(debuggerCommand().options() + aloneOptions());
 
     bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
     // With -n, the word names a program.
     const bool external = isExternalCommand(parser.positionalArguments().value(0)) && !parser.isSet(QStringLiteral("n"));
-    if (parsed && (external || parser.positionalArguments().value(0) == u"open")) { // no program follows that could own the options
+    const QString first = parser.positionalArguments().value(0);
+    const Subcommand& command = external || first == u"open" ? *findSubcommand(first) : debuggerCommand();
+    if (parsed && !command.name.isEmpty()) { // no program follows that could own the options
         parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsOptions);
         parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
     }
     // `--batch --help` reads as "a script called --help": nobody has one.
     if (parser.value(options.batch) == QLatin1StringView("--help") ||
-        (parser.isSet(options.help) && parser.isSet(options.batch))) {
+        (parser.isSet(QStringLiteral("help")) && parser.isSet(options.batch))) {
         CommandLine result;
         result.mode = RunMode::ScriptHelp;
         return result;
     }
     if (!parsed) {
-        return invalid(parser.errorText() + QStringLiteral(" `stopline --help` lists the options."));
+        return invalid(optionErrorText(parser, command));
     }
-    if (parser.isSet(options.help)) {
-        // There is no application object yet that could tell the parser the program's name.
-        return print(
-            parser.helpText().replace(QStringLiteral("<executable_name>"), QStringLiteral("stopline")));
+    if (parser.isSet(QStringLiteral("help"))) {
+        return print(helpText(command));
     }
     if (parser.isSet(options.version)) {
         return print(QStringLiteral("stopline " STOPLINE_VERSION "\n"));
@@ -180,11 +104,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     const QStringList words = parser.positionalArguments();
     if (!words.isEmpty() && words.first() == QLatin1StringView("open")) {
         if (words.size() != 2) {
-            return invalid(QStringLiteral("`stopline open FILE` opens one recording. A program that is called open is "
-                                          "given with its path: ./open"));
+            return invalid(QStringLiteral("open needs one recording: stopline open run.stopline. To debug a program "
+                                          "named open, write ./open."));
         }
         result.openFile = words.at(1);
-        result.replayLauncher = {parser.value(options.launch.launcher), QProcess::splitCommand(parser.value(options.launch.launcherArgs))};
+        result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
     } else if (external) {
         const auto found = readExternal(words);
         if (!found) {
@@ -193,7 +117,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         result.external = found.value();
         result.launch.program = found.value().ranks.begin()->second.program;
         result.launch.ranks = found.value().size;
-    } else if (const QString wrong = options.launch.read(parser, result.launch); !wrong.isEmpty()) {
+    } else if (const QString wrong = launch.read(parser, result.launch); !wrong.isEmpty()) {
         return invalid(wrong);
     }
     if (const QString wrong = readAloneOptions(parser, result.alone); !wrong.isEmpty()) {
@@ -207,7 +131,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     }
     if (parser.isSet(options.batch) && parser.isSet(options.sessionScript)) {
         return invalid(
-            QStringLiteral("--batch works without a window, --session-script inside one: give one of them."));
+            QStringLiteral("--batch runs a script without a window, and --session-script inside one. Give only one of them."));
     }
     result.prompt = parser.isSet(options.cli);
     if (result.prompt && (parser.isSet(options.batch) || parser.isSet(options.sessionScript))) {
@@ -279,6 +203,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     result.verbose = parser.isSet(options.verbose);
     result.stopAtStart = parser.isSet(options.stopAtStart);
     result.runAtOnce = parser.isSet(options.run);
+    if (result.scriptFile.isEmpty()) { // a script reports a missing program itself, with exit code 1
+        if (const QString wrong = mistakenSubcommandText(result.launch, parser.isSet(launch.ranks)); !wrong.isEmpty()) {
+            return invalid(wrong);
+        }
+    }
     if (result.runAtOnce && !result.hasProgram()) {
         return invalid(QStringLiteral("--run needs a program to run: stopline --run -n 4 ./app"));
     }

@@ -18,7 +18,7 @@ QList<QCommandLineOption> diffOptions() {
          u"A recording of a second good run. Differences between the two good runs are ignored."_s,
          u"file"_s},
         {u"restart"_s,
-         u"How a restarted run lies against the continuous one: auto (default), none, end (both end at the "
+         u"Alignment of a restarted run with the continuous one: auto (default), none, end (both end at the "
          u"same step), or FILE:LINE=N (the first MPI call at that line is iteration N of the good run)."_s,
          u"alignment"_s},
     };

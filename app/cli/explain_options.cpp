@@ -36,26 +36,21 @@ QString readSeconds(const QCommandLineParser& parser, const QString& name, std::
 
 } // namespace
 
-void ExplainOptions::declare(QCommandLineParser& parser) const {
-    parser.setApplicationDescription(
-        u"Runs a job, and finds the cause of its hang, crash, NaN or wrong result.\n\n"
-        "  stopline explain -n 4 ./app args\n"
-        "  stopline explain run.stopline\n"
-        "  stopline explain --reference good.stopline -n 4 ./app\n"
-        "  stopline explain --number 'energy =' -n 4 ./app\n\n"
-        "The exit code is 0 without a symptom, 1 with one, and 2 if the search could not run."_s);
-    parser.addOptions({
+QList<QCommandLineOption> ExplainOptions::ofSearch() {
+    return {
         {u"number"_s, u"Explain the printed number at or after the end of this text."_s, u"text"_s},
-        referenceOption(),
-        {u"section"_s, u"With --reference, compare this array section."_s, u"section at file:line"_s},
         {u"timeout"_s, u"Stop the job after this time, and explain why it still runs."_s, u"seconds"_s},
         {u"budget"_s, u"Time limit of the searches (default 120)."_s, u"seconds"_s},
         {u"json"_s, u"Print one JSON object. The job's output goes to standard error."_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
-    });
-    parser.addOptions(diffOptions() + budgetOptions() + m_launch.all() + QList{debugLogOption()});
-    parser.addPositionalArgument(u"command"_s, u"Program or launcher with its arguments, or a recording."_s,
-                                 u"command…"_s);
+    };
+}
+
+QList<QCommandLineOption> ExplainOptions::ofReference() {
+    return {
+        referenceOption(),
+        {u"section"_s, u"With --reference, compare this array section."_s, u"section at file:line"_s},
+    };
 }
 
 QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line) const {
@@ -84,9 +79,11 @@ QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line
     if (!line.explain.values.isEmpty() && line.comparison.reference.isEmpty()) {
         problems << u"--section needs --reference."_s;
     }
-    if (parser.isSet(u"number"_s) &&
-        (line.explain.output.isEmpty() || !line.comparison.reference.isEmpty())) {
-        problems << u"--number needs a text, and excludes --reference."_s;
+    if (parser.isSet(u"number"_s) && line.explain.output.isEmpty()) {
+        problems << u"--number needs a text from the job's output, such as 'energy ='."_s;
+    }
+    if (parser.isSet(u"number"_s) && !line.comparison.reference.isEmpty()) {
+        problems << u"--number and --reference are separate searches. Give only one of them."_s;
     }
     for (const QString& input : {words.value(0), line.comparison.reference}) {
         if (QFileInfo::exists(input) && QFileInfo(input) == QFileInfo(line.check.html)) {

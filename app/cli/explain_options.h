@@ -8,7 +8,8 @@ namespace stopline::app {
 /// The command line of `stopline explain`.
 class ExplainOptions {
   public:
-    void declare(QCommandLineParser& parser) const;
+    [[nodiscard]] static QList<QCommandLineOption> ofSearch();
+    [[nodiscard]] static QList<QCommandLineOption> ofReference();
     /// Returns what is wrong, or an empty string.
     [[nodiscard]] QString read(const QCommandLineParser& parser, CommandLine& line) const;
 

@@ -68,7 +68,7 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
     for (const QString& names : parser.values(values)) {
         for (const QString& name : names.split(u',')) {
             if (name != QLatin1StringView("getpid")) {
-                return QStringLiteral("--values knows getpid, not `%1`; times, random bytes and standard input are always recorded.").arg(name);
+                return QStringLiteral("--values accepts only getpid, not `%1`. Times, random bytes and standard input are always recorded.").arg(name);
             }
             launch.alsoNoted |= trace::kNotePid;
         }

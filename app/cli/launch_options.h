@@ -61,9 +61,11 @@ struct LaunchOptions {
                                      QStringLiteral("Schedule OpenMP tasks in place of the program's runtime, so that "
                                                     "they repeat from every checkpoint. This can change the run.")};
 
-    [[nodiscard]] QList<QCommandLineOption> all() const {
-        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData, checks,
-                serialThreads, scheduleTasks};
+    [[nodiscard]] QList<QCommandLineOption> ofJob() const {
+        return {ranks, launcher, launcherArgs, directory, environment, input, listen};
+    }
+    [[nodiscard]] QList<QCommandLineOption> ofTrace() const {
+        return {checks, checkData, serialThreads, scheduleTasks, values, keep};
     }
 
     /// Fills in what is to be launched, with the parser's positional arguments as the program or the

@@ -11,18 +11,17 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 
 QList<QCommandLineOption> rewindOptions() {
-    return QList<QCommandLineOption>{
-               {u"rewind"_s,
-                u"How to go back: from checkpoints where possible (auto, the default), from checkpoints only, or by re-executing the job."_s,
-                u"auto|checkpoint|rerun"_s},
-               {u"data"_s,
-                u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
-                u"all|domino"_s, u"all"_s},
-               {u"checkpoint-interval"_s,
-                u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
-                u"interval"_s},
-               debugBuildOption()} +
-           budgetOptions();
+    return {
+        {u"rewind"_s,
+         u"How to go back: from checkpoints where possible (auto, the default), from checkpoints only, or by re-executing the job."_s,
+         u"auto|checkpoint|rerun"_s},
+        {u"data"_s,
+         u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
+         u"all|domino"_s, u"all"_s},
+        {u"checkpoint-interval"_s,
+         u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
+         u"interval"_s},
+        debugBuildOption()};
 }
 
 QCommandLineOption debugBuildOption() {

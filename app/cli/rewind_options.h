@@ -15,7 +15,7 @@ namespace stopline::app {
 /// Returns an error message, or an empty string.
 [[nodiscard]] QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 
-/// The part of those that limits memory and disk space.
+/// The limits of memory and disk space. readRewindOptions() reads them too.
 [[nodiscard]] QList<QCommandLineOption> budgetOptions();
 [[nodiscard]] QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 

@@ -1,12 +1,16 @@
 #include "app/cli/subcommands.h"
 
+#include "app/cli/command_table.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
 #include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
+#include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
+#include "app/cli/man_page.h"
 #include "app/cli/rewind_options.h"
+#include "app/cli/usage_errors.h"
 #include "tracelib/format/each_job.h"
 #include "tracelib/format/mapping.h"
 
@@ -17,10 +21,9 @@
 
 namespace stopline::app {
 
-namespace {
+using namespace Qt::StringLiterals;
 
-/// About 300 MB.
-constexpr quint64 kInfoEvents = 4'000'000;
+namespace {
 
 CommandLine only(RunMode mode, const QString& text) {
     CommandLine result;
@@ -29,96 +32,39 @@ CommandLine only(RunMode mode, const QString& text) {
     return result;
 }
 
-/// What all of them do; nothing: go on.
-std::optional<CommandLine> parse(QCommandLineParser& parser, const QString& name,
-                                 const QStringList& arguments) {
-    const QCommandLineOption help({QStringLiteral("h"), QStringLiteral("help")},
-                                  QStringLiteral("Show this text."));
-    parser.addOption(help);
-    if (!parseOptions(parser, arguments)) {
-        return only(RunMode::Invalid,
-                    parser.errorText() +
-                        QStringLiteral(" `stopline %1 --help` lists the options.").arg(name));
-    }
-    if (parser.isSet(help)) {
-        return only(RunMode::Print, parser.helpText().replace(QStringLiteral("<executable_name>"),
-                                                              QStringLiteral("stopline %1").arg(name)));
-    }
-    return std::nullopt;
-}
-
-/// Accepts -np, and leaves all words from the program on to the job.
-void acceptJobCommand(QCommandLineParser& parser) {
-    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
-    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
-}
-
-QCommandLineOption dataOption() {
-    return {QStringLiteral("data"), QStringLiteral("all stores the contents of all messages, so that one rank can run alone."),
-            QStringLiteral("none|all"), QStringLiteral("none")};
-}
-
 QString readDataOption(const QCommandLineParser& parser, CommandLine& line) {
-    const QString value = parser.value(dataOption());
+    const QString value = parser.value(u"data"_s);
     line.recordData = value == u"all";
     return line.recordData || value == u"none" ? QString()
                                                : QStringLiteral("In a recording, --data is none or all, not `%1`.").arg(value);
 }
 
-CommandLine parseVerify(const QStringList& arguments) {
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Runs each rank of a recording alone, and compares its memory at MPI_Finalize with the hashes that\n"
-        "`stopline record --data=all` has stored. Exits with 1 unless all ranks are verified."));
-    parser.addOptions(aloneOptions().first(2) + QList{debugLogOption()});
-    QCommandLineOption sends = aloneOptions().last(); // a verification always ignores them
-    sends.setFlags(QCommandLineOption::HiddenFromHelp);
-    parser.addOption(sends);
-    parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record --data=all`."));
-    if (const auto done = parse(parser, QStringLiteral("verify"), arguments)) {
-        return *done;
-    }
+CommandLine readVerify(const QCommandLineParser& parser) {
     CommandLine result;
     result.mode = RunMode::Verify;
     result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
-    const QString wrong = parser.positionalArguments().size() != 1 ? QStringLiteral("verify needs one recording.")
+    const QString wrong = parser.positionalArguments().size() != 1 ? QStringLiteral("verify needs one recording: stopline verify run.stopline")
                                                                    : readAloneOptions(parser, result.alone);
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
-CommandLine parseReplay(const QStringList& arguments) {
-    const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
-                                    QStringLiteral("With --data=all, the new recording."), QStringLiteral("file"));
-    const QCommandLineOption under(QStringLiteral("under"), QStringLiteral("With --rank, run the program under this tool."),
-                                   QStringLiteral("command"));
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Runs one rank of a recording alone, or replays the whole job to add a data log.\n\n"
-        "  stopline replay run.stopline --rank 3\n"
-        "  stopline replay run.stopline --rank 3 --under 'valgrind -q'\n"
-        "  stopline replay run.stopline --data=all -o full.stopline"));
+CommandLine readReplay(const QCommandLineParser& parser) {
     const LaunchOptions launch;
-    parser.addOptions(aloneOptions() + QList{under, dataOption(), output, launch.launcher, launch.launcherArgs});
-    parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record`."));
-    parser.addOption(debugLogOption());
-    if (const auto done = parse(parser, QStringLiteral("replay"), arguments)) {
-        return *done;
-    }
     CommandLine result;
     result.mode = RunMode::Replay;
     result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
-    result.recordFile = parser.value(output);
+    result.recordFile = parser.value(u"output"_s);
     result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
-    result.alone.wrapper = QProcess::splitCommand(parser.value(under));
+    result.alone.wrapper = QProcess::splitCommand(parser.value(u"under"_s));
     for (const QString& wrong : {readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
         if (!wrong.isEmpty()) {
             return only(RunMode::Invalid, wrong);
         }
     }
-    const bool oneRank = result.alone.rank >= 0 && !result.recordData && !parser.isSet(output);
-    const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(under);
+    const bool oneRank = result.alone.rank >= 0 && !result.recordData && !parser.isSet(u"output"_s);
+    const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(u"under"_s);
     if (parser.positionalArguments().size() != 1 || (!oneRank && !addsData)) {
         return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE."));
     }
@@ -128,58 +74,12 @@ CommandLine parseReplay(const QStringList& arguments) {
     return result;
 }
 
-CommandLine parseRecord(const QStringList& arguments) {
+CommandLine readRecord(const QCommandLineParser& parser) {
     const LaunchOptions launch;
-    const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
-                                    QStringLiteral("File to write (default run.stopline)."),
-                                    QStringLiteral("file"), QStringLiteral("run.stopline"));
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Runs a job without gdb and records the MPI calls of all ranks in one file.\n\n"
-        "  stopline record -o run.stopline mpirun -n 16 ./app args\n"
-        "  stopline record --until-fail 500 --jitter random -n 4 ./app\n"
-        "  stopline record --last 60s srun ./app\n"
-        "  stopline record --each-job ./job.sh\n\n"
-        "Input, output and exit code are the job's. Ctrl+C ends the job and writes the file."));
-    acceptJobCommand(parser);
-    const QCommandLineOption untilFail(QStringLiteral("until-fail"),
-                                       QStringLiteral("Repeat the job up to this many times, until a rank fails or "
-                                                      "hangs. Keep the recording of that run."),
-                                       QStringLiteral("runs"));
-    const QCommandLineOption hang(QStringLiteral("hang"),
-                                  QStringLiteral("With --until-fail, treat this time without an MPI call as a hang "
-                                                 "(default 60). With --last, save such a job and end it."),
-                                  QStringLiteral("seconds"), QStringLiteral("60"));
-    const QCommandLineOption jitter(QStringLiteral("jitter"),
-                                    QStringLiteral("Delay one call in eight by 1 µs to 4 ms (half a millisecond on "
-                                                   "average) to provoke rare message orders. Each further run uses the "
-                                                   "next seed."),
-                                    QStringLiteral("seed|random"));
-    const QCommandLineOption order(
-        QStringLiteral("order"),
-        QStringLiteral("Wildcard matches that replay enforces: all (default), or only those found to race during the "
-                       "run. racing needs all ranks on one host."),
-        QStringLiteral("all|racing"), QStringLiteral("all"));
-    const QCommandLineOption fixedAddresses(
-        QStringLiteral("fixed-addresses"),
-        QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
-                       "addresses. --data=all and --last imply it."));
-    parser.addOption(output);
-    parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption(), eachJobOption()});
-    parser.addOptions(flightOptions());
-    parser.addOptions(launch.all());
-    parser.addPositionalArgument(QStringLiteral("program"),
-                                 QStringLiteral("Program to run, or an MPI launcher."));
-    parser.addPositionalArgument(QStringLiteral("args"), QStringLiteral("Its arguments."),
-                                 QStringLiteral("[args…]"));
-    parser.addOption(debugLogOption());
-    if (const auto done = parse(parser, QStringLiteral("record"), arguments)) {
-        return *done;
-    }
     CommandLine result;
     result.mode = RunMode::Record;
     result.debugLog = parser.value(debugLogOption());
-    result.recordFile = parser.value(output);
+    result.recordFile = parser.value(u"output"_s);
     if (const QString wrong = launch.read(parser, result.launch); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
     }
@@ -193,37 +93,40 @@ CommandLine parseRecord(const QStringList& arguments) {
         return only(RunMode::Invalid, QStringLiteral("--last keeps the recent messages, and --data=all stores all: give one of them."));
     }
     // A rank that runs alone must get the pointers that it has sent, hashed or sorted in the recorded run.
-    result.fixedAddresses = parser.isSet(fixedAddresses) || result.recordData || result.flight;
-    if (parser.isSet(untilFail)) {
+    result.fixedAddresses = parser.isSet(u"fixed-addresses"_s) || result.recordData || result.flight;
+    if (parser.isSet(u"until-fail"_s)) {
         bool ok = false;
-        result.untilFail = parser.value(untilFail).toInt(&ok);
+        result.untilFail = parser.value(u"until-fail"_s).toInt(&ok);
         if (!ok || result.untilFail < 1) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--until-fail needs the most runs, not `%1`.").arg(parser.value(untilFail)));
+                        QStringLiteral("--until-fail needs a number of runs of 1 or more, not `%1`.").arg(parser.value(u"until-fail"_s)));
         }
     }
-    if (parser.isSet(hang)) {
+    if (parser.isSet(u"hang"_s)) {
         bool ok = false;
-        result.hangSeconds = parser.value(hang).toInt(&ok);
-        if (!ok || result.hangSeconds < 1 || (result.untilFail == 0 && !result.flight)) {
+        result.hangSeconds = parser.value(u"hang"_s).toInt(&ok);
+        if (!ok || result.hangSeconds < 1) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--hang needs a number of seconds, and --until-fail or --last beside it."));
+                        u"--hang needs a number of seconds of 1 or more, not `%1`."_s.arg(parser.value(u"hang"_s)));
+        }
+        if (result.untilFail == 0 && !result.flight) {
+            return only(RunMode::Invalid, u"--hang needs --until-fail or --last."_s);
         }
         if (result.flight) {
             result.flight->endsHangs = true;
         }
     }
-    if (const QString which = parser.value(order); which == QLatin1StringView("racing")) {
+    if (const QString which = parser.value(u"order"_s); which == QLatin1StringView("racing")) {
         result.findRaces = true;
     } else if (which != QLatin1StringView("all")) {
         return only(RunMode::Invalid, QStringLiteral("--order needs `all` or `racing`, not `%1`.").arg(which));
     }
-    if (parser.isSet(jitter)) {
-        bool ok = parser.value(jitter) == QLatin1StringView("random");
-        result.jitter = ok ? QRandomGenerator::global()->bounded(1, 1'000'000'000) : parser.value(jitter).toULongLong(&ok);
+    if (parser.isSet(u"jitter"_s)) {
+        bool ok = parser.value(u"jitter"_s) == QLatin1StringView("random");
+        result.jitter = ok ? QRandomGenerator::global()->bounded(1, 1'000'000'000) : parser.value(u"jitter"_s).toULongLong(&ok);
         if (!ok || result.jitter == 0) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--jitter needs a seed above 0, or `random`, not `%1`.").arg(parser.value(jitter)));
+                        QStringLiteral("--jitter needs a seed above 0, or `random`, not `%1`.").arg(parser.value(u"jitter"_s)));
         }
     }
     if (const QString wrong = readEachJobOption(parser, result); !wrong.isEmpty()) {
@@ -241,26 +144,8 @@ CommandLine parseRecord(const QStringList& arguments) {
     return result;
 }
 
-CommandLine parseCheck(const QStringList& arguments) {
+CommandLine readCheck(const QCommandLineParser& parser) {
     const LaunchOptions launch;
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Runs a job and reports deadlocks, mismatches, misused buffers, leaks and harmful races.\n\n"
-        "  stopline check -n 4 ./app args\n"
-        "  stopline check --timeout 600 --html report.html mpirun -n 16 ./app\n"
-        "  stopline check --each-job ctest -j 4\n\n"
-        "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
-    acceptJobCommand(parser);
-    CheckOptions::declare(parser);
-    parser.addOptions({eachJobOption(), debugBuildOption()});
-    parser.addOptions(budgetOptions());
-    parser.addOptions(launch.all());
-    parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
-                                 QStringLiteral("command…"));
-    parser.addOption(debugLogOption());
-    if (const auto done = parse(parser, QStringLiteral("check"), arguments)) {
-        return *done;
-    }
     CommandLine result;
     result.mode = RunMode::Check;
     result.debugLog = parser.value(debugLogOption());
@@ -281,7 +166,7 @@ CommandLine parseCheck(const QStringList& arguments) {
     }
     for (const QCommandLineOption& option : budgetOptions()) {
         if (parser.isSet(option) && !result.check.searchesHistory()) {
-            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory. It also applies to --threads.").arg(option.names().first()));
+            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory or --threads.").arg(option.names().first()));
         }
     }
     return result.hasProgram() || result.check.list
@@ -289,28 +174,13 @@ CommandLine parseCheck(const QStringList& arguments) {
                : only(RunMode::Invalid, QStringLiteral("check needs a program: stopline check -n 4 ./app"));
 }
 
-CommandLine parseExplain(const QStringList& arguments) {
-    const ExplainOptions options;
-    QCommandLineParser parser;
-    acceptJobCommand(parser);
-    options.declare(parser);
-    if (const auto done = parse(parser, QStringLiteral("explain"), arguments)) {
-        return *done;
-    }
+CommandLine readExplain(const QCommandLineParser& parser) {
     CommandLine result = only(RunMode::Explain, {});
-    const QString wrong = options.read(parser, result);
+    const QString wrong = ExplainOptions().read(parser, result);
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
-CommandLine parseDap(const QStringList& arguments) {
-    QCommandLineParser parser;
-    parser.setApplicationDescription(
-        QStringLiteral("Serves the Debug Adapter Protocol on standard input and output. An editor starts this command,\n"
-                       "and its launch configuration names the program."));
-    parser.addOption(debugLogOption());
-    if (const auto done = parse(parser, QStringLiteral("dap"), arguments)) {
-        return *done;
-    }
+CommandLine readDap(const QCommandLineParser& parser) {
     if (!parser.positionalArguments().isEmpty()) {
         return only(RunMode::Invalid, QStringLiteral("dap takes no program. Name it in the editor's launch configuration."));
     }
@@ -319,41 +189,15 @@ CommandLine parseDap(const QStringList& arguments) {
     return result;
 }
 
-CommandLine parseDoctor(const QStringList& arguments) {
+CommandLine readDoctor(const QCommandLineParser& parser) {
     const LaunchOptions launch;
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Checks gdb, the launcher, the MPI library and its module, debug information, ptrace permission, slots, shared\n"
-        "memory and the display. The program is not started. The exit code is 1 if there is a problem.\n\n"
-        "  stopline doctor\n"
-        "  stopline doctor mpirun -n 16 ./app"));
-    acceptJobCommand(parser);
-    parser.addOptions(launch.all());
-    parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher command to check."),
-                                 QStringLiteral("[command…]"));
-    if (const auto done = parse(parser, QStringLiteral("doctor"), arguments)) {
-        return *done;
-    }
     CommandLine result;
     result.mode = RunMode::Doctor;
     const QString wrong = launch.read(parser, result.launch);
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
-CommandLine parseInfo(const QStringList& arguments) {
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral("Prints a summary of a recording."));
-    parser.addPositionalArgument(QStringLiteral("file"),
-                                 QStringLiteral("File written by `stopline record`."));
-    const QCommandLineOption most(QStringLiteral("history-events"),
-                                  QStringLiteral("Number of most recent events to search for unmatched messages and "
-                                                 "races (default %1; 0 searches all).")
-                                      .arg(kInfoEvents),
-                                  QStringLiteral("number"));
-    parser.addOption(most);
-    if (const auto done = parse(parser, QStringLiteral("info"), arguments)) {
-        return *done;
-    }
+CommandLine readInfo(const QCommandLineParser& parser) {
     if (parser.positionalArguments().size() != 1) {
         return only(RunMode::Invalid, QStringLiteral("info needs one recording: stopline info run.stopline"));
     }
@@ -361,31 +205,17 @@ CommandLine parseInfo(const QStringList& arguments) {
     result.mode = RunMode::Info;
     result.openFile = parser.positionalArguments().first();
     result.historyEvents = kInfoEvents;
-    if (parser.isSet(most)) {
+    if (parser.isSet(u"history-events"_s)) {
         bool ok = false;
-        result.historyEvents = parser.value(most).toULongLong(&ok);
+        result.historyEvents = parser.value(u"history-events"_s).toULongLong(&ok);
         if (!ok || (result.historyEvents != 0 && result.historyEvents < 1000)) {
-            return only(RunMode::Invalid, QStringLiteral("--history-events needs a number of 1000 or more, or 0 for all, not `%1`.").arg(parser.value(most)));
+            return only(RunMode::Invalid, QStringLiteral("--history-events needs a number of 1000 or more, or 0 for all, not `%1`.").arg(parser.value(u"history-events"_s)));
         }
     }
     return result;
 }
 
-CommandLine parseDiff(const QStringList& arguments) {
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral(
-        "Finds the causally first call or value in which a bad run differs from a good one.\n\n"
-        "  stopline record --data=all -o good.stopline -n 4 ./old_app\n"
-        "  stopline record --data=all -o bad.stopline -n 4 ./new_app\n"
-        "  stopline diff --rtol 1e-9 good.stopline bad.stopline\n\n"
-        "The exit code is 0 if the runs agree, 1 if they differ, and 2 if they could not be compared."));
-    const QCommandLineOption json(QStringLiteral("json"), QStringLiteral("Print the result as one JSON object."));
-    parser.addOptions(diffOptions() << json);
-    parser.addPositionalArgument(QStringLiteral("good"), QStringLiteral("Recording of the good run, with --data=all."));
-    parser.addPositionalArgument(QStringLiteral("bad"), QStringLiteral("Recording of the bad run, with --data=all."));
-    if (const auto done = parse(parser, QStringLiteral("diff"), arguments)) {
-        return *done;
-    }
+CommandLine readDiff(const QCommandLineParser& parser) {
     if (parser.positionalArguments().size() != 2) {
         return only(RunMode::Invalid, QStringLiteral("diff needs two recordings: stopline diff good.stopline bad.stopline"));
     }
@@ -393,34 +223,20 @@ CommandLine parseDiff(const QStringList& arguments) {
     result.mode = RunMode::Diff;
     result.comparison.reference = parser.positionalArguments().first();
     result.openFile = parser.positionalArguments().last();
-    result.json = parser.isSet(json);
+    result.json = parser.isSet(u"json"_s);
     const QString wrong = readDiffOptions(parser, result.comparison);
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
-CommandLine parseExport(const QStringList& arguments) {
-    const QCommandLineOption format(QStringLiteral("format"),
-                                    QStringLiteral("chrome: JSON for ui.perfetto.dev and chrome://tracing. "
-                                                   "otf2: an archive for Vampir, Scalasca and the "
-                                                   "like. stripped: the recording without standard input, values of "
-                                                   "environment variables, file contents and data logs."),
-                                    QStringLiteral("chrome|otf2|stripped"));
-    const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
-                                    QStringLiteral("File to write, or directory to make (otf2)."),
-                                    QStringLiteral("name"));
-    QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral("Writes a recording in the format of another tool, or a copy for sharing."));
-    parser.addOption(format);
-    parser.addOption(output);
-    parser.addPositionalArgument(QStringLiteral("file"),
-                                 QStringLiteral("File written by `stopline record`."));
-    if (const auto done = parse(parser, QStringLiteral("export"), arguments)) {
-        return *done;
-    }
+CommandLine readExport(const QCommandLineParser& parser) {
     CommandLine result;
     result.mode = RunMode::Export;
-    result.exportFormat = parser.value(format);
-    result.exportTo = parser.value(output);
+    result.exportFormat = parser.value(u"format"_s);
+    result.exportTo = parser.value(u"output"_s);
+    if (!parser.isSet(u"format"_s)) {
+        return only(RunMode::Invalid,
+                    u"export needs --format chrome, otf2 or stripped: stopline export --format chrome -o run.json run.stopline"_s);
+    }
     if (result.exportFormat != QLatin1StringView("chrome") && result.exportFormat != QLatin1StringView("stripped") &&
         result.exportFormat != QLatin1StringView("otf2")) {
         return only(RunMode::Invalid,
@@ -441,39 +257,38 @@ CommandLine parseExport(const QStringList& arguments) {
     return result;
 }
 
+CommandLine readHelp(const QCommandLineParser& parser) {
+    const QString topic = parser.positionalArguments().value(0);
+    if (parser.isSet(u"man"_s)) {
+        return only(RunMode::Print, manPage());
+    }
+    if (topic == u"verbs") {
+        return only(RunMode::ScriptHelp, {});
+    }
+    const Subcommand* command = topic.isEmpty() ? &debuggerCommand() : findSubcommand(topic);
+    return command != nullptr ? only(RunMode::Print, helpText(*command)) : only(RunMode::Invalid, unknownTopicText(topic));
+}
+
 } // namespace
 
 std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
+    static const QHash<QString, CommandLine (*)(const QCommandLineParser&)> readers{
+        {u"record"_s, readRecord}, {u"replay"_s, readReplay}, {u"verify"_s, readVerify},   {u"check"_s, readCheck},
+        {u"dap"_s, readDap},       {u"doctor"_s, readDoctor}, {u"explain"_s, readExplain}, {u"info"_s, readInfo},
+        {u"diff"_s, readDiff},     {u"export"_s, readExport}, {u"help"_s, readHelp}};
     const QString name = arguments.value(0);
-    if (name == QLatin1StringView("record")) {
-        return parseRecord(arguments);
-    }
-    if (name == QLatin1StringView("replay")) {
-        return parseReplay(arguments);
-    }
-    if (name == QLatin1StringView("verify")) {
-        return parseVerify(arguments);
-    }
-    if (name == QLatin1StringView("check")) {
-        return parseCheck(arguments);
-    }
-    if (name == QLatin1StringView("explain")) {
-        return parseExplain(arguments);
-    }
-    if (name == QLatin1StringView("dap")) {
-        return parseDap(arguments);
-    }
-    if (name == QLatin1StringView("doctor")) {
-        return parseDoctor(arguments);
-    }
-    if (name == QLatin1StringView("info")) {
-        return parseInfo(arguments);
-    }
-    if (name == QLatin1StringView("diff")) {
-        return parseDiff(arguments);
-    }
-    if (name == QLatin1StringView("export")) {
-        return parseExport(arguments);
+    if (const auto read = readers.value(name)) {
+        const Subcommand& command = *findSubcommand(name);
+        QCommandLineParser parser;
+        parser.addOptions(command.options());
+        if (command.takesJob()) { // accept -np, and leave all words from the program on to the job
+            parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
+            parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+        }
+        if (!parseOptions(parser, arguments)) {
+            return only(RunMode::Invalid, optionErrorText(parser, command));
+        }
+        return parser.isSet(u"help"_s) ? only(RunMode::Print, helpText(command)) : read(parser);
     }
     if (name == QLatin1StringView(jobs::kSubcommand) && arguments.size() >= 3) {
         CommandLine result = only(RunMode::EachJob, {});

@@ -1,4 +1,4 @@
-// The command lines of `stopline record`, `info` and `export`. (`open` takes the window's options before it.)
+// Reads the command lines of the subcommands, except `open`, `attach` and `cores`, which are forms of the debugger.
 #pragma once
 
 #include "app/cli/command_line.h"

@@ -15,7 +15,7 @@ file(CREATE_LINK ${PROJECT_SOURCE_DIR}/tracelib ${CMAKE_BINARY_DIR}/share/stopli
 
 install(FILES ../../README.md ../../CHANGELOG.md ../../LICENSE DESTINATION share/doc/stopline)
 install(DIRECTORY ../docs ../screenshots DESTINATION share/doc/stopline/resources)
-install(FILES stopline.1 DESTINATION share/man/man1)
+install(FILES ${CMAKE_BINARY_DIR}/app/stopline.1 DESTINATION share/man/man1)
 install(FILES completion.bash DESTINATION share/bash-completion/completions RENAME stopline)
 if(STOPLINE_GUI)
     install(FILES ${id}.desktop ${id}.Recording.desktop DESTINATION share/applications)

@@ -2,8 +2,8 @@
 _stopline() {
     local program=$1 current=$2 previous=$3 help words
     help=$("$program" --help 2>/dev/null) || return
-    words=$(sed -nE 's/^  stopline ([a-z]+) .*/\1/p' <<<"$help" | sort -u)
-    if ((COMP_CWORD > 1)) && [[ ${COMP_WORDS[1]} != @(open|mpirun|srun) ]] && grep -qxF -- "${COMP_WORDS[1]}" <<<"$words"; then
+    words=$(sed -nE 's/^  ([a-z]+) .*  [a-z].*/\1/p' <<<"$help")
+    if ((COMP_CWORD > 1)) && grep -qxF -- "${COMP_WORDS[1]}" <<<"$words"; then
         help=$("$program" "${COMP_WORDS[1]}" --help)
     fi
     local choices=" <([a-z0-9-]+[|][a-z0-9|-]+)>"
@@ -11,7 +11,7 @@ _stopline() {
         words=${BASH_REMATCH[1]//|/ }
     elif [[ $current == -* ]]; then
         words=$(grep -oE '^  -[a-z-]+(, -[a-z-]+)*' <<<"$help" | tr , ' ')
-    elif ((COMP_CWORD > 1)); then
+    elif ((COMP_CWORD > 1)) && [[ $previous != help ]]; then
         words=
     fi
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")

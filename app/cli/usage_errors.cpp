@@ -1,0 +1,84 @@
+#include "app/cli/usage_errors.h"
+
+#include "app/cli/help_text.h"
+#include "app/dispatch/line_spelling.h"
+
+#include <QDir>
+#include <QStandardPaths>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+QStringList optionNamesOf(const Subcommand& command) {
+    QStringList names;
+    for (const QCommandLineOption& option : command.options()) {
+        names += option.names();
+    }
+    return names;
+}
+
+QString closestSubcommand(const QString& word) {
+    QStringList names;
+    for (const Subcommand& command : subcommandTable()) {
+        names << command.name;
+    }
+    return closestWord(word, names);
+}
+
+QString unknownOptionHint(const QString& name, const Subcommand& command) {
+    QStringList owners;
+    for (const Subcommand& other : QList{debuggerCommand()} + subcommandTable()) {
+        if (optionNamesOf(other).contains(name)) {
+            owners << u"`%1`"_s.arg(other.command());
+        }
+    }
+    if (!owners.isEmpty()) {
+        return u" It is an option of %1."_s.arg(owners.join(u", "));
+    }
+    const QString meant = name.size() > 2 ? closestWord(name, optionNamesOf(command)) : QString();
+    return meant.isEmpty() ? QString() : u" Did you mean %1?"_s.arg(optionSpelling(meant));
+}
+
+} // namespace
+
+QString optionErrorText(const QCommandLineParser& parser, const Subcommand& command) {
+    const QStringList unknown = parser.unknownOptionNames();
+    // The words after an unknown option may be its value or the program's, so only the first one counts.
+    const QString problem = unknown.isEmpty() ? parser.errorText()
+                                              : u"Unknown option '%1'."_s.arg(unknown.first()) +
+                                                    unknownOptionHint(unknown.first(), command);
+    return problem + u" `%1 --help` lists the options."_s.arg(command.command());
+}
+
+QString unknownTopicText(const QString& topic) {
+    const QString meant = closestSubcommand(topic);
+    return u"`%1` is not a subcommand. "_s.arg(topic) +
+           (meant.isEmpty()
+                ? u"`stopline help` lists them, and `stopline help verbs` lists the verbs of the prompt."_s
+                : u"Did you mean `%1`?"_s.arg(meant));
+}
+
+QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven) {
+    const QString& word = launch.program;
+    const bool setsPath =
+        std::ranges::any_of(launch.environment, [](const auto& one) { return one.first == u"PATH"; });
+    if (word.isEmpty() || word.contains(u'/') || setsPath ||
+        QFileInfo(QDir(launch.workingDirectory), word).isFile() ||
+        !QStandardPaths::findExecutable(word).isEmpty()) {
+        return {};
+    }
+    if (findSubcommand(word) != nullptr && (!ranksGiven || !launch.arguments.isEmpty())) {
+        return u"The subcommand must come before the options: stopline %1 [options] …"_s.arg(word);
+    }
+    // With -n, the word names a program, which may exist only on the hosts of the job.
+    const QString meant = ranksGiven ? QString() : closestSubcommand(word);
+    return meant.isEmpty()
+               ? QString()
+               : u"`%1` is neither a subcommand nor a program in PATH or the working directory. Did "
+                 u"you mean `stopline %2`?"_s.arg(word, meant);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,21 @@
+// Error messages for mistyped and misplaced words of the command line.
+#pragma once
+
+#include "app/cli/command_table.h"
+#include "replay/job/launch_spec.h"
+
+#include <QCommandLineParser>
+
+namespace stopline::app {
+
+/// Why the parser has failed. For an unknown option it names the subcommands that have it, or a similar one.
+[[nodiscard]] QString optionErrorText(const QCommandLineParser& parser, const Subcommand& command);
+
+/// For `stopline help TOPIC`.
+[[nodiscard]] QString unknownTopicText(const QString& topic);
+
+/// An error if the program does not exist and looks like a misplaced or mistyped subcommand, otherwise an
+/// empty string.
+[[nodiscard]] QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven);
+
+} // namespace stopline::app
