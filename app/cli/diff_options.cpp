@@ -48,8 +48,8 @@ QString readReferenceOptions(const QCommandLineParser& parser, compare::Options&
     for (const auto& [name, file] :
          {std::pair(u"reference"_s, options.reference), std::pair(u"noise"_s, options.noise)}) {
         if (parser.isSet(name) && !QFileInfo(file).isFile()) {
-            return u"--%1 needs a recording, but `%2` is no file. Make one with `stopline record --data=all`."_s
-                .arg(name, file);
+            return u"--%1 needs a recording, but `%2` is not a file. Make one with `stopline record "
+                   u"--data=all`."_s.arg(name, file);
         }
     }
     return {};

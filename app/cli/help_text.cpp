@@ -57,8 +57,8 @@ QStringList helpParagraphs(const Subcommand& command) {
     QStringList paragraphs = command.paragraphs;
     if (command.takesJob()) {
         paragraphs
-            << u"JOB is a program with its arguments, or a whole launcher command such as `mpirun -n 4 "
-               u"./app`. Put Stopline's options before it."_s;
+            << u"JOB is a program with its arguments, or the whole command line of a launcher such as mpirun "
+               u"or srun. Put the options of Stopline before it."_s;
     }
     return paragraphs;
 }

@@ -63,6 +63,9 @@ QString unknownTopicText(const QString& topic) {
 
 QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven) {
     const QString& word = launch.program;
+    if (word.endsWith(u".stopline") && !QFileInfo(word).isExecutable()) {
+        return u"%1 is a recording. Open it with `stopline open %1`."_s.arg(word);
+    }
     const bool setsPath =
         std::ranges::any_of(launch.environment, [](const auto& one) { return one.first == u"PATH"; });
     if (word.isEmpty() || word.contains(u'/') || setsPath ||

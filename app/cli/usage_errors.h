@@ -14,8 +14,8 @@ namespace stopline::app {
 /// For `stopline help TOPIC`.
 [[nodiscard]] QString unknownTopicText(const QString& topic);
 
-/// An error if the program does not exist and looks like a misplaced or mistyped subcommand, otherwise an
-/// empty string.
+/// An error if the program is a recording, or does not exist and looks like a misplaced or mistyped
+/// subcommand. Otherwise an empty string.
 [[nodiscard]] QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven);
 
 } // namespace stopline::app

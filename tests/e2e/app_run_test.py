@@ -31,6 +31,9 @@ CASES = [
 ]
 # The same without one.
 HEADLESS = [
+    ("help record", f"{STOPLINE} help record"),
+    ("open --help", f"{STOPLINE} open --help"),
+    ("explain -n 2 ./app", f"{STOPLINE} explain -n 2 ./app"),
     ("doctor -n 2 ./my_app", f"{STOPLINE} doctor -n 2 ./my_app"),
     ("", f"headless {ROOT}/resources/demo/rows.session {DEMO}"),
     ("--style dark", f"headless {ROOT}/resources/demo/rows.session --style dark {DEMO}"),

@@ -25,7 +25,8 @@ class Tests(Case):
         shell = ('source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); '
                  '_stopline "$1" "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"; echo "${COMPREPLY[*]}"')
         for typed, offered in (("doc", "doctor"), ("--stop-", "--stop-at-start"), ("record --unt", "--until-fail"),
-                               ("export --format o", "otf2"), ("--batch - --js", "--json"), ("-n 2 ./a", "")):
+                               ("export --format o", "otf2"), ("--batch - --js", "--json"), ("-n 2 ./a", ""),
+                               ("help ver", "verify"), ("open --ran", "--rank"), ("da", "dap")):
             self.assertEqual(self.call("bash", "-c", shell, ROOT / "resources/packaging/completion.bash",
                                        self.stopline, *typed.split()).strip(), offered)
 

@@ -1,1 +1,1 @@
-stopline_unit_tests(app_tests FOLDERS dap LIBRARIES stopline_dap)
+stopline_unit_tests(app_tests FOLDERS cli dap LIBRARIES stopline_dap)
