@@ -1,5 +1,7 @@
 #include "app/window/guide.h"
 
+#include "app/window/guide_search.h"
+
 #include <QFile>
 #include <QHBoxLayout>
 #include <QListWidget>
@@ -32,6 +34,14 @@ QList<GuidePage> guidePages() {
         pages.append({match.captured(1), folder + match.captured(2)});
     }
     return pages;
+}
+
+GuideIndex makeGuideIndex() {
+    GuideIndex index;
+    for (const GuidePage& page : guidePages()) {
+        index.addPage(QUrl(QStringLiteral("qrc:/") + page.path), page.title, pageText(page.path));
+    }
+    return index;
 }
 
 /// Scales screenshots to the width of the page, and gives tables plain borders.
@@ -87,13 +97,13 @@ Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new PageView(this)) {
     m_view->document()->setDocumentMargin(16);
 
     auto* contents = new QListWidget(this);
+    contents->setObjectName(QStringLiteral("guidePages"));
     contents->setAccessibleName(tr("Pages"));
     QList<QUrl> addresses;
     for (const GuidePage& page : guidePages()) {
         contents->addItem(page.title);
         addresses << QUrl(QStringLiteral("qrc:/") + page.path);
     }
-    contents->setFixedWidth(contents->sizeHintForColumn(0) + 4 * fontMetrics().averageCharWidth());
     connect(contents, &QListWidget::currentRowChanged, this, [this, addresses](int row) { m_view->setSource(addresses.value(row)); });
     connect(m_view, &QTextBrowser::sourceChanged, contents, [contents, addresses](const QUrl& address) {
         const QSignalBlocker quiet(contents);
@@ -101,11 +111,16 @@ Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new PageView(this)) {
     });
     contents->setCurrentRow(0);
 
+    auto* search = new GuideSearch(contents, m_view, makeGuideIndex, this);
+    const int letter = fontMetrics().averageCharWidth();
+    search->setFixedWidth(std::max(contents->sizeHintForColumn(0) + 6 * letter, 36 * letter));
+    search->setFocus();
+
     auto* layout = new QHBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
-    layout->addWidget(contents);
+    layout->addWidget(search);
     layout->addWidget(m_view);
-    resize(contents->width() + fontMetrics().averageCharWidth() * 120, fontMetrics().lineSpacing() * 46);
+    resize(search->width() + letter * 120, fontMetrics().lineSpacing() * 46);
 }
 
 } // namespace stopline::app

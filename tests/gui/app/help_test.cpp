@@ -96,7 +96,7 @@ class HelpTest : public WindowFixture {
         QVERIFY(guide->view()->isReadOnly());
         const QString text = guide->view()->toPlainText();
         QVERIFY(text.startsWith(QStringLiteral("Stopline\n")));
-        auto* pages = guide->findChild<QListWidget*>();
+        auto* pages = guide->findChild<QListWidget*>(QStringLiteral("guidePages"));
         QCOMPARE(pages->count(), QDir(QStringLiteral(":/resources/docs")).entryList(QDir::Files).size() + 1);
         guide->view()->setSource(QUrl(QStringLiteral("qrc:/resources/docs/internals/preload.md")));
         QVERIFY(guide->view()->toPlainText().startsWith(QStringLiteral("The preload library\n")));
