@@ -64,32 +64,28 @@ QString movedText(const HeapEvidence& evidence) {
         .arg(evidence.executed, 0, 16);
 }
 
-QString causesText(const HeapEvidence& evidence, const QString& causes, const QString& pointer) {
+QString causesText(const HeapEvidence& evidence, const QString& otherCauses) {
     if (evidence.elsewhere) {
-        return causes.arg(pointer +
-                          QStringLiteral(
-                              " (all are others than in the recording, as the system has chosen them), ")) +
-               QStringLiteral(" Numbers of one's own instead of addresses are the same each time; in a run that is "
-                              "recorded with --fixed-addresses most addresses are, too.");
+        return QStringLiteral("The cause may be %1. It may also be an address: the recording was made with "
+                              "address randomisation. Record with --fixed-addresses to rule that out.")
+            .arg(otherCauses);
     }
     if (evidence.buffer.value() != 0) {
-        return causes.arg(
-                   pointer +
-                   QStringLiteral(
-                       " (where the program sorts or hashes by address, or prints or sends a pointer), ")) +
-               QStringLiteral(" Numbers of one's own instead of addresses, or memory that is allocated "
-                              "before MPI_Init, are the same each time.");
+        return QStringLiteral("Heap addresses have changed, which matters if the program sorts, hashes, prints "
+                              "or sends pointers. Use indices instead, or allocate before MPI_Init. Otherwise "
+                              "the cause may be %1.")
+            .arg(otherCauses);
     }
     if (evidence.nothingMoved()) {
-        return causes.arg(QString()) +
-               QStringLiteral(" Up to event %1 the heap was as in the recording.").arg(evidence.same.value());
+        return QStringLiteral("The cause may be %1. Up to event %2 the heap was as in the recording.")
+            .arg(otherCauses, QString::number(evidence.same.value()));
     }
-    return causes.arg(
-        pointer +
-        (evidence.differs.value() != 0
-             ? QStringLiteral(" (since event %1 at the latest the heap is not as in the recording), ")
-                   .arg(evidence.differs.value())
-             : QStringLiteral(" (behind MPI_Init they differ), ")));
+    return QStringLiteral("The cause may be %1. It may also be a heap address: %2.")
+        .arg(otherCauses,
+             evidence.differs.value() != 0
+                 ? QStringLiteral("the heap has differed from the recording since event %1 or earlier")
+                       .arg(evidence.differs.value())
+                 : QStringLiteral("allocations after MPI_Init can move between runs"));
 }
 
 } // namespace stopline::replay

@@ -37,9 +37,8 @@ struct HeapEvidence {
 /// empty where no buffer is known to be elsewhere.
 [[nodiscard]] QString movedText(const HeapEvidence& evidence);
 
-/// The remedy that names what may be decisive besides what MPI decides, of what was found. `pointer` ("an
-/// address that malloc gave") stands in `causes` as %1, followed by a comma and a blank: it is left out where
-/// nothing moved, and told with what is known where something did.
-[[nodiscard]] QString causesText(const HeapEvidence& evidence, const QString& causes, const QString& pointer);
+/// Sentences on the possible causes of a departure. They weigh heap addresses, by the evidence, against
+/// `otherCauses` ("a changed file or a clock").
+[[nodiscard]] QString causesText(const HeapEvidence& evidence, const QString& otherCauses);
 
 } // namespace stopline::replay

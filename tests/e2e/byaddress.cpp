@@ -42,41 +42,38 @@ Case caseOf(const QString& how) {
     static const std::string kDeparts =
         "The re-execution departs from the recording: rank 1, event 7 \\(byaddress\\.c:\\d+\\): recorded "
         "MPI_Send to 0 tag 1 4 B, now MPI_Send to 0 tag 2 4 B";
-    static const std::string kRest = "a file, a time or number from elsewhere, the order of threads or of "
-                                     "one-sided accesses decides there\\.";
-    static const std::string kDecided = "What MPI decides was replayed: so ";
-    static const std::string kHelps = " Numbers of one's own instead of addresses, or memory that is "
-                                      "allocated before MPI_Init, are the same each time\\.";
-    static const std::string kWhere =
-        "\\(where the program sorts or hashes by address, or prints or sends a pointer\\), ";
+    static const std::string kRest =
+        "a changed file, an unrecorded clock or random number, or the order of threads or one-sided accesses\\.";
+    static const std::string kDecided = "Replay has reproduced the message order\\. ";
+    static const std::string kAddresses =
+        "Heap addresses have changed, which matters if the program sorts, hashes, prints or sends pointers\\. "
+        "Use indices instead, or allocate before MPI_Init\\. Otherwise the cause may be ";
     if (how == u"shown") {
         static const std::string text = kDeparts + "; " + kMoved;
-        static const std::string remedy =
-            kDecided + "an address that malloc gave " + kWhere + kRest + kHelps + kGoOn;
+        static const std::string remedy = kDecided + kAddresses + kRest + kGoOn;
         return {kSmall, kLarge, 0, text.c_str(), remedy.c_str(), kMoved};
     }
     if (how == u"hidden") {
-        static const std::string remedy = kDecided +
-                                          "an address that malloc gave \\(since event [23] at the latest the "
-                                          "heap is not as in the recording\\), " +
-                                          kRest + kGoOn;
+        static const std::string remedy = kDecided + "The cause may be " + kRest +
+                                          " It may also be a heap address: the heap has differed from the "
+                                          "recording since event [23] or earlier\\." + kGoOn;
         return {kSmall, kLarge, trace::kNoteSent, kDeparts.c_str(), remedy.c_str(), ""};
     }
     if (how == u"sent") {
         static const std::string text = "What rank 1 sends is not what it sent in the recording: it differs "
                                         "at event 8193 \\(byaddress\\.c:\\d+\\); "
-                                        "from when on is not known; " +
+                                        "the first difference may be earlier; " +
                                         std::string(kMoved);
         static const std::string remedy =
-            "The calls are the same, their data are not: a pointer " + kWhere +
-            "a random number, the number of a process, memory that was never set\\." + kHelps + kGoOn;
+            "The calls are the same, but their data differs\\. " + kAddresses +
+            "a random number, a process id or uninitialised memory\\." + kGoOn;
         return {kSmall, kLarge, trace::kNoteSent, text.c_str(), remedy.c_str(), kMoved};
     }
     static const std::string text =
         "The re-execution departs from the recording: rank 1, event 3 \\(byaddress\\.c:\\d+\\): recorded "
         "MPI_Send to 0 tag 1 4 B, now MPI_Send to 0 tag 2 4 B";
     static const std::string remedy =
-        kDecided + kRest + " Up to event 2 the heap was as in the recording\\." + kGoOn;
+        kDecided + "The cause may be " + kRest + " Up to event 2 the heap was as in the recording\\." + kGoOn;
     return {"1", "2", trace::kNoteSent, text.c_str(), remedy.c_str(), ""};
 }
 

@@ -44,7 +44,7 @@ def again_rebuilt(case):
     case.holds("refusal", err, r"program has been built anew since the run was recorded")
     case.holds("nothing started", out, r"^\[0\] exited with code 0  after 30 MPI_Finalize$")
     case.holds("departure", err, r"departs from the recording: rank \d, event \d+.* — " + re.escape(program) +
-               r" has been built anew since the run was recorded, which may be all there is to it: Restart records the new program\.")
+               r" has been built anew since the run was recorded, which may be the cause\. Restart records the new program\.")
 
 
 def again_clocks(case):
@@ -122,10 +122,10 @@ def again_addresses(case):
     moved = (r"; the heap is not where it was: the buffer of event 3 was at 0x5[0-9a-f]{11} in the recording and is at "
              r"0x7[0-9a-f]{11} now")
     case.holds("text", err, r"^error: The re-execution departs from the recording: rank 1, event 7 \(byaddress\.c:\d+\): recorded "
-               r"MPI_Send to 0 tag 1 4 B, now MPI_Send to 0 tag 2 4 B" + moved + r" — What MPI decides was replayed: so an address that "
-               r"malloc gave \(all are others than in the recording, as the system has chosen them\), a file, a time or number from "
-               r"elsewhere, the order of threads or of one-sided accesses decides there\. Numbers of one's own instead of addresses are "
-               r"the same each time; in a run that is recorded with --fixed-addresses most addresses are, too\. The diagram now shows this execution; you can go on from here\.$")
+               r"MPI_Send to 0 tag 1 4 B, now MPI_Send to 0 tag 2 4 B" + moved + r" — Replay has reproduced the message order\. The cause "
+               r"may be a changed file, an unrecorded clock or random number, or the order of threads or one-sided accesses\. "
+               r"It may also be an address: the recording was made with address randomisation\. "
+               r"Record with --fixed-addresses to rule that out\. The diagram now shows this execution; you can go on from here\.$")
     case.holds("departure", err, r"^departure: rank 1 event 7: recorded MPI_Send to 0 tag 1 4 B, executed MPI_Send to 0 tag 2 4 B at "
                r"byaddress\.c:\d+" + moved + "$")
     # At fixed addresses nothing moves by itself: what the file asks for does.
@@ -137,7 +137,7 @@ def again_addresses(case):
     _out, err = case.batch("replay\nwait\n")
     case.holds("fixed", err, r"^departure: rank 1 event 7: .*; the heap is not where it was: the buffer of event 3 was at "
                r"0x55555[0-9a-f]{7} in the recording and is at 0x7fff[0-9a-f]{8} now$")
-    case.holds("not by the system", err, r"so an address that malloc gave \(where the program sorts or hashes by address")
+    case.holds("not by the system", err, r"Heap addresses have changed, which matters if the program sorts, hashes")
 
 
 def again_threads(case):
@@ -153,7 +153,7 @@ def again_threads(case):
     out, err = case.batch("replay\nwait\ncompared\n")
     case.holds("compared", out, r"^\[0\] equal through event 11, as far as compared before the departure$")
     case.holds("departure", err, r"^error: The re-execution departs from the recording: rank 0, event 12 \(latethread\.c:22\): recorded "
-               r"MPI_Recv got source 2 tag 2 4 B, now MPI_Recv got source 1 tag 2 4 B — What MPI decides was not all replayed, from "
+               r"MPI_Recv got source 2 tag 2 4 B, now MPI_Recv got source 1 tag 2 4 B — Replay does not reproduce the message order from "
                r"MPI_Sendrecv of rank 0 \(event 7\) on: several threads call MPI, and in which order they do is not replayed\.")
 
 

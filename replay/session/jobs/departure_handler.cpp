@@ -26,9 +26,9 @@ void DepartureHandler::handle(const Departure& found, const QString& text, const
     } else {
         m_notices.say(
             Severity::Error, text,
-            QStringLiteral("%1 has been built anew since the run was recorded, which may be all there is to "
-                           "it: Restart records the "
-                           "new program. The diagram now shows this execution; you can go on from here.")
+            QStringLiteral("%1 has been built anew since the run was recorded, which may be the cause. "
+                           "Restart records the new program. The diagram now shows this execution; you can "
+                           "go on from here.")
                 .arg(m_launchFiles.rebuilt().join(QStringLiteral(" and "))));
     }
     m_departures.conclude(found);

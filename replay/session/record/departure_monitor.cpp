@@ -154,12 +154,12 @@ void DepartureMonitor::onDifference(const Difference& difference) {
     const QString unforced = m_order.unforcedBefore(found);
     found.memory = unforced.isEmpty() ? movedText(heap) : QString();
     const QString cause =
-        unforced.isEmpty() ? causesText(heap,
-                                        QStringLiteral("What MPI decides was replayed: so %1a file, a time "
-                                                       "or number from elsewhere, the order of threads or "
-                                                       "of one-sided accesses decides there."),
-                                        QStringLiteral("an address that malloc gave"))
-                           : QStringLiteral("What MPI decides was not all replayed, from ") + unforced;
+        unforced.isEmpty()
+            ? QStringLiteral("Replay has reproduced the message order. ") +
+                  causesText(heap,
+                             QStringLiteral("a changed file, an unrecorded clock or random number, or the "
+                                            "order of threads or one-sided accesses"))
+            : QStringLiteral("Replay does not reproduce the message order from ") + unforced;
     depart(found,
            QStringLiteral(
                "The re-execution departs from the recording: rank %1, event %2%3: recorded %4, now %5%6")
@@ -188,12 +188,12 @@ void DepartureMonitor::checkValues(const RankProcess* rank) {
     if (header->valuesWanted.load(std::memory_order_relaxed) == 2 &&
         m_notices.firstTime(QStringLiteral("values"))) {
         m_notices.say(Severity::Warning,
-                      QStringLiteral("Rank %1 has asked for the time, or for random bytes, so often that no "
-                                     "more of it is kept (%2 MiB a rank).")
+                      QStringLiteral("Rank %1 has read the clock or random bytes so often that their log is "
+                                     "full (%2 MiB per rank).")
                           .arg(rankText(rank->rank()))
                           .arg(trace::kValueBytes >> 20),
-                      QStringLiteral("Another execution is given what is kept, and true times behind it; "
-                                     "from there on it may differ, which is said."));
+                      QStringLiteral("A re-execution gets the logged values, and real ones after them. If "
+                                     "it then departs from the recording, Stopline reports that."));
     }
 }
 
@@ -246,7 +246,8 @@ void DepartureMonitor::watchStandstill() {
                    QStringLiteral("The re-execution cannot go on as it was recorded: ") +
                        QString::fromStdString(found->text),
                    QStringLiteral(
-                       "The diagram now shows this execution; when you go on from here, MPI decides."));
+                       "The diagram now shows this execution. If you continue, the message order is no "
+                       "longer replayed."));
             return;
         }
         const EventIndex last = doing[std::size_t(found->last.value())].place.event;
@@ -358,13 +359,10 @@ void DepartureMonitor::compareSent(const RankProcess* rank, const trace::Mapping
                     ? QStringLiteral(" (%1:%2)").arg(found.where.file.section(u'/', -1)).arg(found.where.line)
                     : QString(),
                 mark.value() > 0 ? QStringLiteral("up to event %1 it was the same").arg(mark.value())
-                                 : QStringLiteral("from when on is not known"),
+                                 : QStringLiteral("the first difference may be earlier"),
                 found.memoryPart()),
-        causesText(heap,
-                   QStringLiteral("The calls are the same, their data are not: %1a random number, the number "
-                                  "of a process, memory that was "
-                                  "never set."),
-                   QStringLiteral("a pointer")) +
+        QStringLiteral("The calls are the same, but their data differs. ") +
+            causesText(heap, QStringLiteral("a random number, a process id or uninitialised memory")) +
             QStringLiteral(" The diagram now shows this execution; you can go on from here."));
 }
 
@@ -453,7 +451,8 @@ void DepartureMonitor::sayBound() {
                        "recording: %1%2.")
             .arg(bound.mid(0, kMost).join(QStringLiteral("; ")),
                  more > 0 ? QStringLiteral("; %1 more").arg(more) : QString()),
-        QStringLiteral("Replay run executes again what the diagram now shows, and leaves them to MPI."));
+        QStringLiteral("Replay run repeats the execution in the diagram, and lets these receives match any "
+                       "source."));
 }
 
 } // namespace stopline::replay

@@ -29,9 +29,11 @@ class Log {
     trace::ValueWriter m_writer;
 };
 
+constexpr const char* kAnyAddress =
+    "The cause may be a file. It may also be a heap address: allocations after MPI_Init can move between runs.";
+
 std::string causes(const HeapEvidence& evidence) {
-    return causesText(evidence, QStringLiteral("So %1a file decides."), QStringLiteral("an address"))
-        .toStdString();
+    return causesText(evidence, QStringLiteral("a file")).toStdString();
 }
 
 } // namespace
@@ -48,10 +50,9 @@ TEST(HeapEvidence, TheFirstBufferThatIsElsewhereIsNamed) {
     EXPECT_EQ(found.differs, EventIndex(6));
     EXPECT_EQ(movedText(found).toStdString(), "the heap is not where it was: the buffer of event 5 was at "
                                               "0x6000 in the recording and is at 0x6010 now");
-    EXPECT_EQ(causes(found), "So an address (where the program sorts or hashes by address, or prints or "
-                             "sends a pointer), a file decides. Numbers "
-                             "of one's own instead of addresses, or memory that is allocated before "
-                             "MPI_Init, are the same each time.");
+    EXPECT_EQ(causes(found), "Heap addresses have changed, which matters if the program sorts, hashes, "
+                             "prints or sends pointers. Use indices instead, or allocate before MPI_Init. "
+                             "Otherwise the cause may be a file.");
 }
 
 TEST(HeapEvidence, WhatIsFoundWhereTheyPartSaysNothing) {
@@ -62,7 +63,7 @@ TEST(HeapEvidence, WhatIsFoundWhereTheyPartSaysNothing) {
     EXPECT_EQ(found.differs, EventIndex(0));
     EXPECT_EQ(found.buffer, EventIndex(0));
     EXPECT_TRUE(movedText(found).isEmpty());
-    EXPECT_EQ(causes(found), "So a file decides. Up to event 8 the heap was as in the recording.");
+    EXPECT_EQ(causes(found), "The cause may be a file. Up to event 8 the heap was as in the recording.");
 }
 
 TEST(HeapEvidence, WhereTheSystemHasChosenAddressesAllAreElsewhere) {
@@ -73,10 +74,8 @@ TEST(HeapEvidence, WhereTheSystemHasChosenAddressesAllAreElsewhere) {
     EXPECT_EQ(found.same, EventIndex(2));
     EXPECT_EQ(movedText(found).toStdString(), "the heap is not where it was: the buffer of event 3 was at "
                                               "0x5000 in the recording and is at 0x6000 now");
-    EXPECT_EQ(causes(found), "So an address (all are others than in the recording, as the system has chosen "
-                             "them), a file decides. Numbers of "
-                             "one's own instead of addresses are the same each time; in a run that is recorded with "
-                             "--fixed-addresses most addresses are, too.");
+    EXPECT_EQ(causes(found), "The cause may be a file. It may also be an address: the recording was made "
+                             "with address randomisation. Record with --fixed-addresses to rule that out.");
     const HeapEvidence hidden =
         heapEvidence(Log().base(0x7000).heap(2, 1).bytes, Log().base(0x8000).heap(2, 1).bytes, EventIndex(3));
     EXPECT_FALSE(hidden.nothingMoved()) << "though the heap is in the same state";
@@ -91,7 +90,8 @@ TEST(HeapEvidence, AHeapInAnotherStateIsACauseAmongOthers) {
     EXPECT_EQ(found.differs, EventIndex(4));
     EXPECT_EQ(
         causes(found),
-        "So an address (since event 4 at the latest the heap is not as in the recording), a file decides.");
+        "The cause may be a file. It may also be a heap address: the heap has differed from the recording "
+        "since event 4 or earlier.");
 }
 
 TEST(HeapEvidence, OnlyWhatIsSaidOfTheSameEventsIsCompared) {
@@ -117,7 +117,7 @@ TEST(HeapEvidence, OnlyWhatIsSaidOfTheSameEventsIsCompared) {
         EXPECT_EQ(found.differs, EventIndex(0));
         EXPECT_EQ(found.buffer, EventIndex(0));
         EXPECT_FALSE(found.nothingMoved()) << "event 2 is too long ago";
-        EXPECT_EQ(causes(found), "So an address (behind MPI_Init they differ), a file decides.");
+        EXPECT_EQ(causes(found), kAnyAddress);
     }
 }
 
@@ -125,6 +125,6 @@ TEST(HeapEvidence, RecordingsOfOldSayNothing) {
     const HeapEvidence found = heapEvidence(Log().put(ValueKind::Time, 2, 5).bytes,
                                             Log().put(ValueKind::Time, 2, 5).heap(2, 1).bytes, EventIndex(3));
     EXPECT_FALSE(found.nothingMoved());
-    EXPECT_EQ(causes(found), "So an address (behind MPI_Init they differ), a file decides.");
+    EXPECT_EQ(causes(found), kAnyAddress);
     EXPECT_EQ(causes(heapEvidence({}, {}, EventIndex(3))), causes(found));
 }
