@@ -96,6 +96,15 @@ void completeReport(const CommandLine& line, CheckRun& run, CheckReport& report,
     report.recording = hasFailed(report) || interrupted ? run.keep(line.recordFile) : QString();
 }
 
+/// The debugger's search helps only where this one has found something.
+QString adviceAfterSearch(const CheckReport& report, const QString& subject) {
+    const bool found = std::ranges::any_of(report.findings, [](const Finding& one) {
+        return one.kind <= FindingKind::BuildDifference || one.kind == FindingKind::MemoryGrowth;
+    });
+    return found ? u"To debug it, run the job in Stopline and use `check-%1`."_s.arg(subject)
+                 : u"To find the cause, run the job with `stopline explain`."_s;
+}
+
 int presentFindings(const CommandLine& line, const CheckReport& report, bool interrupted) {
     return presentReport(
         line, report, interrupted,
@@ -274,11 +283,9 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     if (const QString kinds = uncheckedKinds(session.memory()); !kinds.isEmpty()) {
         report.unchecked << kinds;
     }
-    const int code = presentReport(
-        line, report, run.interrupted(),
-        refusal.isEmpty() ? coverageSentences(session.memory()) : QStringList(),
-        hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-%1`."_s.arg(subject)
-                          : QString());
+    const int code = presentReport(line, report, run.interrupted(),
+                                   refusal.isEmpty() ? coverageSentences(session.memory()) : QStringList(),
+                                   hasFailed(report) ? adviceAfterSearch(report, subject) : QString());
     const bool searched = refusal.isEmpty() && std::ranges::all_of(ranks, [threads](const RankMemory& one) {
                               return one.summary && (one.summary->complete || !threads);
                           });

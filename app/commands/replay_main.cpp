@@ -60,7 +60,13 @@ int replayOneRank(const CommandLine& line) {
         say(error);
         return kScriptFailed;
     }
-    return QCoreApplication::exec();
+    const int code = QCoreApplication::exec();
+    if (run.mayDiffer() && !file.ranks[std::size_t(line.alone.rank)].data.digest.empty()) {
+        say(u"That can be harmless. `stopline verify %1 --rank %2` compares only the variables at "
+            u"MPI_Finalize, "
+            u"and tells whether they are affected."_s.arg(line.openFile, QString::number(line.alone.rank)));
+    }
+    return code;
 }
 
 /// Ranks that the launcher killed may have come further, or less far.

@@ -28,7 +28,7 @@ def main() -> None:
         times["plain"].append(runs.run(*job).wall)
         times["memcheck"].append(runs.run(*launcher, *memcheck, *options.program).wall)
         checked = runs.run(options.stopline, "check", "--memory", *job, codes=(0, 1))
-        checked.find("has covered the whole history of ranks? [-,0-9]+[.]$")
+        checked.find("has covered the whole history of ranks? [-,0-9]+( [(].*[)])?[.]$")
         times["check --memory"].append(checked.wall)
         times["search alone"] += runs.script(options.stopline, "run; wait exited; check-memory; echo",
                                              *job).between("check-memory")

@@ -34,6 +34,22 @@ void printVerdicts(Context& c, RankId rank, std::span<const Verdict> intervals) 
     }
 }
 
+/// A verified interval does not contradict a difference elsewhere, though it may seem to.
+void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> intervals) {
+    const auto has = [intervals](Verdict::State state) {
+        return std::ranges::count(intervals, state, &Verdict::state) > 0;
+    };
+    if (!has(Verdict::State::Verified)) {
+        return;
+    }
+    if (has(Verdict::State::Differs)) {
+        c.print(rank, u"note: each interval starts from a checkpoint of the live run, so a verified interval "
+                      u"does not cancel a difference in another one"_s);
+    } else if (const QString mark = differenceText(c.session.ranks().rank(rank)); !mark.isEmpty()) {
+        c.print(rank, u"note: that holds for new replays; the replay that is shown now "_s + mark);
+    }
+}
+
 Task<> verifyVerb(Context& c) {
     const bool whole = c.line.words.value(0) == u"all";
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.words.mid(whole ? 1 : 0).join(u' '));
@@ -57,6 +73,7 @@ Task<> verifyVerb(Context& c) {
     QVector<RankId> unknown;
     for (const auto& [rank, intervals] : *verdicts) {
         printVerdicts(c, rank, intervals);
+        printScopeOfVerdicts(c, rank, intervals);
         const Verdict merged = mergedVerdict(intervals);
         QJsonObject entry{{u"rank"_s, toJson(rank)}, {u"past"_s, c.session.ranks().rank(rank).past}};
         if (!intervals.empty()) {

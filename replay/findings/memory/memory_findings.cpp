@@ -106,9 +106,13 @@ QString memoryCoverageText(std::span<const RankMemory> ranks) {
     QVector<RankId> whole;
     QVector<RankId> partly;
     QVector<RankId> failed;
+    QVector<RankId> withGaps;
     for (const RankMemory& rank : ranks) {
         const bool isWhole = rank.summary && rank.summary->complete && rank.summary->firstEvent == 0;
         (isWhole ? whole : rank.summary || !rank.problems.empty() ? partly : failed) << rank.rank;
+        if (isWhole && !searchGapsOf(rank).isEmpty()) {
+            withGaps << rank.rank;
+        }
     }
     QStringList parts;
     for (const auto& [group, words] :
@@ -117,6 +121,9 @@ QString memoryCoverageText(std::span<const RankMemory> ranks) {
         if (!group->isEmpty()) {
             parts << words + ranksPhrase(*group);
         }
+    }
+    if (!withGaps.isEmpty()) {
+        parts.first() += u" (but its checks of %1 are incomplete, as noted)"_s.arg(ranksPhrase(withGaps));
     }
     return parts.isEmpty()
                ? QString()

@@ -35,14 +35,14 @@ MemorySearch::MemorySearch(Core& core, RecordSystem& record, SearchOperation& se
             m_search.abort(tr("the recording has changed; search again"));
         }
         m_results.clear();
+        m_searchedMemory = false;
     });
     // The findings stay true for a replay of the job, but only this job's seekers can find their accesses.
     connect(&core.job, &JobScope::renewed, &findings, &FindingMonitor::dropSightings);
 }
 
 const Finding* MemorySearch::offer() const {
-    const bool isSearched = !m_results.empty() && m_subject == memory::Subject::Memory;
-    return !isSearched && !m_ranks.isExternal() ? unexplainedCrash(m_findings.findings()) : nullptr;
+    return !m_searchedMemory && !m_ranks.isExternal() ? unexplainedCrash(m_findings.findings()) : nullptr;
 }
 
 Status MemorySearch::start(memory::Subject subject) {
@@ -65,6 +65,7 @@ Task<Destinations> MemorySearch::searchAll(memory::Subject subject) {
     }
     m_findings.setMemoryFindings(subject, {});
     if (subject == memory::Subject::Memory) {
+        m_searchedMemory = true;
         m_debugBuilds.beginCheck();
     }
     co_await askRanks(all);

@@ -51,7 +51,8 @@ class MemorySearch final : public QObject, public MemoryApi {
     std::vector<RankMemory> m_results;
     memory::Subject m_subject = memory::Subject::Memory; ///< of those results
     bool m_searching = false;
-    std::size_t m_answered = 0; ///< in this round, as the next one
+    bool m_searchedMemory = false; ///< in this execution, even if a search for data races has followed
+    std::size_t m_answered = 0;    ///< in this round, as the next one
     std::size_t m_asked = 0;
     bool m_asksReceivers = false; ///< the second round
 };

@@ -127,7 +127,10 @@ class Tests(Case):
         for collections, often in (("0", "less"), ("3", "more")):
             self.environment["COLLECTIONS"] = collections
             self.assertEqual(self.replay(1), f"{recorded[1]}stopline: Rank 1 may differ from the recorded run since "
-                                             f"event 2: it reads a clock {often} often than it did live.\n")
+                                             f"event 2: it reads a clock {often} often than it did live.\n"
+                                             "stopline: That can be harmless. `stopline verify run.stopline --rank 1` "
+                                             "compares only the variables at MPI_Finalize, and tells whether they "
+                                             "are affected.\n")
 
     def test_damaged(self) -> None:
         self.stopline("record", "--data=all", *job(RING, 20, 10_000, ranks=1))

@@ -107,7 +107,8 @@ class FindingsWindowTest : public QObject {
         SOON(m_dock->windowTitle() == u"Findings (3)" && m_session->operation().isEmpty());
         QVERIFY(!banner->isVisible());
         QCOMPARE(m_dock->findChild<QLabel*>(u"memoryCoverage"_s)->text(),
-                 u"The memory search has covered the whole history of ranks 0,1.");
+                 u"The memory search has covered the whole history of ranks 0,1 (but its checks of rank 1 "
+                 u"are incomplete, as noted).");
         QCOMPARE(m_dock->findChild<QTreeView*>()->currentIndex().data().toString(), u"heap-overrun");
         click(m_dock, u"Go to just before this"_s);
         SOON(m_session->rank(RankId(1)).past && m_session->operation().isEmpty() && m_session->allStopped());

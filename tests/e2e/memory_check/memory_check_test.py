@@ -13,7 +13,9 @@ class Tests(MemoryCase):
     def test_crash_and_reports(self):
         found = self.search("c_errors.c", "crash", options=("--sarif", "out.sarif", "--html", "out.html"))
         self.assertEqual(found, DAMAGE + [CRASH, skipped(1)])
-        self.assertIn(f"stopline: {COVERED}.\nstopline: 2 errors, 1 note.", self.text)
+        self.assertIn(f"stopline: {COVERED} (but its checks of rank 1 are incomplete, as noted).\n"
+                      "stopline: 2 errors, 1 note. To debug it, run the job in Stopline and use `check-memory`.",
+                      self.text)
         results = json.loads((self.folder / "out.sarif").read_text())["runs"][0]["results"]
         self.assertEqual([one["ruleId"] for one in results], ["heap-overrun", "crash", "incomplete"])
         places = results[0]["locations"] + results[0]["relatedLocations"]

@@ -198,6 +198,11 @@ class Tests(Case):
                           "[0] differs from the live run between events 8 and 14: total"], output)
         self.assertRegex(output, r"\[0\]   total: \d+ in the live run, \d+ in the replay")
 
+    def test_verified_intervals_beside_a_difference(self) -> None:
+        output = self.script(f"{TO_EXIT}; verify all 0", *OFTEN, *job(CHANCE, "global"), code=1)
+        self.assertRegex(output, r"(?s)\[0\] differs .*\[0\] is verified .*\[0\] note: each interval starts from")
+        self.assertNotIn("note: each interval", self.script(f"{TO_EXIT}; verify all", *OFTEN, *job(CHANCE, "nowhere")))
+
     def test_difference_goes_along(self) -> None:
         """The last interval alone is equal, but this process has come through the one that differs."""
         output = self.script(f"{TO_EXIT}; {go_to(5)}; focus 0; break {line('LAST')}; continue; wait; verify",

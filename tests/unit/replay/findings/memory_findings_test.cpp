@@ -142,6 +142,16 @@ TEST_F(MemoryFindings, EveryUnsearchedPartIsNamed) {
         "and nothing of rank 3");
 }
 
+TEST_F(MemoryFindings, CoverageAdmitsTheGapsOfAWholeHistory) {
+    std::vector ranks{searched(0, {}), searched(1, {})};
+    EXPECT_EQ(memoryCoverageText(ranks).toStdString(),
+              "the memory search has covered the whole history of ranks 0,1");
+    ranks[1].summary = {0, 9, true, {"was not searched for unset values"}};
+    EXPECT_EQ(memoryCoverageText(ranks).toStdString(),
+              "the memory search has covered the whole history of ranks 0,1 (but its checks of rank 1 are "
+              "incomplete, as noted)");
+}
+
 TEST(MemoryOffer, OnlyForCrashesThatMemoryErrorsCause) {
     const auto offers = [](const QString& how) {
         return unexplainedCrash(
