@@ -56,8 +56,9 @@ QString sourceExcerpt(const FindingSource& source) {
     constexpr qsizetype kLongestLine = 400;
     QFile file(fromNative(source::keptPathOf(toNative(source.file))));
     if (source.line <= 0 || !QFileInfo(file).isFile() || !file.open(QIODevice::ReadOnly | QIODevice::Text)) {
-        return source.line > 0 ? u"<small>The source file cannot be read.</small>"_s
-                               : u"<small>No source line. Compile with -g.</small>"_s;
+        return source.line > 0
+                   ? u"<small>The source file cannot be read.</small>"_s
+                   : u"<small>No source line. Compile this code with -g; it may belong to a library.</small>"_s;
     }
     QStringList lines;
     for (int number = 1; number - kContext <= source.line && !file.atEnd(); ++number) {

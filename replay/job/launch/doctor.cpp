@@ -12,6 +12,7 @@
 #include "tracelib/format/control/verbs_fork.h"
 
 #include <QDir>
+#include <QFileInfo>
 #include <QProcess>
 #include <QRegularExpression>
 #include <QStorageInfo>
@@ -254,6 +255,8 @@ class Doctor {
         if (!program.elf || !passed(u"gdb")) {
             say(Level::Skipped, u"debug information"_s,
                 program.elf ? u"The check needs gdb."_s : u"%1 is a script."_s.arg(path));
+        } else if (QFileInfo(path).fileName().startsWith(u"python")) {
+            say(Level::Skipped, u"debug information"_s, u"%1 is an interpreter."_s.arg(path));
         } else if (gdb({u"-ex"_s, u"info line main"_s, u"--se=%1"_s.arg(path)})
                        .output.contains(QRegularExpression(uR"(Line \d+ of)"_s))) {
             say(Level::Ok, u"debug information"_s, u"%1 has line information."_s.arg(path));

@@ -52,6 +52,12 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
     return location;
 }
 
+QString SourceLocator::moduleWithoutLines(RankId rank, CodeAddress address) const {
+    const LoadedRecording* file = m_opener.file();
+    const CodeModule* stored = file != nullptr ? file->sites.moduleAt(rank, address) : nullptr;
+    return stored != nullptr ? fromNative(stored->path).section(u'/', -1) : siteOf(rank, address).module;
+}
+
 const SourceLines* SourceLocator::linesOf(RankId rank) const {
     const auto lines = m_programOf.contains(rank.value()) ? m_symbols.find(layoutOf(rank)) : m_symbols.end();
     return lines != m_symbols.end() && lines->second && lines->second->loaded() ? lines->second.get()

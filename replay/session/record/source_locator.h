@@ -29,6 +29,8 @@ class SourceLocator {
     [[nodiscard]] SourceLocation sourceOf(CallRef call) const;
     /// Of the rank's job, as opposed to a file that it replays. Null while they are not known.
     [[nodiscard]] const SourceLines* linesOf(RankId rank) const;
+    /// The file name of the program or library with this call, which has no source line. Empty if unknown.
+    [[nodiscard]] QString moduleWithoutLines(RankId rank, CodeAddress address) const;
     /// Reads the line tables of the process, once per program.
     void loadLines(RankProcess* rank);
     [[nodiscard]] QString program(RankId rank) const;

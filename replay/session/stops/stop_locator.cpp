@@ -39,17 +39,23 @@ SourceLocation locationOf(const mi::Frame& frame) {
     return location;
 }
 
-QString remedyForLines(bool library, bool python) {
+QString remedyForLines(const SourceLocation& site, bool library, bool python) {
     if (library && python) {
         return QStringLiteral(
             "Python lines need CPython 3.9 to 3.15 with the global lock. A library of your own "
             "needs -g.");
     }
-    return library
-               ? QStringLiteral("Stacks show the function names of its symbol table. Build it with -g to see "
-                                "source lines and variables; messages and stoplines work without.")
-               : QStringLiteral("Compile it with -g to see source lines and variables; "
-                                "messages and stoplines work without.");
+    const QString purpose =
+        QStringLiteral("with -g to see source lines and variables; messages and stoplines work without.");
+    if (library) {
+        return QStringLiteral("Stacks show the function names of its symbol table. Build that library ") +
+               purpose;
+    }
+    // The rest of the program may well have lines.
+    return site.function.isEmpty() || site.function == u"main" || site.function == u"MAIN__"
+               ? QStringLiteral("Compile it ") + purpose
+               : QStringLiteral("Compile the file or static library that defines %1 %2")
+                     .arg(site.function, purpose);
 }
 
 /// The gdb of a past process reads libraries from their paths. Only the program's own file stays reachable.
@@ -204,21 +210,21 @@ void StopLocator::warnOfMissingLines(RankProcess* rank) {
     const bool recorded = place.event.value() > 0 && place.event <= timeline.lastEvent(rank->rank());
     // Standing where there is no line is no news when the program's own calls have lines (exit handlers, for
     // one).
-    const SourceLocation site =
-        recorded ? m_sources.siteOf(
-                       rank->rank(),
-                       timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), place.event)).site)
-                 : SourceLocation{};
+    const CodeAddress address =
+        recorded ? timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), place.event)).site
+                 : CodeAddress(0);
+    const SourceLocation site = m_sources.siteOf(rank->rank(), address);
     if (!rank->view().location.known() && recorded && !site.known() && m_notices.firstTime(program)) {
-        const bool library = !site.module.isEmpty() && site.module != program.section(u'/', -1);
+        const QString module = m_sources.moduleWithoutLines(rank->rank(), address);
+        const bool library = !module.isEmpty() && module != program.section(u'/', -1);
         m_notices.say(Severity::Warning,
                       library ? QStringLiteral("Rank %1 calls MPI from %2, which has no line information.")
                                     .arg(rankText(rank->rank()))
-                                    .arg(site.module)
+                                    .arg(module)
                               : QStringLiteral("%1 has no line information where rank %2 stands.")
                                     .arg(program)
                                     .arg(rankText(rank->rank())),
-                      remedyForLines(library, runsPython(*rank->gdb())));
+                      remedyForLines(site, library, runsPython(*rank->gdb())));
     }
 }
 
