@@ -1,6 +1,7 @@
 #include "app/batch/script_runner.h"
 
 #include "app/batch/json_lines.h"
+#include "app/batch/next_step.h"
 #include "app/batch/undo_guard.h"
 #include "app/dispatch/gdb_words.h"
 
@@ -102,9 +103,12 @@ int ScriptRunner::runLines(const QVector<ScriptLine>& lines) {
         }
         if (reply.error) {
             reportFailure(line, *reply.error);
-            if (!line.mayFail) {
-                return reply.error->code == ErrorCode::TimedOut ? kScriptTimedOut : kScriptFailed;
-            }
+        }
+        if (!line.mayFail) {
+            printNextStep(line, reply);
+        }
+        if (reply.error && !line.mayFail) {
+            return reply.error->code == ErrorCode::TimedOut ? kScriptTimedOut : kScriptFailed;
         }
         if (m_aborted) {
             return kScriptFailed;
@@ -134,6 +138,9 @@ std::optional<int> ScriptRunner::runLine(const ScriptLine& line) {
         if (const QString advice = adviceForRefusedLine(line.text); !advice.isEmpty()) {
             m_options.err(advice);
         }
+    }
+    if (!reply.exitCode && !m_aborted) {
+        printNextStep(line, reply);
     }
     return reply.exitCode;
 }
@@ -212,6 +219,14 @@ void ScriptRunner::reportFailure(const ScriptLine& line, const Error& error) {
         for (const QString& text : ranks.text) {
             m_options.err(text);
         }
+    }
+}
+
+void ScriptRunner::printNextStep(const ScriptLine& line, const Reply& reply) const {
+    const QString note = reply.error ? nextStepAfterRefusal(m_dispatcher.session(), reply.error->text)
+                                     : nextStepAfterEmptyRead(m_dispatcher.session(), line.name);
+    if (!note.isEmpty()) {
+        m_options.err(note);
     }
 }
 

@@ -52,6 +52,7 @@ class ScriptRunner : public QObject {
     Reply perform(const ScriptLine& line, Output output);
     int runLines(const QVector<ScriptLine>& lines);
     void reportFailure(const ScriptLine& line, const Error& error);
+    void printNextStep(const ScriptLine& line, const Reply& reply) const;
     void reportAction(const ScriptLine& line, const Reply& reply);
     void finishActions();
     void printJson(const QString& object) const;

@@ -60,9 +60,19 @@ QString infoCommand(const QString& rest) {
                                                                        : u"console info "_s + rest;
 }
 
+/// Messages name these commands by their labels in the window.
+QString verbOfLabel(const QString& line) {
+    static const QHash<QString, QString> verbs{{u"replay run"_s, u"replay"_s},
+                                               {u"go to stopline"_s, u"go"_s}};
+    return verbs.value(line.simplified().toLower());
+}
+
 } // namespace
 
 QString normalizeLine(const Registry& registry, const QString& line) {
+    if (QString verb = verbOfLabel(line); !verb.isEmpty()) {
+        return verb;
+    }
     static const QRegularExpression space(u"\\s"_s);
     const QString typed = line.left(line.indexOf(space));
     QString verb = typed.section(u'/', 0, 0).toLower();

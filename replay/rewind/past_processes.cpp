@@ -136,7 +136,9 @@ QString PastProcesses::obstacle(bool upToPresent) const {
     }
     const std::vector<RankProcess*> all = m_ranks.liveProcesses();
     if (m_ranks.killed() || all.empty()) {
-        return tr("there is no job with checkpoints");
+        return m_ranks.alive() && !m_ranks.killed() && !m_ranks.isExternal()
+                   ? tr("the job is still starting")
+                   : tr("there is no job with checkpoints");
     }
     for (const RankProcess* live : all) {
         const agent::RewindState& state = live->link()->rewindState();

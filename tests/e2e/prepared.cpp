@@ -61,7 +61,7 @@ class Test {
     bool begun(const char* name) {
         return says(m_session.jobExists() &&
                         m_session.whyNot(Verb::Replay) ==
-                            QLatin1StringView("the job is on its way to a place; cancel that first"),
+                            QLatin1StringView("the ranks are being moved; wait or cancel"),
                     name, "it is not being made");
     }
     bool isCancelled(const char* name) {

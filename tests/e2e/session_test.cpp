@@ -129,7 +129,7 @@ TEST_F(SessionTest, UndoTwiceAtOnceIsOneUndo) {
     session.undo();
     ASSERT_EQ(finished.size(), 1U);
     EXPECT_FALSE(finished[0].ok);
-    EXPECT_EQ(finished[0].text, QStringLiteral("the job is on its way to a place; cancel that first"));
+    EXPECT_EQ(finished[0].text, QStringLiteral("the ranks are being moved; wait or cancel"));
     ASSERT_TRUE(waitFor([this] { return finished.size() == 2; }, 60) || states());
     EXPECT_TRUE(finished[1].ok) << finished[1].text.toStdString();
     EXPECT_TRUE(session.allStopped());

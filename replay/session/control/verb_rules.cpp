@@ -86,12 +86,14 @@ QString VerbRules::whyNot(Verb verb) const {
         return why;
     }
     if (busy() && verb != Verb::Kill && verb != Verb::Pause) {
-        return QStringLiteral("the job is on its way to a place; cancel that first");
+        return QStringLiteral("the ranks are being moved; wait or cancel");
     }
     switch (verb) {
     case Verb::Run:
         if (m_ranks.alive()) {
-            return QStringLiteral("the job runs already; Restart starts it again");
+            return m_ranks.inPast() && m_ranks.retired()
+                       ? QStringLiteral("ranks of the ended job are in the past; Restart starts it again")
+                       : QStringLiteral("the job runs already; Restart starts it again");
         }
         return m_launch.next().program.isEmpty() && m_launch.next().command.isEmpty()
                    ? QStringLiteral("no program is chosen")

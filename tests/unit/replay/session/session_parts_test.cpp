@@ -94,8 +94,7 @@ TEST_F(ConnectedParts, RollbackOfASendTakesTheReceiverAlong) {
     parts.control.travel.rollback();
     EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({5, 4, 3}));
     EXPECT_EQ(parts.control.operation.progress(), u"Roll back: halfway"_s);
-    EXPECT_EQ(parts.control.rules.whyNot(Verb::Undo),
-              u"the job is on its way to a place; cancel that first"_s);
+    EXPECT_EQ(parts.control.rules.whyNot(Verb::Undo), u"the ranks are being moved; wait or cancel"_s);
     rewinder.succeed();
     EXPECT_EQ(parts.control.operation.progress(), u"Roll back: looking around"_s);
     ASSERT_TRUE(finished());
