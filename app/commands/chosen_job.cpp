@@ -92,7 +92,7 @@ QString ChosenJob::start(const replay::LaunchSpec& launch) {
     const QString program = name.contains(u'/') ? QDir(launch.workingDirectory).absoluteFilePath(name)
                                                 : QStandardPaths::findExecutable(name);
     if (!QFileInfo(program).isExecutable() || !QFileInfo(program).isFile()) {
-        return u"%1 is no program or script that can be executed."_s.arg(name);
+        return u"%1 is not an executable program or script. Check its path and its permissions."_s.arg(name);
     }
     QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
     for (const auto& [variable, value] : launch.environment) {
@@ -152,7 +152,8 @@ QString ChosenJob::find(CommandLine& line) {
     if (!chosen) {
         std::ranges::for_each(others, [](const auto& one) { say(one.second); });
         return searchInterrupted != 0 ? u"interrupted."_s
-                                      : u"%1 has ended without starting the job `%2`."_s.arg(
+                                      : u"%1 has ended without starting the job `%2`. `stopline record "
+                                        u"--each-job %1` lists the jobs that Stopline sees."_s.arg(
                                             line.launch.command.first(), line.chosenJob);
     }
     ::kill(-m_command, SIGSTOP); // so that its own time limits do not run out

@@ -50,8 +50,8 @@ int runExport(const CommandLine& line) {
                           : otf2 ? replay::exportOtf2(loaded, line.exportTo)
                                  : writeChrome(loaded, line.exportTo);
     if (!wrong.isEmpty()) {
-        std::fprintf(stderr, "stopline: %s cannot be exported: %s.\n", qPrintable(line.openFile),
-                     qPrintable(wrong));
+        std::fprintf(stderr, "stopline: %s cannot be exported: %s (writing %s).\n", qPrintable(line.openFile),
+                     qPrintable(wrong), qPrintable(line.exportTo));
         return kScriptFailed;
     }
     return kScriptOk;

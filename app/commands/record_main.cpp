@@ -154,7 +154,7 @@ int runUntilFail(const CommandLine& line) {
             QFile::remove(line.recordFile);
         }
         if (!QFile::rename(trial, line.recordFile)) {
-            say(QStringLiteral("The recording could not be given its name %1; it is %2.").arg(line.recordFile, trial));
+            say(QStringLiteral("The recording could not be renamed to %1. It is in %2.").arg(line.recordFile, trial));
         } else {
             replay::moveLargeOriginals(trial, line.recordFile);
         }

@@ -131,16 +131,19 @@ std::span<const FindingRule> findingRules() {
         {u"mpi-error", Error, u"MPI ended the job with an error that no other finding explains.",
          u"See MPI's message in the program's output."},
         {u"stopline-fault", Error, u"A rank crashed inside Stopline's library, and not in the program.",
-         u"Use the option that the text names, and report the fault."},
-        {u"crash", Error, u"A rank crashed.", u"Replay the recording to stop at the crash."},
+         u"Avoid the fault with the option that the finding names, and report it as a bug of Stopline."},
+        {u"crash", Error, u"A rank crashed.",
+         u"Read the stack of the crash. Explain, or `stopline explain`, "
+         u"follows the bad value to its origin."},
         {u"abort", Error, u"A rank called MPI_Abort.", u"See the program's output."},
         {u"exit-code", Error, u"The job ended with an error code.", u"See the program's output."},
         {u"timeout", Error, u"The job reached its time limit.",
          u"Ranks that compute between their polls, or have several MPI threads, never count as deadlocked."},
         {u"nan", Note, u"The first message that carried a NaN.",
-         u"Run the program in the debugger, where `first-nan` goes to the operation that made it."},
+         u"In the debugger, `first-nan` goes to the operation that made it."},
         {u"incomplete", Note, u"Part of the run could not be checked.",
-         u"Remove the reason that the text names, or check a shorter run."},
+         u"Defects in that part may be missing from the findings. If a limit was reached, check a shorter "
+         u"run or a smaller input."},
     };
     static_assert(std::size(kRules) == std::size_t(FindingKind::Incomplete) + 1);
     return kRules;

@@ -74,7 +74,7 @@ class Parser {
         }
         std::memcpy(&header, first.data(), sizeof header);
         if (header.magic != kFileMagic) {
-            return "it is no recording of Stopline's";
+            return "it is not a Stopline recording";
         }
         m_file.version = header.version;
         if (header.version != kFileVersion || header.chunkHeaderBytes != sizeof(ChunkHeader)) {

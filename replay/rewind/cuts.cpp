@@ -103,9 +103,8 @@ QString whyBeforeStart(const Timeline& timeline, const Cut& cut) {
     for (std::size_t i = 0; i < cut.size(); ++i) {
         const Place from = timeline.reachableFrom(RankId{std::int32_t(i)});
         if (cut[i] < from) {
-            return QStringLiteral("rank %1 cannot be taken to %2: the history of rank %3 starts behind what "
-                                  "needs its event %4; "
-                                  "choose a later point")
+            return QStringLiteral("rank %1 cannot be taken to %2: the history of rank %3 starts too late, "
+                                  "and depends on event %4 of rank %1; choose a later point")
                 .arg(rankText(RankId{std::int32_t(i)}))
                 .arg(told(i))
                 .arg(rankText(*timeline.startsLate()))
@@ -136,7 +135,7 @@ QString whyUnreachable(const Timeline& timeline, const Cut& cut) {
         return end.value() != 0 && rank < cut.size() && cut[rank].event >= end;
     };
     const auto text = [&timeline](CallRef call, const QString& what) {
-        return QStringLiteral("rank %1 cannot be taken beyond its event %2: %3 behind the end of its "
+        return QStringLiteral("rank %1 cannot be taken beyond its event %2: %3 after the end of its "
                               "recording; choose an earlier point")
             .arg(rankText(call.rank))
             .arg(timeline.call(call).end.value())

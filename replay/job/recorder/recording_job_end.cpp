@@ -125,8 +125,8 @@ void RecordingJob::writeFile() {
         const bool end = m_input->ended() && !m_input->cutShort();
         whole = m_writer.add(ChunkType::Input, -1, (end ? "e" : "-") + m_input->bytes().toStdString()) && whole;
         if (m_input->cutShort()) {
-            emit said(QStringLiteral("The job has read more than %1 MiB of standard input: no more than that is kept, and given "
-                                     "to it again when the recording is executed.")
+            emit said(QStringLiteral("The job has read more than %1 MiB of standard input. Only that much "
+                                     "is recorded, so a replay gets no more.")
                           .arg(InputTee::kMostBytes >> 20));
         }
     }

@@ -112,19 +112,19 @@ void RaceChooser::start(const Choice& choice) {
     made.stood = m_ranks.anyoneLives();
     made.execution = m_executions.shown().number;
     m_switcher.branch(choice, text);
-    m_notices.say(Severity::Info, QStringLiteral("Execution %1: %2 instead of what it got. What does not "
-                                                 "depend on it is replayed, the rest runs live.")
+    m_notices.say(Severity::Info, QStringLiteral("Execution %1: %2 instead of the recorded one. Calls that "
+                                                 "do not depend on this match are replayed, and the others "
+                                                 "run live.")
                                       .arg(m_executions.shown().number)
                                       .arg(text));
     if (sentLater) {
         m_notices.sayOfExecution(
             Severity::Warning,
-            QStringLiteral("Rank %1 sent that message only after something that MPI itself held it back with "
-                           "until the %2 was over.")
+            QStringLiteral("In the recording, rank %1 sent that message after a call that MPI blocked until "
+                           "the %2 had completed.")
                 .arg(rankText(choice.sender), probe ? QStringLiteral("probe") : QStringLiteral("receive")),
-            QStringLiteral("MPI does not promise to do so, but if this one does, the message never comes: "
-                           "Pause shows who waits, "
-                           "and Executions lead back."));
+            QStringLiteral("If MPI blocks that call again, the message never arrives. Pause shows which "
+                           "ranks wait, and Executions lists the earlier runs."));
     }
     JobStart how;
     how.replay = true;

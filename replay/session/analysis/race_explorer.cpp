@@ -77,7 +77,7 @@ QString RaceExplorer::whyNot() const {
         return m_rules.whyNot(Verb::Replay);
     }
     if (m_raceWalk.on) {
-        return tr("the job is on its way to the next race; Pause ends that");
+        return tr("the job is running to the next race; Pause stops it");
     }
     if (nextRecordedRace()) {
         return m_opener.whyNot(Verb::Go);

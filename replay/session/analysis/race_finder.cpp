@@ -59,8 +59,8 @@ QString RaceFinder::noRacesText() const {
            : m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() > kMostRacingRanks
                ? tr("races are not searched in a job of more than %1 ranks").arg(kMostRacingRanks)
            : analysis().windows() == 0
-               ? tr("nothing raced: the program has no receive or probe of any source")
-               : tr("nothing raced: each receive of any source could only get the message that it got");
+               ? tr("nothing raced: the program has no wildcard receive or probe")
+               : tr("nothing raced: each wildcard receive had only one possible message");
 }
 
 QString RaceFinder::describe(const Race& race) const {

@@ -268,7 +268,8 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     }
     m_ranks.setLastViews(std::move(views));
     for (const QString& problem : m_opener.opened()->problems) {
-        m_notices.say(Severity::Warning, problem, QStringLiteral("What is sound is shown."));
+        m_notices.say(Severity::Warning, problem,
+                      QStringLiteral("The undamaged part of the recording is shown."));
     }
     for (const QString& note : m_opener.opened()->notes) {
         m_notices.say(Severity::Warning, note);

@@ -34,8 +34,8 @@ void HistoryTrimmer::check(RankId rank) {
                       QStringLiteral("The history of rank %1 starts at event %2; older events are gone.")
                           .arg(rankText(rank))
                           .arg(first),
-                      QStringLiteral("Event numbers stay. --keep lets a rank keep more before it is read, "
-                                     "--history-events shows more, within --history-size."));
+                      QStringLiteral("Event numbers do not change. To keep more events, raise --keep (the "
+                                     "trace buffer of a rank), --history-events or --history-size."));
     }
 }
 
@@ -103,18 +103,18 @@ void HistoryTrimmer::keepEarlier(std::unique_ptr<Recording> before) {
         const RankId rank(who.front());
         m_notices.say(
             Severity::Warning,
-            QStringLiteral("Events %1 to %2 of rank %3 were overwritten before they were read%4; the diagram "
-                           "goes on behind them.")
+            QStringLiteral("Events %1 to %2 of rank %3 were overwritten before they were read%4; the "
+                           "diagram continues after them.")
                 .arg(is.unreadFrom(rank).value())
                 .arg(is.firstEvent(rank).value() - 1)
                 .arg(rankText(rank),
                      who.size() == 1
                          ? QString()
                          : QStringLiteral(", and so were events of %1 other ranks").arg(who.size() - 1)),
-            (there
-                 ? QStringLiteral("What was read before is execution %1 (panel Executions). ").arg(number)
-                 : QStringLiteral("What was read before is gone, as --history-events allows for no more. ")) +
-                QStringLiteral("Follow, or a larger --keep, lets less be overwritten."));
+            (there ? QStringLiteral("The earlier events are kept as execution %1 (see Executions). ")
+                         .arg(number)
+                   : QStringLiteral("The earlier events were dropped to stay within --history-events. ")) +
+                QStringLiteral("To lose fewer events, switch Follow on, or raise --keep."));
     }
     emit m_events.executionsChanged();
 }

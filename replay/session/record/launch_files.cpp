@@ -68,7 +68,7 @@ void LaunchFiles::warnOfChanges() {
         if (now != was && m_builds.count(name) == 0) {
             m_notices.say(Severity::Warning,
                           QStringLiteral("%1 has changed since the run that is replayed.").arg(name),
-                          QStringLiteral("The replay may differ; Restart records anew."));
+                          QStringLiteral("The replay may differ. Restart makes a new recording."));
             was = now;
         }
     }
@@ -88,9 +88,9 @@ bool LaunchFiles::refusesProgram() {
             was = std::move(now);
             m_rebuilt.insert(name);
             m_notices.refuse(QStringLiteral("%1 has been built anew since the run was recorded.").arg(name),
-                             QStringLiteral("Restart records the new program. To go on with it all the same, "
-                                            "give the command again: where it does "
-                                            "something else than was recorded, that is said."));
+                             QStringLiteral("Restart records the new program. To replay with it anyway, "
+                                            "repeat the command. Stopline then reports the first call that "
+                                            "differs from the recording."));
             return true;
         }
     }

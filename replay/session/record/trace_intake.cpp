@@ -50,7 +50,7 @@ void TraceIntake::reportFault(RankProcess* rank, const QString& error) {
                       QStringLiteral("The trace of rank %1 cannot be read further: %2")
                           .arg(rankText(rank->rank()))
                           .arg(error),
-                      QStringLiteral("What came before stays; Restart records anew."));
+                      QStringLiteral("The earlier events are kept. Restart makes a new recording."));
     }
     const int off = rank->link()->status().recordingOff;
     m_recording.edit().noteEnd(rank->rank(), !error.isEmpty() || off != 0);
@@ -63,9 +63,9 @@ void TraceIntake::reportFault(RankProcess* rank, const QString& error) {
                                      "on, and what came before stays.")
                           .arg(rankText(rank->rank()))
                           .arg(m_recording.get().executed(rank->rank()).value())
-                          .arg(full ? QStringLiteral("an event takes more than a rank may keep")
+                          .arg(full ? QStringLiteral("an event is larger than the trace buffer")
                                     : QString::fromLocal8Bit(std::strerror(off))),
-                      full ? QStringLiteral("Start it with a larger --keep; Restart records anew.")
+                      full ? QStringLiteral("Start Stopline with a larger --keep.")
                       : m_launch.installation().mapDirectory.isEmpty()
                           ? QStringLiteral("Free memory, or set STOPLINE_MAP_DIRECTORY to a directory that "
                                            "has space, and Restart.")
@@ -88,12 +88,10 @@ void TraceIntake::sayOutside(const Recording::Outside& call) {
             : QStringLiteral("The program joins processes of another job by %1; Stopline does not see them.")
                   .arg(name),
         starts ? QStringLiteral(
-                     "They have no rows, are not recorded and cannot be stopped; messages to and from them "
-                     "are shown "
-                     "without their other end, and whenever the job runs again they are started again.")
-               : QStringLiteral("They have no rows here; messages to and from them are shown without their "
-                                "other end, and the "
-                                "job cannot be run again without them."));
+                     "They are not in the diagram, and cannot be stopped. Their messages are shown with one "
+                     "end only. Each re-execution starts them again.")
+               : QStringLiteral("They are not in the diagram, and their messages are shown with one end "
+                                "only. A re-execution needs them again."));
 }
 
 } // namespace stopline::replay

@@ -32,7 +32,8 @@ QString refusalRemedy(const QString& error, bool conditional) {
     }
     const bool place =
         error.contains(QStringLiteral("linespec")) || error.contains(QStringLiteral("Junk at end"));
-    return conditional && !place ? QStringLiteral("Check the condition: it is read where the breakpoint is.")
+    return conditional && !place ? QStringLiteral("Check the condition. It is evaluated in the scope of the "
+                                                  "breakpoint.")
                                  : QStringLiteral("Check the location: FILE:LINE or a function.");
 }
 
@@ -565,8 +566,8 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
                     ? QStringLiteral(
                           "The breakpoint takes effect if a module or library defines that function later.")
                     : QStringLiteral(
-                          "The breakpoint is set when a library that has it is loaded; else check the "
-                          "name and the line, and that the file is compiled with -g."));
+                          "The breakpoint takes effect if a library with that code is loaded later. "
+                          "Otherwise check the name and the line, and that the file is compiled with -g."));
         }
     } else if (first || shown.pending) {
         shown.pending = false;

@@ -47,7 +47,8 @@ void EarlyExits::onLeaving(const RankProcess* rank) {
             QStringLiteral("Rank %1 %2; the others have been paused.")
                 .arg(rankText(rank->rank()), rank->view().detail),
             QStringLiteral(
-                "Continue lets it go. mpirun alone would end the job then; here the other ranks stay."));
+                "Continue lets it exit. Without Stopline, mpirun would then end the job; here the other "
+                "ranks stay."));
     }
 }
 
@@ -84,9 +85,9 @@ void EarlyExits::sayLeft() {
     const bool others = m_ranks.anyoneLives();
     m_notices.say(
         Severity::Warning, text,
-        others ? QStringLiteral("mpirun alone would have ended the job; here the other ranks stay, to be "
-                                "looked at. Who waits for one that "
-                                "has left waits for ever: Kill ends the job, Restart begins it anew.")
+        others ? QStringLiteral("Without Stopline, mpirun would have ended the job. The other ranks stay "
+                                "for inspection, and hang if they wait for an exited rank. Kill ends the "
+                                "job, and Restart starts it again.")
                : QString());
 }
 

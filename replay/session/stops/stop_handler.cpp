@@ -62,7 +62,7 @@ QString StopHandler::whyMpiWasNotCalled(RankProcess* rank) const {
         QString::fromLocal8Bit(m_io.output(rank->rank()).right(1000)).trimmed().section(u'\n', -1);
     const bool failed = rank->view().exitCode != 0;
     if (rank->link()->status().mpiLinked || (failed && last.isEmpty())) {
-        return QStringLiteral("Nothing was recorded: look at its output for why it stopped early.");
+        return QStringLiteral("Nothing was recorded. Its output may tell why it ended early.");
     }
     if (failed) {
         return QStringLiteral("It failed before MPI was loaded. Its last output: %1").arg(last);

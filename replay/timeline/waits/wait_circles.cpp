@@ -103,7 +103,7 @@ std::string circleText(const Timeline& timeline, const WaitCircle& circle,
         unless = " or ";
     };
     if (doubts.bufferedBytes != 0) {
-        add("MPI takes the " + std::to_string(doubts.bufferedBytes) + " bytes of a send along without its receive");
+        add("MPI buffers the " + std::to_string(doubts.bufferedBytes) + " bytes of a send");
     }
     if (doubts.emptyPiece) {
         add("MPI lets a rank go on that has no piece to send or get");

@@ -138,7 +138,7 @@ TEST_F(RecordingFileTest, OtherFilesAreRefused) {
               "Stopline that wrote it, or record anew");
     EXPECT_EQ(parseRecordingFile("", file), "it is empty");
     EXPECT_EQ(parseRecordingFile("#!/bin/sh", file), "it is too short to be a recording");
-    EXPECT_EQ(parseRecordingFile(std::string(100, 'x'), file), "it is no recording of Stopline's");
+    EXPECT_EQ(parseRecordingFile(std::string(100, 'x'), file), "it is not a Stopline recording");
     EXPECT_EQ(readRecordingFile(m_path + ".none", file), "No such file or directory");
     LoadedRecording loaded;
     EXPECT_EQ(loadRecording(QString::fromStdString(m_path + ".none"), loaded),

@@ -36,7 +36,7 @@ TEST(WaitCircles, SendsThatSomeTransportsTakeAlong) {
     EXPECT_EQ(
         circles(both),
         Texts({"rank 0 waits in MPI_Send (x.c:10) for rank 1, which waits in MPI_Send (x.c:20) for rank 0: a "
-               "deadlock, unless MPI takes the 20000 bytes of a send along without its receive"}));
+               "deadlock, unless MPI buffers the 20000 bytes of a send"}));
 }
 
 TEST(WaitCircles, ThreeReceives) {
@@ -202,7 +202,7 @@ TEST(WaitCircles, APersistentSendMayBeTakenAlong) {
     }
     EXPECT_EQ(circles(job),
               Texts({"rank 0 waits in MPI_Waitall (x.c:10) for rank 1, which waits in MPI_Waitall (x.c:20) for "
-                     "rank 0: a deadlock, unless MPI takes the 20000 bytes of a send along without its receive"}));
+                     "rank 0: a deadlock, unless MPI buffers the 20000 bytes of a send"}));
 }
 
 TEST(WaitCircles, WhoHasNoPieceMayGoOn) {
