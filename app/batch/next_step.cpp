@@ -57,9 +57,11 @@ QString nextStepAfterRefusal(UsesAll session, const QString& refusal) {
         u"there is no job|is not stopped$|(no rank|chosen ranks) is stopped$|"
         u"the job has 0 ranks|no program is chosen|the job is still starting"_s);
     if (refusal.startsWith(u"no stopline is set")) {
-        return u"note: `point RANK EVENT before` picks a call of those that `events RANK` lists, and "
-               u"`stopline "
-               u"past` sets the stopline."_s;
+        return !session.recording().hasEvents() && !session.ranks().anyoneLives()
+                   ? nextStepForJobState(session)
+                   : u"note: `events RANK` lists the calls, `point RANK EVENT before` picks one, and "
+                     u"`stopline past` "
+                     u"sets the stopline."_s;
     }
     return refusal.contains(ofState) && !refusal.contains(u'`') ? nextStepForJobState(session) : QString();
 }

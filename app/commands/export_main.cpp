@@ -50,8 +50,8 @@ int runExport(const CommandLine& line) {
                           : otf2 ? replay::exportOtf2(loaded, line.exportTo)
                                  : writeChrome(loaded, line.exportTo);
     if (!wrong.isEmpty()) {
-        std::fprintf(stderr, "stopline: %s cannot be exported: %s (writing %s).\n", qPrintable(line.openFile),
-                     qPrintable(wrong), qPrintable(line.exportTo));
+        std::fprintf(stderr, "stopline: %s cannot be exported to %s: %s.\n", qPrintable(line.openFile),
+                     qPrintable(line.exportTo), qPrintable(wrong));
         return kScriptFailed;
     }
     return kScriptOk;

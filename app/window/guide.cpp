@@ -51,7 +51,8 @@ class PageView : public QTextBrowser {
 
     QVariant loadResource(int type, const QUrl& name) override {
         const QVariant resource = QTextBrowser::loadResource(type, name);
-        if (type != QTextDocument::ImageResource) {
+        // While the page changes, the old page's pictures are sought relative to the new one.
+        if (type != QTextDocument::ImageResource || resource.toByteArray().isEmpty()) {
             return resource;
         }
         const int pixels = qRound(fontMetrics().averageCharWidth() * 100 * devicePixelRatio());

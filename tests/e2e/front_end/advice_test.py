@@ -23,7 +23,7 @@ class Tests(FrontEndCase):
         self.assertIn("`run` starts it", self.note_after("continue", *RING))
         self.assertIn("`run` starts it", self.batch("print token", *RING)[1])
         self.assertIn("Name the program on the command line", self.note_after("run"))
-        self.assertIn("`point RANK EVENT before`", self.note_after("go", *RING))
+        self.assertIn("`run` starts it", self.note_after("go", *RING))
         self.assertEqual(self.batch("-continue", *RING)[1], "line 1: continue: there is no job\n")
 
     def test_next_step_in_each_state(self):
@@ -35,6 +35,7 @@ class Tests(FrontEndCase):
         self.batch("run; wait exited; kill; rollback; verify all", *RING)
         self.call("record", *RING)
         self.assertIn("`replay` runs the recorded job", self.note_after("next", "open", "run.stopline"))
+        self.assertIn("`point RANK EVENT before`", self.note_after("go", "open", "run.stopline"))
         self.batch("Replay run; wait exited; point 0 3 before; stopline past; Go to stopline; "
                    "expect place 0 before 3", "open", "run.stopline")
 
