@@ -99,7 +99,7 @@ stopline_script_test(data_of_all data_of_all LAUNCH --check-data -n 3 ${programs
     ERRORS "What rank [012] sends is not what it sent in the recording: it differs at event 7 .pids.c:14.")
 stopline_script_test(races races RANKS 3 PROGRAM ${programs}/unordered ERRORS "nextrace: the job has ended, and nothing more raced")
 stopline_script_test(choice_undone choice_undone RANKS 3 PROGRAM ${programs}/unordered
-    ERRORS "Rank 2 sent that message only after" "Execution 2 took that message there already: it is shown, and nothing is run")
+    ERRORS "rank 2 sent that message after a call that MPI blocked" "Execution 2 took that message there already: it is shown, and nothing is run")
 stopline_script_test(choice_ended choice_ended LAUNCH -n 3 ${programs}/rare 1 300 anyway)
 stopline_script_test(race_alone race_alone RANKS 4 PROGRAM ${programs}/wildcard
     ERRORS "rank 0 waits in MPI_Init .event 1., while ranks 1-3 are stopped, outside of the focus")

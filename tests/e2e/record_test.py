@@ -142,8 +142,8 @@ def exits(case):
     case.equal("exit code without a launcher", code, 2)
     case.equal("files", [name for name in os.listdir(case.folder) if name != "script"], [])
     code, out, err = case.run([case.stopline, "info", "/etc/passwd"])
-    case.equal("info of something else", (code, err), (1, "stopline: /etc/passwd cannot be opened: it is no recording of "
-                                                          "Stopline's.\n"))
+    case.equal("info of something else", (code, err), (1, "stopline: /etc/passwd cannot be opened: it is not a Stopline "
+                                                          "recording.\n"))
 
 
 def full_disk(case):

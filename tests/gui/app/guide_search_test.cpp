@@ -95,5 +95,5 @@ class GuideSearchTest : public QObject {
     }
 };
 
-STOPLINE_SUITE(GuideSearchTest)
+STOPLINE_SUITE(GuideSearchTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "guide_search_test.moc"
