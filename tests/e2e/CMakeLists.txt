@@ -115,7 +115,7 @@ stopline_script_test(freed freed RANKS 3 PROGRAM ${programs}/freed)
 foreach(how zeros ones random)
     stopline_script_test(overwrite.${how} overwrite RANKS 2 PROGRAM ${programs}/overwrite ${how}
         ERRORS "The recording of rank 1 was overwritten by the program .*: it ends with event 12. — .*as before"
-               "rank 0 cannot be taken beyond its event 14: it receives there what rank 1 sends behind the end")
+               "rank 0 cannot be taken beyond its event 14: it receives there what rank 1 sends after the end")
 endforeach()
 stopline_script_test(overwrite.blocks overwrite_blocks RANKS 2 PROGRAM ${programs}/overwrite blocks 60000
     ERRORS "The trace of rank 1 cannot be read further: block [0-9]+ ")
