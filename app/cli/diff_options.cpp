@@ -18,7 +18,7 @@ QList<QCommandLineOption> diffOptions() {
          u"A recording of a second good run. Differences between the two good runs are ignored."_s,
          u"file"_s},
         {u"restart"_s,
-         u"How a restarted run lies against the continuous one: auto (default), none, end (both end at the "
+         u"Alignment of a restarted run with the continuous one: auto (default), none, end (both end at the "
          u"same step), or FILE:LINE=N (the first MPI call at that line is iteration N of the good run)."_s,
          u"alignment"_s},
     };
@@ -48,8 +48,8 @@ QString readReferenceOptions(const QCommandLineParser& parser, compare::Options&
     for (const auto& [name, file] :
          {std::pair(u"reference"_s, options.reference), std::pair(u"noise"_s, options.noise)}) {
         if (parser.isSet(name) && !QFileInfo(file).isFile()) {
-            return u"--%1 needs a recording, but `%2` is no file. Make one with `stopline record --data=all`."_s
-                .arg(name, file);
+            return u"--%1 needs a recording, but `%2` is not a file. Make one with `stopline record "
+                   u"--data=all`."_s.arg(name, file);
         }
     }
     return {};

@@ -1,5 +1,7 @@
 #include "app/window/guide.h"
 
+#include "app/window/guide_search.h"
+
 #include <QFile>
 #include <QHBoxLayout>
 #include <QListWidget>
@@ -34,6 +36,14 @@ QList<GuidePage> guidePages() {
     return pages;
 }
 
+GuideIndex makeGuideIndex() {
+    GuideIndex index;
+    for (const GuidePage& page : guidePages()) {
+        index.addPage(QUrl(QStringLiteral("qrc:/") + page.path), page.title, pageText(page.path));
+    }
+    return index;
+}
+
 /// Scales screenshots to the width of the page, and gives tables plain borders.
 class PageView : public QTextBrowser {
   public:
@@ -41,7 +51,8 @@ class PageView : public QTextBrowser {
 
     QVariant loadResource(int type, const QUrl& name) override {
         const QVariant resource = QTextBrowser::loadResource(type, name);
-        if (type != QTextDocument::ImageResource) {
+        // While the page changes, the old page's pictures are sought relative to the new one.
+        if (type != QTextDocument::ImageResource || resource.toByteArray().isEmpty()) {
             return resource;
         }
         const int pixels = qRound(fontMetrics().averageCharWidth() * 100 * devicePixelRatio());
@@ -87,13 +98,13 @@ Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new PageView(this)) {
     m_view->document()->setDocumentMargin(16);
 
     auto* contents = new QListWidget(this);
+    contents->setObjectName(QStringLiteral("guidePages"));
     contents->setAccessibleName(tr("Pages"));
     QList<QUrl> addresses;
     for (const GuidePage& page : guidePages()) {
         contents->addItem(page.title);
         addresses << QUrl(QStringLiteral("qrc:/") + page.path);
     }
-    contents->setFixedWidth(contents->sizeHintForColumn(0) + 4 * fontMetrics().averageCharWidth());
     connect(contents, &QListWidget::currentRowChanged, this, [this, addresses](int row) { m_view->setSource(addresses.value(row)); });
     connect(m_view, &QTextBrowser::sourceChanged, contents, [contents, addresses](const QUrl& address) {
         const QSignalBlocker quiet(contents);
@@ -101,11 +112,16 @@ Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new PageView(this)) {
     });
     contents->setCurrentRow(0);
 
+    auto* search = new GuideSearch(contents, m_view, makeGuideIndex, this);
+    const int letter = fontMetrics().averageCharWidth();
+    search->setFixedWidth(std::max(contents->sizeHintForColumn(0) + 6 * letter, 36 * letter));
+    search->setFocus();
+
     auto* layout = new QHBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
-    layout->addWidget(contents);
+    layout->addWidget(search);
     layout->addWidget(m_view);
-    resize(contents->width() + fontMetrics().averageCharWidth() * 120, fontMetrics().lineSpacing() * 46);
+    resize(search->width() + letter * 120, fontMetrics().lineSpacing() * 46);
 }
 
 } // namespace stopline::app

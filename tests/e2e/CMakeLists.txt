@@ -99,7 +99,7 @@ stopline_script_test(data_of_all data_of_all LAUNCH --check-data -n 3 ${programs
     ERRORS "What rank [012] sends is not what it sent in the recording: it differs at event 7 .pids.c:14.")
 stopline_script_test(races races RANKS 3 PROGRAM ${programs}/unordered ERRORS "nextrace: the job has ended, and nothing more raced")
 stopline_script_test(choice_undone choice_undone RANKS 3 PROGRAM ${programs}/unordered
-    ERRORS "Rank 2 sent that message only after" "Execution 2 took that message there already: it is shown, and nothing is run")
+    ERRORS "rank 2 sent that message after a call that MPI blocked" "Execution 2 took that message there already: it is shown, and nothing is run")
 stopline_script_test(choice_ended choice_ended LAUNCH -n 3 ${programs}/rare 1 300 anyway)
 stopline_script_test(race_alone race_alone RANKS 4 PROGRAM ${programs}/wildcard
     ERRORS "rank 0 waits in MPI_Init .event 1., while ranks 1-3 are stopped, outside of the focus")
@@ -115,7 +115,7 @@ stopline_script_test(freed freed RANKS 3 PROGRAM ${programs}/freed)
 foreach(how zeros ones random)
     stopline_script_test(overwrite.${how} overwrite RANKS 2 PROGRAM ${programs}/overwrite ${how}
         ERRORS "The recording of rank 1 was overwritten by the program .*: it ends with event 12. — .*as before"
-               "rank 0 cannot be taken beyond its event 14: it receives there what rank 1 sends behind the end")
+               "rank 0 cannot be taken beyond its event 14: it receives there what rank 1 sends after the end")
 endforeach()
 stopline_script_test(overwrite.blocks overwrite_blocks RANKS 2 PROGRAM ${programs}/overwrite blocks 60000
     ERRORS "The trace of rank 1 cannot be read further: block [0-9]+ ")
