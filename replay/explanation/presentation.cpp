@@ -33,7 +33,11 @@ QString elided(const QString& source) {
 /// Calls `line` with a label and a sentence, and `place` with each step and its number.
 void layOut(const Explanation& explanation, const std::function<void(const QString&, const QString&)>& line,
             const std::function<void(int, const Step&)>& place) {
-    explanation.kind.isEmpty() ? line(u"No symptom found."_s, {}) : line(u"Symptom:"_s, explanation.symptom);
+    if (!explanation.kind.isEmpty()) {
+        line(u"Symptom:"_s, explanation.symptom);
+    } else {
+        line(explanation.interruption.isEmpty() ? u"No symptom found."_s : u"No symptom found so far."_s, {});
+    }
     int number = 0;
     for (const Verdict& verdict : explanation.verdicts) {
         line(verdict.isConfirmed() ? u"Confirmed:"_s : u"Lead:"_s, verdict.claim);

@@ -145,8 +145,10 @@ class PathSearch {
         }
         const std::vector<Address>& code = wanted.observed.code;
         const auto found = !code.empty() && code.front() != 0 ? m_search.last(end, wanted) : std::nullopt;
-        return found ? placeAt(found->moment())
-                     : throw SearchError("has failed in code without source lines; compile with -g");
+        return found
+                   ? placeAt(found->moment())
+                   : throw SearchError(
+                         "has failed in code without source lines; compile that program or library with -g");
     }
 
     /// A replay to the same iteration would take as long as the rank has hung.

@@ -27,6 +27,8 @@ struct Function {
     Address body = 0; ///< after the prologue
     std::string symbol = {};
     std::vector<Row> rows = {}; ///< ascending, from `begin`
+    /// Of code that the compiler has split off as rarely run: the start of its function, which jumps here.
+    Address hotPart = 0;
 
     [[nodiscard]] const Row& rowAt(Address address) const;
     [[nodiscard]] std::string name() const;

@@ -60,6 +60,20 @@ void ProgramLines::add(const std::vector<debuginfo::FunctionSymbol>& symbols,
         }
     }
     std::erase_if(functions, [](const auto& one) { return one.second.units.empty(); });
+    std::multimap<std::string_view, Entry*> cold;
+    for (auto& [begin, entry] : functions) {
+        if (const std::string_view name = entry.function.symbol;
+            name.find(".cold") != std::string_view::npos) {
+            cold.emplace(name.substr(0, name.find(".cold")), &entry);
+        }
+    }
+    for (const auto& [begin, entry] : functions) { // several units can have a static function of one name
+        for (auto [one, end] = cold.equal_range(entry.function.symbol); one != end; ++one) {
+            if (std::ranges::count(entry.units, one->second->units.front()) != 0) {
+                one->second->function.hotPart = begin;
+            }
+        }
+    }
     m_functions.merge(functions);
     m_tables.push_back(std::move(tables));
     m_statements.reset();

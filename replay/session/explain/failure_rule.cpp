@@ -55,12 +55,28 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         return trail.end().kind == seek::Link::Kind::Assigned ? trail.chain.answer.links.back().by
                                                               : std::string();
     };
+    // Branches have led to a constant. The counter of a search loop is among their operands, but is no cause.
+    const auto wasChosen = [&trail] {
+        return !trail.chain.choices.isEmpty() &&
+               trail.chain.choices.first().remark.startsWith(u"condition in");
+    };
     explain::Verdict& verdict = inquest.addLead(u"The value that makes the rank crash comes from here."_s);
     verdict.addEffects(trail.chain.links);
-    for (int count = 0; count < kMostSearches && overrun().empty() && trail.suspect(); ++count) {
+    for (int count = 0; count < kMostSearches && overrun().empty() && !wasChosen() && trail.suspect();
+         ++count) {
         co_await extendFurther(inquest, trail, 1);
         verdict.steps.clear();
         verdict.addEffects(trail.chain.links);
+    }
+    if (wasChosen() && !verdict.steps.isEmpty()) {
+        trail.chain.choices.removeIf(
+            [](const OriginChoice& one) { return one.scalar.expression.contains(u"intermediate value"); });
+        std::ranges::stable_sort(trail.chain.choices, std::greater(),
+                                 &OriginChoice::remark); // a loop's body first
+        verdict.steps.first().text = u"%1, a constant that branches have chosen with %2"_s.arg(
+            trail.end().value, trail.operandsText());
+        Task<> inputs = addInputs(inquest, verdict, trail.values().mid(0, 2), 3);
+        co_await inputs;
     }
     Cure cure = passesCrash();
     if (overrun().empty()) {

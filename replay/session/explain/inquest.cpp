@@ -10,7 +10,11 @@ using namespace Qt::StringLiterals;
 using explain::Step;
 
 QString Inquest::sentence(const QString& text) {
-    return text.left(1).toUpper() + text.mid(1) + (text.endsWith(u'.') ? QString() : u"."_s);
+    const QString first = text.section(u' ', 0, 0);
+    const bool namesFile =
+        first.contains(u'/') || first.chopped(std::min<qsizetype>(first.size(), 1)).contains(u'.');
+    return (namesFile ? text : text.left(1).toUpper() + text.mid(1)) +
+           (text.endsWith(u'.') ? QString() : u"."_s);
 }
 
 void Inquest::setSymptom(const QString& kind, const QString& text) {

@@ -48,13 +48,14 @@ Cure finiteWitness(const Trail& trail) {
 }
 
 /// A NaN can go round a loop for thousands of iterations. If the chain has come back to a line, this goes on
-/// at the first NaN in that cell. True if it has skipped anything.
-Task<bool> skipIterations(Inquest& inquest, Trail& trail) {
+/// at the first NaN in that cell. True if it has skipped anything. Each try replays the whole run, so it
+/// waits for `visits` of the line, and for twice as many after a try in vain.
+Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits) {
     constexpr std::uint64_t kFewEvents = 200;
     const OriginLink end = trail.end();
     const auto isHere = [&end](const OriginLink& one) { return one.placeText() == end.placeText(); };
     if (end.kind != seek::Link::Kind::Assigned || end.event.value() < kFewEvents ||
-        std::ranges::count_if(trail.chain.links, isHere) < 2) {
+        std::ranges::count_if(trail.chain.links, isHere) < visits) {
         co_return false;
     }
     const seek::Query query = experiment::Request{experiment::Request::Kind::FirstBadStore,
@@ -65,6 +66,7 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail) {
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(end.rank, query));
     const seek::Link first = answer ? answer.value().links.at(0) : seek::Link();
     if (first.spot.pc == 0 || first.spot.event + kFewEvents / 4 > end.event.value()) {
+        visits *= 2;
         co_return false;
     }
     const seek::Cell cell{end.cell.address, first.value};
@@ -91,9 +93,10 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
     };
     co_await extend(inquest, trail, printed.choice);
     bool hasSkipped = false;
+    std::ptrdiff_t visits = 5;
     for (update(); trail.suspect() && !patience.hasExpired(); update()) {
         co_await extendFurther(inquest, trail, 1);
-        const bool skips = co_await skipIterations(inquest, trail);
+        const bool skips = co_await skipIterations(inquest, trail, visits);
         hasSkipped = hasSkipped || skips;
     }
     if (trail.suspect() || trail.end().kind > seek::Link::Kind::Initial || !trail.chain.listsAll) {

@@ -146,9 +146,9 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
     if (searches == 0) {
         co_return Unit{};
     }
-    inquest.result.ruledOut
-        << u"Stale ghost cells, unset memory and integer overflows among the nearest %1 operands."_s.arg(
-               searches);
+    inquest.note(
+        u"The nearest %1 operands include no stale ghost cell, unset memory or integer overflow, but the others can. A good run (`--reference`) lets the search choose among all"_s
+            .arg(searches));
     co_return Unit{};
 }
 

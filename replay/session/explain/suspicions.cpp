@@ -57,6 +57,13 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool areLikely) 
         inquest.note(memoryCoverageText(ranks));
     } else if (found.empty()) {
         inquest.result.ruledOut << u"The %1 that %2 finds."_s.arg(noun, command);
+        for (const RankMemory& one : ranks) {
+            if (one.summary && (one.summary->firstEvent != 0 || !one.summary->gaps.empty())) {
+                inquest.note(u"The search for %1 has gaps on rank %2; %3 lists them"_s.arg(
+                    noun, rankText(one.rank), command));
+                break;
+            }
+        }
     }
     co_return Unit{};
 }

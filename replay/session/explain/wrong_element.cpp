@@ -228,7 +228,7 @@ class ElementSearch {
                     co_await statementOf(otherThan(m_run), one.choices[otherThan(m_run)]);
                 STOPLINE_LOG("the element was stored at ", own, ", and a candidate at ", other);
                 if (other == own && !own.empty()) {
-                    co_return one;
+                    co_return std::optional(one);
                 }
             }
         }

@@ -502,7 +502,12 @@ Task<bool> OriginCommands::compareStop(seek::Mark stop, EventIndex call, EventIn
 Task<bool> OriginCommands::compareWithGoodRun() {
     Result<OriginChain> good = co_await awaitGoodRun();
     // Runs of different layouts copy a value at different places.
-    while (good && !m_goodRun.sameLayout && good.value().copiedChoice()) {
+    // In a steady state, the good run's updates only look like copies.
+    const auto isSameUpdate = [this](const OriginChain& theirs) {
+        return !theirs.partialSums.empty() &&
+               theirs.links.last().placeText() == m_chain.links.last().placeText();
+    };
+    while (good && !m_goodRun.sameLayout && good.value().copiedChoice() && !isSameUpdate(good.value())) {
         m_goodChain.follow(*good.value().copiedChoice());
         good = co_await awaitGoodRun();
     }

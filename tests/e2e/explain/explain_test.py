@@ -71,6 +71,14 @@ class Tests(Case):
         self.explain(*job(self.build(DEMOS / "rows.c", options="-O3"), ranks=3))
         self.expect("confirmed", "i < middle")
 
+    def test_null_pointer_from_a_search(self):
+        for options, cause in ("-O0", "return NULL"), ("-O2", "lookup(tables, 5, kind)"):
+            program = self.build("missing_entry.c", options=options)
+            self.explain(*job(program))
+            self.assertIn("kind = 5", self.expect("lead", cause, "MPI_Scatter")["steps"][0]["text"])
+        output = self.script("run; wait; focus 1; reverse-next; where 1", *NO_RERUN, *job(program))
+        self.assertRegex(output, r"> where 1\n.*missing_entry.c:30 main")
+
     def test_skipped_collective(self):
         self.fault("skip")
         self.assertEqual(self.expect("confirmed", "SKIP")["steps"][0]["rank"], 1)

@@ -98,7 +98,8 @@ Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uin
     const auto found =
         address != 0 ? search.last(call.entry(), search.inFrame(*frame, {address})) : std::nullopt;
     if (!found) {
-        throw SearchError("makes that call from code without source lines; compile with -g");
+        throw SearchError(
+            "makes that call from code without source lines; compile that program or library with -g");
     }
     return found->moment();
 }

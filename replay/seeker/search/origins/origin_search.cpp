@@ -270,7 +270,7 @@ bool OriginSearch::followOnce() {
     const StackFrame* frame = authorFrame(write->stack);
     if (frame == nullptr) {
         throw SearchError("wrote it in " + m_search.image().nameAt(write->stack.front().pc) +
-                          ", where no frame has source lines; compile with -g");
+                          ", where no frame has source lines; compile that program or library with -g");
     }
     if (frame != &write->stack.front()) {
         return explainLibrary(*write, *frame);

@@ -127,13 +127,19 @@ Found ReverseStepper::next(const Mark& from) const {
     }
     while (true) {
         const StackFrame& top = here.stack.front();
-        const StackFrame* frame =
-            steppedFrame(here.stack, top.function != nullptr && top.pc == top.function->begin ? 1 : 0);
+        const bool isEntry =
+            top.function != nullptr && top.pc == top.function->begin && top.function->hotPart == 0;
+        const StackFrame* frame = steppedFrame(here.stack, isEntry ? 1 : 0);
         if (frame == nullptr) {
             throw m_search.nothingFound("earlier line");
         }
-        const Function& function = *frame->function;
-        Found last = lastOrFail(here.moment(), m_search.inFrame(*frame, function.addresses(&Row::statement)));
+        std::vector<Address> statements = frame->function->addresses(&Row::statement);
+        if (const Function* hot = m_search.image().functionAt(frame->function->hotPart)) {
+            std::ranges::copy(hot->addresses(&Row::statement), std::back_inserter(statements));
+            std::ranges::sort(statements);
+        }
+        Found last = lastOrFail(here.moment(), m_search.inFrame(*frame, statements));
+        const Function& function = *last.stack.front().function;
         if (last.stack.front().pc < function.body) {
             here = std::move(last);
             continue;
@@ -246,8 +252,8 @@ Found ReverseStepper::finish(const Mark& from) const {
     const StackFrame* caller =
         frame != nullptr ? steppedFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
     if (frame == nullptr) {
-        throw SearchError(
-            "is in code without line information; compile the program with -g, and do not strip it");
+        throw SearchError("is in code without line information; compile that program or library with -g, and "
+                          "do not strip it");
     }
     if (debuginfo::isFortranMain(frame->function->symbol) ||
         (caller == nullptr && frame->function->symbol == "main")) {

@@ -182,6 +182,9 @@ class HeldValueSearch {
         if (frame->function == nullptr) {
             return;
         }
+        if (const Function* hot = m_search.image().functionAt(frame->function->hotPart)) {
+            frame->function = hot; // its branch has led to the rare code
+        }
         std::vector<Address> code{frame->function->begin};
         const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
         for (const flow::Instruction* one : m_operands.code().instructionsOf(memory, *frame->function)) {

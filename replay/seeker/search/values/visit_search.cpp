@@ -286,7 +286,7 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     }
     if (!code) {
         throw SearchError("has no code at or after " + request.file + ":" + std::to_string(request.line) +
-                          "; check the name, and compile with -g");
+                          "; check the name and the line, and that this file was compiled with -g");
     }
     STOPLINE_LOG("the line has ", code->evaluators.size(), " addresses; ",
                  code->whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code->whyGdb);
