@@ -504,8 +504,7 @@ Task<bool> OriginCommands::compareWithGoodRun() {
     // Runs of different layouts copy a value at different places.
     // In a steady state, the good run's updates only look like copies.
     const auto isSameUpdate = [this](const OriginChain& theirs) {
-        return !theirs.partialSums.empty() &&
-               theirs.links.last().placeText() == m_chain.links.last().placeText();
+        return !m_chain.copiedChoice() && theirs.links.last().placeText() == m_chain.links.last().placeText();
     };
     while (good && !m_goodRun.sameLayout && good.value().copiedChoice() && !isSameUpdate(good.value())) {
         m_goodChain.follow(*good.value().copiedChoice());
