@@ -7,6 +7,7 @@
 #include "gdbmi/agent/launcher/launcher_check.h"
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "gdbmi/agent/protocol/launcher_variables.h"
+#include "replay/job/launch/launcher_keeper.h"
 #include "replay/job/launch/signal_relay.h"
 
 #include <QDir>
@@ -189,6 +190,7 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     static const rlimit usersLimit = raiseDescriptorLimit();
     if (!spec.alone) {
         SignalRelay::setLauncher(launcher);
+        keepLauncher(launcher);
     }
     launcher.setChildProcessModifier([] {
         SignalRelay::restoreInheritedActions();

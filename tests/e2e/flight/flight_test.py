@@ -256,9 +256,7 @@ class Tests(Case):
         with self.recording(*job(LATE, STEPS, "hang", ranks=3)) as process:
             self.wait_until(lambda: "Saved ranks" in self.printed())
             process.kill()
-        # As in test_killed_recorder, the launcher can deadlock at its exit.
-        self.wait_until(lambda: all(name.startswith(("mpirun", "prterun")) for name in self.processes().values()))
-        self.end_processes()
+        self.wait_until(lambda: not self.processes())
         self.assertRegex(self.printed(), r"The job's time limit is in 4 s. Saving the recent past.")
         self.assertEqual(self.saved("run.stopline.part")[2][-1], LAST_EVENT + 1)
 
@@ -268,13 +266,21 @@ class Tests(Case):
             part = self.folder / "run.stopline.part"
             self.wait_until(lambda: part.exists() and part.stat().st_size > 150 << 20)
             process.kill()
-        # Open MPI's launcher can deadlock at its exit, and the recorder is no longer there to end it.
-        self.wait_until(lambda: all(name.startswith(("mpirun", "prterun")) for name in self.processes().values()))
-        self.end_processes()
+        self.wait_until(lambda: not self.processes())
         self.assertEqual(next(iter(self.saved(part.name))), 2)
         output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name,
                              meanwhile=lambda: self.assertNotIn("stopline-agent", self.processes().values()))
         self.assertIn("The saved ranks are not restored yet", output)
+
+    def test_stuck_launcher_of_a_killed_recorder(self) -> None:
+        """Open MPI's launcher sometimes deadlocks at its exit. A stopped one does not exit either."""
+        with self.recording(*job(LATE, 5, "hang", ranks=3)) as process:
+            self.wait_until(lambda: list(self.processes().values()).count("late") >= 3)
+            launcher = next(pid for pid, name in self.processes().items() if name.startswith(("mpirun", "prte")))
+            os.kill(launcher, signal.SIGSTOP)
+            process.kill()
+        self.addCleanup(self.end_processes)
+        self.wait_until(lambda: launcher not in self.processes())
 
     def test_full_disk(self) -> None:
         disk = self.folder / "disk"
