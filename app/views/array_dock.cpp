@@ -58,6 +58,7 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
         }
     });
     connect(m_button, &QPushButton::clicked, this, &ArrayDock::cancelOrExport);
+    connect(m_entry, &QLineEdit::returnPressed, this, [this] { m_scopes.clear(); });
     for (QLineEdit* entry : {m_entry, m_rankEntry}) {
         connect(entry, &QLineEdit::returnPressed, this,
                 [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
@@ -86,26 +87,23 @@ QWidget* ArrayDock::buildWholePage() {
     });
     connect(m_whole->picture(), &ArrayPicture::cellClicked, this,
             [this](const ArrayCell& cell) { trace(*cell.block->data, cell.element()); });
-    connect(slider, &IterationSlider::aboutToMove, this, [this] {
-        if (m_scopes.isEmpty()) {
-            for (const mi::Frame& frame : look().frames().mid(std::max(0, look().frame()))) {
-                if (frame.line > 0) {
-                    m_scopes << frame.function;
-                }
-            }
-        }
-    });
     return page;
 }
 
 void ArrayDock::showWhole(QString text, const QString& ranks) {
-    m_whole->setRequest(PlacementRequest::take(text));
+    const PlacementRequest request = PlacementRequest::take(text);
     m_page->setCurrentIndex(m_page->count() - 1);
+    m_scopes.clear();
     setSlice(text, ranks);
+    m_whole->forgetFound();
+    m_whole->setRequest(request);
 }
 
 void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
-    if (expression.trimmed() != m_expression) {
+    if (expression.trimmed() != m_expression || ranks.trimmed() != m_ranks) {
+        m_whole->forgetFound();
+    }
+    if (expression.trimmed() != m_expression || !showsWhole()) {
         m_scopes.clear();
     }
     m_entry->setText(m_expression = expression.trimmed());
@@ -154,9 +152,20 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
         if (showsWhole() && !m_arrays.isEmpty()) {
+            noteScopes();
             assemble(ranks, function);
         }
     });
+}
+
+void ArrayDock::noteScopes() {
+    if (m_scopes.isEmpty() && !look().stale()) {
+        for (const mi::Frame& frame : look().frames().mid(std::max(0, look().frame()))) {
+            if (frame.line > 0) {
+                m_scopes << frame.function;
+            }
+        }
+    }
 }
 
 void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) {

@@ -37,6 +37,7 @@ class ArrayDock : public FollowingDock {
     [[nodiscard]] QWidget* buildWholePage();
     [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
     void read(const QVector<RankId>& ranks, const QString& function);
+    void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
     void trace(const replay::ArrayData& array, qint64 element);
     void cancelOrExport();
@@ -47,7 +48,7 @@ class ArrayDock : public FollowingDock {
     Access m_session;
     QString m_expression;
     QString m_ranks;
-    /// The stack from the selected frame outwards, when the slider first moved the ranks. The slice is read
+    /// The stack from the selected frame outwards, when the whole array was first read. Later it is read
     /// in the innermost of these functions that is still active.
     QStringList m_scopes;
     std::unique_ptr<replay::ArrayReader> m_reader;

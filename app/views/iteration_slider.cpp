@@ -65,7 +65,6 @@ void IterationSlider::refresh() {
         return;
     }
     if (const int number = std::exchange(m_wanted, 0); number > 0) {
-        emit aboutToMove();
         emit m_look->commandWanted(u"goto-iteration"_s,
                                    {QString::number(number), u"loop"_s, QString::number(m_loop + 1)});
         return;

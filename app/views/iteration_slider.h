@@ -20,9 +20,6 @@ class IterationSlider : public QWidget {
 
     IterationSlider(Access session, Look* look, QWidget* parent);
 
-  signals:
-    void aboutToMove();
-
   protected:
     void showEvent(QShowEvent* event) override;
 

@@ -68,8 +68,12 @@ void MomentNotice::work() {
         return;
     }
     const QString drift = m_alignment->driftText(ranks);
+    const bool helps =
+        !drift.isEmpty() && std::ranges::any_of(m_alignment->moves(), &std::optional<Place>::has_value);
     m_alignment.reset();
-    m_text->setText(drift.left(1).toUpper() + drift.mid(1) + u'.');
+    m_text->setText(drift.left(1).toUpper() + drift.mid(1) + u'.' +
+                    (helps ? QString() : tr(" The recorded calls allow no nearer places.")));
+    findChild<QPushButton*>()->setVisible(helps);
     setVisible(!drift.isEmpty());
 }
 

@@ -1,5 +1,7 @@
 #include "app/views/whole_array_view.h"
 
+#include "app/widgets/theme.h"
+
 #include <QBoxLayout>
 #include <QMenu>
 #include <QToolButton>
@@ -22,13 +24,15 @@ WholeArrayView::WholeArrayView(QWidget* parent) : QWidget(parent) {
         connect(field, &QLineEdit::returnPressed, this, &WholeArrayView::requestChanged);
     };
     addField(m_grid, u"arrayGrid"_s, tr("Grid"),
-             tr("The ranks along each subscript, such as 2x3. The default is the grid of a Cartesian "
-                "communicator."),
+             tr("The ranks along each subscript, such as 2x3. By default, the ghost cells and a "
+                "Cartesian communicator decide."),
              2);
     addField(m_offsets, u"arrayOffsets"_s, tr("or offsets"),
              tr("The global subscripts of each rank's first cell that is no ghost, such as left, bottom"), 4);
     addField(m_ghosts, u"arrayGhosts"_s, tr("Ghost width"),
-             tr("The cells to leave out on each side: one number, or one for each subscript"), 3);
+             tr("The cells to leave out on each side: one number, or one for each subscript. By default, "
+                "the values decide."),
+             3);
     m_plane->setObjectName(u"arrayPlane"_s);
     m_plane->setToolTip(tr("The subscript that is fixed"));
     m_plane->setSizeAdjustPolicy(QComboBox::AdjustToContents);
@@ -43,7 +47,13 @@ WholeArrayView::WholeArrayView(QWidget* parent) : QWidget(parent) {
     column->setContentsMargins({});
     column->setSpacing(0);
     column->addLayout(row);
+    column->addWidget(m_doubts);
     column->addWidget(m_picture, 1);
+    m_doubts->setObjectName(u"arrayDoubts"_s);
+    m_doubts->setTextFormat(Qt::RichText);
+    m_doubts->setWordWrap(true);
+    m_doubts->setMargin(3);
+    m_doubts->hide();
 
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &WholeArrayView::scan);
@@ -95,8 +105,24 @@ void WholeArrayView::setRequest(const PlacementRequest& request) {
     m_transposed->setChecked(request.transposed);
 }
 
+void WholeArrayView::forgetFound() {
+    if (request() == std::exchange(m_found, {})) {
+        setRequest(m_typed);
+    }
+    m_typed = {};
+}
+
 void WholeArrayView::setArray(WholeArrayPtr array) {
     m_array = std::move(array);
+    // The fields keep the layout for other iterations, whose values may not show it.
+    if (m_array && m_array->found) {
+        m_typed = request() == m_found ? m_typed : request();
+        setRequest(m_found = *m_array->found);
+    }
+    const QString doubts = m_array ? m_array->doubts.join(u' ') : QString();
+    m_doubts->setText(u"<b style='color: %1'>%2</b>"_s.arg(accent(Accent::Orange, isDark(palette())).name(),
+                                                           doubts.toHtmlEscaped()));
+    m_doubts->setVisible(!doubts.isEmpty());
     const bool solid = m_array && m_array->dimensions == 3;
     m_plane->setVisible(solid);
     m_depth->setVisible(solid);
@@ -151,7 +177,7 @@ void WholeArrayView::scan() {
     const QString text = u"%1, %2%3: %4."_s.arg(m_array->shapeText(m_array->origin, m_array->extent),
                                                 m_array->placement, plane, m_scan->statisticsText());
     m_picture->setScan(std::exchange(m_scan, nullptr));
-    emit described((m_array->doubts + QStringList{text}).join(u' '));
+    emit described(text);
 }
 
 } // namespace stopline::app

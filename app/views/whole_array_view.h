@@ -4,6 +4,7 @@
 #include "replay/inspect/array_placement.h"
 
 #include <QComboBox>
+#include <QLabel>
 #include <QLineEdit>
 #include <QSpinBox>
 #include <QTimer>
@@ -18,6 +19,8 @@ class WholeArrayView : public QWidget {
 
     [[nodiscard]] replay::PlacementRequest request() const;
     void setRequest(const replay::PlacementRequest& request);
+    /// Clears the fields that the values of another array have filled in.
+    void forgetFound();
     /// Null clears the picture.
     void setArray(replay::WholeArrayPtr array);
     [[nodiscard]] ArrayPicture* picture() const { return m_picture; }
@@ -40,6 +43,9 @@ class WholeArrayView : public QWidget {
     QComboBox* m_plane = new QComboBox(this); ///< its data is the fixed axis
     QSpinBox* m_depth = new QSpinBox(this);
     ArrayPicture* m_picture = new ArrayPicture(this);
+    QLabel* m_doubts = new QLabel(this);
+    replay::PlacementRequest m_typed; ///< before the values filled in the fields
+    replay::PlacementRequest m_found;
     replay::WholeArrayPtr m_array;
     std::shared_ptr<replay::ArrayScan> m_scan; ///< under way
     QTimer m_due;

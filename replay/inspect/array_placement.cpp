@@ -2,6 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/findings/evidence/communicator_log.h"
+#include "replay/inspect/placement_search.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/job/countdown.h"
 #include "replay/language/language.h"
@@ -47,20 +48,6 @@ QStringList splitExpressions(const QString& text) {
         }
     }
     return parts;
-}
-
-QString gridText(const std::vector<qint64>& extents) {
-    QStringList words;
-    for (const qint64 extent : extents) {
-        words << QString::number(extent);
-    }
-    return words.join(u'x');
-}
-
-QVector<ArrayLayout::Axis> rangesOf(const ArrayData& array) {
-    QVector<ArrayLayout::Axis> axes = array.layout().axes;
-    axes.removeIf([](const ArrayLayout::Axis& axis) { return axis.fixed; });
-    return axes;
 }
 
 Status cutBlocks(WholeArray& whole, const Arrays& arrays, const QString& ghostText) {
@@ -124,11 +111,15 @@ Status placeByOffsets(WholeArray& whole, const PlacementFacts& facts) {
 /// `extents` has one entry for each axis. `members` are numbered along axis 0 first, or else along it last.
 void placeOnGrid(WholeArray& whole, const std::vector<qint64>& extents, const QVector<RankId>& members,
                  bool fastestFirst) {
+    std::map<RankId, qint64> positions;
+    for (const RankId member : members) {
+        positions.emplace(member, std::ssize(positions));
+    }
     qint64 ranksPerStep = 1;
     for (std::size_t turn = 0; turn < whole.dimensions; ++turn) {
         const std::size_t axis = fastestFirst ? turn : whole.dimensions - 1 - turn;
         const auto coordinate = [&](const ArrayBlock& block) {
-            return std::size_t(members.indexOf(block.data->rank()) / ranksPerStep % extents[axis]);
+            return std::size_t(positions[block.data->rank()] / ranksPerStep % extents[axis]);
         };
         const auto count = std::size_t(extents[axis]);
         std::vector<qint64> widths(count);
@@ -138,7 +129,7 @@ void placeOnGrid(WholeArray& whole, const std::vector<qint64>& extents, const QV
             uneven = uneven || (width != 0 && width != block.extent[axis]);
             width = std::max(width, block.extent[axis]);
         }
-        if (uneven && whole.doubts.isEmpty()) {
+        if (uneven && std::exchange(whole.fits, false)) {
             whole.doubts
                 << u"The blocks do not fit this grid. Transpose it, or give another grid or offsets."_s;
         }
@@ -229,6 +220,20 @@ Status takeOffsets(PlacementFacts& facts, std::size_t subscript, const QString& 
 
 } // namespace
 
+QString gridText(const std::vector<qint64>& extents) {
+    QStringList words;
+    for (const qint64 extent : extents) {
+        words << QString::number(extent);
+    }
+    return words.join(u'x');
+}
+
+QVector<ArrayLayout::Axis> rangesOf(const ArrayData& array) {
+    QVector<ArrayLayout::Axis> axes = array.layout().axes;
+    axes.removeIf([](const ArrayLayout::Axis& axis) { return axis.fixed; });
+    return axes;
+}
+
 PlacementRequest PlacementRequest::take(QString& text) {
     // A variable may have the name of a clause, so an operator beside the word rules it out.
     static const QRegularExpression last(
@@ -297,7 +302,7 @@ void assembleArray(Uses<RankApi, InspectorApi, RecordingApi, FindingApi> session
                           present.first(), ranks);
     }
     const Countdown evaluated(
-        [=] { handler(*status ? placeArrays(arrays, request, *facts) : status->error()); });
+        [=] { handler(*status ? fitArrays(arrays, request, *facts) : status->error()); });
     const QStringList offsets =
         request.offsets.isEmpty() || present.isEmpty() ? QStringList() : splitExpressions(request.offsets);
     for (qsizetype subscript = 0; subscript < offsets.size(); ++subscript) {

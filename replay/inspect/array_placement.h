@@ -6,17 +6,6 @@
 
 namespace stopline::replay {
 
-/// As the user has typed it. Lists are in the order of the subscripts.
-struct PlacementRequest {
-    QString grid;    ///< "2x3"; empty: that of a Cartesian communicator
-    QString offsets; ///< expressions for the global subscripts of each rank's first element that is no ghost
-    QString ghosts;  ///< one width for all ranges, or one for each
-    bool transposed = false; ///< the ranks are numbered along the other end of the subscripts
-
-    /// Removes the clauses grid, offset, ghost and transposed from the text of a command.
-    [[nodiscard]] static PlacementRequest take(QString& text);
-};
-
 /// A grid of MPI_Cart_create.
 struct ProcessGrid {
     std::vector<qint64> extents;
@@ -33,10 +22,15 @@ struct PlacementFacts {
 
 using WholeArrayPtr = std::shared_ptr<const WholeArray>;
 
+[[nodiscard]] QString gridText(const std::vector<qint64>& extents); ///< "2x3"
+/// The axes without a fixed subscript, the fastest first.
+[[nodiscard]] QVector<ArrayLayout::Axis> rangesOf(const ArrayData& array);
+
+/// Follows the request, and does not look at the values.
 [[nodiscard]] Result<WholeArrayPtr> placeArrays(const Arrays& arrays, const PlacementRequest& request,
                                                 const PlacementFacts& facts);
 
-/// Gathers the facts, and places the arrays. `function` selects each rank's frame, as for evaluateAcross().
+/// Gathers the facts, and calls fitArrays(). `function` selects each rank's frame, as for evaluateAcross().
 void assembleArray(Uses<RankApi, InspectorApi, RecordingApi, FindingApi> session, const Arrays& arrays,
                    const QVector<RankId>& ranks, const QString& function, const PlacementRequest& request,
                    const ResultHandler<WholeArrayPtr>& handler);

@@ -11,6 +11,18 @@ namespace stopline::replay {
 /// One number for each range of a slice, the fastest in memory first. Missing ranges have length 1.
 using ArrayPoint = std::array<qint64, 3>;
 
+/// As the user has typed it. Lists are in the order of the subscripts.
+struct PlacementRequest {
+    QString grid;    ///< "2x3"; empty: that of a Cartesian communicator
+    QString offsets; ///< expressions for the global subscripts of each rank's first element that is no ghost
+    QString ghosts;  ///< one width for all ranges, or one for each
+    bool transposed = false; ///< the ranks are numbered along the other end of the subscripts
+
+    friend bool operator==(const PlacementRequest&, const PlacementRequest&) = default;
+    /// Removes the clauses grid, offset, ghost and transposed from the text of a command.
+    [[nodiscard]] static PlacementRequest take(QString& text);
+};
+
 /// The part of a rank's slice that is left without its ghost cells.
 struct ArrayBlock {
     std::shared_ptr<const ArrayData> data;
@@ -29,8 +41,10 @@ struct WholeArray {
     bool fortran = false;
     ArrayPoint origin{};
     ArrayPoint extent{1, 1, 1};
-    QString placement;  ///< "grid 2x2 of communicator 2"
-    QStringList doubts; ///< about the placement
+    QString placement;                     ///< "grid 2x2 of communicator 2"
+    QStringList doubts;                    ///< about the placement
+    bool fits = true;                      ///< the blocks of each row and column of the grid have one size
+    std::optional<PlacementRequest> found; ///< the request, if the values have added to it
 
     /// The position of a range among the subscripts, from 0. It is its own inverse.
     [[nodiscard]] std::size_t subscriptOf(std::size_t axis) const {

@@ -5,12 +5,13 @@ stopline_mpi_program(${folder}/waits COMPILER ${STOPLINE_MPICC} SOURCES programs
 stopline_mpi_program(${folder}/vectors COMPILER ${STOPLINE_MPICC} SOURCES programs/vectors.c)
 stopline_mpi_program(${folder}/labels COMPILER ${STOPLINE_MPICC} SOURCES programs/labels.c)
 stopline_mpi_program(${folder}/plate COMPILER ${STOPLINE_MPICC} SOURCES programs/plate.c)
+stopline_mpi_program(${folder}/apart COMPILER ${STOPLINE_MPICC} SOURCES programs/apart.c)
 stopline_mpi_program(${folder}/overlap COMPILER ${STOPLINE_MPICC} SOURCES programs/overlap.c)
 stopline_mpi_program(${folder}/beyond COMPILER ${STOPLINE_MPIFORT} SOURCES programs/beyond.f90)
 stopline_mpi_program(${folder}/beyond_checked COMPILER ${STOPLINE_MPIFORT} SOURCES programs/beyond.f90 OPTIONS -fcheck=bounds)
 add_custom_target(stopline_inspect_programs ALL
     DEPENDS ${folder}/vectors ${folder}/cells ${folder}/fields ${folder}/waits ${folder}/labels ${folder}/plate ${folder}/overlap
-        ${folder}/beyond ${folder}/beyond_checked)
+        ${folder}/beyond ${folder}/beyond_checked ${folder}/apart)
 
 set(environment "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};QT_QPA_PLATFORM=offscreen")
 foreach(name verbs prompt external json)
@@ -29,7 +30,8 @@ target_link_libraries(inspect_window_test PRIVATE stopline_app stopline_replay Q
 target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}")
 target_link_libraries(inspect_window_test PRIVATE stopline_warnings stopline_sanitizers)
 add_test(NAME e2e.inspect.window COMMAND inspect_window_test settingsOfTheFirstReleaseLoad cxx fortran)
-add_test(NAME e2e.inspect.window_whole_array COMMAND inspect_window_test wholeArrayOverTime)
+add_test(NAME e2e.inspect.window_whole_array COMMAND inspect_window_test wholeArrayOverTime
+    offersNoAlignmentThatMovesNothing)
 add_test(NAME e2e.inspect.window_attach COMMAND inspect_window_test attachesFromTheMenu)
 add_test(NAME e2e.inspect.window_crash_banner COMMAND inspect_window_test crashBannerReturnsFromADebugBuild)
 set_tests_properties(e2e.inspect.window_crash_banner e2e.inspect.window_whole_array e2e.inspect.window_attach

@@ -242,6 +242,10 @@ class InspectWindowTest : public QObject {
         QCOMPARE(qRound(100 * picture->plotRect().width() / picture->plotRect().height()), 150);
         QCOMPARE(picture->grab().toImage().pixelColor(centreOf(5, 8) + QPoint(0, 8)), QColor(Qt::red));
 
+        // The array is a variable of the caller here.
+        perform(u"break exchange\nreverse-continue\ndelete all"_s);
+        SOON(picture->scan() != nullptr && picture->scan()->range().low == 5000);
+
         auto* slider = array->findChild<QSlider*>(u"arrayIteration"_s);
         SOON(slider->maximum() == 6);
         slider->setValue(4);
@@ -271,6 +275,19 @@ class InspectWindowTest : public QObject {
         QTest::mouseClick(notice->findChild<QPushButton*>(), Qt::LeftButton);
         SOON(!notice->isVisible());
         QCOMPARE(perform(u"p step rank 0-1"_s), u"[0] step = 3\n[1] step = 3"_s);
+    }
+
+    void offersNoAlignmentThatMovesNothing() {
+        open(u"apart"_s, 2);
+        perform(u"break apart.c:9 if step == 6 - 4 * rank\nrun\nwait\nshow 0"_s);
+        auto* notice = choose(u"across"_s)->findChild<QWidget*>(u"momentNotice"_s);
+        SOON(notice->isVisible());
+        QCOMPARE(
+            notice->findChild<QLabel*>()->text(),
+            u"Rank 1 is in an earlier iteration than rank 0. The recorded calls allow no nearer places."_s);
+        QVERIFY(!notice->findChild<QPushButton*>()->isVisible());
+        perform(u"show 1"_s);
+        SOON(notice->findChild<QPushButton*>()->isVisible());
     }
 
     void crashBannerReturnsFromADebugBuild() {
