@@ -339,8 +339,11 @@ bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& targe
     if (mark.endsInKnownWorker()) {
         return mark.stops.back().assignment == 0;
     }
-    return mark.kind == Mark::Kind::Code && (mark.job == m_searchedJob || isInDebugBuild(target)) &&
-           mark.isTraceable() && (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End));
+    // A saved bookmark can be the result of a search in the job that was saved.
+    const bool searched =
+        mark.job == m_searchedJob || std::ranges::count(mark.stops, 0, &seek::Stop::ordinal) != 0;
+    return mark.kind == Mark::Kind::Code && (searched || isInDebugBuild(target)) && mark.isTraceable() &&
+           (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End));
 }
 
 void CheckpointRewinder::startPast(RankId rank) {

@@ -2,12 +2,17 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 
+#pragma push_macro("slots") // Qt's keyword is a member of DataControl
+#undef slots
+#include "tracelib/format/control/checkpoint_control.h"
+#pragma pop_macro("slots")
+
 namespace stopline::replay {
 
 namespace {
 
 // These structures are the stored format. They list their own members, so that those in memory may change.
-constexpr std::uint64_t kPlacesVersion = 1;
+constexpr std::uint64_t kPlacesVersion = 2;
 
 struct StoredValue {
     int frame = 0;
@@ -88,6 +93,48 @@ struct StoredPlaces {
     auto fields() { return std::tie(version, present, bookmarks); }
 };
 
+/// Version 2. The lineages are those of all hops, in the order of hopsOf().
+struct StoredPlacesWithLineages {
+    StoredPlaces places;
+    std::vector<std::uint64_t> lineages;
+
+    auto fields() { return std::tie(places, lineages); }
+};
+
+std::vector<seek::Hop*> hopsOf(StoredPlaces& places) {
+    std::vector<seek::Hop*> hops;
+    const auto add = [&hops](std::vector<StoredTarget>& targets) {
+        for (StoredTarget& target : targets) {
+            for (StoredHop& hop : target.hops) {
+                hops.push_back(&hop.value);
+            }
+        }
+    };
+    add(places.present);
+    for (StoredBookmark& one : places.bookmarks) {
+        add(one.targets);
+    }
+    return hops;
+}
+
+std::optional<StoredPlaces> decodeAnyVersion(std::string_view bytes) {
+    if (auto first = wire::decode<StoredPlaces>(bytes); first && first->version == 1) {
+        return first;
+    }
+    auto stored = wire::decode<StoredPlacesWithLineages>(bytes);
+    if (!stored || stored->places.version != kPlacesVersion) {
+        return std::nullopt;
+    }
+    const std::vector<seek::Hop*> hops = hopsOf(stored->places);
+    if (hops.size() != stored->lineages.size()) {
+        return std::nullopt;
+    }
+    for (std::size_t i = 0; i < hops.size(); ++i) {
+        hops[i]->trigger.lineage = stored->lineages[i];
+    }
+    return std::move(stored->places);
+}
+
 template <typename To, typename From>
 std::vector<To> converted(const std::vector<From>& from) {
     std::vector<To> to;
@@ -116,10 +163,7 @@ std::vector<StoredTarget> storedTargets(const std::vector<Target>& targets, int 
             continue;
         }
         stored.kind = std::uint64_t(mark.kind);
-        // A lineage names a checkpoint of the saved job.
-        stored.holdsInImages =
-            (mark.job == kSavedJob || (mark.job != 0 && mark.job == job)) &&
-            std::ranges::all_of(mark.hops, [](const seek::Hop& hop) { return hop.trigger.lineage == 0; });
+        stored.holdsInImages = mark.job == kSavedJob || (mark.job != 0 && mark.job == job);
         if (stored.holdsInImages) {
             stored.calls = mark.calls;
             stored.hops = converted<StoredHop>(mark.hops);
@@ -184,15 +228,19 @@ std::string encodePlaces(const SavedPlaces& places, int job) {
         stored.bookmarks.push_back({one.name.toStdString(), one.note.toStdString(), one.shown.value(),
                                     one.where.toStdString(), storedTargets(one.targets, job)});
     }
-    return wire::encode(std::move(stored));
+    std::vector<std::uint64_t> lineages;
+    for (const seek::Hop* hop : hopsOf(stored)) {
+        lineages.push_back(hop->trigger.lineage);
+    }
+    return wire::encode(StoredPlacesWithLineages{std::move(stored), std::move(lineages)});
 }
 
 std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {
-    const std::optional<StoredPlaces> stored = wire::decode<StoredPlaces>(bytes);
+    const std::optional<StoredPlaces> stored = decodeAnyVersion(bytes);
     const auto fit = [ranks](const std::vector<StoredTarget>& targets) {
         return std::ssize(targets) <= ranks && std::ranges::all_of(targets, isSoundTarget);
     };
-    if (!stored || stored->version != kPlacesVersion || !fit(stored->present)) {
+    if (!stored || !fit(stored->present)) {
         return std::nullopt;
     }
     std::map<std::uint64_t, quint64> numbers;
@@ -206,6 +254,20 @@ std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {
                                     loadedTargets(one.targets, numbers)});
     }
     return places;
+}
+
+bool hopsHoldIn(const Mark& mark, const std::vector<trace::CheckpointInfo>& images) {
+    std::uint64_t lineage = 0; // as in Replays::refresh()
+    for (const trace::CheckpointInfo& one : images) {
+        const std::uint64_t first =
+            one.position.calls + (one.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+        if (trace::isHistory(one) && one.kind != trace::CheckpointKind::AtStop && first <= mark.calls) {
+            lineage = std::max(lineage, first + 1);
+        }
+    }
+    return std::ranges::all_of(mark.hops, [lineage](const seek::Hop& hop) {
+        return hop.trigger.lineage == 0 || hop.trigger.lineage == lineage;
+    });
 }
 
 } // namespace stopline::replay

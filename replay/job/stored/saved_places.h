@@ -27,5 +27,7 @@ inline constexpr int kSavedJob = -1;
 [[nodiscard]] std::string encodePlaces(const SavedPlaces& places, int job);
 /// Nothing if the bytes are damaged, or are not for so many ranks. Each stop gets a new number.
 [[nodiscard]] std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks);
+/// A hop that watches the heap holds only if the checkpoint from which it was found is among the images.
+[[nodiscard]] bool hopsHoldIn(const Mark& mark, const std::vector<trace::CheckpointInfo>& images);
 
 } // namespace stopline::replay

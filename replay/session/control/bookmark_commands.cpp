@@ -1,5 +1,6 @@
 #include "replay/session/control/bookmark_commands.h"
 
+#include "replay/describe/words.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/session/control/rewind_operation.h"
 #include "replay/session/control/travel_commands.h"
@@ -60,13 +61,27 @@ void BookmarkCommands::goTo(const QString& name) {
     std::vector<Target> to = found->targets;
     to.resize(std::size_t(m_core.ranks.count()));
     const bool hasImages = m_core.ranks.restored() && m_core.ranks.alive();
-    for (Target& target : to) {
-        if (target.mark.job == kSavedJob) {
-            target.mark.job = hasImages ? m_core.job.serial() : 0;
+    QVector<RankId> uncounted;
+    for (int i = 0; i < m_core.ranks.count(); ++i) {
+        Mark& mark = to[std::size_t(i)].mark;
+        const RankProcess* live = hasImages ? m_core.ranks.live(RankId(i)) : nullptr;
+        if (mark.job == kSavedJob) {
+            const bool holds = live != nullptr && hopsHoldIn(mark, live->link()->rewindState().checkpoints);
+            mark.job = holds ? m_core.job.serial() : 0;
+        }
+        if (mark.job != m_core.job.serial() && mark.isSought() && (live != nullptr || !hasImages)) {
+            uncounted << RankId(i);
         }
     }
     if (m_travel.refusesPlaces(to)) {
         return;
+    }
+    if (!uncounted.isEmpty()) {
+        m_core.notices.say(Severity::Warning,
+                           tr("The bookmark %1 may lead to an earlier visit of its line on %2.")
+                               .arg(printable(name), rankListText(uncounted)),
+                           tr("A search found that place from a checkpoint that is gone, so the first visit "
+                              "with equal scalar variables is taken."));
     }
     if (m_core.focus.get().contains(found->shown) &&
         (!m_core.ranks.alone() || m_core.ranks.isLone(found->shown))) {

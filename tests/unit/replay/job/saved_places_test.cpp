@@ -46,6 +46,25 @@ TEST(SavedPlaces, OnlyMarksOfTheSavedJobKeepTheirHops) {
     EXPECT_TRUE(places.present.at(1).place.inside);
 }
 
+TEST(SavedPlaces, AHopOnTheHeapNeedsItsCheckpoint) {
+    SavedPlaces places = samplePlaces();
+    places.bookmarks.at(0).targets.at(0).mark.hops = {{{seek::Trigger::Kind::Write, 0x5000, 8, 11}, 2}};
+    const SavedPlaces decoded = decodePlaces(encodePlaces(places, kJobWithImages), 2).value_or(SavedPlaces());
+    const Mark& mark = decoded.bookmarks.at(0).targets.at(0).mark;
+    EXPECT_EQ(mark.hops, places.bookmarks.at(0).targets.at(0).mark.hops);
+    const auto imagesAfter = [](const std::vector<std::uint64_t>& calls) {
+        std::vector<trace::CheckpointInfo> images;
+        for (const std::uint64_t count : calls) {
+            images.emplace_back().kind = trace::CheckpointKind::BeforeCall;
+            images.back().position.calls = count;
+        }
+        return images;
+    };
+    EXPECT_TRUE(hopsHoldIn(mark, imagesAfter({1, 9, 20})));
+    EXPECT_FALSE(hopsHoldIn(mark, imagesAfter({1, 20})));
+    EXPECT_TRUE(hopsHoldIn(decoded.present.at(0).mark, imagesAfter({1, 20})));
+}
+
 TEST(SavedPlaces, RejectsPlacesOfMoreRanks) {
     EXPECT_FALSE(decodePlaces(encodePlaces(samplePlaces(), kJobWithImages), 1));
 }
