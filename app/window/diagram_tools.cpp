@@ -10,6 +10,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
 #include "app/window/panel_layout.h"
+#include "replay/files/own_output.h"
 
 #include <QFileDialog>
 #include <QStatusBar>
@@ -138,7 +139,11 @@ QString DiagramTools::zoom(const QString& how) {
 }
 
 QString DiagramTools::savePicture(const QString& path) {
-    return m_diagram->savePicture(path);
+    QString problem = m_diagram->savePicture(path);
+    if (problem.isEmpty()) {
+        replay::noteExportedFile(path);
+    }
+    return problem;
 }
 
 } // namespace stopline::app

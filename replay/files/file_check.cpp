@@ -39,7 +39,7 @@ QString problemText(const files::Store& store, files::Problem problem) {
 bool isDevelopmentFile(const char* name, const files::sys::Status& status) {
     static const QRegularExpression kNames(
         QStringLiteral(
-            R"((~|#|\.([cho]|cc|[ch]pp|cxx|cu|f\d*|py|mod|md|png|script|stopline.*|part|trial)|^makefile|^core(\.\d+)?)$)"),
+            R"((~|#|\.([cho]|cc|[ch]pp|cxx|cu|f\d*|py|mod|md|png|script|stopline.*|original|part|trial)|^makefile|^core(\.\d+)?)$)"),
         QRegularExpression::CaseInsensitiveOption);
     return (status.st_mode & S_IXUSR) != 0 || kNames.match(QFile::decodeName(name)).hasMatch();
 }

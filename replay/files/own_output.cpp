@@ -1,8 +1,12 @@
 #include "replay/files/own_output.h"
 
+#include "gdbmi/base/native/native_text.h"
 #include "tracelib/files/store.h"
 
+#include <QFileInfo>
+
 #include <algorithm>
+#include <mutex>
 #include <vector>
 
 namespace stopline::replay {
@@ -32,7 +36,22 @@ OpenFiles openFilesOf(std::string_view process) {
     return open;
 }
 
+struct ExportedFiles {
+    std::mutex mutex;
+    std::set<std::string> paths;
+};
+
+ExportedFiles& exportedFiles() {
+    static ExportedFiles all;
+    return all;
+}
+
 } // namespace
+
+void noteExportedFile(const QString& path) {
+    const std::scoped_lock lock(exportedFiles().mutex);
+    exportedFiles().paths.insert(toNative(QFileInfo(path).canonicalFilePath()));
+}
 
 std::set<std::string> debuggersFiles() {
     std::vector<OpenFiles> processes;
@@ -56,6 +75,8 @@ std::set<std::string> debuggersFiles() {
     }
     reached.merge(own.read);
     reached.merge(own.written);
+    const std::scoped_lock lock(exportedFiles().mutex);
+    reached.insert(exportedFiles().paths.begin(), exportedFiles().paths.end());
     return reached;
 }
 

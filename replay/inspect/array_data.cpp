@@ -1,6 +1,7 @@
 #include "replay/inspect/array_data.h"
 
 #include "replay/describe/words.h"
+#include "replay/files/own_output.h"
 
 #include <QSaveFile>
 
@@ -161,7 +162,11 @@ Status writeCsv(const Arrays& arrays, const QString& path, const std::function<b
             }
         }
     }
-    return file.commit() ? Status(Unit{}) : failure();
+    if (!file.commit()) {
+        return failure();
+    }
+    noteExportedFile(path);
+    return Unit{};
 }
 
 } // namespace stopline::replay

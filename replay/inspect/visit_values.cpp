@@ -1,6 +1,7 @@
 #include "replay/inspect/visit_values.h"
 
 #include "replay/describe/words.h"
+#include "replay/files/own_output.h"
 #include "replay/reverse/payload.h"
 
 #include <QSaveFile>
@@ -117,6 +118,7 @@ CsvWriter visitCsvWriter(const PastValues& values) {
         if (!written || !file.commit()) {
             return Error{ErrorCode::Unavailable, u"Cannot write %1: %2."_s.arg(path, file.errorString())};
         }
+        noteExportedFile(path);
         return Unit{};
     };
 }

@@ -5,6 +5,7 @@
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
+#include "replay/files/own_output.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/report/html_parts.h"
 
@@ -65,6 +66,7 @@ Task<> exportVerb(Context& c) {
     if (!file.open(QIODevice::WriteOnly) || file.write(bytes) < 0 || !file.commit()) {
         co_return failure(u"%1 cannot be written: %2"_s.arg(path, file.errorString()));
     }
+    noteExportedFile(path);
     c.print(u"Exported the %1 to %2."_s.arg(c.line.words.first(), path));
     c.reply.set(u"file", path);
     co_return Unit{};
