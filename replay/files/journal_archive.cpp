@@ -13,6 +13,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <set>
+#include <utility>
 
 namespace stopline::replay {
 
@@ -52,25 +55,71 @@ files::FileState unpackState(const QCborArray& numbers) {
     return state;
 }
 
-QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
+void makePrivateDirectory(const QDir& large) {
+    QDir().mkdir(large.path());
+    QFile::setPermissions(large.path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
+}
+
+void linkOrCopy(const QString& from, const QString& to) {
+    if (!files::sys::makeLink(toNative(from).c_str(), toNative(to).c_str())) {
+        QFile::copy(from, to);
+    }
+}
+
+QCborValue packContents(const char* saved, const QDir& large, bool storeStays, qint64& room) {
     QFile file(fromNative(saved));
     if (file.size() <= room && file.open(QIODevice::ReadOnly)) {
         room -= file.size();
         return file.readAll();
     }
+    // A link leads to the original of the replayed recording, which may be deleted before this one.
+    const QString linked = file.symLinkTarget();
+    if (storeStays && !linked.isEmpty() && QFileInfo(linked).dir().canonicalPath() == large.canonicalPath()) {
+        return QFileInfo(linked).fileName();
+    }
     // The unique name keeps a recording from using another one's originals. If the move fails, a replay says
     // so.
     const QString name = QUuid::createUuid().toString(QUuid::Id128) + QStringLiteral(".original");
-    QDir().mkdir(large.path());
-    QFile::setPermissions(large.path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
-    const QString kept = large.filePath(name);
-    // A link leads to the original of the replayed recording, which may be deleted before this one.
-    if (const QString linked = file.symLinkTarget(); linked.isEmpty()) {
-        file.rename(kept);
-    } else if (!files::sys::makeLink(toNative(linked).c_str(), toNative(kept).c_str())) {
-        file.copy(kept);
+    makePrivateDirectory(large);
+    if (linked.isEmpty() && !storeStays) {
+        file.rename(large.filePath(name));
+    } else {
+        linkOrCopy(linked.isEmpty() ? file.fileName() : linked, large.filePath(name));
     }
     return name;
+}
+
+/// Adds the inputs that are still as the job read them, as if it had changed them already.
+void packInputs(const files::Store& store, QCborArray& entries, qint64& room) {
+    std::set<QByteArray> changed;
+    for (const auto& value : std::as_const(entries)) {
+        if (const QCborArray entry = value.toArray(); entry.at(0) == toByteArray(files::kOriginals)) {
+            changed.insert(entry.at(2).toByteArray());
+        }
+    }
+    std::multimap<std::uint64_t, std::pair<QByteArray, files::FileState>> bySize;
+    store.forEach(files::kInputs, [&](std::string_view host, const files::Path& path) {
+        const auto read = store.get(files::kInputs, path);
+        if (host.empty() && read && S_ISREG(read->mode) && !changed.contains(toByteArray(path))) {
+            bySize.emplace(read->size, std::pair(toByteArray(path), *read));
+        }
+    });
+    for (const auto& [size, input] : bySize) {
+        const auto& [path, read] = input;
+        const auto isUnchanged = [&, name = path.constData(), state = read] {
+            return files::FileState::of(name).sameVersion(state);
+        };
+        QFile file(fromNative(path.constData()));
+        if (std::cmp_greater(size, room) || !isUnchanged() || !file.open(QIODevice::ReadOnly)) {
+            continue;
+        }
+        if (const QByteArray bytes = file.read(qint64(size));
+            std::cmp_equal(bytes.size(), size) && isUnchanged()) {
+            room -= bytes.size();
+            entries.append(QCborArray{toByteArray(files::kOriginals), QByteArray(), path, packState(read)});
+            entries.append(QCborArray{toByteArray(files::kSaved), QByteArray(), path, bytes});
+        }
+    }
 }
 
 bool unpackContents(const QCborValue& value, const QDir& large, const char* saved) {
@@ -96,25 +145,36 @@ bool unpackEntry(const QCborArray& entry, const QDir& large, const files::Store&
     return store.prepare(table, path) && unpackContents(entry.at(3), large, store.entry(table, path).c_str());
 }
 
-} // namespace
-
-QByteArray packJournal(const files::Store& store, const QString& recording) {
-    removeLargeOriginals(recording);
+QByteArray packTables(const files::Store& store, const QString& recording, bool storeStays) {
     QCborArray entries;
     qint64 room = kEmbeddedBytes;
     for (const std::string_view table : kArchivedTables) {
         store.forEach(table, [&](std::string_view host, const files::Path& path) {
             const files::Store there = seenFromHost(store, host);
-            const QCborValue value =
-                table == files::kSaved
-                    ? packContents(there.entry(table, path).c_str(), largeOriginalsOf(recording), room)
-                    : packState(there.get(table, path).value_or(files::FileState{}));
+            const QCborValue value = table == files::kSaved
+                                         ? packContents(there.entry(table, path).c_str(),
+                                                        largeOriginalsOf(recording), storeStays, room)
+                                         : packState(there.get(table, path).value_or(files::FileState{}));
             entries.append(QCborArray{toByteArray(table), toByteArray(host), toByteArray(path), value});
         });
+    }
+    if (storeStays) {
+        packInputs(store, entries, room);
     }
     const QCborMap archive{{QStringLiteral("complete"), store.flag(files::kJournalComplete)},
                            {QStringLiteral("entries"), entries}};
     return archive.toCborValue().toCbor();
+}
+
+} // namespace
+
+QByteArray packJournal(const files::Store& store, const QString& recording) {
+    removeLargeOriginals(recording);
+    return packTables(store, recording, false);
+}
+
+QByteArray copyJournal(const files::Store& store, const QString& recording) {
+    return packTables(store, recording, true);
 }
 
 void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store) {
@@ -165,10 +225,41 @@ QByteArray withoutContents(const QByteArray& archive) {
     return archive.isEmpty() ? archive : stripped.toCborValue().toCbor();
 }
 
-void removeLargeOriginals(const QString& recording) {
+QStringList largeOriginalsBeside(const QString& recording) {
+    return largeOriginalsOf(recording).entryList(QDir::Files);
+}
+
+QStringList largeOriginalsIn(const QByteArray& archive) {
+    QStringList names;
+    const QCborArray entries =
+        QCborValue::fromCbor(archive).toMap().value(QStringLiteral("entries")).toArray();
+    for (const auto& value : entries) {
+        if (const QCborValue contents = value.toArray().at(3); contents.isString()) {
+            names << contents.toString();
+        }
+    }
+    return names;
+}
+
+void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording,
+                         const QString& toRecording) {
+    const QDir from = largeOriginalsOf(fromRecording);
+    const QDir to = largeOriginalsOf(toRecording);
+    const QStringList wanted = largeOriginalsIn(archive);
+    for (const QString& name : from.entryList(QDir::Files | QDir::NoSymLinks)) {
+        if (wanted.contains(name) && !to.exists(name)) {
+            makePrivateDirectory(to);
+            linkOrCopy(from.filePath(name), to.filePath(name));
+        }
+    }
+}
+
+void removeLargeOriginals(const QString& recording, const QStringList& except) {
     QDir large = largeOriginalsOf(recording);
-    for (const QString& name : large.entryList(QDir::Files)) {
-        large.remove(name);
+    for (const QString& name : largeOriginalsBeside(recording)) {
+        if (!except.contains(name)) {
+            large.remove(name);
+        }
     }
     QDir().rmdir(large.path());
 }

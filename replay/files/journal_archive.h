@@ -11,6 +11,9 @@ namespace stopline::replay {
 
 /// Moves large originals from the store to "<recording>.files", whose earlier contents it replaces.
 [[nodiscard]] QByteArray packJournal(const files::Store& store, const QString& recording);
+/// For a job that goes on: its store and the earlier contents of "<recording>.files" stay. The job may yet
+/// rewrite the files that it has read, so these are embedded too while there is room.
+[[nodiscard]] QByteArray copyJournal(const files::Store& store, const QString& recording);
 /// Fills an empty store. A damaged archive leaves the journal marked as incomplete. Nothing outside the store
 /// changes.
 void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store);
@@ -23,8 +26,13 @@ struct JournalFiles {
 /// The archive without original contents, and without hashes of files that not everybody may read.
 [[nodiscard]] QByteArray withoutContents(const QByteArray& archive);
 
-/// For a recording that is removed or renamed.
-void removeLargeOriginals(const QString& recording);
+/// The names in "<recording>.files".
+[[nodiscard]] QStringList largeOriginalsBeside(const QString& recording);
+[[nodiscard]] QStringList largeOriginalsIn(const QByteArray& archive);
+/// For a copy of a recording.
+void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording, const QString& toRecording);
+/// For a recording that is removed, replaced or renamed.
+void removeLargeOriginals(const QString& recording, const QStringList& except = {});
 void moveLargeOriginals(const QString& fromRecording, const QString& toRecording);
 
 } // namespace stopline::replay

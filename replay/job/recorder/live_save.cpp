@@ -5,6 +5,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
+#include "replay/files/journal_archive.h"
 #include "replay/job/launch/input_tee.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/program_keeper.h"
@@ -202,13 +203,18 @@ void LiveSave::writeJob() {
         add(ChunkType::Input, -1, "e" + input.readAll().toStdString());
     }
     const auto rest = [this, now, hasImages = !m_saved.isEmpty(), programs = m_programs,
-                       keys = std::move(m_keys), outputs = std::move(m_run.outputs),
-                       places = m_run.places]() -> Result<FileFields> {
+                       keys = std::move(m_keys), outputs = std::move(m_run.outputs), places = m_run.places,
+                       store = files::Settings::decode(m_run.files.toStdString())]() -> Result<FileFields> {
         constexpr qsizetype kMostOutput = 16 << 20;
         for (const auto& [rank, text] : outputs) {
             add(ChunkType::Output, rank, text.right(kMostOutput).toStdString());
         }
         add(ChunkType::Places, -1, places);
+        if (store) { // after the traces, so that it covers them
+            const QByteArray journal = copyJournal(files::Store(*store), file());
+            keepOriginalsOf(journal);
+            writer().addInPieces(ChunkType::Files, journal.toStdString());
+        }
         add(ChunkType::Sites, -1, encodeSites(programs->resolve(keys, now)));
         const auto addOfJob = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
             return add(type, -1, bytes, position);

@@ -22,6 +22,7 @@ struct RunToSave {
     QByteArray input;
     bool inputEnded = false;
     std::string places; ///< see encodePlaces()
+    QByteArray files;   ///< the ranks' STOPLINE_FILES; empty: files are not protected
 };
 
 /// The ranks may run on meanwhile. Their traces are fetched after their images, and so cover them.

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/describe/words.h"
+#include "replay/files/journal_archive.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/timeline/background.h"
@@ -33,6 +34,9 @@ SessionSave::~SessionSave() {
         m_finisher.join();
     }
     m_writer.discard();
+    if (m_originals) {
+        removeLargeOriginals(m_file, *m_originals);
+    }
 }
 
 void SessionSave::start(const QString& file) {
@@ -43,6 +47,7 @@ void SessionSave::start(const QString& file) {
                !wrong.empty()) {
         fail(fromNative(wrong));
     } else {
+        m_originals = largeOriginalsBeside(file);
         begin();
     }
 }
@@ -58,6 +63,17 @@ QString SessionSave::whyUnwritten() const {
         qt_error_string(m_writer.fault() != 0 ? m_writer.fault() : EFBIG));
 }
 
+void SessionSave::keepOriginalsOf(const QByteArray& journal) {
+    m_newOriginals = largeOriginalsIn(journal);
+    if (!m_newOriginals.isEmpty()) {
+        const QString remark = tr("The original contents of large files are in %1.files. Keep that directory "
+                                  "beside the recording.")
+                                   .arg(m_file);
+        QMetaObject::invokeMethod(
+            this, [this, remark] { emit said(remark); }, Qt::QueuedConnection);
+    }
+}
+
 void SessionSave::fail(const QString& why) {
     if (!std::exchange(m_over, true)) {
         emit finished(saveError(u"%1 is not saved: %2"_s.arg(m_file, why)));
@@ -70,6 +86,10 @@ void SessionSave::finishWith(const std::function<Result<FileFields>()>& work, bo
     m_finisher = inBackground([this, work, signs, contents] {
         const Result<FileFields> end = work();
         const QString why = end ? seal(end.value(), signs) : end.error().text;
+        if (why.isEmpty()) {
+            removeLargeOriginals(m_file, m_newOriginals);
+            m_originals.reset();
+        }
         const auto deliver = [this, why, contents] {
             if (!why.isEmpty()) {
                 fail(why);
@@ -105,6 +125,9 @@ void RecordingCopy::begin() {
             (isOwn && !isOwnRecording(original, file))) {
             return saveError(u"%1 has been replaced since it was opened"_s.arg(original));
         }
+        const QByteArray journal = QByteArray::fromStdString(file.fileJournal);
+        shareLargeOriginals(journal, original, this->file());
+        keepOriginalsOf(journal);
         FileFields end;
         QString why;
         const std::string unread = forEachChunk(path, [&](const ChunkHeader& header, std::string_view bytes) {

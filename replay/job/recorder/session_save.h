@@ -36,6 +36,9 @@ class SessionSave : public QObject {
     QString add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position = 0);
     [[nodiscard]] RecordingWriter& writer() { return m_writer; }
     [[nodiscard]] QString whyUnwritten() const;
+    [[nodiscard]] const QString& file() const { return m_file; }
+    /// The large originals of this file journal stay beside the file if it is completed. For `work`.
+    void keepOriginalsOf(const QByteArray& journal);
     void fail(const QString& why);
     /// Runs `work` on a thread, adds the End chunk with the fields that it returns, and names the file.
     /// `work` must not use the members of a derived class.
@@ -45,6 +48,9 @@ class SessionSave : public QObject {
     [[nodiscard]] QString seal(FileFields end, bool signs);
 
     QString m_file;
+    /// Of the large originals beside the file, those that stay; nothing before the file is begun.
+    std::optional<QStringList> m_originals;
+    QStringList m_newOriginals;
     RecordingWriter m_writer;
     bool m_over = false;
     std::atomic<bool> m_cancelled{false};

@@ -13,7 +13,7 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       m_bookmarks(core, record, stops, rules, operation, travel),
       runControl(core, stops, rules, operation, m_pastRunner),
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands),
-      savingApi(core, record, stops, rules, m_bookmarks) {
+      savingApi(core, record, stops, jobs.files(), rules, m_bookmarks) {
     addRewinders(core, record, stops, jobs);
     jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });

@@ -6,6 +6,7 @@
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
+#include "replay/session/jobs/job_files.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/stops/stop_system.h"
 
@@ -13,9 +14,10 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-RunSaver::RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
-                   BookmarkCommands& bookmarks)
-    : m_core(core), m_record(record), m_stops(stops), m_rules(rules), m_bookmarks(bookmarks) {}
+RunSaver::RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const JobFiles& files,
+                   const VerbRules& rules, BookmarkCommands& bookmarks)
+    : m_core(core), m_record(record), m_stops(stops), m_files(files), m_rules(rules), m_bookmarks(bookmarks) {
+}
 
 RunSaver::~RunSaver() = default;
 
@@ -127,7 +129,8 @@ RunToSave RunSaver::liveRun(const Request& request) const {
                   execution.io.outputs,
                   execution.io.input,
                   execution.io.inputEnded,
-                  encodePlaces(places, m_core.job.serial())};
+                  encodePlaces(places, m_core.job.serial()),
+                  m_files.settings()};
     for (const RankProcess* live : m_core.ranks.liveProcesses()) {
         const auto index = std::size_t(live->rank().value());
         run.links[live->rank()] = live->link();

@@ -5,14 +5,15 @@
 
 namespace stopline::replay {
 
+class JobFiles;
 struct RunToSave;
 class SessionSave;
 
 /// Saves the run on show: a live job through its agents, and an opened recording as a copy.
 class RunSaver final : public SavingApi {
   public:
-    RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
-             BookmarkCommands& bookmarks);
+    RunSaver(Core& core, RecordSystem& record, StopSystem& stops, const JobFiles& files,
+             const VerbRules& rules, BookmarkCommands& bookmarks);
     ~RunSaver() override;
 
     const std::vector<UserBookmark>& bookmarks() const override { return m_bookmarks.all(); }
@@ -38,6 +39,7 @@ class RunSaver final : public SavingApi {
     Core& m_core;
     RecordSystem& m_record;
     StopSystem& m_stops;
+    const JobFiles& m_files;
     const VerbRules& m_rules;
     BookmarkCommands& m_bookmarks;
     std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way

@@ -31,6 +31,10 @@ class RelaxCase(Case):
                          f"-Wl,-rpath,{self.folder}"]):
             subprocess.run(command, cwd=self.folder, check=True, timeout=120)
 
+    def compile(self, name: str) -> None:
+        """Another program of the folder."""
+        subprocess.run([f"mpicc.{MPI}", "-g", SOURCES / f"{name}.c", "-o", self.folder / name], check=True, timeout=120)
+
     def rebuild(self) -> None:
         """Moves all lines, and changes the code of both files."""
         for name, old, new in (("relax.c", "step == 30", "step == 31"), ("weight.c", "0.5", "0.25")):

@@ -1,5 +1,6 @@
 """The verbs `save`, `bookmark` and `export`."""
 import json
+import shutil
 import unittest
 
 from relax_case import MEANWHILE, RelaxCase, job, line
@@ -43,6 +44,41 @@ class Tests(RelaxCase):
         self.script(f"break {line('REDUCE')} if step == 35; run; wait; delete all; show 1; origin u[3] rank 1; "
                     f"{at_update(35, 3)}; save saved.stopline", *job("./relax"))
         self.assertIn("saved  [1] event 72", self.script(f"{at_update(35, 3)}; bookmarks", *OPEN))
+
+    def test_place_of_a_search_on_the_heap(self) -> None:
+        self.compile("heap_fill")
+        found = f"expect where 1 {line('FILL', 'heap_fill.c')}; expect print step rank 1 = 3; expect print cell rank 1 = 5"
+        self.script(f"break {line('END', 'heap_fill.c')}; run; wait; delete all; show 1; origin field[5] rank 1; "
+                    f"{found}; bookmark fifth; save saved.stopline; save calls.stopline none", *job("./heap_fill"))
+        self.assertNotIn("warning", self.script(f"{found}; focus 1; reverse-next; reverse-next; "
+                                                "expect print cell rank 1 = 4", *OPEN))
+        self.assertIn("The bookmark fifth may lead to an earlier visit of its line on rank 1.",
+                      self.script("goto-bookmark fifth", "open", "calls.stopline"))
+
+    def test_rewritten_files(self) -> None:
+        """The job rewrites two inputs before it is saved, and one afterwards."""
+        self.compile("rewrite")
+        for name, text in (("early", "1\n"), ("large", "10\n" + " " * (9 << 20)), ("late", "100\n")):
+            (self.folder / f"{name}.dat").write_text(text)
+        to_late = f"break {line('LATE', 'rewrite.c')}"
+        output = self.script(f"{to_late}; run; wait; save saved.stopline none; save saved.stopline none; continue; "
+                             "wait exited", *job("./rewrite", ranks=1))
+        self.assertIn("The original contents of large files are in saved.stopline.files.", output)
+        self.assertEqual(len(list((self.folder / "saved.stopline.files").iterdir())), 1)
+        replay = f"{to_late}; replay; wait; expect print sum rank 0 = 111"
+        self.script(f"save copy.stopline; {replay}; save saved.stopline none; replay; wait; "
+                    "expect print sum rank 0 = 111", *OPEN)
+        self.assertNotIn("warning", self.script(replay, *OPEN))
+        shutil.rmtree(self.folder / "saved.stopline.files")
+        self.assertNotIn("warning", self.script(f"{replay}; continue; wait exited", "open", "copy.stopline"))
+        self.assertIn("large.dat is not protected", self.script(f"{to_late}; replay; wait", *OPEN))
+        self.assertEqual([(self.folder / f"{name}.dat").read_text().strip() for name in ("early", "large", "late")],
+                         ["2", "20", "222"])
+
+    def test_exports_are_not_files_of_the_job(self) -> None:
+        output = self.script(f"{TO_STEP_12}; origin u[3] rank 1; export chain chain.html; present; "
+                             f"export findings found.txt; {TO_STEP_35}; undo", *job("./relax"))
+        self.assertNotIn("not protected", output)
 
     def test_rebuilt_before_saving(self) -> None:
         output = self.script(f"{TO_STEP_12}; {MEANWHILE}; save saved.stopline", *job("./relax"), meanwhile=self.rebuild)
