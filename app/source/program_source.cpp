@@ -54,12 +54,14 @@ void ProgramSource::find(const QString& program, const QString& directory) {
             emit found(located.captured(1), number.match(text).captured(1).toInt());
         }
     });
-    // "list" without argument shows the neighbourhood of the language's own main, also in Fortran.
+    // "list" without argument shows the neighbourhood of the language's own main, also in Fortran. If that
+    // was preprocessed, gdb takes "<built-in>" for its file.
     m_gdb->start(QStringLiteral("gdb"),
                  {QStringLiteral("-nx"), QStringLiteral("-batch"), QStringLiteral("-iex"),
                   QStringLiteral("set debuginfod enabled off"), QStringLiteral("-ex"), QStringLiteral("list"),
                   QStringLiteral("-ex"), QStringLiteral("info source"), QStringLiteral("-ex"),
-                  QStringLiteral("info line main"), file.absoluteFilePath()});
+                  QStringLiteral("list main"), QStringLiteral("-ex"), QStringLiteral("info source"),
+                  QStringLiteral("-ex"), QStringLiteral("info line main"), file.absoluteFilePath()});
 }
 
 QString programOfCommand(const QStringList& command, const QString& directory) {

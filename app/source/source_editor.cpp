@@ -24,13 +24,13 @@ namespace {
 
 /// Higher numbers are drawn over lower ones: where execution stands is seen before anything else.
 enum Marker {
+    kCallDot,
     kBreakpointMarker,
     kDisabledMarker,
     kPendingMarker,
     kRefusedMarker,
     kLogMarker,
     kDisabledLogMarker,
-    kCallDot,
     kCallerArrow,
     kArrow,
     kCallLine,

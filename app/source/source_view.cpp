@@ -204,6 +204,9 @@ SourceEditor* SourceView::editorFor(const QString& debugPath, bool open) {
 void SourceView::goTo(const SourceLocation& location) {
     if (SourceEditor* editor = editorFor(location.file, true)) {
         openFile(editor->file(), location.line);
+        if (location.line > 0) {
+            editor->showLine(location.line, SourceEditor::LineKind::Call);
+        }
         editor->setFocus();
     } else {
         showMissing(location);

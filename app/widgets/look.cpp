@@ -140,11 +140,15 @@ void Look::follow() {
 void Look::refresh() {
     const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
     const bool stopped = view.phase == RankPhase::Stopped && (!m_travels || m_asked);
-    // Its stack and values stay on show, as stale ones, while it runs or waits for a search.
-    const bool resumes = !stopped && (view.phase == RankPhase::Running || view.phase == RankPhase::Stopped);
-    const Standing now{
-        view.rank,           stopped, view.pid, view.place, view.why, view.location.file, view.location.line,
-        stopped ? m_stop : 0, view.thread, resumes};
+    // Its stack and values stay on show, as stale ones, while it runs or waits for a search. A chain of
+    // searches starts a new process at each link.
+    const bool resumes = !stopped && (view.phase == RankPhase::Running || view.phase == RankPhase::Stopped ||
+                                      (m_travels && view.phase != RankPhase::Exited));
+    const Standing now{view.rank,          stopped,
+                       view.pid,           view.place,
+                       view.why,           view.location.file,
+                       view.location.line, stopped ? m_stop : 0,
+                       view.thread,        resumes};
     if (now == m_standing) {
         return;
     }

@@ -17,6 +17,7 @@
 #include "app/window/launch_dialog.h"
 #include "app/window/launch_memory.h"
 #include "app/window/live_ranks.h"
+#include "app/window/sharing_actions.h"
 #include "app/panels/output/log_dock.h"
 #include "app/panels/output/log_model.h"
 #include "app/widgets/look.h"
@@ -111,6 +112,7 @@ void MainWindow::buildCentre() {
                                            new PastBanner(m_session, m_actions, centre)}) {
         banners->add(banner);
     }
+    banners->add(newBookmarkBanner(m_session, m_actions, centre));
     layout->addWidget(banners);
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);

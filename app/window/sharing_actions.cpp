@@ -1,7 +1,10 @@
 #include "app/window/sharing_actions.h"
 
+#include "app/panels/status/message_bar.h"
 #include "app/verbs/share/shared_text.h"
+#include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
+#include "replay/describe/words.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QClipboard>
@@ -171,6 +174,23 @@ void SharingActions::onReply(const QString& verb, const Reply& reply) {
         m_session.notices().say(Severity::Warning, reply.error->text + u'.');
     }
     QMetaObject::invokeMethod(this, &SharingActions::update, Qt::QueuedConnection);
+}
+
+QWidget* newBookmarkBanner(SharingActions::Access session, const Actions* actions, QWidget* parent) {
+    auto* banner = new MessageBar(parent);
+    banner->setObjectName(u"bookmarkBanner"_s);
+    QObject::connect(actions, &Actions::commandGiven, banner, &MessageBar::clear);
+    QObject::connect(session.events(), &SessionEvents::timelineReplaced, banner, &MessageBar::clear);
+    QObject::connect(session.events(), &SessionEvents::message, banner,
+                     [session, banner](Severity /*severity*/, const QString& /*text*/, const QString& note) {
+                         const auto& all = session.saving().bookmarks();
+                         if (!note.isEmpty() && !all.empty() && printable(all.back().note) == note) {
+                             banner->offer(
+                                 QObject::tr("Bookmark %1: %2").arg(printable(all.back().name), note), {},
+                                 nullptr);
+                         }
+                     });
+    return banner;
 }
 
 } // namespace stopline::app

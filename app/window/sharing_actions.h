@@ -7,6 +7,7 @@
 
 namespace stopline::app {
 
+class Actions;
 class CommandLauncher;
 class Reply;
 
@@ -44,5 +45,9 @@ class SharingActions : public QObject {
     QString m_started; ///< the verb whose reply is awaited
     bool m_starting = false;
 };
+
+/// Shows the note of the bookmark at which a recording has opened, until the next command.
+[[nodiscard]] QWidget* newBookmarkBanner(SharingActions::Access session, const Actions* actions,
+                                         QWidget* parent);
 
 } // namespace stopline::app

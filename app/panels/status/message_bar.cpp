@@ -84,7 +84,7 @@ void MessageBar::offer(const QString& text, const QString& button, std::function
     }
     m_do = std::move(action);
     m_action->setText(button);
-    m_action->setVisible(true);
+    m_action->setVisible(!button.isEmpty());
     present(Severity::Info, text.toHtmlEscaped());
 }
 

@@ -1,4 +1,5 @@
 // The window's entries for saving, bookmarks and findings, on a real session with a saved run.
+#include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
 #include "replay/session/api/saving_api.h"
 #include "replay/session/session.h"
@@ -62,6 +63,16 @@ class SharingTest : public QObject {
         emit menu->aboutToShow();
         QCOMPARE(menu->actions().last()->text(), u"early\trelax.c:57"_s);
         QCOMPARE(menu->actions().last()->toolTip(), u"<p>u[5] is &lt;next&gt;</p>"_s);
+    }
+
+    void theNoteOfTheOpeningBookmarkGetsABanner() {
+        const auto* banner = m_window->findChild<MessageBar*>(u"bookmarkBanner"_s);
+        session().notices().say(Severity::Info, u"Something else."_s, u"Try this."_s);
+        QVERIFY(!banner->isVisible());
+        session().notices().say(Severity::Info, u"The ranks are at the bookmark early."_s,
+                                u"u[5] is <next>"_s);
+        QTRY_VERIFY(banner->isVisible());
+        QCOMPARE(banner->text(), u"Bookmark early: u[5] is &lt;next&gt;"_s);
     }
 
     void saveWritesAFileWithTheBookmarks() {

@@ -1,7 +1,9 @@
 // Editing breakpoints, finding variables and lines, and the room that banners and the window take.
 #include "app/panels/frames/variables_dock.h"
 #include "app/panels/frames/variables_model.h"
+#include "app/source/program_source.h"
 #include "app/source/source_view.h"
+#include "app/views/whole_array_view.h"
 #include "app/window/launch_dialog.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
@@ -10,6 +12,8 @@
 #include <QInputDialog>
 #include <QLineEdit>
 #include <QMenu>
+#include <QProcess>
+#include <QSignalSpy>
 #include <QTimer>
 #include <QToolButton>
 #include <QTreeView>
@@ -112,6 +116,9 @@ class WorkflowTest : public WindowFixture {
         emit m_session->operationChanged();
         QVERIFY(m_window->look()->stale());
         QCOMPARE(shownVariables(), u"line_10 line_20 line_21"_s);
+        scriptOf(*m_session).ranks[0].phase = RankPhase::Starting; // the process of the next link
+        emit m_session->ranksChanged();
+        QCOMPARE(shownVariables(), u"line_10 line_20 line_21"_s);
         scriptOf(*m_session).ranks[0].phase = RankPhase::Exited;
         emit m_session->ranksChanged();
         QCOMPARE(shownVariables(), QString());
@@ -125,6 +132,43 @@ class WorkflowTest : public WindowFixture {
         dialog->setIntValue(150);
         dialog->accept();
         QCOMPARE(m_window->sourceView()->currentEditor()->cursorLine(), 150);
+        QVERIFY(m_window->sourceView()->currentEditor()->markersAtLine(149) != 0);
+    }
+
+    void theWholeArrayKeepsAFoundLayoutAndShowsDoubts() {
+        ArrayLayout layout;
+        layout.axes = {{.length = 1}};
+        const auto data = std::make_shared<ArrayData>(RankId(0), layout);
+        data->append(std::array<char, 8>().data(), 1);
+        WholeArray whole;
+        whole.blocks = {{data}};
+        whole.found = {u"2x2"_s, {}, u"1"_s, true};
+        whole.doubts = {u"It may be misplaced."_s};
+        WholeArrayView view(nullptr);
+        const PlacementRequest typed{{}, {}, u"1"_s};
+        view.setRequest(typed);
+        view.setArray(std::make_shared<WholeArray>(whole));
+        QVERIFY(view.request() == whole.found);
+        const auto* doubts = view.findChild<QLabel*>(u"arrayDoubts"_s);
+        QVERIFY(doubts->isVisibleTo(&view) && doubts->text().contains(u"It may be misplaced."));
+        view.forgetFound();
+        QVERIFY(view.request() == typed);
+        view.setArray(nullptr);
+        QVERIFY(!doubts->isVisibleTo(&view));
+    }
+
+    void findsTheSourceOfPreprocessedFortran() {
+        const QString source = m_directory.filePath(u"flow.F90"_s);
+        QFile file(source);
+        QVERIFY(file.open(QIODevice::WriteOnly) && file.write("program flow\nprint *, 1\nend program\n") > 0);
+        file.close();
+        QCOMPARE(
+            QProcess::execute(u"gfortran"_s, {u"-g"_s, source, u"-o"_s, m_directory.filePath(u"flow"_s)}), 0);
+        ProgramSource finder;
+        QSignalSpy found(&finder, &ProgramSource::found);
+        finder.find(u"flow"_s, m_directory.path());
+        QVERIFY(found.wait(20'000));
+        QCOMPARE(found.first().first().toString(), source);
     }
 
     void theLaunchDialogKeepsTheDirectory() {
