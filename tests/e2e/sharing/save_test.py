@@ -47,7 +47,8 @@ class Tests(RelaxCase):
 
     def test_place_of_a_search_on_the_heap(self) -> None:
         self.compile("heap_fill")
-        found = f"expect where 1 {line('FILL', 'heap_fill.c')}; expect print step rank 1 = 3; expect print cell rank 1 = 5"
+        found = (f"expect where 1 {line('FILL', 'heap_fill.c')}; expect print step rank 1 = 3; "
+                 "expect print cell rank 1 = 5")
         self.script(f"break {line('END', 'heap_fill.c')}; run; wait; delete all; show 1; origin field[5] rank 1; "
                     f"{found}; bookmark fifth; save saved.stopline; save calls.stopline none", *job("./heap_fill"))
         self.assertNotIn("warning", self.script(f"{found}; focus 1; reverse-next; reverse-next; "

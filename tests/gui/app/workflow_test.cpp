@@ -7,6 +7,8 @@
 #include "app/window/launch_dialog.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/widget/diagram_widget.h"
 
 #include <QAbstractItemModelTester>
 #include <QInputDialog>
@@ -248,6 +250,4 @@ class WorkflowTest : public WindowFixture {
 };
 
 STOPLINE_SUITE(WorkflowTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
-#include "viewer/geometry/geometry.h"
-#include "viewer/widget/diagram_widget.h"
 #include "workflow_test.moc"
