@@ -22,13 +22,14 @@ std::uint64_t wordIn(const std::string& bytes) {
 /// They reach back to the start of the segment, and grow slowly enough for a search that stops at each hit.
 std::vector<Window> growingWindows(const Mark& end) {
     constexpr std::uint64_t kGrowth = 8;
+    constexpr std::uint64_t kLoggedSteps = 4096; // beyond them, the way to a window costs more than its hits
     std::vector<Window> windows;
     Mark to = end;
     for (std::uint64_t step = 1; !to.hops.empty();) {
         const bool lastOfHop = step >= to.hops.back().count;
         const Mark from = to.back(std::min(step, to.hops.back().count));
         windows.push_back({Position::on(from), std::exchange(to, from)});
-        step = lastOfHop ? 1 : step * kGrowth;
+        step = lastOfHop ? 1 : step * (step < kLoggedSteps ? kGrowth : kGrowth * kGrowth);
     }
     return windows;
 }
