@@ -10,12 +10,11 @@ SOURCE = Path(__file__).resolve().parent / "targets/stencil.f90"
 LAST = next(number for number, text in enumerate(SOURCE.read_text().splitlines(), 1) if "! LAST" in text)
 
 
-def build() -> None:
-    run("mpifort", "-g", "-O2", SOURCE, "-o", "stencil")
-
-
-def job(*arguments: int) -> tuple[object, ...]:
-    return "mpirun", "--oversubscribe", "-n", 2, "./stencil", *arguments
+def job(cells: int, *arguments: int) -> tuple[object, ...]:
+    program = Path(f"stencil{cells}").absolute()
+    if not program.exists():
+        run("mpifort", "-g", "-O2", "-cpp", f"-DCELLS={cells}", SOURCE, "-o", program)
+    return "mpirun", "--oversubscribe", "-n", 2, program, *arguments
 
 
 def times_of(stopline: Path, rest: float, verbs: dict[str, str], cells: int, steps: int) -> dict[str, float]:
@@ -35,7 +34,6 @@ def searches(cells: int) -> dict[str, str]:
 
 
 def moves(stopline: Path, rounds: int) -> Iterator[Row]:
-    build()
     ratios: dict[str, list[float]] = {}
     plains = []
     for _ in range(rounds):
@@ -56,7 +54,6 @@ def scaling(stopline: Path) -> Iterator[Row]:
                  "values": f"values total at stencil.f90:{LAST - 2}; present", "rollback": "rollback"}
         return {"plain run": plain, **times_of(stopline, plain, verbs, cells, steps)}
 
-    build()
     base = measure(93, 60)
     for factor, times in ("cells", measure(200, 60)), ("steps", measure(93, 600)):
         for name, seconds in times.items():
