@@ -195,6 +195,7 @@ class Alignment {
         std::ranges::sort(all, {}, [](const auto& one) { return std::pair(one.rank, one.other.address); });
         const std::size_t count = std::min(all.size(), kMostCells);
         std::vector<LostValues::Pair> chosen;
+        chosen.reserve(count);
         for (std::size_t i = 0; i < count; ++i) {
             chosen.push_back(all[(2 * i + 1) * all.size() / (2 * count)]);
         }

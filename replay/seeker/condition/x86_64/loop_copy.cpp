@@ -7,7 +7,7 @@ namespace stopline::condition {
 
 namespace {
 
-using seek::LoggedHit, seek::LogHeader, seek::Trigger;
+using seek::Address, seek::LoggedHit, seek::LogHeader, seek::Trigger;
 using translation::Assembler, translation::MemoryOperand, translation::SourceInstruction;
 using enum translation::Register;
 
