@@ -4,6 +4,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
+#include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
 
@@ -33,8 +34,12 @@ Task<> cancelVerb(Context& c) {
         co_return nothingUnderWay();
     }
     const OperationWatch operation(c);
+    const bool explains = session.explainer().explaining(); // it has no operation between two searches
     session.control().cancel();
-    co_await c.until([&] { return operation.finished() && session.control().operation().isEmpty(); });
+    co_await c.until([&] {
+        return (explains ? !session.explainer().explaining() : operation.finished()) &&
+               session.control().operation().isEmpty();
+    });
     co_await c.until([&] { return !session.origin().reading(); }); // completes the last link
     // Ranks that had not started yet are stopped as they come.
     const QVector<RankId> all = allRanks(session);

@@ -77,7 +77,7 @@ class Tests(Case):
             self.explain(*job(program))
             self.assertIn("kind = 5", self.expect("lead", cause, "MPI_Scatter")["steps"][0]["text"])
         output = self.script("run; wait; focus 1; reverse-next; where 1", *NO_RERUN, *job(program))
-        self.assertRegex(output, r"> where 1\n.*missing_entry.c:30 main")
+        self.assertRegex(output, r"> where 1\n.*app.c:30 main")
 
     def test_skipped_collective(self):
         self.fault("skip")

@@ -40,9 +40,10 @@ class Tests(ReverseCase):
         self.expect_sums("long_sums_O2", "")
 
     def test_calls_in_the_loop(self):
-        for program, to_sum in ("long_sums_c", "; operand 1"), ("long_sums_O2", "; operand 2"):
+        # The optimised code keeps the sum on the stack, and the first link has its last term.
+        for program, to_sum, count in ("long_sums_c", "; operand 1", 1001000), ("long_sums_O2", "; operand 2", 1000999):
             called, = self.answers(program, [f"called{to_sum}"])
-            self.assertIn("a sum of 1001000 terms", called)
+            self.assertIn(f"a sum of {count} terms", called)
             self.assertEqual(terms(called),
                              {number(500, 7): "4096", number(3, 1000): "900", number(998, 0): "100", 1: "1"})
 
