@@ -35,9 +35,8 @@ CommandLine only(RunMode mode, const QString& text) {
 QString readDataOption(const QCommandLineParser& parser, CommandLine& line) {
     const QString value = parser.value(u"data"_s);
     line.recordData = value == u"all";
-    return line.recordData || value == u"none"
-               ? QString()
-               : QStringLiteral("In a recording, --data is none or all, not `%1`.").arg(value);
+    return line.recordData || value == u"none" ? QString()
+                                               : QStringLiteral("In a recording, --data is none or all, not `%1`.").arg(value);
 }
 
 CommandLine readVerify(const QCommandLineParser& parser) {
@@ -45,9 +44,8 @@ CommandLine readVerify(const QCommandLineParser& parser) {
     result.mode = RunMode::Verify;
     result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
-    const QString wrong = parser.positionalArguments().size() != 1
-                              ? QStringLiteral("verify needs one recording: stopline verify run.stopline")
-                              : readAloneOptions(parser, result.alone);
+    const QString wrong = parser.positionalArguments().size() != 1 ? QStringLiteral("verify needs one recording: stopline verify run.stopline")
+                                                                   : readAloneOptions(parser, result.alone);
     return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
 }
 
@@ -58,8 +56,7 @@ CommandLine readReplay(const QCommandLineParser& parser) {
     result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
     result.recordFile = parser.value(u"output"_s);
-    result.replayLauncher = {parser.value(launch.launcher),
-                             QProcess::splitCommand(parser.value(launch.launcherArgs))};
+    result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
     result.alone.wrapper = QProcess::splitCommand(parser.value(u"under"_s));
     for (const QString& wrong : {readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
         if (!wrong.isEmpty()) {
@@ -67,14 +64,11 @@ CommandLine readReplay(const QCommandLineParser& parser) {
         }
     }
     const bool oneRank = result.alone.rank >= 0 && !result.recordData && !parser.isSet(u"output"_s);
-    const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() &&
-                          !parser.isSet(u"under"_s);
+    const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(u"under"_s);
     if (parser.positionalArguments().size() != 1 || (!oneRank && !addsData)) {
-        return only(RunMode::Invalid,
-                    QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE."));
+        return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE."));
     }
-    if (addsData && QFileInfo::exists(result.recordFile) &&
-        QFileInfo(result.recordFile) == QFileInfo(result.openFile)) {
+    if (addsData && QFileInfo::exists(result.recordFile) && QFileInfo(result.recordFile) == QFileInfo(result.openFile)) {
         return only(RunMode::Invalid, QStringLiteral("-o must name another file than the recording."));
     }
     return result;
@@ -96,9 +90,7 @@ CommandLine readRecord(const QCommandLineParser& parser) {
         return only(RunMode::Invalid, wrong);
     }
     if (result.flight && result.recordData) {
-        return only(
-            RunMode::Invalid,
-            QStringLiteral("--last keeps the recent messages, and --data=all stores all: give one of them."));
+        return only(RunMode::Invalid, QStringLiteral("--last keeps the recent messages, and --data=all stores all: give one of them."));
     }
     // A rank that runs alone must get the pointers that it has sent, hashed or sorted in the recorded run.
     result.fixedAddresses = parser.isSet(u"fixed-addresses"_s) || result.recordData || result.flight;
@@ -107,16 +99,15 @@ CommandLine readRecord(const QCommandLineParser& parser) {
         result.untilFail = parser.value(u"until-fail"_s).toInt(&ok);
         if (!ok || result.untilFail < 1) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--until-fail needs a number of runs of 1 or more, not `%1`.")
-                            .arg(parser.value(u"until-fail"_s)));
+                        QStringLiteral("--until-fail needs a number of runs of 1 or more, not `%1`.").arg(parser.value(u"until-fail"_s)));
         }
     }
     if (parser.isSet(u"hang"_s)) {
         bool ok = false;
         result.hangSeconds = parser.value(u"hang"_s).toInt(&ok);
         if (!ok || result.hangSeconds < 1) {
-            return only(RunMode::Invalid, u"--hang needs a number of seconds of 1 or more, not `%1`."_s.arg(
-                                              parser.value(u"hang"_s)));
+            return only(RunMode::Invalid,
+                        u"--hang needs a number of seconds of 1 or more, not `%1`."_s.arg(parser.value(u"hang"_s)));
         }
         if (result.untilFail == 0 && !result.flight) {
             return only(RunMode::Invalid, u"--hang needs --until-fail or --last."_s);
@@ -128,17 +119,14 @@ CommandLine readRecord(const QCommandLineParser& parser) {
     if (const QString which = parser.value(u"order"_s); which == QLatin1StringView("racing")) {
         result.findRaces = true;
     } else if (which != QLatin1StringView("all")) {
-        return only(RunMode::Invalid,
-                    QStringLiteral("--order needs `all` or `racing`, not `%1`.").arg(which));
+        return only(RunMode::Invalid, QStringLiteral("--order needs `all` or `racing`, not `%1`.").arg(which));
     }
     if (parser.isSet(u"jitter"_s)) {
         bool ok = parser.value(u"jitter"_s) == QLatin1StringView("random");
-        result.jitter = ok ? QRandomGenerator::global()->bounded(1, 1'000'000'000)
-                           : parser.value(u"jitter"_s).toULongLong(&ok);
+        result.jitter = ok ? QRandomGenerator::global()->bounded(1, 1'000'000'000) : parser.value(u"jitter"_s).toULongLong(&ok);
         if (!ok || result.jitter == 0) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--jitter needs a seed above 0, or `random`, not `%1`.")
-                            .arg(parser.value(u"jitter"_s)));
+                        QStringLiteral("--jitter needs a seed above 0, or `random`, not `%1`.").arg(parser.value(u"jitter"_s)));
         }
     }
     if (const QString wrong = readEachJobOption(parser, result); !wrong.isEmpty()) {
@@ -163,9 +151,8 @@ CommandLine readCheck(const QCommandLineParser& parser) {
     result.debugLog = parser.value(debugLogOption());
     result.recordFile = parser.value(QStringLiteral("output"));
     result.launch.alsoNoted = trace::kNoteChecks;
-    for (const QString& wrong :
-         {launch.read(parser, result.launch), result.check.read(parser),
-          readBudgetOptions(parser, result.rewind), readEachJobOption(parser, result)}) {
+    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser), readBudgetOptions(parser, result.rewind),
+                                 readEachJobOption(parser, result)}) {
         if (!wrong.isEmpty()) {
             return only(RunMode::Invalid, wrong);
         }
@@ -179,8 +166,7 @@ CommandLine readCheck(const QCommandLineParser& parser) {
     }
     for (const QCommandLineOption& option : budgetOptions()) {
         if (parser.isSet(option) && !result.check.searchesHistory()) {
-            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory. It also applies to --threads.")
-                                              .arg(option.names().first()));
+            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory. It also applies to --threads.").arg(option.names().first()));
         }
     }
     return result.hasProgram() || result.check.list
@@ -196,8 +182,7 @@ CommandLine readExplain(const QCommandLineParser& parser) {
 
 CommandLine readDap(const QCommandLineParser& parser) {
     if (!parser.positionalArguments().isEmpty()) {
-        return only(RunMode::Invalid,
-                    QStringLiteral("dap takes no program. Name it in the editor's launch configuration."));
+        return only(RunMode::Invalid, QStringLiteral("dap takes no program. Name it in the editor's launch configuration."));
     }
     CommandLine result = only(RunMode::Dap, {});
     result.debugLog = parser.value(debugLogOption());
@@ -224,10 +209,7 @@ CommandLine readInfo(const QCommandLineParser& parser) {
         bool ok = false;
         result.historyEvents = parser.value(u"history-events"_s).toULongLong(&ok);
         if (!ok || (result.historyEvents != 0 && result.historyEvents < 1000)) {
-            return only(
-                RunMode::Invalid,
-                QStringLiteral("--history-events needs a number of 1000 or more, or 0 for all, not `%1`.")
-                    .arg(parser.value(u"history-events"_s)));
+            return only(RunMode::Invalid, QStringLiteral("--history-events needs a number of 1000 or more, or 0 for all, not `%1`.").arg(parser.value(u"history-events"_s)));
         }
     }
     return result;
@@ -235,8 +217,7 @@ CommandLine readInfo(const QCommandLineParser& parser) {
 
 CommandLine readDiff(const QCommandLineParser& parser) {
     if (parser.positionalArguments().size() != 2) {
-        return only(RunMode::Invalid,
-                    QStringLiteral("diff needs two recordings: stopline diff good.stopline bad.stopline"));
+        return only(RunMode::Invalid, QStringLiteral("diff needs two recordings: stopline diff good.stopline bad.stopline"));
     }
     CommandLine result;
     result.mode = RunMode::Diff;
@@ -253,16 +234,13 @@ CommandLine readExport(const QCommandLineParser& parser) {
     result.exportFormat = parser.value(u"format"_s);
     result.exportTo = parser.value(u"output"_s);
     if (!parser.isSet(u"format"_s)) {
-        return only(
-            RunMode::Invalid,
-            u"export needs --format chrome, otf2 or stripped: stopline export --format chrome -o run.json run.stopline"_s);
+        return only(RunMode::Invalid,
+                    u"export needs --format chrome, otf2 or stripped: stopline export --format chrome -o run.json run.stopline"_s);
     }
-    if (result.exportFormat != QLatin1StringView("chrome") &&
-        result.exportFormat != QLatin1StringView("stripped") &&
+    if (result.exportFormat != QLatin1StringView("chrome") && result.exportFormat != QLatin1StringView("stripped") &&
         result.exportFormat != QLatin1StringView("otf2")) {
-        return only(
-            RunMode::Invalid,
-            QStringLiteral("--format is stripped, chrome or otf2, not `%1`.").arg(result.exportFormat));
+        return only(RunMode::Invalid,
+                    QStringLiteral("--format is stripped, chrome or otf2, not `%1`.").arg(result.exportFormat));
     }
     if (parser.positionalArguments().size() != 1 || result.exportTo.isEmpty()) {
         return only(RunMode::Invalid,
@@ -288,18 +266,16 @@ CommandLine readHelp(const QCommandLineParser& parser) {
         return only(RunMode::ScriptHelp, {});
     }
     const Subcommand* command = topic.isEmpty() ? &debuggerCommand() : findSubcommand(topic);
-    return command != nullptr ? only(RunMode::Print, helpText(*command))
-                              : only(RunMode::Invalid, unknownTopicText(topic));
+    return command != nullptr ? only(RunMode::Print, helpText(*command)) : only(RunMode::Invalid, unknownTopicText(topic));
 }
 
 } // namespace
 
 std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     static const QHash<QString, CommandLine (*)(const QCommandLineParser&)> readers{
-        {u"record"_s, readRecord},   {u"replay"_s, readReplay}, {u"verify"_s, readVerify},
-        {u"check"_s, readCheck},     {u"dap"_s, readDap},       {u"doctor"_s, readDoctor},
-        {u"explain"_s, readExplain}, {u"info"_s, readInfo},     {u"diff"_s, readDiff},
-        {u"export"_s, readExport},   {u"help"_s, readHelp}};
+        {u"record"_s, readRecord}, {u"replay"_s, readReplay}, {u"verify"_s, readVerify},   {u"check"_s, readCheck},
+        {u"dap"_s, readDap},       {u"doctor"_s, readDoctor}, {u"explain"_s, readExplain}, {u"info"_s, readInfo},
+        {u"diff"_s, readDiff},     {u"export"_s, readExport}, {u"help"_s, readHelp}};
     const QString name = arguments.value(0);
     if (const auto read = readers.value(name)) {
         const Subcommand& command = *findSubcommand(name);

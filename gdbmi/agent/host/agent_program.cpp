@@ -1,7 +1,7 @@
 #include "gdbmi/agent/host/agent_program.h"
 
-#include "gdbmi/agent/protocol/launcher_variables.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "gdbmi/agent/protocol/launcher_variables.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -94,8 +94,7 @@ std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info
             const bool inPath = name.find('/') == std::string::npos;
             return FaultText{
                 "program-missing",
-                "The program \"" + name + "\" does not exist" +
-                    (inPath ? " in any directory of PATH. It is not in the working directory either." : "."),
+                "The program \"" + name + "\" does not exist" + (inPath ? " in any directory of PATH. It is not in the working directory either." : "."),
                 "Check the path and the working directory."};
         }
         if (S_ISDIR(found.st_mode)) {
@@ -114,8 +113,8 @@ std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info
     const debuginfo::ElfFile self("/proc/self/exe");
     if (self.valid() && file.architecture() != self.architecture()) {
         return FaultText{"program-architecture",
-                         "\"" + info.path + "\" is built for " + file.architecture().name() +
-                             ", this host is " + self.architecture().name() + ".",
+                         "\"" + info.path + "\" is built for " + file.architecture().name() + ", this host is " +
+                             self.architecture().name() + ".",
                          "Build it for this machine."};
     }
     info.containsMpi = file.definesFunction("PMPI_Init");
