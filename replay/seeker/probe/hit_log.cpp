@@ -46,6 +46,9 @@ bool HitLog::load(const LoggedTriggers& logged, const std::function<bool(Address
          [&tracee](Address at, std::uint64_t size) { return tracee.patches().read(at, size); }, mayCopy});
     m_gain -= kCostOfCopy;
     m_copy = {};
+    for (const int thread : tracee.otherThreads()) {
+        tracee.stopOther(thread); // providing the area replaces an instruction that they may execute too
+    }
     if (!copy || copy->code.size() > ProbeArea::kCopyBytes ||
         !area.provide(tracee.memory(), tracee.followed(), tracee.registers()) ||
         !tracee.memory().write(area.copy(), copy->code)) {
@@ -72,9 +75,16 @@ std::optional<HitLog::Run> HitLog::run(const LoggedTriggers& logged, std::uint64
     }
     const int thread = tracee.followed();
     tracee.jumpTo(m_copy.entries.at(start));
-    const Trap trap = tracee.run({});
-    const auto original = m_copy.originals.find(trap.pc);
-    if (original == m_copy.originals.end() || tracee.followed() != thread) {
+    Resumption how;
+    how.othersWrites = logged.otherWrites;
+    if (logged.write) {
+        how.othersWrites.push_back(*logged.write);
+    }
+    how.yieldsAt = [this](Address pc) { return m_copy.boundaries.contains(pc); };
+    const Trap trap = tracee.run(how);
+    const auto& places = trap.kind == Trap::Kind::Arrival ? m_copy.boundaries : m_copy.originals;
+    const auto original = places.find(trap.pc);
+    if (original == places.end() || tracee.followed() != thread) {
         m_probe.fail();
     }
     tracee.jumpTo(original->second); // a fault comes again there

@@ -56,6 +56,8 @@ struct LoopCopy {
     std::map<Address, Address> entries;
     /// The program's address for a thread that has trapped or faulted here.
     std::map<Address, Address> originals;
+    /// Likewise for a thread that stands between two instructions, and has not logged the second.
+    std::map<Address, Address> boundaries;
 };
 
 struct CopyRequest {

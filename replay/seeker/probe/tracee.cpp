@@ -355,7 +355,7 @@ void Tracee::setHardware(const std::vector<Trigger>& triggers) {
 }
 
 void Tracee::resume(const Resumption& how) {
-    m_threadWatches.clear();
+    m_threadWatches = how.othersWrites;
     std::ranges::copy_if(how.hardware, std::back_inserter(m_threadWatches), isWrite);
     if (how.othersCode != 0) {
         m_threadWatches.push_back(Trigger::code(how.othersCode));
@@ -480,6 +480,12 @@ Trap Tracee::run(const Resumption& how) {
         if (how.anyThread && thread == m_followed && followsWorker() && status >> 16 == PTRACE_EVENT_EXIT) {
             m_threads.erase(m_followed = m_pid);
         }
+        if (how.yieldsAt && thread != m_followed && status == W_STOPCODE(SIGTRAP)) {
+            m_threadStops.emplace_back(thread, status);
+            Trap trap = yield(how.yieldsAt);
+            endResumption(trap);
+            return trap;
+        }
         if (status == W_STOPCODE(SIGSTOP) && m_serveRest) {
             m_othersRest = m_serveRest(thread);
         }
@@ -488,6 +494,24 @@ Trap Tracee::run(const Resumption& how) {
                 endResumption(*trap);
             }
             return *std::move(trap);
+        }
+    }
+}
+
+Trap Tracee::yield(const std::function<bool(Address)>& fits) {
+    m_request = PTRACE_SINGLESTEP;
+    for (restartThread(PTRACE_INTERRUPT, m_followed);;) {
+        const int status = awaitThread(m_followed);
+        if (!WIFSTOPPED(status)) {
+            m_gone = true;
+            throw SearchError("lost a replay process; the host may be out of memory");
+        }
+        const std::optional<Trap> trap = onFollowedStop(status); // it restarts an interrupted thread
+        if (trap && (trap->kind != Trap::Kind::Arrival || fits(m_registers.pc()))) {
+            return *trap;
+        }
+        if (trap) {
+            restartThread(m_request, m_followed);
         }
     }
 }
@@ -662,6 +686,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     if (const Address patch = own.pc() - processor::kTrapDistance;
         signal == SIGTRAP && m_patches.has(patch)) {
         m_patches.setActive(m_sharedCode.emplace_back(patch), false);
+        m_lifted = m_lifted == patch ? 0 : m_lifted; // nobody observes it now, so it must not come back
         own.setPc(patch);
         std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, own);
     } else if (signal == SIGTRAP || isFatal(signal, own)) {

@@ -45,8 +45,12 @@ struct Resumption {
     std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
     /// Is preferred to `counted`, if the followed thread stands at its site.
     std::optional<FilteredHits> filtered = {};
-    bool staysInThread = false; ///< it needs no other thread that has crashed or trapped
-    bool passesCrashes = false; ///< those of other threads, which may belong to a later segment
+    bool staysInThread = false;             ///< it needs no other thread that has crashed or trapped
+    bool passesCrashes = false;             ///< those of other threads, which may belong to a later segment
+    std::vector<Trigger> othersWrites = {}; ///< further watchpoints, which the followed thread does not get
+    /// If it is set, the trap of another thread is left for the next run. The followed thread then stops at
+    /// the next address that this accepts.
+    std::function<bool(Address)> yieldsAt = {};
 };
 
 /// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
@@ -118,6 +122,8 @@ class Tracee {
     void resume(const Resumption& how);
     void setHardware(const std::vector<Trigger>& triggers);
     std::optional<Trap> onFollowedStop(int status);
+    /// Stops the followed thread at an address that `fits`, or at an earlier trap.
+    Trap yield(const std::function<bool(Address)>& fits);
     /// `thread` is stopped.
     void follow(int thread);
     Trap followEnded();

@@ -284,11 +284,9 @@ void Walk::passGoal(std::uint64_t times) {
 bool Walk::isWorthLogging(const Resumption& how) const {
     constexpr std::uint64_t kWorthCopy = 200;
     const Trigger& hot = m_streak.trigger;
-    const bool watches = std::ranges::count(how.hardware, Trigger::Kind::Write, &Trigger::kind) != 0;
     if (m_streak.count == 0 || m_totals.at(hot) < kWorthCopy || !m_log.paysOff() || m_observed.servesTrap ||
         how.oneInstruction || how.systemCalls || how.exceptions != 0 || how.othersCode != 0 ||
-        how.follow != 0 || sharedGoal() || (watches && m_probe.tracee().hasThreads()) ||
-        (isGoal(hot) && m_hops.front().count < kWorthCopy)) {
+        how.follow != 0 || sharedGoal() || (isGoal(hot) && m_hops.front().count < kWorthCopy)) {
         return false;
     }
     return hot.kind == Trigger::Kind::Code ? m_observed.samples.contains(hot.address)

@@ -39,6 +39,8 @@ reverse_variant(operands_avx ${STOPLINE_MPICXX} operands.cpp -DOMPI_SKIP_MPICXX 
 reverse_program(openmpi ${STOPLINE_MPICC} long_sums.c LIBRARIES -lm)
 reverse_variant(long_sums_O2 ${STOPLINE_MPICC} long_sums.c -O2 LIBRARIES -lm)
 reverse_variant(long_sums_avx ${STOPLINE_MPICC} long_sums.c -O3 -mavx2 -mfma -ffast-math -fno-finite-math-only LIBRARIES -lm)
+reverse_program(openmpi ${STOPLINE_MPICC} team_sums.c -fopenmp)
+reverse_variant(team_sums_O2 ${STOPLINE_MPICC} team_sums.c -fopenmp -O2)
 reverse_tests(long_sums openmpi ${MPIRUN_OPENMPI} . "maximum")
 reverse_program(openmpi ${STOPLINE_MPIFORT} sections.f90)
 reverse_variant(sections_O2 ${STOPLINE_MPIFORT} sections.f90 -O2)

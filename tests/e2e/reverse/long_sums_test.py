@@ -18,9 +18,9 @@ def number(row, column):
 
 
 class Tests(ReverseCase):
-    def answers(self, program, questions):
+    def answers(self, program, questions, source="long_sums.c"):
         verbs = "".join(f"; origin {question}; present" for question in questions)
-        output = self.debug(f"break {at('LAST', 'long_sums.c')}; run; wait; delete all{verbs}", program)
+        output = self.debug(f"break {at('LAST', source)}; run; wait; delete all{verbs}", program)
         return [re.split(r"^> .*\n", part, flags=re.M)[-1] for part in output.split("> present")[:-1]]
 
     def expect_sums(self, program, to_sum):
@@ -50,6 +50,30 @@ class Tests(ReverseCase):
     def test_maximum(self):
         largest, = self.answers("long_sums_O2", ["largest"])
         self.assertRegex(largest, r"\* operand 1: values\[500\]\[7\] = 4096")
+
+    def expect_sums_of_threads(self, program, to_sum):
+        first, third, relayed = self.answers(
+            program, [f"parts[0]{to_sum}", f"parts[2]{to_sum}", "relayed"], "team_sums.c")
+        for answer in first, third, relayed:
+            self.assertIn("a sum of 300000 terms", answer)
+        self.assertEqual(terms(first), {1235: "900", 1: "1", 2: "1", 3: "1"})
+        self.assertEqual(terms(third), {7891: "4096", 1: "1", 2: "1", 3: "1"})
+        self.assertEqual(terms(relayed), {57: "70", 1: "1", 2: "1", 3: "1"})
+        self.assertIn("relayed = 0.5  (before the first term)", relayed)
+
+    def test_threads_in_memory(self):
+        self.expect_sums_of_threads("team_sums_c", "; operand 1")
+
+    def test_threads_in_registers(self):
+        self.expect_sums_of_threads("team_sums_O2", "")
+
+    def test_reduction_of_a_team(self):
+        """The threads add their parts in any order. Each link has one part, and leads to those before it."""
+        lasts = ["reduced; operand 1" + "; operand 1" * earlier for earlier in range(4)]
+        parts = self.answers("team_sums_O2", lasts, "team_sums.c")
+        self.assertEqual(sorted(max(map(int, terms(part).values())) for part in parts), [1, 70, 900, 4096])
+        part, = self.answers("team_sums_c", ["reduced; operand 1; operand 1; operand 2"], "team_sums.c")
+        self.assertRegex(part, r"sum \+= values\[i\];\n +a sum of 300000 terms")
 
     def test_vector_lanes(self):
         if not {"avx2", "fma"} <= set(Path("/proc/cpuinfo").read_text().split()):

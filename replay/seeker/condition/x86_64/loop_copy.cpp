@@ -20,6 +20,7 @@ class LoopCopyWriter {
         const auto& all = m_code.instructions();
         for (const auto& [address, one] : all) {
             m_labels[address] = m_out.here();
+            m_copy.boundaries[m_out.here()] = address;
             writeInstruction(one);
             if (const auto next = all.upper_bound(address);
                 one.fallsThrough() && (next == all.end() || next->first != one.next())) {

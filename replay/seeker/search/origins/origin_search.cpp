@@ -168,14 +168,21 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         throw SearchError("cannot read that memory in a replay");
     }
     Wanted wanted;
+    bool isPrivate = false;
     {
         const auto probe = m_search.replays().reach(m_moment);
         const Stack stack = m_search.image().unwind(probe->tracee());
         if (const StackFrame* owner = frameHolding(stack, probe->registers().sp(), m_address)) {
             wanted =
                 m_search.inFrame(*owner, {owner->function->begin}); // earlier writes were to other variables
+            isPrivate = isPrivateFrame(stack, *owner);
         }
         wanted.observed.others = {m_search.watch(*probe, m_address, m_value.size()).front()};
+    }
+    // The way to a store follows the main thread, for which each write of a worker is a stop.
+    if (isPrivate && m_moment.endsWith(Trigger::Kind::Store) &&
+        m_moment.hops.back().trigger.address != wanted.observed.others.front().address) {
+        m_moment = ThreadSearch(m_inquiry, m_search).inOwnThread(m_moment);
     }
     AllocationSearch allocations(m_inquiry, m_search);
     for (const Window& window : m_search.windowsBefore(m_moment)) {
@@ -190,8 +197,8 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         // in the next.
         const bool overlaps =
             m_inquiry.sawThreads && !window.to.hops.empty() && m_search.replays().assignments().empty();
-        auto found =
-            ThreadSearch(m_inquiry, m_search).lastIn({window.from, overlaps ? m_moment : window.to}, wanted);
+        auto found = ThreadSearch(m_inquiry, m_search)
+                         .lastIn({window.from, overlaps ? m_moment : window.to}, wanted, isPrivate);
         if (watched.lineage != 0 && wanted.observed.code.empty()) {
             allocation = allocations.lastIn(window, watched, found);
         }

@@ -31,12 +31,17 @@ Wanted codeOfAll(Address address, const expression::Term& filter) {
 
 } // namespace
 
+bool isPrivateFrame(const Stack& stack, const StackFrame& frame) {
+    const auto body = std::ranges::find_if(stack, isParallelBody);
+    return body != stack.end() && frame.cfa <= body->cfa;
+}
+
 std::string siteArgument(const Trigger& trigger, const Site& site) {
     return ",[" + std::to_string(trigger.address) + "," + std::to_string(trigger.size) + "," + site.rule +
            "]";
 }
 
-std::optional<Found> ThreadSearch::lastIn(const Window& window, const Wanted& wanted) const {
+std::optional<Found> ThreadSearch::lastIn(const Window& window, const Wanted& wanted, bool isPrivate) const {
     std::optional<Found> found;
     try {
         found = m_search.lastIn(window, wanted);
@@ -49,8 +54,8 @@ std::optional<Found> ThreadSearch::lastIn(const Window& window, const Wanted& wa
     }
     if (!found || found->hit.trigger.kind != Trigger::Kind::Write || found->hit.inCall ||
         !m_inquiry.sawThreads ||
-        (found->hit.threadPc == 0 && !changesThread(found->moment()) &&
-         std::ranges::none_of(found->stack, isParallelBody))) {
+        (found->hit.threadPc == 0 && (isPrivate || (!changesThread(found->moment()) &&
+                                                    std::ranges::none_of(found->stack, isParallelBody))))) {
         return found;
     }
     // A window that starts inside a segment can also show writes of a thread that belong to an earlier one.

@@ -17,7 +17,9 @@ class ThreadSearch {
     ThreadSearch(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
 
     /// As HistorySearch::lastIn(). The moment of a write in parallel code ends with Trigger::Kind::Store.
-    [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted) const;
+    /// That does not hold for a private variable, whose own thread counts the writes.
+    [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted,
+                                              bool isPrivate = false) const;
     /// The last hit of a breakpoint by another thread, from the start of a segment to a moment.
     [[nodiscard]] std::optional<Found> lastByOthers(std::uint64_t segment, const Mark& to,
                                                     const Site& site) const;
@@ -38,6 +40,9 @@ class ThreadSearch {
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
 };
+
+/// True for the innermost parallel construct's frame, and for those that it has called.
+[[nodiscard]] bool isPrivateFrame(const Stack& stack, const StackFrame& frame);
 
 /// One entry of the `sites` of ThreadSearch::lastThatHolds().
 [[nodiscard]] std::string siteArgument(const Trigger& trigger, const Site& site);
