@@ -1,7 +1,7 @@
 # Everything here uses the interfaces of a session. Only the two main functions construct one.
 stopline_component(stopline_script script QT core USES stopline_inspect)
 stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
-stopline_component(stopline_verbs verbs GROUPED QT core USES stopline_dispatch)
+stopline_component(stopline_verbs verbs GROUPED APART past state QT core USES stopline_dispatch)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
 stopline_component(stopline_app_core cli QT core USES stopline_batch)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)
@@ -40,7 +40,7 @@ endif()
 
 stopline_component(stopline_widgets widgets QT widgets USES stopline_app_core Qt6::Widgets)
 stopline_component(stopline_source source QT widgets USES stopline_widgets ${QSCINTILLA_LIBRARY})
-stopline_component(stopline_panels panels GROUPED QT widgets USES stopline_widgets stopline_viewer)
+stopline_component(stopline_panels panels GROUPED APART frames messages QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_views views QT widgets USES stopline_widgets)
 stopline_component(stopline_analysis_panels analysis QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_app window QT widgets USES stopline_analysis_panels stopline_views stopline_panels stopline_source PRIVATE stopline_session ALONE window_main.cpp)

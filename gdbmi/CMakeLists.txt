@@ -21,7 +21,8 @@ stopline_library_name(stopline_gdbmi stopline_link stopline_launcher stopline_qt
 
 file(GLOB_RECURSE agent_sources CONFIGURE_DEPENDS agent/program/*.cpp agent/program/*.h)
 add_executable(stopline-agent ${agent_sources})
-set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
+set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD})
+stopline_compile_apart(stopline-agent agent/program "images;past" ${agent_sources})
 target_link_libraries(stopline-agent PRIVATE stopline_files stopline_host stopline_warnings stopline_sanitizers)
 # It runs on compute nodes too: ask for as little as possible there.
 target_link_options(stopline-agent PRIVATE LINKER:--as-needed)

@@ -26,6 +26,7 @@ set(STOPLINE_REPETITIONS
     "^Programs/VaryingRecording.(TakesUnder40BytesPerCall/[013]|DropsTheOldestAndStillMatches/[023])$"
     "^Shards/Twin.AgreesOnRandomTraces/[1-9]$" "^viewer.diagram_robust$"
     "^RecordingFileTest.AllEventsAreCountedPieceByPiece$" "^RacesOracle.ReceivesThatAreFreed$"
+    "^AgentJob.WhatCannotStartIsSaid$"
     "^Recording.GrowsAndStaysComplete$" "^PublishingModel.OnASmallDisk$"
     # Further cases of recording and re-execution.
     "^e2e.(prepared|session|spawn|spawn_missing|recording_full|tasks|copies|buffered)$"
@@ -35,8 +36,30 @@ set(STOPLINE_REPETITIONS
     "^e2e.(exec.after|python.start|discard.window|last_values.window)$"
     "^e2e.files.openmpi.(language.streams.cpp|python|quit_in_the_past|restart).rerun$"
     "^e2e.files.openmpi.(others_write.paused|repeated|replay_fails_early)$"
+    "^e2e.(bad.no_symbols|bad_breakpoint|bounded|choice_undone|seeds.pid|rounds|clocks|files.*[.]units.f90.rerun)$"
+    "^e2e.record.(interrupt|kill_rank|abort|kill_agent|races_guarded)$"
+    "^e2e.failures.*[.](launcher_crashes|launcher_deadlocks.prte|other_exit_code)$"
+    # Further cases of launching, and of what a program may do.
+    "^e2e.install.(failed_launch_matches_doctor|missing_library|address_sanitizer)$" "^e2e.isolation.*[.]doctor$"
+    "^e2e.(vendors.mpich.event_queue|check.mpich|one_sided.correct_program)$"
+    "^e2e.(concurrent.*[.]checks|background.*[.]end_of_script|latin1.*[.]record_and_replay)$"
+    "^e2e.gpu.*[.](context_with_host_buffers|driver_without_context|invalid_buffer)$"
+    "^e2e.own_faults.*[.](faults_of_the_program|record_and_check)$" "^e2e.(libc.*[.]random_calls|openmp.*[.]random_programs)$"
+    "^e2e.sharing.*[.](other_launcher|launcher_log.*)$" "^e2e.room.*[.](file_size_limit|log_yields_to_a_stream)$"
+    "^e2e.(address_space.*[.]limit|files.*[.]piped_output|software.*[.]python_module|semaphores.*[.]named)$"
+    # Further cases of stops and values.
+    "^e2e.gdb_loss.*[.](optimised_out_array|stopped)$" "^e2e.on_demand.(failures|values)$"
+    "^e2e.(gdb_habits.*[.]edits_are_repeated|protocol.*[.]fortran_comparison|stops.*[.]peer_of_failed_rank.abort)$"
+    "^e2e.positions.*[.](crash_elsewhere|inlined_calls|second_thread|second_thread_by_re_execution)$"
+    "^e2e.versions.*[.](only_a_vectorised_version|statement_that_begins_before_its_loop)$"
+    "^e2e.(python.*[.]keyword_arguments|python_stops.*[.]before_init|last_values.*[.]split_dwarf)$"
+    "^e2e.advice.*[.](library_without_lines|no_memory_search_after_a_clean_one)$"
     # Further cases of replays.
-    "^e2e.(alone.mpich.output|cuts.mpich.one_program|past.mpich.openmp|launchers.mpich.flux)$"
+    "^e2e.(alone.*[.]output|budgets.*[.]move_without_room|cycles.*[.]readings|flight.*[.]changed_program)$"
+    "^e2e.inputs.*[.](python_random|raw_random)$" "^e2e.kept.*[.](overwritten_library|padding_in_a_message)$"
+    "^e2e.(outside.*[.]mapped_files|process.*[.](callbacks|signals)|threads.*[.]concurrent_calls)$"
+    "^e2e.(verify.*[.](noise|python)|openmp.*[.]ordered_on_libomp|debug_build.*[.]steps_and_searches)$"
+    "^e2e.(cuts.mpich.one_program|past.mpich.openmp|launchers.mpich.flux)$"
     "^e2e.budgets.openmpi.(full_log_without_hole_punching|process_limit|rank_larger_than_its_budget)$"
     "^e2e.kept.openmpi.(fortran_attributes|deleted_library|freed_receive)$"
     "^e2e.past.openmpi.(python|openmp|pause_in_loop)$"
@@ -46,22 +69,28 @@ set(STOPLINE_REPETITIONS
     "^e2e.threads.openmpi.(undo_in_a_live_worker_beside_a_blocked_call|polling_thread|steps_beside_a_blocked_call)$"
     "^e2e.openmp.openmpi.(copyprivate|untied_polling)$" "^e2e.workers.openmpi.abort$" "^e2e.flight.openmpi.abort$"
     "^e2e.verify.openmpi.(optimised_fortran|growing_heap|editor)$" "^e2e.python_undo.openmpi.by_re_execution$"
+    "^e2e.(process.*[.]helpers|outside.*[.]workers|kept.*[.]shared_memory|verify.*[.]live_rank_as_truth)$"
+    "^e2e.(threads.*[.]schedules|fallback.*[.]killed_debugger)$"
     # Further cases of searches and comparisons.
+    "^e2e.(inspect.verbs|named.*[.]c|origin.*[.]statements|stepping.*[.]refusals|explain.*[.]stale_ghost)$"
     "^e2e.parting.openmpi.(optimised_branch_and_address|source_edited_in_place|crash)$"
     "^e2e.parting.openmpi.(limit_takes_over|zero_sum|one_contribution)$" "^e2e.diff.openmpi.rank_counts$"
     "^e2e.sections.openmpi.verdict_on_a_message$" "^e2e.restart.openmpi.correct_restart$"
     "^e2e.origin.openmpi.(tutorial|cancel)$" "^e2e.operands.openmpi.(optimised_sums|accessors)$"
     "^e2e.filters.openmpi.back_from_a_condition$" "^e2e.stepping.openmpi.short_walks$"
     "^e2e.truth.openmpi.(cxx|fortran)$" "^e2e.blocks.openmpi.fortran$"
+    "^e2e.(diff.*[.]tutorial|parting.*[.]store_skipped|explain.*[.]too_few_messages|first_nan.*[.]optimised_lines)$"
+    "^e2e.(blocks.*[.]origins|origin.*[.]messages|subscripts.*[.]worker|values.*[.]optimised_fortran|workers.*[.]hits)$"
+    "^e2e.inlined.*[.](expressions|links)$" "^e2e.stepping.*[.](long_loop|crash)$"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.
     "^programs.plain" "^suite[.]")
 # The smoke set of each kind stays in the default run.
 set(STOPLINE_SMOKE_SET
-    "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag|record.races_threads)$"
-    "^e2e.wildcard.tag$" "^e2e.cluster.open_mpi$"
-    "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
+    "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag)$"
+    "^e2e.cluster.open_mpi$"
+    "^e2e.(story.8.shm|story.65536.tcp|gives_up.freed_persistent|cut.both)$"
     "^e2e.(overwrite.random|byaddress.shown|byaddress.hidden)$"
     "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.agent)$")
 

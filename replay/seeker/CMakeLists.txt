@@ -10,7 +10,7 @@ stopline_component(stopline_names names USES stopline_debuginfo stopline_scanner
 stopline_component(stopline_expression expression USES stopline_flow stopline_names PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_description description USES stopline_expression PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_probe probe USES stopline_expression stopline_host)
-stopline_component(stopline_seeker search GROUPED USES stopline_probe)
+stopline_component(stopline_seeker search GROUPED APART origins USES stopline_probe)
 stopline_component(stopline_verify verify USES stopline_seeker PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_experiment experiment USES stopline_verify)
 stopline_component(stopline_translation translation USES stopline_probe)

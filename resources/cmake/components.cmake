@@ -34,6 +34,18 @@ function(stopline_precompile target name)
     endif()
 endfunction()
 
+# stopline_compile_apart(<target> <folder> <list of subfolders> <source>...)
+# Makes a unit of each subfolder, and one of the remaining sources.
+function(stopline_compile_apart target folder subfolders)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+    set_property(SOURCE ${ARGN} PROPERTY UNITY_GROUP rest)
+    foreach(subfolder IN LISTS subfolders)
+        set(apart ${ARGN})
+        list(FILTER apart INCLUDE REGEX "/${folder}/${subfolder}/[^/]+$")
+        set_property(SOURCE ${apart} PROPERTY UNITY_GROUP ${subfolder})
+    endforeach()
+endfunction()
+
 # stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...]
 #                    [GROUPED [APART <subfolder>...]])
 # Builds every source file of the folder and of its subfolder for this processor, or with GROUPED of all its subfolders.
@@ -53,13 +65,7 @@ function(stopline_component target folder)
     target_link_libraries(${target} PUBLIC ${arg_USES} PRIVATE ${arg_PRIVATE} stopline_warnings stopline_sanitizers)
     set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
     if(arg_APART)
-        set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-        set_property(SOURCE ${sources} ${CMAKE_CURRENT_BINARY_DIR}/${target}_moc.cpp PROPERTY UNITY_GROUP rest)
-        foreach(subfolder IN LISTS arg_APART)
-            set(apart ${sources})
-            list(FILTER apart INCLUDE REGEX "/${folder}/${subfolder}/[^/]+$")
-            set_property(SOURCE ${apart} PROPERTY UNITY_GROUP ${subfolder})
-        endforeach()
+        stopline_compile_apart(${target} ${folder} "${arg_APART}" ${sources} ${CMAKE_CURRENT_BINARY_DIR}/${target}_moc.cpp)
     endif()
     # GCC takes the files of a unity build for headers, where a member of a file-local type would be a mistake.
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)

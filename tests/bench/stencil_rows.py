@@ -1,8 +1,9 @@
 """The rows of targets.py for a stencil whose ranks rewrite all their memory in each step."""
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from statistics import median
 
+from process_tree import own_usage
 from real_sizes import Row
 from runs import run, script, spread
 
@@ -17,12 +18,13 @@ def job(cells: int, *arguments: int) -> tuple[object, ...]:
     return "mpirun", "--oversubscribe", "-n", 2, program, *arguments
 
 
-def times_of(stopline: Path, rest: float, verbs: dict[str, str], cells: int, steps: int) -> dict[str, float]:
+def times_of(stopline: Path, rest: float, verbs: dict[str, str], command: tuple[object, ...],
+             on_line: Callable[[str], None] | None = None) -> dict[str, float]:
     """The job first rests at its end. The first verb of each entry is timed, and the others lead to the next."""
     timed = "; ".join(f"{one.split('; ')[0]}; echo; {'; '.join(one.split('; ')[1:] or ['echo'])}"
                       for one in verbs.values())
     result = script(stopline, f"break stencil.f90:{LAST}; run; wait; focus 0; sleep {rest:.1f}; {timed}",
-                    *job(cells, steps))
+                    *command, on_line=on_line)
     firsts = [one.split("; ")[0] for one in verbs.values()]
     return {name: result.between(verb)[firsts[:index].count(verb)]
             for index, (name, verb) in enumerate(zip(verbs, firsts))}
@@ -40,21 +42,35 @@ def moves(stopline: Path, rounds: int) -> Iterator[Row]:
         plains.append(plain := run(*job(200, 60)).wall)
         for when, rest in ("at once", 0), ("after a rest", plain):
             for verbs in {"rollback": "rollback"}, searches(200):
-                for name, seconds in times_of(stopline, rest, verbs, 200, 60).items():
+                for name, seconds in times_of(stopline, rest, verbs, job(200, 60)).items():
                     ratios.setdefault(f"{name}, {when}", []).append(seconds / plain)
     for name, column in ratios.items():
         yield f"Stencil: {name} / plain", median(column), f"plain {median(plains):.2f} s; {spread(column)}"
 
 
+def all_searches(cells: int, steps: int) -> dict[str, str]:
+    """The first ones end in the last step, and the others cover the whole run."""
+    in_loop = f"stencil.f90:{LAST - 2}"
+    return {"reverse-next": "reverse-next", "reverse-step": "reverse-step; present; watch change",
+            "reverse-continue": "reverse-continue; delete all", "reverse-finish": "reverse-finish; present",
+            **searches(cells), "rollback": "rollback; present",
+            "goto-output": f'goto-output " {steps} " rank 0; present',
+            "values": f"values total at {in_loop}; present", "when": f"when step == {steps} at {in_loop}; present",
+            "verify all": "verify all"}
+
+
 def scaling(stopline: Path) -> Iterator[Row]:
-    """Each job rests for as long as it ran."""
+    """Each job rests for as long as it ran. The memory is the most that is in use after any search."""
     def measure(cells: int, steps: int) -> dict[str, float]:
         plain = run(*job(cells, steps)).wall
-        verbs = {"reverse-next": "reverse-next; present", **searches(cells),
-                 "values": f"values total at stencil.f90:{LAST - 2}; present", "rollback": "rollback"}
-        return {"plain run": plain, **times_of(stopline, plain, verbs, cells, steps)}
+        memory: list[int] = []
+        times = times_of(stopline, plain, all_searches(cells, steps), job(cells, steps),
+                         lambda text: memory.append(own_usage()[1]) if text.startswith("> echo") else None)
+        times |= times_of(stopline, plain, {"first-nan": "first-nan"}, job(cells, steps, steps))
+        return {"plain run": plain, **times, "memory": max(memory) / 1e6}
 
     base = measure(93, 60)
-    for factor, times in ("cells", measure(200, 60)), ("steps", measure(93, 600)):
-        for name, seconds in times.items():
-            yield f"Ten times the {factor}: {name}", seconds / base[name], f"{seconds:.2f} / {base[name]:.2f} s"
+    for factor, figures in ("cells", measure(200, 60)), ("steps", measure(93, 600)):
+        for name, figure in figures.items():
+            yield (f"Ten times the {factor}: {name}", figure / base[name],
+                   f"{figure:.2f} / {base[name]:.2f} {'MB' if name == 'memory' else 's'}")

@@ -11,9 +11,9 @@ those of the plain run. The parts are:
   alone   `stopline replay --rank`
   verify  `stopline verify`
 
-Prints a line for each stage, and a summary. Marks and verdicts are reported, and are no failures, because a job
-need not be deterministic. Exit code: 0 the tour is complete without a re-execution, 1 it is not, 2 the job fails
-without Stopline.
+Prints a line with the time of each stage, and a summary. Marks and verdicts are reported, and are no failures,
+because a job need not be deterministic. Exit code: 0 the tour is complete without a re-execution, 1 it is not,
+2 the job fails without Stopline.
 """
 
 import argparse
@@ -171,16 +171,19 @@ class Tour:
     def debug(self) -> None:
         """A script cannot react to the job, so a job that ends before the pause gets an earlier one."""
         begin = time.monotonic()
+        log = self.job.work / "debugger.log"
         for share in (0.5, 0.1, 0):
+            log.write_text("")
             moves = DebuggingRun([max(EARLY_EVENT, int(events * share)) for events in self.events])
             (self.job.work / "script").write_text(moves.script())
             self.job.reset()
             ending = Stage("debug")
             moves.judge(self.run(ending, self.stopline, "--batch", self.job.work / "script", "--json", "--verbose",
                                  "--wait", self.options.seconds // 3 + 1, "--input", self.options.stdin,
-                                 *self.options.option, *self.job.launch))
+                                 "--debug-log", log, *self.options.option, *self.job.launch))
             if not moves.ended_before_pause:
                 break
+        moves.add_times(log.read_text(errors="replace"))
         moves.stages["pause"].notes.append(f"after {share:.0%} of the events")
         self.compare_result(moves.stages["finish"], moves.output)
         ending.name = "quit"

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 EARLY_EVENT = 3
 RE_EXECUTION = re.compile(r"Re-executing the job .*")
 RUNTIME = re.compile(r"/lib(stopline-|mpi|c[.-])")
+LOGGED_VERB = re.compile(r"^(\d+):(\d+):(\S+) \[debugger\] verb: ", re.MULTILINE)
 NO_LINES = re.compile(r"(has no|without) line information")
 
 
@@ -92,6 +93,17 @@ class DebuggingRun:
             pending[0][0].failures.append(f"`{pending[0][1]}` got no reply")
         for stage, _ in pending:
             stage.require(stage.failures, "not reached")
+
+    def add_times(self, debug_log: str) -> None:
+        """A verb lasts until the next one begins. The last of them is the `kill` at the end of the script."""
+        day = 24 * 3600
+        starts = [3600 * int(hour) + 60 * int(minute) + float(second)
+                  for hour, minute, second in LOGGED_VERB.findall(debug_log)]
+        times: dict[str, list[float]] = {}
+        for (stage, _), begin, end in zip(self.steps, starts, starts[1:]):
+            times.setdefault(stage.name, []).append((end - begin) % day)
+        for name, seconds in times.items():
+            self.stages[name].notes.append(f"{sum(seconds):.1f} s, the longest verb {max(seconds):.1f} s")
 
     def _judge_reply(self, stage: Stage, verb: str, reply: dict) -> None:
         data = reply.get("data", {})

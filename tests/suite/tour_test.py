@@ -27,6 +27,7 @@ class Tests(unittest.TestCase):
                                         "backwards", "verify", "present", "finish", "undo-finish", "quit", "alone-0",
                                         "verify-recording", "toured:"])
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
+        self.assertRegex(stages["undo-finish"], r"^ok +\d+\.\d s, the longest verb \d+\.\d s$")
 
     def test_re_execution(self):
         stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip",

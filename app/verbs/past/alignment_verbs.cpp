@@ -6,6 +6,7 @@
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
 #include "replay/analysis/iteration_search.h"
+#include "replay/describe/words.h"
 #include "replay/inspect/rank_alignment.h"
 
 namespace stopline::app {
