@@ -55,7 +55,7 @@ def all_searches(cells: int, steps: int) -> dict[str, str]:
             "reverse-continue": "reverse-continue; delete all", "reverse-finish": "reverse-finish; present",
             **searches(cells), "rollback": "rollback; present",
             "goto-output": f'goto-output " {steps} " rank 0; present',
-            "values": f"values total at {in_loop}; present", "when": f"when step == {steps} at {in_loop}; present",
+            "values": f"values total at {in_loop}", "when": f"when step == {steps} at {in_loop}; present",
             "verify all": "verify all"}
 
 
