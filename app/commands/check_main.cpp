@@ -22,8 +22,8 @@ using namespace replay;
 
 namespace {
 
-constexpr QStringView kNothingChecked =
-    u"No rank called MPI_Init, so nothing was checked. `stopline doctor` examines the program and its MPI.";
+constexpr QStringView kNothingChecked = u"No rank called MPI_Init, so nothing was checked. If no cause is "
+                                        u"given above, `stopline doctor` examines the job.";
 
 /// Finds what would spoil the run only after it had ended.
 QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {

@@ -69,7 +69,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     }
     const auto found = explainJob(session.explainer(), run, line.explain);
     if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {
-        say(u"The run cannot be explained, because it has left no history. `stopline doctor` examines the program and its MPI."_s);
+        say(u"The run cannot be explained, because it has left no history. If no cause is given above, `stopline doctor` examines the job."_s);
         return kScriptWrong;
     }
     const explain::Explanation& result = found.value();

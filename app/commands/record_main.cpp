@@ -188,7 +188,7 @@ int runRecord(const CommandLine& line) {
     const bool existed = QFile::exists(line.recordFile); // then the job says that it keeps the file
     const RunEnd end = runOnce(line, line.recordFile, line.jitter);
     if (!end.recorded && !existed && QFile::exists(line.recordFile)) {
-        say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. `stopline doctor` examines the program and its MPI.")
+        say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. If no cause is given above, `stopline doctor` examines the job.")
                 .arg(line.recordFile));
     }
     if (end.saved) {

@@ -62,7 +62,8 @@ bool VisitSearch::look(int ordinal, const FrameValues& wanted, const FrameValues
     }
     m_different = std::move(still);
     m_values = found;
-    return different.empty() || (!first && onlyGarbage && fewer);
+    m_isExact = different.empty();
+    return m_isExact || (!first && onlyGarbage && fewer);
 }
 
 std::optional<int> VisitSearch::best() const {

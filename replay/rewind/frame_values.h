@@ -22,6 +22,8 @@ class VisitSearch {
   public:
     /// The next visit; `ordinal` counts them from one. True if it is as it was, but for what has been different at every visit.
     bool look(int ordinal, const FrameValues& wanted, const FrameValues& found);
+    /// The last visit had all the wanted values.
+    [[nodiscard]] bool isExact() const { return m_isExact; }
     /// When all have been seen: the one that is most like the old place; nothing if there was none.
     [[nodiscard]] std::optional<int> best() const;
     /// No other is as much like it.
@@ -33,6 +35,7 @@ class VisitSearch {
     int m_best = 0;
     int m_bestScore = -1;
     int m_bestCount = 0;
+    bool m_isExact = false;
 };
 
 } // namespace stopline::replay

@@ -113,7 +113,10 @@ void MarkFollower::compare(bool ownThread, const FrameValues& found) {
         return;
     }
     (ownThread ? m_ownMatched : m_otherMatched) |= matches;
-    if (ownThread && m_visits.look(m_passes, m_wanted.values, found)) {
+    // A variable that has differed at every visit may be unset, or the counter of an outer loop.
+    const bool isLikely = ownThread && m_visits.look(m_passes, m_wanted.values, found);
+    m_passedLikely = m_passedLikely || isLikely;
+    if (isLikely && (m_visits.isExact() || (m_wanted.counted && m_passes == m_wanted.ordinal))) {
         arrive();
     } else if (ownThread && (m_earlier != 0 ? !m_ownMatched
                                             : m_wanted.counted && m_passes > m_wanted.ordinal &&
@@ -126,7 +129,11 @@ void MarkFollower::compare(bool ownThread, const FrameValues& found) {
 
 void MarkFollower::passOn() {
     constexpr qint64 kSearchMs = 5000; // a visit costs a few milliseconds
-    m_searching.elapsed() < kSearchMs ? m_rank->letGo() : arrive(true);
+    if (m_searching.elapsed() < kSearchMs) {
+        m_rank->letGo();
+    } else {
+        m_passedLikely ? miss(true) : arrive(true);
+    }
 }
 
 void MarkFollower::arrive(bool doubtful) {
@@ -138,7 +145,7 @@ void MarkFollower::arrive(bool doubtful) {
     finish({Outcome::Kind::Arrived, doubtful});
 }
 
-void MarkFollower::miss() {
+void MarkFollower::miss(bool doubtful) {
     Outcome outcome{Outcome::Kind::Missed, false, m_mark};
     seek::Stop& stop = outcome.retry.stops.detachBack();
     const bool earlier = m_earlier != 0 && !m_ownMatched;
@@ -152,7 +159,7 @@ void MarkFollower::miss() {
     } else if (earlier || m_visits.best()) {
         stop.ordinal = earlier ? m_earlier : *m_visits.best();
         stop.values.clear();
-        outcome.doubtful = !earlier && !m_visits.unique();
+        outcome.doubtful = doubtful || (!earlier && !m_visits.unique());
     } else {
         outcome.retry = {};
     }

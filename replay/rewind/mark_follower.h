@@ -32,7 +32,7 @@ class MarkFollower : public QObject {
     void compare(bool ownThread, const FrameValues& found);
     void passOn();
     void arrive(bool doubtful = false);
-    void miss();
+    void miss(bool doubtful = false);
     void finish(const Outcome& outcome, const QString& problem = {});
 
     QPointer<RankProcess> m_rank;
@@ -46,6 +46,7 @@ class MarkFollower : public QObject {
     VisitSearch m_visits;
     QElapsedTimer m_searching;
     bool m_othersPassed = false;
+    bool m_passedLikely = false; ///< a visit that differs only in variables that may be unset
     // A visit has had the wanted values in its innermost frame.
     bool m_ownMatched = false;
     bool m_otherMatched = false;

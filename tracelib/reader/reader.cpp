@@ -82,7 +82,7 @@ std::string RankReader::Impl::readHeader(const RankImage& image, HeaderWords& wo
         return "the header of the recording is cut off";
     }
     if (wordAt<std::uint64_t>(image.header, offsetof(MappingHeader, magic)) != kMappingMagic) {
-        return "this is no recording: the header does not start as one";
+        return "this is no recording, or its header has been overwritten";
     }
     const auto version = wordAt<std::uint32_t>(image.header, offsetof(MappingHeader, formatVersion));
     if (version < kOldestReadVersion || version > kFormatVersion) {

@@ -124,6 +124,13 @@ class Tests(ReverseCase):
         self.debug(f"""break {at('TURN')}; run; wait; delete all; rs; rs; rs; kill; undo; {stands('STORE', i=29)}
             rs; {stands('ADD', i=29)}""", "loops_c plain 30")
 
+    def test_outer_loop_in_a_new_job(self) -> None:
+        """The counter of the outer loop has one wrong value at the first visits, as an unset variable would."""
+        output = self.script(f"break {at('LAST', 'nest.c')}; run; wait; delete all; origin table[2][3]; "
+                             "bookmark found; kill; goto-bookmark found; print row; print column",
+                             *self.command("nest_c", 1))
+        self.assertIn("> goto-bookmark found\n> print row\n[0] row = 2\n> print column\n[0] column = 3\n", output)
+
     def test_from_a_pause(self) -> None:
         self.environment["STOPLINE_CONDITIONS"] = "gdb"  # the condition keeps the loop slow
         output = self.debug(f"""tbreak {at('ADD')}; run; wait; break {at('ADD')} if i < 0; continue; {MEANWHILE}
