@@ -154,25 +154,49 @@ seek::Cell MemoryDifferences::liveCell(std::uint64_t number) const {
     throw std::logic_error("the count of differing words is wrong");
 }
 
-bool MemoryDifferences::areCounters(bool orAddresses) const {
-    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
-    const auto isAddress = [&](std::uint64_t value) {
-        return orAddresses && m_live.space.mappingAt(value) != nullptr;
-    };
+bool MemoryDifferences::allWords(const std::function<bool(std::uint64_t, std::uint64_t)>& holds) const {
     for (const auto& [key, entry] : m_entries) {
         for (std::size_t word = 0; word < entry.masks.size(); ++word) {
             if (entry.masks[word] == 0) {
                 continue;
             }
             const auto sample = entry.samples.find(word);
-            const std::uint64_t live = m_live.space.word(key.first + 8 * word);
-            if (sample == entry.samples.end() || (((sample->second | live) & kHighBytes) != 0 &&
-                                                  !isAddress(live) && !isAddress(sample->second))) {
+            if (sample == entry.samples.end() ||
+                !holds(m_live.space.word(key.first + 8 * word), sample->second)) {
                 return false;
             }
         }
     }
     return true;
+}
+
+bool MemoryDifferences::areCounters(bool orAddresses) const {
+    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
+    const auto isAddress = [&](std::uint64_t value) {
+        return orAddresses && m_live.space.mappingAt(value) != nullptr;
+    };
+    return allWords([&](std::uint64_t live, std::uint64_t replayed) {
+        return ((replayed | live) & kHighBytes) == 0 || isAddress(live) || isAddress(replayed);
+    });
+}
+
+bool MemoryDifferences::areRemainsOfAddresses() const {
+    std::set<std::uint64_t> uppers;
+    for (const debuginfo::Mapping& one : m_live.space.mappings()) {
+        uppers.insert(one.begin >> 8 * kHalf);
+    }
+    uppers.erase(0);
+    uppers.erase(UINT32_MAX); // the kernel's page; negative numbers begin like it
+    return allWords([&](std::uint64_t live, std::uint64_t replayed) {
+        const std::uint64_t differing = live ^ replayed;
+        const auto isRemains = [&](std::uint64_t word) {
+            if (uppers.contains(word >> 8 * kHalf)) {
+                return std::uint32_t(differing) == 0 || m_live.space.mappingAt(word) != nullptr;
+            }
+            return differing >> 8 * kHalf == 0 && uppers.contains(std::uint32_t(word));
+        };
+        return isRemains(live) || isRemains(replayed);
+    });
 }
 
 std::vector<const MemoryDifferences::Entry*> MemoryDifferences::entries() const {

@@ -32,6 +32,8 @@ class MemoryDifferences {
     [[nodiscard]] seek::Cell liveCell(std::uint64_t number) const;
     /// All differing words hold small whole numbers on both sides, or else an address on one.
     [[nodiscard]] bool areCounters(bool orAddresses) const;
+    /// Each differing word has an address or the upper half of one, on either side.
+    [[nodiscard]] bool areRemainsOfAddresses() const;
     /// In the order of the walk.
     [[nodiscard]] std::vector<const Entry*> entries() const;
     [[nodiscard]] const std::deque<Object>& objects() const { return m_objects; }
@@ -39,6 +41,10 @@ class MemoryDifferences {
     [[nodiscard]] std::uint64_t comparedBytes() const { return m_comparedBytes; }
 
   private:
+    /// False also if more words differ than have been kept.
+    [[nodiscard]] bool
+    allWords(const std::function<bool(std::uint64_t live, std::uint64_t replayed)>& holds) const;
+
     ProcessView& m_live;
     std::vector<Root> m_roots;
     std::function<void()> m_tick;

@@ -92,8 +92,14 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
         !collector.empty() && std::ranges::all_of(variables, &std::string::empty, &Variable::live)) {
         return "the private state of " + collector;
     }
-    return !std::ranges::all_of(variables, isUntyped, &Variable::name) ? ""
-           : isPython                                                  ? "the private state of Python"
+    // Unset memory is filled after logged calls, but later code can leave other bytes on the stack.
+    const auto mayBeNumber = [](const Variable& one) { return !one.live.empty() || isUntyped(one.name); };
+    if (!std::ranges::all_of(variables, isUntyped, &Variable::name)) {
+        return std::ranges::all_of(variables, mayBeNumber) && differences.areRemainsOfAddresses()
+                   ? "what an address has left in unset memory, such as the unused part of a union"
+                   : "";
+    }
+    return isPython                         ? "the private state of Python"
            : differences.areCounters(false) ? "counters of a library without debug information"
            : differences.areCounters(true)  ? "an unset value that code without debug information has copied"
                                             : "";

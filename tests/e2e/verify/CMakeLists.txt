@@ -18,6 +18,7 @@ verify_program(openmpi/chance_stripped ${STOPLINE_MPICC} chance.c -O2 -s -no-pie
 verify_program(openmpi/reserved ${STOPLINE_MPICC} reserved.c)
 verify_program(openmpi/growing ${STOPLINE_MPICC} growing.c)
 verify_program(openmpi/stale ${STOPLINE_MPICC} stale.c)
+verify_program(openmpi/remains ${STOPLINE_MPICC} remains.c -Wno-uninitialized)
 verify_program(openmpi/waiting ${STOPLINE_MPICC} waiting.c -fopenmp)
 verify_program(openmpi/paused ${STOPLINE_MPICC} paused.c -fopenmp -O2)
 verify_program(openmpi/paused_stripped ${STOPLINE_MPICC} paused.c -Wno-unknown-pragmas -O2 -s)

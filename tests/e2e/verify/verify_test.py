@@ -137,6 +137,13 @@ class Tests(Case):
     def test_stale_pointers(self) -> None:
         self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "stale"))
 
+    def test_addresses_in_an_unset_union(self) -> None:
+        output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "remains", ranks=1), code=1)
+        self.assertRegex(output, r"cannot be verified .*other bytes in kept->large\[\d+\], which may be what an address")
+        self.assertNotIn("differs", output)
+        output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "remains", "count", ranks=1), code=1)
+        self.assertIn("count", names(output), output)
+
     def test_pause_in_a_long_loop_over_an_array(self) -> None:
         self.environment["STOPLINE_CONDITIONS"] = "gdb"
         verbs = "run; wait events 0 12; sleep 0.1; pause; verify all"
