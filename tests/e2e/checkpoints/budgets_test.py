@@ -54,6 +54,13 @@ class Tests(Case):
         self.assertIn("finished 42 steps", output)
         self.assertLessEqual(sorted(samples)[len(samples) * 9 // 10], 180)  # a shadow ends just after its fork
 
+    def test_long_move_leaves_a_checkpoint(self):
+        """The move ends at event 83. It takes its checkpoint at the first call within 8 events of that."""
+        self.script(f"{TO_END}; point 0 83 before; stopline past; go; rollback; "
+                    "expect checkpoints 0 contains events 0 2 76; expect print step rank 0 = 39; "
+                    f"expect print table[99999]+0 rank 0 = 40; verify; present; {FINISH}", *NO_RERUN,
+                    "--checkpoint-interval", "1000s", *job(BIG, 8, 42, 1, -110, ranks=1))
+
     def test_move_without_room(self):
         self.environment["SLURM_MEM_PER_NODE"] = "1000"
         output = self.script(f"{TO_END}; -rollback; focus 0; -reverse-step; expect print step = 3; {FINISH}", *NO_RERUN,

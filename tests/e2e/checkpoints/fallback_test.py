@@ -23,7 +23,14 @@ class Tests(Case):
         self.expect_true_past(output, "sums[8]")
 
     def kill(self, name: str, newest: int = 1000) -> None:
-        for pid in sorted(pid for pid, own in self.processes().items() if own.startswith(name))[-newest:]:
+        def is_background_replay(pid: int) -> bool:
+            with contextlib.suppress(OSError):
+                tracer = Path(f"/proc/{pid}/status").read_text().partition("TracerPid:")[2].split()[0]
+                return name == "ring" and Path(f"/proc/{tracer}/comm").read_text() != "gdb\n"
+            return name == "ring"
+
+        named = [pid for pid, own in self.processes().items() if own.startswith(name)]
+        for pid in sorted(pid for pid in named if not is_background_replay(pid))[-newest:]:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 

@@ -104,7 +104,7 @@ struct Difference {
 /// The checkpoints that a background replay takes.
 enum class ShadowKind : std::uint32_t {
     None,
-    Approaches, ///< ever closer together on the way to its last event
+    Approaches, ///< ever closer together on the way to its last event; without one, just before it holds
     // These take one, before the call that may reach their last event, and end there.
     EndsInCheckpoint,
     FillsGap,

@@ -601,6 +601,14 @@ bool RewindService::mayHaveLongGaps() const {
     return m_control.everyEvents == 0 && m_liveProcessorTime > ShadowPlan::kLongGapNs;
 }
 
+std::uint64_t RewindService::freeCopies() const {
+    const std::uint64_t rank = std::max<std::uint64_t>(m_budget.rankBytes(), 1);
+    const std::uint64_t used = checkpointBytes(isLasting) + (m_follower.runs() ? rank : 0);
+    return m_budget.hasAmpleProcesses() && m_budget.shortage(3 * rank, m_localRanks).empty()
+               ? (std::max(m_budget.backgroundBytes(), used) - used) / rank
+               : 0;
+}
+
 void RewindService::advanceShadow() {
     if (!m_shadow.awaitsTask()) {
         return;
@@ -609,11 +617,7 @@ void RewindService::advanceShadow() {
     enforceBudgets();
     ShadowPlan::History history{m_checkpoints.all(), m_mapping.guard().header().eventCount.load(),
                                 mayHaveLongGaps() ? m_control.lastCallTime.load() : 0};
-    const std::uint64_t rank = std::max<std::uint64_t>(m_budget.rankBytes(), 1);
-    const std::uint64_t used = checkpointBytes(isLasting) + (m_follower.runs() ? rank : 0);
-    if (m_budget.hasAmpleProcesses() && m_budget.shortage(3 * rank, m_localRanks).empty()) {
-        history.freeCopies = (std::max(m_budget.backgroundBytes(), used) - used) / rank;
-    }
+    history.freeCopies = freeCopies();
     history.freeSlots = m_limits.periodic - std::min(m_limits.periodic, m_checkpoints.all().size());
     m_shadow.startNext(history, m_mapping.guard().header(), m_files.flush());
 }
@@ -658,6 +662,10 @@ void RewindService::startPast(std::uint32_t number, const Fields& config, pid_t 
         return;
     }
     m_gdb.reset();
+    if (m_use == DataUse::Rewind && m_pastBuild == 0 && mayHaveLongGaps() && freeCopies() > 0) {
+        process->replay().laysCheckpoints =
+            trace::ShadowKind::Approaches; // the next move may not wait for a shadow
+    }
     const PastWay way = shownCheckpoints().restore(*process, unsignedField(config, "event", 0),
                                                    unsignedField(config, "stop", 0));
     m_past = std::make_unique<PastSession>(m_window, number, m_gdb, std::move(process), way);

@@ -87,6 +87,8 @@ class RewindService {
     void handleData(std::string_view body, pid_t live);
     std::unique_ptr<ReplayProcess> prepareReplay();
     [[nodiscard]] bool mayHaveLongGaps() const;
+    /// Copies of the rank that fit beside its lasting checkpoints.
+    [[nodiscard]] std::uint64_t freeCopies() const;
     void advanceShadow();
     void listMessages();
     void sendLog();

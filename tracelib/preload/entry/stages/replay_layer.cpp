@@ -516,6 +516,12 @@ bool ReplayLayer::checkpointIsDue() {
     if (endsInCheckpoint()) {
         return dataLog.state.event + trace::kMostEventsOfCall >= m_replay->lastEvent;
     }
+    if (m_replay->laysCheckpoints == trace::ShadowKind::Approaches && m_replay->lastEvent == 0) {
+        const std::uint64_t hold =
+            m_replay->holdAtCall != 0 ? m_replay->holdEvent : rank.header->threshold.load();
+        return m_replay->interactive.load() == 0 && m_schedule.isNear(hold, dataLog.state.event) &&
+               m_schedule.hasRunLong(now());
+    }
     if (m_replay->laysCheckpoints == trace::ShadowKind::Approaches) {
         return m_schedule.isDueBefore(m_replay->lastEvent, dataLog.state.event, now());
     }

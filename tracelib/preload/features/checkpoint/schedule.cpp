@@ -60,6 +60,17 @@ bool CheckpointSchedule::isDueBefore(std::uint64_t goal, std::uint64_t event, Ti
            now - m_time >= std::max(kShortestReplayInterval, 4 * m_cost);
 }
 
+bool CheckpointSchedule::isNear(std::uint64_t goal, std::uint64_t event) const {
+    constexpr std::uint64_t kFewestEvents = 8;
+    constexpr std::uint64_t kPartsOfWay = 16;
+    return event < goal && goal - event <= std::max(kFewestEvents, (event - m_event) / kPartsOfWay);
+}
+
+bool CheckpointSchedule::hasRunLong(TimeNs now) const {
+    constexpr TimeNs kLongMove = 2'000'000'000;
+    return now - m_time >= kLongMove;
+}
+
 void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost) {
     m_event = info.event;
     m_logBytes = info.position.totalBytes();

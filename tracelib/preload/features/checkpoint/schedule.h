@@ -27,6 +27,9 @@ class CheckpointSchedule {
     }
     /// For a replay on its way to `goal`: each time the remaining distance has halved.
     [[nodiscard]] bool isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const;
+    /// A move takes one checkpoint when both hold. It then copies its pages again, so a short one takes none.
+    [[nodiscard]] bool isNear(std::uint64_t goal, std::uint64_t event) const;
+    [[nodiscard]] bool hasRunLong(TimeNs now) const;
     /// `cost` is the processor time of the fork, which lasted from `info.time` to `now`.
     void taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost);
 
