@@ -48,6 +48,14 @@ struct Instruction {
     [[nodiscard]] std::uint64_t target() const;
 };
 
+/// What the encoding alone tells of an instruction that the decoder does not know.
+struct Outline {
+    std::uint64_t length = 0; ///< 0: unknown
+    /// The first location and the bytes of each range of registers.
+    std::vector<std::pair<Location, std::uint64_t>> mayWrite;
+};
+[[nodiscard]] Outline outlineOf(std::string_view code);
+
 class Decoder {
   public:
     Decoder();

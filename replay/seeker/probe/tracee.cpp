@@ -451,26 +451,46 @@ bool Tracee::takesOverEnded(const Resumption& how, int silentTicks) const {
                      sleepsInFutex(m_followed));
 }
 
+bool Tracee::hasHitPatch(int thread, int status) const {
+    Registers own{};
+    return thread != m_followed && status == W_STOPCODE(SIGTRAP) &&
+           transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own) &&
+           m_patches.has(own.pc() - processor::kTrapDistance) && stoppedByPatch(thread);
+}
+
+std::pair<int, int> Tracee::nextStop() {
+    const auto isDue = [this](const std::pair<int, int>& stop) {
+        return !m_parks || !hasHitPatch(stop.first, stop.second);
+    };
+    if (const auto due = std::find_if(m_threadStops.rbegin(), m_threadStops.rend(), isDue);
+        due != m_threadStops.rend()) {
+        const std::pair<int, int> stop = *due;
+        m_threadStops.erase(std::prev(due.base()));
+        return stop;
+    }
+    for (std::pair<int, int> stop;; m_threadStops.push_back(stop)) {
+        stop.first = ::waitpid(-m_pid, &stop.second, __WALL); // a probe leads its own process group
+        if (stop.first < 0 || isDue(stop)) {
+            return stop;
+        }
+    }
+}
+
 Trap Tracee::run(const Resumption& how) {
     m_othersExceptions = how.othersExceptions;
     if (!std::exchange(m_running, true)) {
         resume(how);
     }
-    for (int silent = 0;;) {
+    constexpr int kMostParkedTicks = 5;
+    for (int silent = 0, parkedTicks = 0;;) {
         m_tick();
         if (!m_ended.empty() && takesOverEnded(how, silent)) {
             return followEnded();
         }
-        int status = 0;
-        int thread = 0;
-        if (m_threadStops.empty()) {
-            thread = ::waitpid(-m_pid, &status, __WALL); // a probe leads its own process group
-        } else {
-            std::tie(thread, status) = m_threadStops.back();
-            m_threadStops.pop_back();
-        }
+        const auto [thread, status] = nextStop();
         if (thread < 0 && errno == EINTR) {
             silent += m_ended.empty() ? 0 : 1;
+            m_parks = m_parks && (m_threadStops.empty() || ++parkedTicks < kMostParkedTicks);
             continue;
         }
         if (thread < 0 || (thread == m_followed && !WIFSTOPPED(status))) {

@@ -67,6 +67,9 @@ class Tracee {
     Trap run(const Resumption& how);
     /// During run(), `serve` gets each thread that stops by SIGSTOP. It returns true if the others rest.
     void setRestServer(std::function<bool(int thread)> serve) { m_serveRest = std::move(serve); }
+    /// Other threads then wait at a patch, so it need not be removed. That ends once the followed one seems
+    /// to wait for them.
+    void parkOthersAtPatches() { m_parks = true; }
     /// If the followed worker is exiting, this lets it go, and follows the next thread that has its pointer.
     bool awaitSuccessor();
     /// After Trap::Kind::OtherThread.
@@ -127,6 +130,9 @@ class Tracee {
     /// `thread` is stopped.
     void follow(int thread);
     Trap followEnded();
+    /// The next stop to handle. Its thread is -1 after an error, such as the timer's signal.
+    std::pair<int, int> nextStop();
+    [[nodiscard]] bool hasHitPatch(int thread, int status) const;
     [[nodiscard]] bool takesOverEnded(const Resumption& how, int silentTicks) const;
     std::optional<Trap> onThreadStop(int thread, int status);
     void interrupt(int thread);
@@ -153,6 +159,7 @@ class Tracee {
     std::map<int, std::vector<Trigger>> m_threads;  ///< the others, with their debug registers
     std::vector<std::pair<int, int>> m_threadStops; ///< thread and wait status, not handled yet
     std::vector<Address> m_sharedCode;
+    bool m_parks = false;                            ///< stops at patches stay in m_threadStops
     std::vector<std::pair<int, Trap::Kind>> m_ended; ///< other threads that cannot go on
     FloatTraps m_floatTraps;
     std::uint32_t m_othersExceptions = 0;

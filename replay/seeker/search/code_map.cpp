@@ -6,6 +6,14 @@
 
 namespace stopline::seek {
 
+namespace {
+
+flow::Outline outlineAt(const ProcessMemory& memory, Address address) {
+    return flow::outlineOf(DetourView(memory).code(address, processor::kLongestInstruction));
+}
+
+} // namespace
+
 const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
     auto known = m_instructions.find(address);
     if (known == m_instructions.end()) {
@@ -24,12 +32,22 @@ std::vector<const flow::Instruction*> CodeMap::instructionsOf(const ProcessMemor
     for (Address address = function.begin; address < function.end;) {
         if (const flow::Instruction* instruction = at(memory, address)) {
             address = all.emplace_back(instruction)->next;
-        } else { // a row starts at an instruction
-            const auto row = std::ranges::upper_bound(function.rows, address, {}, &Row::address);
-            address = row != function.rows.end() ? row->address : function.end;
+        } else {
+            address = after(memory, function, address);
         }
     }
     return all;
+}
+
+Address CodeMap::after(const ProcessMemory& memory, const Function& function, Address address) {
+    if (const flow::Instruction* instruction = at(memory, address)) {
+        return instruction->next;
+    }
+    if (const std::uint64_t length = outlineAt(memory, address).length; length != 0) {
+        return address + length;
+    }
+    const auto row = std::ranges::upper_bound(function.rows, address, {}, &Row::address); // starts at one
+    return row != function.rows.end() ? row->address : function.end;
 }
 
 std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Function& function) {
@@ -52,9 +70,14 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
                                    [&written](const flow::Part& one) { return one.overlaps(written); });
     };
     std::vector<Address> writers;
-    for (const flow::Instruction* one : instructionsOf(memory, function)) {
-        if (std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)) {
-            writers.push_back(one->address);
+    for (Address address = function.begin; address < function.end;
+         address = after(memory, function, address)) {
+        const flow::Instruction* one = at(memory, address);
+        if (one != nullptr ? std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)
+                           : std::ranges::any_of(outlineAt(memory, address).mayWrite, [&](const auto& range) {
+                                 return isWanted({range.first, range.second});
+                             })) {
+            writers.push_back(address);
         }
     }
     return writers;

@@ -12,7 +12,9 @@ class CodeMap {
     [[nodiscard]] const flow::Instruction* at(const ProcessMemory& memory, Address address);
     /// The entry, and the heads and exits of loops. Between two of them its instructions seldom repeat.
     [[nodiscard]] std::vector<Address> regionStarts(const ProcessMemory& memory, const Function& function);
-    /// The instructions that write to one of these registers.
+    /// The address of the next instruction, also after one that cannot be decoded.
+    [[nodiscard]] Address after(const ProcessMemory& memory, const Function& function, Address address);
+    /// The instructions that write to one of these registers, or cannot be decoded and may do so.
     [[nodiscard]] std::vector<Address> writersOf(const ProcessMemory& memory, const Function& function,
                                                  const std::vector<flow::Part>& registers);
     /// The call that returns to this address; 0 if there is none.

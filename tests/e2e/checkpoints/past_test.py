@@ -65,7 +65,8 @@ class Tests(Case):
 
     def test_shadow(self) -> None:
         output = self.script(f'{TO_END}; checkpoints 0; expect checkpoints 0 contains 302 452 528 within 60; '
-                             "checkpoints 0", *NO_RERUN, "--checkpoint-interval", "100s", *job(RING, 100, 200_000))
+                             "checkpoints 0", *NO_RERUN, "--checkpoint-interval", "1000000events",
+                             *job(RING, 100, 200_000))
         before, after = map(int, re.findall(r"(\d+); memory", output))
         self.assertEqual(before, 2)
         self.assertGreater(after, 500)

@@ -67,6 +67,15 @@ class Tests(ReverseCase):
     def test_threads_in_registers(self):
         self.expect_sums_of_threads("team_sums_O2", "")
 
+    def test_threads_in_an_unrolled_loop(self):
+        """Its additions are too many for the debug registers, so all threads meet the breakpoints."""
+        self.expect_sums_of_threads("team_sums_unrolled", "")
+
+    def test_threads_in_avx512_vector_lanes(self):
+        if not {"avx512vl", "avx512dq", "avx512bw"} <= set(Path("/proc/cpuinfo").read_text().split()):
+            self.skipTest("the processor has no AVX-512")
+        self.expect_sums_of_threads("team_sums_avx512", "")
+
     def test_reduction_of_a_team(self):
         """The threads add their parts in any order. Each link has one part, and leads to those before it."""
         lasts = ["reduced; operand 1" + "; operand 1" * earlier for earlier in range(4)]

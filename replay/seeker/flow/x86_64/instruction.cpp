@@ -1,5 +1,7 @@
+#include "replay/seeker/flow/x86_64/evex_forms.h"
 #include "replay/seeker/flow/x86_64/flow_builder.h"
 #include "replay/seeker/flow/x86_64/table_errata.h"
+#include "tracelib/machine/cycle_detour.h"
 
 #include <capstone.h>
 
@@ -125,7 +127,9 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     cs_insn* decoded = nullptr;
     if (code.empty() || cs_disasm(m_handle, reinterpret_cast<const std::uint8_t*>(code.data()), code.size(),
                                   address, 1, &decoded) != 1) {
-        return std::nullopt;
+        const std::string wide = widened(code);
+        auto instruction = wide.empty() ? std::nullopt : decode(wide, address);
+        return instruction && narrow(*instruction, code) ? instruction : std::nullopt;
     }
     const std::unique_ptr<cs_insn, void (*)(cs_insn*)> owner(decoded, [](cs_insn* one) { cs_free(one, 1); });
     const std::string_view mnemonic = decoded->mnemonic;
@@ -159,6 +163,44 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     result.flags = flagsOf(m_handle, *decoded);
     correctTableErrors(result);
     return result;
+}
+
+Outline outlineOf(std::string_view code) {
+    const machine::InstructionShape shape =
+        machine::instructionShape({reinterpret_cast<const std::uint8_t*>(code.data()), code.size()});
+    Outline outline{shape.length, {{kFlags, 8}, {kFirstMask, 8 * kRegisterBytes}}};
+    const auto byteAt = [code](std::size_t offset) { return unsigned{std::uint8_t(code[offset])}; };
+    const std::size_t modRm = shape.modRmOffset;
+    const std::size_t prefixBytes = shape.length == 0   ? 0
+                                    : byteAt(0) == 0x62 ? 4
+                                    : byteAt(0) == 0xc4 ? 3
+                                    : byteAt(0) == 0xc5 ? 2
+                                                        : 0;
+    if (prefixBytes == 0 || modRm != prefixBytes + 1) {
+        outline.mayWrite = {{kRegisters, vectorRegister(32) - kRegisters}};
+        return outline;
+    }
+    // The opcodes of kmov, the extractions, movd, movmsk and the conversions to integers.
+    constexpr unsigned kToGeneral[] = {0x93, 0x14, 0x15, 0x16, 0x17, 0xc5, 0x7e,
+                                       0x50, 0xd7, 0x2c, 0x2d, 0x78, 0x79};
+    if (std::ranges::count(kToGeneral, byteAt(prefixBytes)) != 0) {
+        outline.mayWrite.push_back({kRegisters, 16 * kRegisterBytes});
+    }
+    if (prefixBytes == 4) {
+        const unsigned high = ~byteAt(1);
+        outline.mayWrite.push_back(
+            {vectorRegister((byteAt(modRm) >> 3 & 7) | (high >> 4 & 8) | (high & 16)), kRegisterBytes});
+        outline.mayWrite.push_back(
+            {vectorRegister((~byteAt(2) >> 3 & 15) | (~byteAt(3) & 8) << 1), kRegisterBytes});
+        if (byteAt(modRm) >> 6 == 3) {
+            outline.mayWrite.push_back(
+                {vectorRegister((byteAt(modRm) & 7) | (high >> 2 & 24)), kRegisterBytes});
+        }
+    } else if (const unsigned opcode = byteAt(prefixBytes);
+               opcode >> 4 != 9 && opcode >> 4 != 4 && (opcode & ~3U) != 0x30) { // those work on masks
+        outline.mayWrite.push_back({vectorRegister(0), 16 * kRegisterBytes});
+    }
+    return outline;
 }
 
 std::uint64_t Decoder::callBefore(std::string_view code, std::uint64_t end) const {

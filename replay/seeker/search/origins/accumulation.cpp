@@ -187,7 +187,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
             }
         }
     }
-    const auto scan = [&](const Window& window, TermCollector& terms) {
+    const auto scan = [&](const Window& window, TermCollector& terms) -> std::optional<std::uint64_t> {
         std::shared_ptr<const Term> stopped;
         const auto add = [&](const UpdateSite& site, std::uint64_t old, std::uint64_t result,
                              KeptTerm& place) {
@@ -210,17 +210,19 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
             }
         };
         std::uint64_t stops = 0;
-        m_search.forEach(window, {observed}, [&](const Hit& hit, Probe& probe) {
-            ++stops;
-            if (auto term = termOf(sites.at(hit.trigger.address).input, hit.position.at, probe)) {
+        const auto probe = m_search.replays().reach(window.from.at);
+        probe->tracee().parkOthersAtPatches();
+        Walk walk(*probe, window.from, window.to, observed);
+        for (; const auto hit = walk.next(); ++stops) {
+            if (auto term = termOf(sites.at(hit->trigger.address).input, hit->position.at, *probe)) {
                 KeptTerm place{stopped = std::make_shared<const Term>(*std::move(term))};
-                add(sites.at(hit.trigger.address), wordIn(stopped->carried.value),
+                add(sites.at(hit->trigger.address), wordIn(stopped->carried.value),
                     wordIn(stopped->result.value), place);
                 std::ranges::for_each(sites, [](auto& one) { one.second.logged = 0; });
             }
-            return true;
-        });
-        return stops;
+        }
+        // Terms have passed unseen at a patch that was removed for another thread.
+        return probe->tracee().sharedCode().empty() ? std::optional(stops) : std::nullopt;
     };
     return collect(growingWindows(head.before.then(Trigger::code(head.next))),
                    !isFiniteReal(flow::resultOf(head.flow)), size, wanted, scan);

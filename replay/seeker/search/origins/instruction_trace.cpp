@@ -142,7 +142,7 @@ Mark InstructionTracer::afterLastWriter(const InstructionTrace& later,
     }
     // A call can end in a later segment.
     const auto probe = m_search.replays().reach(found->moment());
-    Walk walk(*probe, found->hit.position, later.begin, {{m_code.at(memory, pc)->next}});
+    Walk walk(*probe, found->hit.position, later.begin, {{m_code.after(memory, *frame->function, pc)}});
     const auto after = walk.next();
     return after ? after->position.at : later.begin;
 }

@@ -8,10 +8,16 @@ double values[COUNT];
 double parts[THREADS], reduced, relayed;
 static volatile int turn;
 
+#ifdef SQUARES // only these are worth vectorising
+#define TERM(value) ((value) * (value))
+#else
+#define TERM(value) (value)
+#endif
+
 __attribute__((noinline)) static double partOf(const double* terms) {
     double total = 0;
     for (int i = 0; i < SHARE; ++i) {
-        total += terms[i];
+        total += TERM(terms[i]);
     }
     return total;
 }

@@ -87,6 +87,11 @@ avx512Block:
     each loadAvx512, "vsubpd zmm0, zmm1, qword ptr [rdi + 200]{1to8}", "vmovupd [rdi + 256]{k1}, zmm1"
     each loadAvx512, "vextractf64x4 ymm0, zmm1, 1", "vbroadcastsd zmm0, xmm1", "vpermt2pd zmm0, zmm1, zmm18"
     each loadAvx512, "valignq zmm0, zmm1, zmm18, 3", "vfmadd231pd zmm0, zmm1, zmm18", "vmovdqu64 zmm18, [rdi + 64]"
+    each loadAvx512, "valignq ymm0, ymm1, ymm18, 3", "valignd xmm0, xmm1, xmm18, 1", "vextractf64x2 xmm18, ymm1, 1"
+    each loadAvx512, "vextracti32x4 xmm0, ymm18, 1", "vinsertf64x2 ymm0, ymm18, xmm1, 1", "vunpckhpd xmm0, xmm18, xmm18"
+    each loadAvx512, "vpunpcklqdq ymm18, ymm0, ymm1", "vpermt2q ymm0, ymm1, [rdi + 160]", "vpermi2pd ymm0, ymm1, ymm18"
+    each loadAvx512, "vpbroadcastd ymm18, dword ptr [rdi + 12]", "vextractf64x2 [rdi + 272], ymm18, 1"
+    each loadAvx512, "vblendmpd ymm0{k1}, ymm1, ymm18", "vinserti64x2 ymm0, ymm18, [rdi + 48], 0"
     int3
     .att_syntax
 )");
@@ -209,10 +214,28 @@ TEST(Flows, AgreeWithTheProcessorOnAvx) {
 }
 
 TEST(Flows, AgreeWithTheProcessorOnAvx512) {
-    if (!__builtin_cpu_supports("avx512f")) {
+    if (!__builtin_cpu_supports("avx512vl") || !__builtin_cpu_supports("avx512dq")) {
         GTEST_SKIP() << "no AVX-512";
     }
     expectFlowsOfProcessor(avx512Block, 40);
+}
+
+TEST(Flows, OutlineOfAnUnknownInstructionHasItsRegisters) {
+    const auto mayWrite = [](std::string_view code, Location at) {
+        const Outline outline = outlineOf(std::string(code).append(8, '\0'));
+        EXPECT_EQ(outline.length, code.size());
+        return std::ranges::any_of(outline.mayWrite,
+                                   [at](const auto& one) { return at - one.first < one.second; });
+    };
+    constexpr std::string_view kMultiplyAdd = "\x62\x82\xed\x08\x99\xd9"; // vfmadd132sd xmm19, xmm2, xmm25
+    for (unsigned number = 0; number < 32; ++number) {
+        EXPECT_EQ(mayWrite(kMultiplyAdd, vectorRegister(number)), number == 19 || number == 2 || number == 25)
+            << number;
+    }
+    EXPECT_FALSE(mayWrite(kMultiplyAdd, kRax));
+    constexpr std::string_view kMoveMask = "\xc4\xe1\xfb\x93\xc1"; // kmovq rax, k1
+    EXPECT_TRUE(mayWrite(kMoveMask, kRax));
+    EXPECT_FALSE(mayWrite(kMoveMask, vectorRegister(0)));
 }
 
 class NoisyMachine : public Machine {
