@@ -139,7 +139,7 @@ class Tests(Case):
 
     def test_addresses_in_an_unset_union(self) -> None:
         output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "remains", ranks=1), code=1)
-        self.assertRegex(output, r"cannot be verified .*other bytes in kept->large\[\d+\], which may be what an address")
+        self.assertRegex(output, r"cannot be verified .*bytes in kept->large\[\d+\], which may be what an address")
         self.assertNotIn("differs", output)
         output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "remains", "count", ranks=1), code=1)
         self.assertIn("count", names(output), output)
