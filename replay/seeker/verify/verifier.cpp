@@ -95,7 +95,7 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
     // Unset memory is filled after logged calls, but later code can leave other bytes on the stack.
     const auto mayBeNumber = [](const Variable& one) { return !one.live.empty() || isUntyped(one.name); };
     if (!std::ranges::all_of(variables, isUntyped, &Variable::name)) {
-        return std::ranges::all_of(variables, mayBeNumber) && differences.areRemainsOfAddresses()
+        return !isPython && std::ranges::all_of(variables, mayBeNumber) && differences.areRemainsOfAddresses()
                    ? "what an address has left in unset memory, such as the unused part of a union"
                    : "";
     }

@@ -12,6 +12,12 @@ asm(".pushsection .text\n"
     "movq %fs:8(%r11), %rcx\n"
     "movq %fs:16(%r11), %rax\n"
     "movq $0, %fs:0(%r11)\n"
+    "cmpq $0, %fs:24(%r11)\n"
+    "je 1f\n"
+    ".irp n, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31\n"
+    "vpbroadcastq %rax, %zmm\\n\n"
+    ".endr\n"
+    "1:\n"
     "movq %rsp, %r8\n"
     "subq %rcx, %rsp\n"
     "movq %rsp, %rdi\n"
@@ -39,6 +45,7 @@ struct Diversion {
     std::uintptr_t returnAddress; ///< 0: no return is diverted
     std::size_t bytes;
     std::uint64_t pattern;
+    std::uint64_t hasAvx512; ///< libc leaves text in its registers, and lazy binding saves them on the stack
 };
 __thread Diversion diversion asm("stoplineDiversion") __attribute__((tls_model("initial-exec")));
 
@@ -69,7 +76,8 @@ void fillStackAfterReturn(const void* begin, const void* end, std::size_t bytes,
         return;
     }
     FrameRecord* frame = outermostFrame(__builtin_frame_address(0), begin, end);
-    diversion = {frame->returnAddress, bytes, fill * 0x0101'0101'0101'0101U};
+    diversion = {frame->returnAddress, bytes, fill * 0x0101'0101'0101'0101U,
+                 __builtin_cpu_supports("avx512f") ? 1U : 0U};
     frame->returnAddress = reinterpret_cast<std::uintptr_t>(&stoplineFillStack);
 }
 
