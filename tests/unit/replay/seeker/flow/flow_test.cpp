@@ -238,6 +238,23 @@ TEST(Flows, OutlineOfAnUnknownInstructionHasItsRegisters) {
     EXPECT_FALSE(mayWrite(kMoveMask, vectorRegister(0)));
 }
 
+TEST(Flows, OutlineOfRandomBytesStaysInTheCodeAndTheRegisters) {
+    std::mt19937 random(1);
+    for (int round = 0; round < 200'000; ++round) {
+        std::vector<char> code(random() % 16); // of its exact size, for the sanitizer
+        std::ranges::generate(code, [&random] { return char(random()); });
+        if (!code.empty() && round % 4 != 0) {
+            code[0] = "\x62\xc4\xc5"[round % 4 - 1];
+        }
+        const Outline outline = outlineOf({code.data(), code.size()});
+        ASSERT_LE(outline.length, code.size()) << round;
+        for (const auto& [first, bytes] : outline.mayWrite) {
+            ASSERT_GE(first, kRegisters) << round;
+            ASSERT_LE(first + bytes, vectorRegister(32)) << round;
+        }
+    }
+}
+
 class NoisyMachine : public Machine {
   public:
     [[nodiscard]] std::string read(Location at, std::uint64_t size) const override {
