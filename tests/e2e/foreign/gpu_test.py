@@ -61,8 +61,6 @@ class Tests(Case):
 
     def test_every_kind_of_address(self):
         for where in ("outside", "heap", "reused"):
-            if where == "reused":
-                self.environment["UCX_MEM_EVENTS"] = "no"  # UCX hides mmap, as budgets.md says
             for use in ("send", "receive", "collective"):
                 with self.subTest(where=where, use=use):
                     self.record(use, where)

@@ -12,10 +12,6 @@ FROM_MIDDLE = ("--checkpoint-interval", "10events")
 
 
 class OutsideCase(Case):
-    def setUp(self):
-        super().setUp()
-        self.environment["UCX_MEM_EVENTS"] = "no"  # UCX's hooks take mmap away from the preloaded library
-
     def build(self, source, *options):
         self.source = PROGRAMS / source
         compiler = {".f90": "mpifort", ".F90": "mpifort", ".cpp": "mpicxx", ".c": "mpicc"}[self.source.suffix]

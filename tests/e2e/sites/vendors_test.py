@@ -15,7 +15,6 @@ class Tests(Case):
         self.build("sums.so", "sums.c", *LIBRARY, *options)
 
     def build_with_slingshot(self) -> None:
-        self.environment["UCX_MEM_EVENTS"] = "no"  # Cray MPICH has no UCX, whose hooks bypass the wrapper of madvise
         self.build("libfabric_cxi.so", "slingshot.c", *LIBRARY, "-Wl,--no-as-needed")
         self.build("sums", "sums.c", *SLINGSHOT)
 

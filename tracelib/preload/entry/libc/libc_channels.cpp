@@ -224,14 +224,7 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
     const bool isMark = fd >= 0 && std::string_view(name).starts_with("/__KMP_REGISTERED_LIB_");
     if (isMark && !input.replayed()) {
         listSegment(name + 1);
-    } else if (isMark) {
-        // Under UCX, the mmap of a library that is loaded later passes ours, so the stand-in must be
-        // mappable.
-        if (const long zeros = kernel(SYS_openat, AT_FDCWD, "/dev/zero", O_RDWR | O_DSYNC); zeros >= 0) {
-            kernel(SYS_dup3, zeros, fd, 0);
-            kernel(SYS_close, zeros);
-        }
-    } else if (fd >= 0 && input.replayed() && !InputCall::isCurrentLog()) {
+    } else if (!isMark && fd >= 0 && input.replayed() && !InputCall::isCurrentLog()) {
         dataLog.replayer.noteDifference("opens the shared memory %s, whose changes are not logged", name);
     }
     return fd;

@@ -1,9 +1,12 @@
-// dlsym, for the lookups of MPI's names that ExportedNames cannot answer for all callers alike.
+// dlsym, for the lookups that must not simply find this library: MPI's names, and the functions that MPI
+// patches.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
+
+#include <cstdlib>
 
 // NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): the linker's names
 extern "C" __attribute__((visibility("hidden"))) const char __ehdr_start[], __etext[];
@@ -80,6 +83,31 @@ bool passesOnCall(const LoadedModule& caller, std::string_view name) {
     return plainRunFails ? lookUpGlobally : nextLookup();
 }
 
+/// Calls no function, like isMpiName().
+bool mapsMemory(const char* name) {
+    for (const char* function : {"mmap", "munmap", "madvise"}) {
+        int index = 0;
+        while (function[index] != '\0' && function[index] == name[index]) {
+            ++index;
+        }
+        if (function[index] == name[index]) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/// UCX, libfabric and Open MPI overwrite the start of these functions, to learn when registered memory goes
+/// away. They must find libc's: a patched wrapper would never run, and MPI would miss the calls of free().
+bool patchesFunction(void* handle, const char* name, Word caller) {
+    if (handle != RTLD_DEFAULT || !mapsMemory(name) || isProgramCode(fromWord<const void*>(caller))) {
+        return false;
+    }
+    // In this mode UCX redirects the callers instead, and then calls the function that it found.
+    const char* mode = std::getenv("UCX_MEM_MMAP_HOOK_MODE");
+    return mode == nullptr || std::string_view(mode) != "reloc";
+}
+
 } // namespace
 
 extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const char* name, Word caller) {
@@ -89,7 +117,8 @@ extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const 
     if (&sanitizerMark == nullptr && caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
         exportedNames.start(kMpiFamily);
     }
-    const Lookup chosen = isMpiName(name) ? chooseForMpiName(handle, name, caller) : nextLookup();
+    const Lookup other = patchesFunction(handle, name, caller) ? lookUpGlobally : nextLookup();
+    const Lookup chosen = isMpiName(name) ? chooseForMpiName(handle, name, caller) : other;
     errno = savedErrno;
     return chosen;
 }
