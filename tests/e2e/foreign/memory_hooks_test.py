@@ -12,7 +12,8 @@ class Tests(Case):
         self.assertEqual(self.results(self.call(*command)), [expected])
         self.assertEqual(self.results(self.script(f"break main; run; wait; {FINISH}", *command)), [expected])
         for options in (), ("--data=all",):
-            self.assertEqual(self.results(self.stopline("record", *options, "-o", "run.stopline", *command)), [expected])
+            output = self.stopline("record", *options, "-o", "run.stopline", *command)
+            self.assertEqual(self.results(output), [expected])
         (self.folder / "in.txt").write_text("6")
         self.assertEqual(self.results(self.stopline("replay", "run.stopline", "--rank", 0)), [expected])
 

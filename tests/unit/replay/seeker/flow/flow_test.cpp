@@ -239,7 +239,7 @@ TEST(Flows, OutlineOfAnUnknownInstructionHasItsRegisters) {
 }
 
 TEST(Flows, OutlineOfRandomBytesStaysInTheCodeAndTheRegisters) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): the test must be repeatable
     for (int round = 0; round < 200'000; ++round) {
         std::vector<char> code(random() % 16); // of its exact size, for the sanitizer
         std::ranges::generate(code, [&random] { return char(random()); });
