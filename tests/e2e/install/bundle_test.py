@@ -89,6 +89,12 @@ class Tests(Case):
         self.assertEqual([entry for entry in added if re.match(f"LD_L|QT|PY|.*{prefix}", entry)], [])
         self.assertIn("this build has no window", self.call(self.stopline, code=2))
 
+    def test_explain(self):
+        self.unpack()
+        printed = self.call(self.stopline, "explain", "mpirun.openmpi", "-n", 4, BUILD / "demo/rows", code=1)
+        self.assertIn("Confirmed: At this branch, rank 0 turns away from the MPI_Send that rank 1 expects.\n"
+                      "  1. cause  [0] rows.c:34  with i = 4, middle = 4\n", printed)
+
     def test_editor(self):
         """The test of `stopline dap` that includes a picture of the diagram."""
         self.unpack()
