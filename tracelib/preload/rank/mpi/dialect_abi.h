@@ -45,9 +45,19 @@ inline constinit StatusReaders statusReaders{};
 
 template <typename Lookup>
 bool findPredefined(Predefined& predefined, Lookup lookup) {
-    predefined = {MPI_COMM_WORLD,      MPI_COMM_SELF, MPI_COMM_NULL,     MPI_REQUEST_NULL,
-                  MPI_DATATYPE_NULL,   MPI_BYTE,      MPI_GROUP_NULL,    MPI_MESSAGE_NULL,
-                  MPI_MESSAGE_NO_PROC, MPI_INFO_NULL, MPI_ERRORS_RETURN, MPI_NO_OP};
+    predefined = {.world = MPI_COMM_WORLD,
+                  .self = MPI_COMM_SELF,
+                  .commNull = MPI_COMM_NULL,
+                  .requestNull = MPI_REQUEST_NULL,
+                  .fileNull = MPI_FILE_NULL,
+                  .datatypeNull = MPI_DATATYPE_NULL,
+                  .byte = MPI_BYTE,
+                  .groupNull = MPI_GROUP_NULL,
+                  .messageNull = MPI_MESSAGE_NULL,
+                  .messageNoProc = MPI_MESSAGE_NO_PROC,
+                  .infoNull = MPI_INFO_NULL,
+                  .errorsReturn = MPI_ERRORS_RETURN,
+                  .noOperation = MPI_NO_OP};
     statusReaders = {
         reinterpret_cast<decltype(StatusReaders::count)>(nextDefinition("PMPI_Get_count_c")),
         reinterpret_cast<decltype(StatusReaders::cancelled)>(nextDefinition("PMPI_Test_cancelled")),
