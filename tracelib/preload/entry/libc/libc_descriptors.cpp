@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/entry/libc/library_load.h"
+#include "tracelib/preload/entry/libc/memory_hooks.h"
 #include "tracelib/preload/features/files/descriptors.h"
 #include "tracelib/preload/features/files/disk_room.h"
 #include "tracelib/preload/features/files/own_writes.h"
@@ -293,6 +294,10 @@ STOPLINE_EXPORT int dup3(int fd, int to, int flags) noexcept {
 
 STOPLINE_EXPORT void* mmap(void* address, size_t length, int protection, int flags, int fd,
                            off_t offset) noexcept {
+    if (mpiPatchesMmap && nextMmap != nullptr && rank.replays() &&
+        !InputCall::logHas(LogRevision::HookedMappings)) {
+        return nextMmap(address, length, protection, flags, fd, offset);
+    }
     if (address == nullptr && (flags & MAP_FIXED) == 0 && libraryHeap.serves()) {
         address = libraryHeap.mappingHint(length);
     }

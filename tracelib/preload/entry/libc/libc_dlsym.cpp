@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/entry/libc/memory_hooks.h"
 #include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 
@@ -117,7 +118,11 @@ extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const 
     if (&sanitizerMark == nullptr && caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
         exportedNames.start(kMpiFamily);
     }
-    const Lookup other = patchesFunction(handle, name, caller) ? lookUpGlobally : nextLookup();
+    const bool patches = patchesFunction(handle, name, caller);
+    if (patches && std::string_view(name) == "mmap") {
+        mpiPatchesMmap = true;
+    }
+    const Lookup other = patches ? lookUpGlobally : nextLookup();
     const Lookup chosen = isMpiName(name) ? chooseForMpiName(handle, name, caller) : other;
     errno = savedErrno;
     return chosen;

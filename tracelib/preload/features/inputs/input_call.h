@@ -31,7 +31,8 @@ enum class LogRevision : std::int32_t {
     Atomics,
     Draws,
     AnySite,
-    Latest = AnySite
+    HookedMappings,
+    Latest = HookedMappings
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.

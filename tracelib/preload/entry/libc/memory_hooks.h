@@ -1,0 +1,11 @@
+#pragma once
+
+#include <atomic>
+
+namespace stopline::preload {
+
+/// MPI has looked up libc's mmap to patch it. Logs before LogRevision::HookedMappings lack all later
+/// mappings.
+inline constinit std::atomic<bool> mpiPatchesMmap{false};
+
+} // namespace stopline::preload
