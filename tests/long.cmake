@@ -72,14 +72,14 @@ set(STOPLINE_REPETITIONS
     "^e2e.(process.*[.]helpers|outside.*[.]workers|kept.*[.]shared_memory|verify.*[.]live_rank_as_truth)$"
     "^e2e.(threads.*[.]schedules|fallback.*[.]killed_debugger)$"
     # Further cases of searches and comparisons.
-    "^e2e.(inspect.verbs|named.*[.]c|origin.*[.]statements|stepping.*[.]refusals|explain.*[.]stale_ghost)$"
+    "^e2e.(inspect.verbs|named.*[.]c|origin.*[.]statements|stepping.*[.]refusals)$"
     "^e2e.parting.openmpi.(optimised_branch_and_address|source_edited_in_place|crash)$"
     "^e2e.parting.openmpi.(limit_takes_over|zero_sum|one_contribution)$" "^e2e.diff.openmpi.rank_counts$"
     "^e2e.sections.openmpi.verdict_on_a_message$" "^e2e.restart.openmpi.correct_restart$"
     "^e2e.origin.openmpi.(tutorial|cancel)$" "^e2e.operands.openmpi.(optimised_sums|accessors)$"
     "^e2e.filters.openmpi.back_from_a_condition$" "^e2e.stepping.openmpi.short_walks$"
-    "^e2e.truth.openmpi.(cxx|fortran)$" "^e2e.blocks.openmpi.fortran$"
-    "^e2e.(diff.*[.]tutorial|parting.*[.]store_skipped|explain.*[.]too_few_messages|first_nan.*[.]optimised_lines)$"
+    "^e2e.blocks.openmpi.fortran$"
+    "^e2e.(diff.*[.]tutorial|parting.*[.]store_skipped|first_nan.*[.]optimised_lines)$"
     "^e2e.(blocks.*[.]origins|origin.*[.]messages|subscripts.*[.]worker|values.*[.]optimised_fortran|workers.*[.]hits)$"
     "^e2e.inlined.*[.](expressions|links)$" "^e2e.stepping.*[.](long_loop|crash)$"
     # Other launchers and faults on several hosts.

@@ -1,4 +1,6 @@
 # From a symptom to its cause. The tests compile their programs, since most of them edit the source.
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
-stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} . "too_few_messages|nan_from_quotient|stale_ghost")
+# The default tests have each symptom once, and the correct program.
+stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} .
+    "correct_program|stale_ghost|overwritten_pointer|too_few_messages|nan_from_quotient|wrong_type|loop_without_calls|number_without_defect")

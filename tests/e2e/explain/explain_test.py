@@ -87,6 +87,11 @@ class Tests(Case):
         self.fault("tag")
         self.expect("lead", "MPI_", "TAG")
 
+    def test_wrong_type(self):
+        reply = self.explain(*job(self.build("symptoms.c", ("Send(pair, 2, MPI_INT", "Send(pair, 2, MPI_FLOAT"))))
+        self.assertEqual((reply["kind"], reply["result"]), ("misuse", "lead"))
+        self.assertIn("MPI_FLOAT", reply["verdicts"][0]["claim"])
+
     def test_receives_in_a_circle(self):
         self.assertEqual(self.fault("order")["result"], "lead")
 
