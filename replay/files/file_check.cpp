@@ -52,7 +52,8 @@ FileFindings checkFiles(const files::Store& store) {
         found.unprotected
             << QStringLiteral("%1 is not protected: %2.").arg(name, problemText(store, problem));
     };
-    if (!store.flag(files::kJournalComplete)) {
+    found.listsAll = store.flag(files::kJournalComplete);
+    if (!found.listsAll) {
         found.unprotected << QStringLiteral(
             "Some changes to files were not recorded, probably because the disk was full. "
             "A replay reads those files as they are now.");
@@ -67,6 +68,10 @@ FileFindings checkFiles(const files::Store& store) {
     });
     store.forEach(files::kOriginals, [&](std::string_view host, const files::Path& path) {
         const auto original = store.get(files::kOriginals, path);
+        if (!host.empty()) {
+            found.remoteOutputs << QString::fromStdString(std::string(host)) + u':' +
+                                       fromNative(path.c_str());
+        }
         if (!host.empty() || !original) {
             return;
         }

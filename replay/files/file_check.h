@@ -8,9 +8,11 @@
 namespace stopline::replay {
 
 struct FileFindings {
-    QStringList unprotected;   ///< sentences that name a file and the reason
-    QStringList changedInputs; ///< paths
-    QStringList outputs;       ///< paths that the job has changed
+    QStringList unprotected;        ///< sentences that name a file and the reason
+    QStringList changedInputs;      ///< paths
+    QStringList outputs;            ///< paths that the job has changed
+    QStringList remoteOutputs = {}; ///< the same on the own disks of other hosts, as HOST:PATH
+    bool listsAll = false;          ///< there is a journal, and it is complete
 };
 
 /// Compares the journal with the files as they are now. It reads the disk: keep it off the window's thread.

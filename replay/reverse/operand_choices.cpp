@@ -39,6 +39,10 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
                         operand.role == Role::Index,
                         operand.role == Role::Result,
                         QString::fromStdString(operand.remark)};
+    choice.isNameless = name.isEmpty() && !operand.atLink;
+    choice.decides = operand.decides;
+    choice.argument = operand.argument;
+    choice.isNullHandle = operand.isNullHandle;
     if (choice.isIndex) {
         choice.remark = kind == u"pointer" ? u"address"_s : u"index"_s;
     }

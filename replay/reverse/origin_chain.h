@@ -31,7 +31,8 @@ struct OriginLink {
     std::optional<Target> target = {}; ///< nothing if the exact place is unknown
     seek::Link::Kind kind = seek::Link::Kind::Unknown;
     seek::Mark moment = {};
-    seek::Cell cell = {}; ///< of the value; only the last link of a search has an address
+    seek::Cell cell = {};     ///< of the value; only the last link of a search has an address
+    bool isReduction = false; ///< the next link is one contribution
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
@@ -56,6 +57,11 @@ struct OriginChoice {
     };
     std::optional<Good> good = {};
     std::optional<Sender> goodSender = {}; ///< of a contribution
+    bool isNameless = false;               ///< an intermediate value
+    // These three are as in seek::Operand.
+    bool decides = false;
+    int argument = 0;
+    bool isNullHandle = false;
 
     /// The remark, and the value in a good run.
     [[nodiscard]] QString comment() const;

@@ -55,6 +55,7 @@ struct PathRequest {
         Path,        ///< the Path to the statement at the end of `lines`
         Branch,      ///< the answer's spot is at decision number `index` of that path
         Counterpart, ///< it is at the `ordinal`-th `instruction` after `index` decisions
+        Throw,       ///< the ExecutedPlace of the last C++ exception shortly before the query's mark
     };
     Kind kind = Kind::Files;
     std::vector<LineRange> lines = {};

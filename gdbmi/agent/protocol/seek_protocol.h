@@ -216,7 +216,13 @@ struct Operand {
     bool atLink = true;    ///< the address means the same at the link, so gdb can name it there
     std::string name = {}; ///< as far as the seeker knows it
     std::string remark = {}; ///< "in term 17"
-    auto fields() { return std::tie(role, cell, moment, real, copied, atLink, name, remark); }
+    bool decides = false;    ///< it belongs to a branch that has chosen the value
+    int argument = 0;        ///< its position in the link's call, from 1
+    bool isNullHandle = false;
+    auto fields() {
+        return std::tie(role, cell, moment, real, copied, atLink, name, remark, decides, argument,
+                        isNullHandle);
+    }
 };
 
 /// How the value of the last link was computed.
@@ -229,9 +235,11 @@ struct Computation {
     std::vector<Spot> statements = {};
     std::vector<double> compared = {}; ///< the two numbers whose comparison has given a branch or a flag
     std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
-    std::uint64_t terms = 0; ///< of that sum. Without Query::compares, only the first have partial sums.
+    std::uint64_t terms = 0;    ///< of that sum. Without Query::compares, only the first have partial sums.
+    std::string exception = {}; ///< the operation on the way that has made a NaN or an infinity
     auto fields() {
-        return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms);
+        return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms,
+                        exception);
     }
 };
 

@@ -68,7 +68,13 @@ class PathSearch {
                                         : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark)));
             break;
         case PathRequest::Kind::Stop:
-            answer.data = wire::encode(m_query.mark.pending().empty() ? placeOfFailure() : placeOfPause());
+            answer.data =
+                wire::encode(m_query.mark.pending().empty()
+                                 ? placeOfLastCall(seek::resolveStop(m_inquiry, m_search, m_query.mark))
+                                 : placeOfPause());
+            break;
+        case PathRequest::Kind::Throw:
+            answer.data = wire::encode(placeOfLastCall(lastThrow()));
             break;
         case PathRequest::Kind::Path:
         case PathRequest::Kind::Branch:
@@ -127,10 +133,32 @@ class PathSearch {
         return list;
     }
 
+    [[nodiscard]] Mark lastThrow() const {
+        constexpr std::uint64_t kRecentSegments = 32; // a handler may log, read clocks and finalise
+        seek::Wanted wanted;
+        for (const std::string& file : m_search.image().files().files()) {
+            if (file.find("c++") != std::string::npos) {
+                for (const debuginfo::FunctionSymbol& one : m_search.image().files().functionsOf(file)) {
+                    if (one.name == "__cxa_throw") {
+                        wanted.observed.code.push_back(one.begin);
+                    }
+                }
+            }
+        }
+        for (const seek::Window& window : m_search.windowsBefore(m_query.mark)) {
+            if (wanted.observed.code.empty() || window.to.calls + kRecentSegments < m_query.mark.calls) {
+                break;
+            }
+            if (const auto found = m_search.lastIn(window, wanted)) {
+                return found->moment();
+            }
+        }
+        throw SearchError("has thrown no exception shortly before that");
+    }
+
     /// The last instruction of the program's own code: the one that has crashed, or a call.
-    seek::ExecutedPlace placeOfFailure() {
-        const Mark end = seek::ThreadSearch(m_inquiry, m_search)
-                             .inOwnThread(seek::resolveStop(m_inquiry, m_search, m_query.mark));
+    seek::ExecutedPlace placeOfLastCall(const Mark& before) {
+        const Mark end = seek::ThreadSearch(m_inquiry, m_search).inOwnThread(before);
         const auto probe = m_search.replays().reach(end);
         const seek::Stack stack = m_search.image().unwind(probe->tracee());
         const seek::StackFrame* frame = seek::authorFrame(stack);

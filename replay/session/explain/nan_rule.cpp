@@ -1,6 +1,7 @@
 // A NaN or an infinity in the output.
 #include "replay/explanation/printed_numbers.h"
 #include "replay/explanation/written_nans.h"
+#include "replay/files/file_check.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 #include "replay/session/jobs/job_files.h"
@@ -158,9 +159,10 @@ Task<PrintedValue> locateFormattedNan(Inquest& inquest) {
 
 Task<> explainWrittenNan(Inquest& inquest) {
     constexpr qint64 kMostBytes = 256 << 20;
-    Future<QStringList> listed;
+    Future<FileFindings> listed;
     inquest.files.listOutputs(listed.handler());
-    const QStringList paths = co_await listed;
+    const FileFindings journal = co_await listed;
+    const QStringList& paths = journal.outputs;
     std::function<explain::WrittenNans()> work = std::bind_front(explain::findWrittenNans, paths, kMostBytes);
     const explain::WrittenNans found = co_await Inquest::inBackground(std::move(work));
     if (!found.first) {

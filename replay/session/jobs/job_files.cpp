@@ -73,8 +73,8 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
     }
 }
 
-void JobFiles::listOutputs(const std::function<void(const QStringList&)>& then) {
-    m_protection.check(0, 0, [then](const FileFindings& found) { then(found.outputs); });
+void JobFiles::listOutputs(const std::function<void(const FileFindings&)>& then) {
+    m_protection.check(0, 0, then);
 }
 
 void JobFiles::report(const FileFindings& found, const std::function<void(bool)>& then) {

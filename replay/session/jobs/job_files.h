@@ -29,7 +29,7 @@ class JobFiles : public QObject {
     /// Reports changed inputs and unprotected files, each once. `then` learns whether to go back.
     void confirm(const std::function<void(bool)>& then);
     /// The paths that the job has changed, as far as this host sees them.
-    void listOutputs(const std::function<void(const QStringList&)>& then);
+    void listOutputs(const std::function<void(const FileFindings&)>& then);
 
     /// Call when the ranks of the previous job are gone. The job may start when `then` is called.
     void beginJob(bool replay, const LaunchSpec& launch, const std::function<void()>& then);

@@ -168,6 +168,7 @@ Task<bool> ChainSearch::followMessage(Draft& draft) const {
         co_return false;
     }
     if (reduces(answer.received.movement)) {
+        draft.chain.links.last().isReduction = true;
         draft.chain.links.last().what = tr("reduced by %1").arg(QString::fromStdString(link.by));
         co_await listContributions(draft, senders.value());
         co_return false;

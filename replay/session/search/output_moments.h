@@ -28,6 +28,7 @@ class OutputMoments : public QObject {
     Status goTo(qint64 number);
     /// The lines that are still kept.
     [[nodiscard]] const std::deque<Printed>& lines() const { return m_lines; }
+    [[nodiscard]] qint64 droppedLines() const { return m_dropped; }
     /// For the statement that printed one of lines().
     [[nodiscard]] Result<seek::Query> queryFor(std::size_t index) const;
 

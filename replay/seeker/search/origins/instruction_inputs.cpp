@@ -31,6 +31,7 @@ std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, bool byR
                                 false,
                                 false,
                                 "argument " + std::to_string(i + 1)});
+            operands.back().argument = int(i + 1);
         }
     }
     return operands;
@@ -48,7 +49,9 @@ std::vector<Operand> nullHandles(ProgramImage& image, Probe& probe, const Mark& 
             operands.push_back({.cell = {at, machine.read(at, sizeof(Address))},
                                 .moment = moment,
                                 .atLink = false,
-                                .name = "argument " + std::to_string(i + 1) + ", " + symbol});
+                                .name = "argument " + std::to_string(i + 1) + ", " + symbol,
+                                .argument = int(i + 1),
+                                .isNullHandle = true});
         }
     }
     return operands;

@@ -256,6 +256,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
     constexpr std::size_t kMostCycles = 8;
     Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
                   slice.source()};
+    result.computation.exception = slice.exception();
     Computation& computation = result.computation;
     computation.statements = slice.statements();
     computation.compared = slice.compared();

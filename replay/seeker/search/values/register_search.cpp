@@ -219,6 +219,7 @@ class HeldValueSearch {
                     return one.cell.address == operand.cell.address && one.cell.bytes == operand.cell.bytes;
                 })) {
                 operand.copied = false;
+                operand.decides = true;
                 operand.remark = "condition in line " + std::to_string(line);
                 all.operands.push_back(std::move(operand));
                 all.summary = "the operands are those of the last branches before it";
