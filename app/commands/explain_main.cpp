@@ -11,6 +11,8 @@
 #include <QJsonDocument>
 #include <QSaveFile>
 
+#include <unistd.h>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
@@ -18,11 +20,20 @@ using namespace Qt::StringLiterals;
 namespace {
 
 Result<explain::Explanation> explainJob(replay::ExplainApi& explainer, MemoryCheckRun& run,
-                                        const replay::ExplainRequest& request) {
+                                        const replay::ExplainRequest& request,
+                                        explain::GradualText* text = nullptr) {
     if (const Status begun = explainer.start(request); !begun) {
         return begun.error();
     }
-    run.awaitSearch([&explainer] { return !explainer.explaining(); });
+    run.awaitSearch([&] {
+        if (const QStringList facts = text != nullptr ? text->facts(explainer.facts()) : QStringList();
+            !facts.isEmpty()) {
+            std::fputs(::isatty(STDERR_FILENO) != 0 ? "\r\033[K" : "", stderr); // the line of progress
+            std::puts(facts.join(u'\n').toUtf8().constData());
+            std::fflush(stdout);
+        }
+        return !explainer.explaining();
+    });
     return *explainer.explanation();
 }
 
@@ -38,7 +49,7 @@ bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run, std::chrono::sec
         const explain::Verdict& lead = found.value().verdicts.front();
         say(u"%1: %2 Ctrl+C stops the job and explains the loop."_s.arg(
             replay::lineText(lead.steps.first().location), lead.claim));
-    } else if (found && found.value().verdicts.empty() && !found.value().kind.isEmpty()) {
+    } else if (found && found.value().verdicts.empty() && found.value().hasSymptom()) {
         say(u"the job is still running, and no endless loop was found. Ctrl+C stops it and explains the run so far."_s);
     }
     return found && found.value().isConfirmed();
@@ -67,14 +78,15 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
         say(u"explaining the run so far. Another Ctrl+C cancels that."_s);
         run.forgetInterrupt();
     }
-    const auto found = explainJob(session.explainer(), run, line.explain);
+    explain::GradualText text;
+    const auto found = explainJob(session.explainer(), run, line.explain, line.json ? nullptr : &text);
     if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {
         say(u"The run cannot be explained, because it has left no history. If no cause is given above, `stopline doctor` examines the job."_s);
         return kScriptWrong;
     }
     const explain::Explanation& result = found.value();
     std::puts((line.json ? QJsonDocument(toJson(result)).toJson(QJsonDocument::Compact)
-                         : textLines(result).join(u'\n').toUtf8())
+                         : text.rest(result).join(u'\n').toUtf8())
                   .constData());
     std::fflush(stdout);
     if (QSaveFile file(line.check.html);
@@ -84,7 +96,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
         return refuseReport(file);
     }
     return run.interrupted()               ? kScriptWrong
-           : !result.kind.isEmpty()        ? kScriptFailed
+           : result.hasSymptom()           ? kScriptFailed
            : result.interruption.isEmpty() ? kScriptOk
                                            : kScriptWrong;
 }

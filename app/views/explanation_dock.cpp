@@ -5,6 +5,7 @@
 #include "replay/session/api/explain_api.h"
 
 #include <QBoxLayout>
+#include <QLabel>
 #include <QLineEdit>
 #include <QTextBrowser>
 
@@ -30,6 +31,11 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
     layout->setContentsMargins({});
     layout->addLayout(row);
     layout->addWidget(view, 1);
+    auto* progress = new QLabel(this);
+    progress->setTextFormat(Qt::PlainText);
+    progress->setWordWrap(true);
+    progress->hide();
+    layout->addWidget(progress);
 
     connect(number, &QLineEdit::returnPressed, button, &QPushButton::click);
     connect(button, &QPushButton::clicked, this, [session, look, number] {
@@ -41,20 +47,22 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
                                                        : QStringList{u"number"_s, number->text()});
         }
     });
-    connect(session.events(), &SessionEvents::operationChanged, this, [session, view] {
-        if (session.explainer().explaining()) {
-            view->setPlainText(session.control().operation());
-        }
-    });
-    connect(session.events(), &SessionEvents::explanationChanged, this, [this, session, view, button] {
-        const explain::Explanation* result = session.explainer().explanation();
-        button->setText(session.explainer().explaining() ? tr("Cancel") : tr("Explain"));
-        view->setHtml(result != nullptr ? richText(*result) : QString());
-        if (result != nullptr || session.explainer().explaining()) {
-            show();
-            raise();
-        }
-    });
+    connect(session.events(), &SessionEvents::operationChanged, this,
+            [session, progress] { progress->setText(session.control().operation()); });
+    connect(session.events(), &SessionEvents::explanationChanged, this,
+            [this, session, view, button, progress] {
+                const explain::Explanation* result = session.explainer().explanation();
+                button->setText(session.explainer().explaining() ? tr("Cancel") : tr("Explain"));
+                progress->setVisible(session.explainer().explaining());
+                const explain::Explanation* facts = session.explainer().facts();
+                view->setHtml(result != nullptr  ? richText(*result)
+                              : facts != nullptr ? richText(*facts, explain::Part::Facts)
+                                                 : QString());
+                if (result != nullptr || session.explainer().explaining()) {
+                    show();
+                    raise();
+                }
+            });
     connect(view, &QTextBrowser::anchorClicked, this, [session, look](const QUrl& link) {
         const explain::Step step = session.explainer().explanation()->steps().at(link.fragment().toInt() - 1);
         if (step.isReachable()) {

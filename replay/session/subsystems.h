@@ -35,7 +35,8 @@ struct Subsystems {
     ControlSystem control{core, record, stops, jobs};
     SearchSystem search{core, record, stops, control, &Subsystems::createOther};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
-    Explainer explainer{api, core, search, jobs.files(),
+    Explainer explainer{core,
+                        {api, core.ranks, record.recording, stops.inspector, search, jobs.files()},
                         &Subsystems::createOther}; ///< uses `api` only in its commands
 
     Implementations api{.events = core.events,

@@ -37,6 +37,13 @@ Task<> explanationVerb(Context& c) {
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
     c.waiter.wakeOn(c.session.events(), &SessionEvents::explanationChanged);
+    explain::GradualText text;
+    const QObject scope;
+    QObject::connect(c.session.events(), &SessionEvents::explanationChanged, &scope, [&] {
+        for (const QString& line : text.facts(explainer.facts())) {
+            c.print(c.tidy(line));
+        }
+    });
     const bool over = co_await c.untilAtMost([&] { return !explainer.explaining(); }, c.line.within);
     if (!over) {
         co_return timeout(u"still under way (%1); `cancel` ends it"_s.arg(c.session.control().operation()));
@@ -44,7 +51,7 @@ Task<> explanationVerb(Context& c) {
     if (explainer.explanation() == nullptr) {
         co_return failure(u"there is none for this job; start with `explain`"_s);
     }
-    for (const QString& line : textLines(*explainer.explanation())) {
+    for (const QString& line : text.rest(*explainer.explanation())) {
         c.print(c.tidy(line));
     }
     const QJsonObject data = explain::toJson(*explainer.explanation());

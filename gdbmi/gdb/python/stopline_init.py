@@ -10,7 +10,7 @@ sys.path.append(os.path.dirname(os.path.abspath(__file__)))
 # The modules whose functions the debugger and the seeker call.
 _CALLED = {
     "commands": "expressions.commands", "rewriting": "stops.rewriting", "scopes": "expressions.scopes",
-    "statement_order": "frames.statement_order",
+    "statement_order": "frames.statement_order", "line_values": "values.line_values",
     "arrays": "values.arrays", "breakpoints": "stops.breakpoints", "calls": "searches.calls", "copies": "stops.copies",
     "edits": "values.edits", "evaluation": "expressions.evaluation", "fortran": "values.fortran",
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",

@@ -7,12 +7,14 @@
 namespace stopline::replay {
 
 /// Leads from the symptom of the run on show to its cause, by a series of searches. ControlApi::cancel() ends
-/// it, and SessionEvents::explanationChanged() announces its start and its end.
+/// it, and SessionEvents::explanationChanged() announces its start, its facts and its end.
 class ExplainApi : public Interface {
   public:
     /// Pauses a job that still runs.
     virtual Status start(const ExplainRequest& request) = 0;
     [[nodiscard]] virtual bool explaining() const = 0;
+    /// While the searches run: the answer with its facts. Null until those are gathered.
+    [[nodiscard]] virtual const explain::Explanation* facts() const = 0;
     /// Null until a search of this job has ended. A cancelled one keeps its results so far.
     [[nodiscard]] virtual const explain::Explanation* explanation() const = 0;
     /// Begins a search, as those of SearchApi do, that leads to one of Explanation::steps().

@@ -73,16 +73,17 @@ Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const O
                              [&](const Guard& one) { return lineOf(one) == line; });
     }
     if (guards.empty()) {
+        verdict.add(inquest.stepAt(omission.waiter, Step::Role::Cause, u"makes its call in any case"_s));
         co_return true;
     }
     const auto same = std::ranges::find(guards, line, lineOf);
     const Guard& guard = same != guards.end() ? *same : guards.front();
     const seek::Mark moment = co_await momentOf(inquest, guard);
     const Trail theirs = co_await examineInstruction(inquest, guard.rank, moment);
-    Step step = Step::of(theirs.end(), Step::Role::Effect);
+    Step step = Step::of(theirs.end(), Step::Role::Cause);
     step.text = u"goes on to its call"_s +
                 (theirs.operandsText().isEmpty() ? QString() : u", with "_s + theirs.operandsText());
-    verdict.steps.insert(verdict.steps.size() - 1, step);
+    verdict.add(step);
     const QVector<OriginChoice> operands = same != guards.end() ? own.values() : QVector<OriginChoice>();
     for (const OriginChoice& operand : operands) {
         const auto isEqual = [&operand](const OriginChoice& one) {
@@ -108,12 +109,41 @@ void addCommunicator(Inquest& inquest, explain::Verdict& verdict, const Omission
     }
 }
 
+/// Shows the branches of both ranks. No replay of one rank can show that the job would finish, or which of
+/// them is wrong, so this stays a lead.
+Task<> addDisagreement(Inquest& inquest, const Omission& omission, const Guard& guard, QString call,
+                       QString evidence) {
+    const QString rank = rankText(omission.rank);
+    const QString waiter = rankText(omission.waiter.rank);
+    explain::Verdict& verdict = inquest.addLead(
+        u"Two ranks disagree. At this branch, rank %1 turns away from the %2 that rank %3 expects."_s.arg(
+            rank, call, waiter),
+        Blame::Either);
+    verdict.evidence = std::move(evidence);
+    verdict.add(inquest.stepAt(omission.waiter, Step::Role::Effect,
+                               inquest.session.recording.callText(omission.waiter)));
+    const seek::Mark moment = co_await momentOf(inquest, guard);
+    const Trail branch = co_await blameBranch(inquest, verdict, omission.rank, moment, 2);
+    addCommunicator(inquest, verdict, omission);
+    const bool wereInStep = co_await addWaitersBranch(inquest, verdict, omission, branch);
+    if (!wereInStep) {
+        verdict.blame = Blame::None;
+        inquest.note(u"The ranks are in different iterations of that loop, so they have parted earlier"_s);
+    } else if (!omission.isFinal(inquest.timeline())) {
+        verdict.blame = Blame::None;
+        inquest.note(u"Rank %1 may only be held up, and would then make the call later"_s.arg(rank));
+    }
+    co_return Unit{};
+}
+
+/// The first branch whose experiment has ended early, and so has refuted nothing.
+using UntestedBranch = std::optional<std::pair<Omission, Guard>>;
+
 /// True if it has added a verdict.
-Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCall) {
+Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCall,
+                        UntestedBranch& untested) {
     const bool isCollective = omission.kind == Omission::Kind::Collective;
     const std::vector<Guard> guards = co_await suspectedGuards(inquest, omission, ofOwnCall);
-    const Step waiting = inquest.stepAt(omission.waiter, Step::Role::Effect,
-                                        inquest.session.recording.callText(omission.waiter));
     // Collectives are often made through one wrapper, so their callers must agree too.
     std::vector<int> wanted;
     if (isCollective && !guards.empty()) {
@@ -131,27 +161,20 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
             return omission.isMadeBy(inquest.timeline(), outcome.call, outcome.arguments) &&
                    (!isCollective || outcome.stack == wanted);
         };
+        if (!untested && !ofOwnCall && trial.changed.ending != experiment::Outcome::Ending::Arrived &&
+            trial.changed.ending != experiment::Outcome::Ending::Crash) {
+            untested.emplace(omission, guard);
+        }
         if (!isWanted(trial.changed) || isWanted(trial.control)) {
             continue;
         }
-        const QString rank = rankText(omission.rank);
         const QString call = QString::fromStdString(trial.changed.call);
-        explain::Verdict& verdict =
-            inquest.addLead(u"At this branch, rank %1 turns away from the %2 that rank %3 expects."_s.arg(
-                rank, call, rankText(waiting.rank)));
-        verdict.add(waiting);
-        const Trail branch = co_await blameBranch(inquest, verdict, omission.rank, moment, 2);
-        addCommunicator(inquest, verdict, omission);
-        const bool wereInStep = co_await addWaitersBranch(inquest, verdict, omission, branch);
-        if (!wereInStep) {
-            inquest.note(
-                u"The ranks are in different iterations of that loop, so they have parted earlier"_s);
-        } else if (omission.isFinal(inquest.timeline())) {
-            verdict.experiment =
-                u"In a replay that takes the other way, rank %1 makes the matching %2 in line %3."_s
-                    .arg(rank, call)
-                    .arg(trial.changed.spot.line);
-        }
+        const QString evidence =
+            u"In a replay that takes the other way, rank %1 makes the matching %2 in line %3."_s
+                .arg(rankText(omission.rank), call)
+                .arg(trial.changed.spot.line);
+        Task<> added = addDisagreement(inquest, omission, guard, call, evidence);
+        co_await added;
         co_return true;
     }
     co_return false;
@@ -208,7 +231,7 @@ Task<> explainDeadlock(Inquest& inquest) {
     if (deadlock == nullptr && mismatch == nullptr) {
         co_return Unit{};
     }
-    inquest.setSymptom(deadlock != nullptr ? u"deadlock"_s : u"misuse"_s,
+    inquest.setSymptom(deadlock != nullptr ? explain::Symptom::Deadlock : explain::Symptom::Misuse,
                        (deadlock != nullptr ? deadlock : mismatch)->text);
     inquest.setActivity(u"looking for the branch at which the ranks parted"_s);
     // A hang can come long after the first calls that did not belong together.
@@ -224,15 +247,31 @@ Task<> explainDeadlock(Inquest& inquest) {
     if (std::ranges::any_of(omissions, isFinal)) {
         std::erase_if(omissions, std::not_fn(isFinal));
     }
+    std::erase_if(omissions, [&inquest](const Omission& one) {
+        return inquest.skipsScript(inquest.session.recording.sourceOf(one.waiter));
+    });
+    if (omissions.size() > kMostOmissions) {
+        inquest.note(
+            u"At most %1 of the %2 missing calls were examined"_s.arg(kMostOmissions).arg(omissions.size()));
+    }
+    UntestedBranch untested;
     for (const bool ofOwnCall : {false, true}) {
         for (std::size_t i = 0; i < std::min(omissions.size(), kMostOmissions); ++i) {
-            const Result<bool> found = co_await attempt(testOmission(inquest, omissions[i], ofOwnCall));
+            const Result<bool> found =
+                co_await attempt(testOmission(inquest, omissions[i], ofOwnCall, untested));
             if (!found) {
                 inquest.note(found.error().text);
             } else if (found.value()) {
                 co_return Unit{};
             }
         }
+    }
+    if (untested && untested->first.isFinal(inquest.timeline())) {
+        Task<> added = addDisagreement(
+            inquest, untested->first, untested->second, u"call"_s,
+            u"A replay that takes the other way has ended before its next MPI call, for example at an input that the run never had. That refutes nothing."_s);
+        co_await added;
+        omissions.clear();
     }
     // For other calls that do not fit each other, their arguments tell more.
     if (!omissions.empty() && omissions.front().isFinal(inquest.timeline()) &&
@@ -245,7 +284,9 @@ Task<> explainDeadlock(Inquest& inquest) {
     }
     co_await explainMisuse(inquest);
     if (inquest.verdicts.empty() && deadlock != nullptr) {
-        addFinding(inquest, *deadlock).claim =
+        explain::Verdict& verdict = addFinding(inquest, *deadlock);
+        verdict.blame = Blame::None;
+        verdict.claim =
             u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
     }
     co_return Unit{};

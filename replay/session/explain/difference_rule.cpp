@@ -59,6 +59,7 @@ void describeChain(const OriginChain& chain, explain::Verdict& verdict) {
         [](const OriginLink& one) { return one.what.startsWith(u"value of") && !one.location.known(); });
     if (const auto& fault = chain.verdict) {
         verdict.claim = Inquest::sentence(fault->reason);
+        verdict.blame = fault->certain || !fault->experiment.isEmpty() ? Blame::Cause : Blame::None;
         verdict.experiment = fault->experiment.isEmpty() ? QString() : Inquest::sentence(fault->experiment);
         for (const OriginLink& place : fault->places) {
             verdict.add(Step::of(place, verdict.steps.isEmpty() ? Step::Role::Cause : Step::Role::Input));
@@ -149,7 +150,7 @@ class DifferenceRule {
         if (printed && m_inquest.verdicts.empty()) {
             co_await followElement(*printed);
         }
-        if (m_inquest.result.kind.isEmpty() && m_report.sameRanks && m_given.tolerance.exact()) {
+        if (!m_inquest.result.hasSymptom() && m_report.sameRanks && m_given.tolerance.exact()) {
             m_options.tolerance = {};
             co_await compareMessages();
             if (!m_report.differences.empty()) {
@@ -164,12 +165,10 @@ class DifferenceRule {
         setSymptom(u"%1: %2"_s.arg(difference.headline(), difference.summary()));
     }
     void setSymptom(const QString& text) {
-        m_inquest.setSymptom(u"difference"_s, u"The run differs from the good one: %1."_s.arg(text));
+        m_inquest.setSymptom(explain::Symptom::Difference,
+                             u"The run differs from the good one: %1."_s.arg(text));
     }
-    void ruleOut(const QString& text) {
-        m_inquest.result.ruledOut << text;
-        m_inquest.result.ruledOut.removeDuplicates();
-    }
+    void ruleOut(const QString& text) { m_inquest.result.coverage.push_back({text.chopped(1)}); }
     [[nodiscard]] auto differs() const {
         return std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance);
     }
@@ -303,7 +302,7 @@ class DifferenceRule {
     Task<> compareArrays(std::optional<CallRef> latest) {
         constexpr double kLeastTolerance = 1e-14;
         const double tolerance = std::max(m_options.tolerance.relative, kLeastTolerance);
-        const ElementScope scope{tolerance, latest, latest.has_value(), {}, !m_inquest.result.kind.isEmpty()};
+        const ElementScope scope{tolerance, latest, latest.has_value(), {}, m_inquest.result.hasSymptom()};
         std::optional<WrongElement> element = co_await findWrongElement(m_inquest, scope);
         if (!element) {
             co_return Unit{};
@@ -320,11 +319,11 @@ class DifferenceRule {
         const QString text = u"at %1, an element has %2 instead of %3"_s.arg(
             lineText(element->before), element->choices.bad.scalar.text(),
             element->choices.good.scalar.text());
-        if (m_inquest.result.kind.isEmpty() && (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
+        if (!m_inquest.result.hasSymptom() && (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, m_inquest.session.origin.chain().links.last().placeText()));
             m_inquest.verdicts.clear();
-        } else if (m_inquest.result.kind.isEmpty()) {
+        } else if (!m_inquest.result.hasSymptom()) {
             setSymptom(text);
         } else {
             m_inquest.note(
@@ -405,7 +404,8 @@ class DifferenceRule {
             ruleOut(u"Differences beyond the tolerance in %1."_s.arg(m_inquest.request.values));
             co_return Unit{};
         }
-        m_inquest.setSymptom(u"difference"_s, Inquest::sentence(sections.report()->summary().value(0)));
+        m_inquest.setSymptom(explain::Symptom::Difference,
+                             Inquest::sentence(sections.report()->summary().value(0)));
         const Status begun = Unit{};
         co_return co_await followComparison(m_inquest, begun);
     }
@@ -428,9 +428,9 @@ Task<> explainDifference(Inquest& inquest) {
     DifferenceRule rule(inquest);
     co_await rule.run();
     const auto& fault = inquest.session.origin.chain().verdict;
-    if (!inquest.result.kind.isEmpty() && !inquest.hasConfirmed() &&
+    if (inquest.result.hasSymptom() && !inquest.hasConfirmed() &&
         (!fault || (fault->basis == FaultVerdict::Basis::None && !fault->certain) || inquest.sawThreads)) {
-        co_await searchCorruption(inquest, inquest.sawThreads);
+        co_await searchCorruption(inquest, false);
     }
     co_return Unit{};
 }

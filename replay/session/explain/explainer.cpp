@@ -2,9 +2,13 @@
 
 #include "replay/session/api/memory_api.h"
 #include "replay/session/core/core.h"
+#include "replay/session/explain/callers.h"
+#include "replay/session/explain/facts.h"
 #include "replay/session/explain/rules.h"
 
 namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
 
 namespace {
 
@@ -17,19 +21,26 @@ bool anyRank(const Implementations& session, bool (*test)(const RankView&)) {
     return false;
 }
 
-/// The rules start from a job that stands still in the present, and from its findings.
-Task<> settleJob(Inquest& inquest) {
-    const Implementations& session = inquest.session;
+Task<> pauseJob(const Implementations& session) {
     const Inquest::Condition isStill = [&session] {
         return session.ranks.allStopped() || !session.ranks.anyoneLives();
     };
-    const Inquest::Condition isAnalysed = [&session] { return !session.findings.busy(); };
-    if (!isStill() && session.findings.deadlock() == nullptr) {
+    if (!isStill()) {
         const Focus focus = session.ranks.focus();
         session.ranks.setFocus({});
         session.control.pause();
         session.ranks.setFocus(focus);
         co_await Inquest::until(isStill);
+    }
+    co_return Unit{};
+}
+
+/// The rules start from a job that stands still in the present, and from its findings.
+Task<> settleJob(Inquest& inquest) {
+    const Implementations& session = inquest.session;
+    const Inquest::Condition isAnalysed = [&session] { return !session.findings.busy(); };
+    if (session.findings.deadlock() == nullptr) { // ranks that poll are deadlocked only while they run
+        co_await pauseJob(session);
     }
     if (anyRank(session, [](const RankView& view) { return view.past; })) {
         const QObject scope;
@@ -44,23 +55,64 @@ Task<> settleJob(Inquest& inquest) {
         session.findings.update();
         co_await Inquest::until(isAnalysed);
         inquest.findings = session.findings.findings();
+        inquest.ending = Ending::of(session, inquest.ranks, inquest.findings);
+        co_await pauseJob(session);
     }
     co_return Unit{};
 }
 
+/// No search reaches behind a rank's first checkpoint.
+Task<> noteLostHistory(Inquest& inquest) {
+    constexpr std::uint64_t kEndOfInit = 2;
+    Future<> refreshed;
+    inquest.session.checkpoints.refresh(refreshed.handler());
+    co_await refreshed;
+    explain::Coverage coverage{u"a cause in the early part of the run"_s};
+    for (int rank = 0; rank < inquest.session.ranks.rankCount(); ++rank) {
+        const std::vector<EventIndex> events = inquest.session.checkpoints.checkpointEvents(RankId(rank));
+        if (!events.empty() && events.front().value() > kEndOfInit) {
+            coverage.addGap(RankId(rank),
+                            u"the start of the history is lost; a larger --log-size or --last keeps more"_s);
+        }
+    }
+    if (!coverage.gaps.empty()) {
+        inquest.result.coverage.push_back(coverage);
+    }
+    co_return Unit{};
+}
+
+using Rule = Task<> (*)(Inquest&);
+
+std::vector<Rule> rulesFor(const Inquest& inquest) {
+    if (inquest.request.onlyEndless) {
+        return {explainLoop};
+    }
+    if (!inquest.request.output.isEmpty()) {
+        return {explainNumber};
+    }
+    if (inquest.ending.kind == explain::Symptom::Killed) {
+        return {};
+    }
+    return {explainDifference, explainFailure, explainDeadlock, explainNan, explainMisuse, explainLoop};
+}
+
 Task<> applyRules(Inquest& inquest) {
-    using Rule = Task<> (*)(Inquest&);
     co_await nextTurn();
     co_await settleJob(inquest);
-    const std::vector<Rule> rules =
-        inquest.request.onlyEndless ? std::vector<Rule>{explainLoop}
-        : !inquest.request.output.isEmpty()
-            ? std::vector<Rule>{explainNumber}
-            : std::vector<Rule>{explainDifference, explainFailure, explainDeadlock,
-                                explainNan,        explainMisuse,  explainLoop};
+    // The user's own question goes before the ending, and any other symptom before an unfinished job.
+    if (inquest.request.output.isEmpty() && inquest.session.comparison.options().reference.isEmpty() &&
+        inquest.ending.kind != explain::Symptom::Unfinished) {
+        inquest.setSymptom(inquest.ending.kind, inquest.ending.text);
+    }
+    co_await gatherFacts(inquest);
+    inquest.hasFacts = true;
+    emit inquest.session.events.explanationChanged();
+    co_await attempt(noteLostHistory(inquest));
+
+    const std::vector<Rule> rules = rulesFor(inquest);
     for (const Rule rule : rules) {
         const Status status = co_await attempt(rule(inquest));
-        if (!status && inquest.result.kind.isEmpty()) {
+        if (!status && !inquest.result.hasSymptom()) {
             inquest.result.interruption = Inquest::sentence(status.error().text);
         } else if (!status) {
             inquest.note(status.error().text);
@@ -69,20 +121,22 @@ Task<> applyRules(Inquest& inquest) {
             break;
         }
     }
+    if (!inquest.request.onlyEndless) {
+        co_await nameCallers(inquest);
+    }
     co_return Unit{};
 }
 
 } // namespace
 
-Explainer::Explainer(const Implementations& session, Core& core, SearchSystem& search, JobFiles& files,
-                     GoodChain::SessionFactory sessions)
-    : m_session(session), m_core(core), m_search(search), m_files(files), m_sessions(std::move(sessions)) {
+Explainer::Explainer(Core& core, const ExplainAccess& access, GoodChain::SessionFactory sessions)
+    : m_core(core), m_access(access), m_sessions(std::move(sessions)) {
     m_budget.setSingleShot(true);
     connect(&m_budget, &QTimer::timeout, this, [this] {
         interrupt(tr("The time budget of %1 s is used up.").arg(m_budget.interval() / 1000.0));
-        m_session.control.cancel();
+        m_access.session.control.cancel();
     });
-    connect(&search.operation(), &SearchOperation::cancelling, this,
+    connect(&access.searches.operation(), &SearchOperation::cancelling, this,
             [this] { interrupt(tr("The search was cancelled.")); });
     connect(&core.job, &JobScope::renewed, this, [this] { // the steps lie in one job
         interrupt(tr("The job was replaced."));
@@ -95,15 +149,19 @@ Explainer::~Explainer() = default;
 
 Status Explainer::start(const ExplainRequest& request) {
     const QString why = explaining() ? tr("an explanation is under way")
-                        : !m_session.ranks.jobExists() && !m_session.ranks.retired()
+                        : !m_access.session.ranks.jobExists() && !m_access.session.ranks.retired()
                             ? tr("there is no job; use `run`, or `replay` for a recording")
-                        : !m_session.control.operation().isEmpty() ? tr("another operation is under way")
-                                                                   : QString();
+                        : !m_access.session.control.operation().isEmpty()
+                            ? tr("another operation is under way")
+                            : QString();
     if (!why.isEmpty()) {
         return failure(why);
     }
     m_result.reset();
-    m_inquest = std::make_unique<Inquest>(m_session, m_core.ranks, m_search, m_files, m_sessions, request);
+    m_inquest = std::make_unique<Inquest>(m_access, m_sessions, request);
+    if (!request.onlyEndless) { // it stands if the search is cancelled at once
+        m_inquest->ending = Ending::of(m_access.session, m_access.ranks, {});
+    }
     m_inquest->setActivity(tr("looking for a symptom"));
     m_budget.start(request.budget);
     m_tasks.start(applyRules(*m_inquest), [this](const Status& status) {
@@ -115,6 +173,10 @@ Status Explainer::start(const ExplainRequest& request) {
     });
     emit m_core.events.explanationChanged();
     return Unit{};
+}
+
+const explain::Explanation* Explainer::facts() const {
+    return m_inquest && m_inquest->hasFacts && !m_inquest->request.onlyEndless ? &m_inquest->result : nullptr;
 }
 
 void Explainer::interrupt(const QString& why) {
@@ -129,12 +191,12 @@ void Explainer::finish() {
     m_budget.stop();
     QTimer::singleShot(Inquest::kPollTime, this, [this] {
         m_inquest->endQueries();
-        if (m_search.operation().active() || m_session.origin.reading()) {
+        if (m_access.searches.operation().active() || m_access.session.origin.reading()) {
             finish();
             return;
         }
         m_result = std::exchange(m_inquest, nullptr)->conclude();
-        m_search.operation().setSeriesProgress({});
+        m_access.searches.operation().setSeriesProgress({});
         emit m_core.events.explanationChanged();
         emit m_core.events.verbsChanged();
     });
@@ -147,8 +209,8 @@ Status Explainer::goTo(qsizetype step) {
                                        : tr("choose a step from 1 to %1").arg(steps.size()));
     }
     const explain::Step& chosen = steps[step];
-    return chosen.access   ? m_session.memory.goTo(*chosen.access)
-           : chosen.target ? m_search.operation().begin(
+    return chosen.access   ? m_access.session.memory.goTo(*chosen.access)
+           : chosen.target ? m_access.searches.operation().begin(
                                  Verb::Go, finishedTask(Destinations{{chosen.rank, *chosen.target}}))
                            : failure(tr("step %1 has no exact place in the run").arg(step + 1));
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/session/api/explain_api.h"
+#include "replay/session/explain/explain_access.h"
 #include "replay/session/search/search_system.h"
 
 namespace stopline::replay {
@@ -10,8 +11,7 @@ class Inquest;
 /// Runs the rules within their time budget, and keeps the explanation.
 class Explainer final : public QObject, public ExplainApi {
   public:
-    Explainer(const Implementations& session, Core& core, SearchSystem& search, JobFiles& files,
-              GoodChain::SessionFactory sessions);
+    Explainer(Core& core, const ExplainAccess& access, GoodChain::SessionFactory sessions);
     ~Explainer() override;
 
     Status start(const ExplainRequest& request) override;
@@ -19,6 +19,7 @@ class Explainer final : public QObject, public ExplainApi {
     [[nodiscard]] const explain::Explanation* explanation() const override {
         return m_result ? &*m_result : nullptr;
     }
+    [[nodiscard]] const explain::Explanation* facts() const override;
     Status goTo(qsizetype step) override;
     /// Before the session ends.
     void abandon() { m_tasks.cancel(); }
@@ -28,10 +29,8 @@ class Explainer final : public QObject, public ExplainApi {
     /// Waits for the end of the last operation.
     void finish();
 
-    const Implementations& m_session;
     Core& m_core;
-    SearchSystem& m_search;
-    JobFiles& m_files;
+    ExplainAccess m_access;
     GoodChain::SessionFactory m_sessions;
     std::optional<explain::Explanation> m_result;
     std::unique_ptr<Inquest> m_inquest;

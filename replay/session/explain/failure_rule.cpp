@@ -1,9 +1,11 @@
 // A crash, an abort, an exception or an error exit.
 #include "replay/session/explain/guards.h"
+#include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 
-#include <QRegularExpression>
+#include <csignal>
+#include <ranges>
 
 namespace stopline::replay {
 
@@ -11,23 +13,6 @@ using namespace Qt::StringLiterals;
 using explain::Step;
 
 namespace {
-
-/// A crash goes before the aborts of other ranks, and those before exits.
-std::optional<RankView> failedRank(const Inquest& inquest) {
-    std::vector<RankView> failed;
-    for (int rank = 0; rank < inquest.session.ranks.rankCount(); ++rank) {
-        const RankProcess* live = inquest.ranks.live(RankId(rank));
-        const RankView view = live != nullptr ? live->view() : inquest.session.ranks.rank(RankId(rank));
-        if (stoppedByFailure(view) || view.phase > RankPhase::Exited ||
-            (view.phase == RankPhase::Exited && view.exitCode != 0 && !view.endedWithJob)) {
-            failed.push_back(view);
-        }
-    }
-    return failed.empty() ? std::nullopt
-                          : std::optional(std::ranges::min(failed, {}, [](const RankView& one) {
-                                return std::pair(one.phase, one.why);
-                            }));
-}
 
 Cure passesCrash() {
     return {{experiment::Request::Kind::ToEnd}, [](const experiment::Trial& trial) {
@@ -45,7 +30,8 @@ Cure passesCrash() {
 Task<> followBadAddress(Inquest& inquest, RankId rank) {
     constexpr int kMostSearches = 10;
     inquest.setActivity(u"following the bad address"_s);
-    inquest.endQueries();
+    const Status possible = inquest.prepareSearch();
+    co_await possible;
     inquest.session.origin.clear();
     Task<> search = inquest.await(inquest.session.origin.start(rank, {}));
     co_await search;
@@ -57,10 +43,10 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
     };
     // Branches have led to a constant. The counter of a search loop is among their operands, but is no cause.
     const auto wasChosen = [&trail] {
-        return !trail.chain.choices.isEmpty() &&
-               trail.chain.choices.first().remark.startsWith(u"condition in");
+        return !trail.chain.choices.isEmpty() && trail.chain.choices.first().decides;
     };
-    explain::Verdict& verdict = inquest.addLead(u"The value that makes the rank crash comes from here."_s);
+    explain::Verdict& verdict =
+        inquest.addLead(u"The value that makes the rank crash was traced back to here."_s);
     verdict.addEffects(trail.chain.links);
     for (int count = 0; count < kMostSearches && overrun().empty() && !wasChosen() && trail.suspect();
          ++count) {
@@ -69,8 +55,7 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         verdict.addEffects(trail.chain.links);
     }
     if (wasChosen() && !verdict.steps.isEmpty()) {
-        trail.chain.choices.removeIf(
-            [](const OriginChoice& one) { return one.scalar.expression.contains(u"intermediate value"); });
+        trail.chain.choices.removeIf([](const OriginChoice& one) { return one.isNameless; });
         std::ranges::stable_sort(trail.chain.choices, std::greater(),
                                  &OriginChoice::remark); // a loop's body first
         verdict.steps.first().text = u"%1, a constant that branches have chosen with %2"_s.arg(
@@ -80,24 +65,34 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
     }
     Cure cure = passesCrash();
     if (overrun().empty()) {
-        co_return co_await testSkippedAssignments(inquest, trail, cure, verdict);
+        if (trail.end().kind == seek::Link::Kind::Unset || trail.end().kind == seek::Link::Kind::Allocated) {
+            verdict.claim = u"The value that makes the rank crash was never set."_s;
+        }
+        const Step use = Step::of(trail.chain.links.first(), Step::Role::Cause);
+        co_return co_await testSkippedAssignments(inquest, trail, cure, use);
     }
     verdict.claim =
         u"This store lies outside its array, and overwrites the value that makes the rank crash."_s;
+    verdict.blame = Blame::Cause;
     cure.request.change = trail.changeOfStore({});
     const experiment::Trial trial = co_await inquest.test(trail.end().rank, cure.request);
-    if (const QString success = cure.judge(trial); !success.isEmpty()) {
+    if (const QString success = cure.judge(trial); !success.isEmpty() && trail.end().rank == rank) {
         verdict.experiment = u"In a replay without this store, rank %1 %2."_s.arg(rankText(rank), success);
     }
     co_return Unit{};
 }
 
-/// The branches of an error handler only decide how the error is reported.
-bool isInHandler(const Guard& guard) {
-    static const QRegularExpression kHandler(
-        u"error|abort|fatal|exit|finali[sz]e|terminate|(\\b|_)(die|stop|fail|quit)"_s,
-        QRegularExpression::CaseInsensitiveOption);
-    return QString::fromStdString(guard.decision.branch.function).contains(kHandler);
+/// The branches of an error handler only decide how the rank ends: it ends in that function either way.
+Task<bool> endsEitherWay(Inquest& inquest, const Guard& guard) {
+    const seek::Mark moment = co_await momentOf(inquest, guard);
+    const experiment::Request request{experiment::Request::Kind::ToEnd,
+                                      {experiment::Change::Kind::Branch, moment}};
+    const experiment::Trial trial = co_await inquest.test(guard.rank, request);
+    const experiment::Outcome& end = trial.changed;
+    co_return end.spot.function == guard.decision.branch.function &&
+        (end.ending == experiment::Outcome::Ending::Crash
+             ? trial.control.ending == end.ending
+             : !end.call.starts_with("MPI_") || end.call == "MPI_Abort" || end.call == "MPI_Finalize");
 }
 
 Task<std::optional<Guard>> decisiveGuard(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
@@ -107,13 +102,35 @@ Task<std::optional<Guard>> decisiveGuard(Inquest& inquest, RankId rank, const se
         const std::vector<Guard> guards =
             co_await guardsOf(inquest, place, rank, place.stretch.event - 2 * back);
         for (const Guard& guard : guards) {
-            if (!guard.leadsAway() && !isInHandler(guard)) {
+            if (guard.leadsAway()) {
+                continue;
+            }
+            if (place.stack.empty() || guard.decision.branch.function == place.stack.front().function) {
                 co_return std::optional(guard);
             }
-            inHandler = inHandler || guard.leadsAway() ? inHandler : guard;
+            const bool isInHandler = co_await endsEitherWay(inquest, guard);
+            if (!isInHandler) {
+                co_return std::optional(guard);
+            }
+            inHandler = inHandler ? inHandler : guard;
         }
     }
     co_return inHandler;
+}
+
+/// Adds a caught exception as a fact, and returns its place.
+Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::ExecutedPlace& failed) {
+    const seek::Query query = pathQuery({seek::PathRequest::Kind::Throw}, failed.moment);
+    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(rank, query);
+    explain::Fact fact{explain::Fact::Kind::Throw,
+                       u"Shortly before, rank %1 has thrown a C++ exception here:"_s.arg(rankText(rank))};
+    for (const seek::SourceFrame& frame : std::views::reverse(place.stack)) {
+        const SourceLocation location{
+            QString::fromStdString(frame.file), frame.line, QString::fromStdString(frame.function), {}};
+        fact.frames.append({u"#%1"_s.arg(fact.frames.size()), location, inquest.statementAt(location)});
+    }
+    inquest.result.facts.push_back(fact);
+    co_return place;
 }
 
 /// An exit code alone has no place, so the last message of the rank stands for it.
@@ -143,60 +160,88 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
     co_return co_await inquest.get<seek::ExecutedPlace>(view.rank, query);
 }
 
-Task<> followTestedValue(Inquest& inquest, const RankView& view) {
-    constexpr int kMostSearches = 4;
-    inquest.setActivity(u"looking for the failed test"_s);
-    const seek::ExecutedPlace place = co_await placeOfFailure(inquest, view);
-    if (view.detail.startsWith(u"SIGFPE")) {
-        explain::Verdict& verdict = inquest.addLead(u"This operation fails because of its operands."_s);
-        co_await blameBranch(inquest, verdict, view.rank, place.moment, kMostSearches);
-        co_return Unit{};
-    }
-    const std::optional<Guard> guard = co_await decisiveGuard(inquest, view.rank, place);
-    if (!guard) {
-        co_return failure(u"no branch shortly before the failure has led to it"_s);
+constexpr int kSearchesPerInput = 4;
+
+Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place,
+                      const QString& outcome) {
+    const std::optional<Guard> guard = co_await decisiveGuard(inquest, rank, place);
+    if (!guard || place.stack.empty()) {
+        co_return failure(u"no branch shortly before %1 has led to it"_s.arg(outcome));
     }
     const seek::Mark moment = co_await momentOf(inquest, *guard);
     // Turning this branch would always avoid the failure, so that experiment would prove nothing.
-    explain::Verdict& verdict = inquest.addLead(u"This is the last test that has led to the failure."_s);
+    explain::Verdict& verdict = inquest.addLead(u"This is the last test that has led to %1."_s.arg(outcome));
     const seek::SourceFrame& frame = place.stack.back();
     const seek::Trigger last = place.moment.hops.empty() ? seek::Trigger() : place.moment.hops.back().trigger;
-    verdict.add(inquest.stepAt(view.rank,
+    verdict.add(inquest.stepAt(rank,
                                {place.moment, place.stretch.event,
                                 last.kind == seek::Trigger::Kind::Code ? last.address : 0, frame.file,
                                 frame.line, frame.function},
-                               Step::Role::Effect, stateText(view)));
-    co_await blameBranch(inquest, verdict, view.rank, moment, kMostSearches);
+                               Step::Role::Effect, outcome));
+    const Trail branch = co_await blameBranch(inquest, verdict, rank, moment, kSearchesPerInput);
+
+    // The program's own test for NaNs only reports one, so its origin goes first.
+    const QVector<OriginChoice> operands = branch.values();
+    const auto bad =
+        std::ranges::find_if(operands, [](const OriginChoice& one) { return !one.scalar.isFinite(); });
+    if (bad != operands.end()) {
+        const PrintedValue tested{*bad, Step::of(branch.end(), Step::Role::Effect)};
+        const auto test = std::prev(inquest.verdicts.end());
+        co_await followNan(inquest, tested);
+        inquest.verdicts.splice(inquest.verdicts.end(), inquest.verdicts, test);
+    }
     co_return Unit{};
+}
+
+Task<> followTestedValue(Inquest& inquest, const RankView& view) {
+    inquest.setActivity(u"looking for the failed test"_s);
+    const seek::ExecutedPlace place = co_await placeOfFailure(inquest, view);
+    if (inquest.ending.signal == SIGFPE) {
+        explain::Verdict& verdict = inquest.addLead(u"This operation fails because of its operands."_s);
+        co_await blameBranch(inquest, verdict, view.rank, place.moment, kSearchesPerInput);
+        co_return Unit{};
+    }
+    const Result<seek::ExecutedPlace> thrown = co_await attempt(findThrow(inquest, view.rank, place));
+    if (thrown) { // the exception can also be a harmless one
+        const QString outcome = u"that exception"_s;
+        co_await attempt(followLastTest(inquest, view.rank, thrown.value(), outcome));
+    }
+    const QString outcome = u"the failure"_s;
+    co_return co_await followLastTest(inquest, view.rank, place, outcome);
 }
 
 } // namespace
 
 Task<> explainFailure(Inquest& inquest) {
-    const std::optional<RankView> view = failedRank(inquest);
-    if (!view) {
+    const Ending& ending = inquest.ending;
+    if (ending.kind != explain::Symptom::Failure) {
         co_return Unit{};
     }
-    const auto finding = std::ranges::find_if(inquest.findings, [&view](const Finding& one) {
-        return one.ranks.contains(view->rank) &&
-               (one.kind == FindingKind::Exception || one.kind == FindingKind::MissingFinalize ||
-                (one.kind >= FindingKind::MpiError && one.kind <= FindingKind::ExitCode));
-    });
-    inquest.setSymptom(u"failure"_s, finding != inquest.findings.end()
-                                         ? finding->text
-                                         : u"Rank %1: %2."_s.arg(rankText(view->rank), stateText(*view)));
-    co_await explainMisuse(inquest);
-    if (view->why == StopWhy::MpiError) {
+    const RankView& view = ending.failed.value();
+    inquest.setSymptom(ending.kind, ending.text);
+    if (hasFailedInMpi(view)) {
+        co_await explainMisuse(inquest);
+    }
+    if (view.why == StopWhy::MpiError) {
         co_return Unit{};
     }
-    const bool hasBadAddress = view->detail.startsWith(u"SIGSEGV") || view->detail.startsWith(u"SIGBUS");
-    Task<> search = hasBadAddress ? followBadAddress(inquest, view->rank) : followTestedValue(inquest, *view);
-    const Status followed = co_await attempt(std::move(search));
-    if (!followed) {
-        inquest.note(followed.error().text);
+    co_await inquest.beginQueries();
+    co_await addFirstNanFact(inquest);
+    const bool isInScript = ending.signal == 0 && inquest.skipsScript(view.location);
+    if (!isInScript) {
+        const bool hasBadAddress = ending.signal == SIGSEGV || ending.signal == SIGBUS;
+        Task<> search =
+            hasBadAddress ? followBadAddress(inquest, view.rank) : followTestedValue(inquest, view);
+        const Status followed = co_await attempt(std::move(search));
+        if (!followed) {
+            inquest.note(followed.error().text);
+        }
     }
-    if (!inquest.hasConfirmed()) {
-        co_await searchCorruption(inquest, view->why == StopWhy::Signal);
+    if (!hasFailedInMpi(view)) {
+        co_await attempt(explainMisuse(inquest));
+    }
+    if (!inquest.hasConfirmed() && !isInScript) {
+        co_await searchCorruption(inquest, ending.signal != 0);
     }
     co_return Unit{};
 }

@@ -17,8 +17,8 @@ QString Inquest::sentence(const QString& text) {
            (text.endsWith(u'.') ? QString() : u"."_s);
 }
 
-void Inquest::setSymptom(const QString& kind, const QString& text) {
-    if (result.kind.isEmpty()) {
+void Inquest::setSymptom(explain::Symptom kind, const QString& text) {
+    if (!result.hasSymptom()) {
         result.kind = kind;
         result.symptom = text;
     }
@@ -51,10 +51,9 @@ bool Inquest::hasConfirmed() const {
 }
 
 explain::Explanation Inquest::conclude() {
-    if (hasConfirmed()) {
-        verdicts.remove_if(std::not_fn(&explain::Verdict::isConfirmed));
-    }
-    if (constexpr std::size_t kMostVerdicts = 3; verdicts.size() > kMostVerdicts) {
+    setSymptom(ending.kind, ending.text);
+    std::ranges::stable_partition(verdicts, &explain::Verdict::isConfirmed);
+    if (constexpr std::size_t kMostVerdicts = 4; verdicts.size() > kMostVerdicts) {
         note(u"Only the first %1 of %2 leads are shown"_s.arg(kMostVerdicts).arg(verdicts.size()));
         verdicts.resize(kMostVerdicts);
     }
@@ -96,6 +95,27 @@ void Inquest::endQueries() {
     if (m_release) {
         std::exchange(m_release, nullptr)();
     }
+}
+
+Status Inquest::prepareSearch() {
+    endQueries();
+    const QString why = searches.operation().whyNot();
+    return why.isEmpty() ? Status(Unit{}) : failure(why);
+}
+
+Task<Status> Inquest::within(double share, Task<> task) {
+    const QDeadlineTimer limit(qint64(double(deadline.remainingTime()) * share));
+    std::optional<Status> status;
+    TaskGroup group;
+    group.start(std::move(task), [&status](const Status& ended) { status = ended; });
+    const Condition isOver = [&] { return status || limit.hasExpired(); };
+    co_await until(isOver);
+    if (!status) {
+        group.cancel();
+        status = Status(failure(u"its part of the time budget is used up"_s));
+        endQueries(); // the next operation cancels those that are under way
+    }
+    co_return Result<Status>(*status);
 }
 
 Task<seek::Answer> Inquest::ask(RankId rank, seek::Query query) {
@@ -147,12 +167,15 @@ Task<> Inquest::until(const Condition& condition) {
 }
 
 Step Inquest::stepAt(RankId rank, const seek::Spot& spot, Step::Role role, const QString& text) const {
-    return {role,
-            rank,
-            EventIndex(spot.event),
-            {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
-            text,
-            spot.pc != 0 ? std::optional(searches.operation().targetOf(spot, StopWhy::Step)) : std::nullopt};
+    Step step{role,
+              rank,
+              EventIndex(spot.event),
+              {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
+              text,
+              spot.pc != 0 ? std::optional(searches.operation().targetOf(spot, StopWhy::Step))
+                           : std::nullopt};
+    step.moment = spot.pc != 0 ? std::optional(spot.moment) : std::nullopt;
+    return step;
 }
 
 Step Inquest::stepAt(CallRef call, Step::Role role, const QString& text) const {
@@ -166,10 +189,32 @@ Step Inquest::stepAt(const FindingSide& side, Step::Role role) const {
                     : Step{.role = role, .rank = side.ranks.value(0, RankId(0)), .text = side.action};
     step.location = {side.source.file, side.source.line, side.source.function, {}};
     step.access = side.sighting.empty() ? std::nullopt : std::optional(side);
+    if (side.stack.size() > 1 || side.after) {
+        step.setCallers(side.stack);
+    }
     return step;
 }
 
+bool Inquest::isScript(const SourceLocation& location) {
+    return languageOfFile(location.file) == LanguageId::Python;
+}
+
+bool Inquest::skipsScript(const SourceLocation& location) {
+    if (isScript(location)) {
+        note(
+            u"Python's branches and values are not followed automatically. In the debugger, `origin` follows a value"_s);
+    }
+    return isScript(location);
+}
+
 QString Inquest::statementAt(const SourceLocation& location) {
+    if (isScript(location)) {
+        if (!m_scripts.contains(location.file)) {
+            m_scripts[location.file] =
+                QString::fromStdString(source::readText(location.file.toStdString())).split(u'\n');
+        }
+        return m_scripts[location.file].value(location.line - 1).trimmed();
+    }
     if (!m_sources.contains(location.file)) {
         m_sources.try_emplace(location.file, location.file,
                               QString::fromStdString(source::readText(location.file.toStdString())));

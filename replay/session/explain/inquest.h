@@ -4,6 +4,8 @@
 #include "replay/describe/words.h"
 #include "replay/parting/source_text.h"
 #include "replay/session/api/explain_api.h"
+#include "replay/session/explain/ending.h"
+#include "replay/session/explain/explain_access.h"
 #include "replay/session/search/search_system.h"
 
 #include <QDeadlineTimer>
@@ -14,36 +16,35 @@
 
 namespace stopline::replay {
 
-class JobFiles;
+using Blame = explain::Verdict::Blame;
 
 /// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
 /// as they are added, since a rule can be cancelled at any wait.
-class Inquest {
+class Inquest : public ExplainAccess {
   public:
     using Condition = std::function<bool()>;
     static constexpr std::chrono::milliseconds kPollTime{5};
 
-    Inquest(const Implementations& interfaces, const RankTable& table, SearchSystem& system,
-            JobFiles& jobFiles, const GoodChain::SessionFactory& sessions, ExplainRequest asked)
-        : session(interfaces), ranks(table), searches(system), files(jobFiles), request(std::move(asked)),
-          deadline(request.budget), goodRun(sessions), m_sessions(sessions) {}
+    Inquest(const ExplainAccess& access, const GoodChain::SessionFactory& sessions, ExplainRequest asked)
+        : ExplainAccess(access), request(std::move(asked)), deadline(request.budget), goodRun(sessions),
+          m_sessions(sessions) {}
 
-    const Implementations& session;
-    const RankTable& ranks;
-    SearchSystem& searches;
-    JobFiles& files;
     const ExplainRequest request;
     const QDeadlineTimer deadline;
     GoodChain goodRun;
     std::vector<Finding> findings; ///< at the start
     explain::Explanation result;   ///< gets its verdicts in conclude()
     std::list<explain::Verdict> verdicts;
+    Ending ending; ///< it is the symptom if no rule finds another
+    bool hasFacts = false;
     bool sawThreads = false;
 
     /// The first one counts.
-    void setSymptom(const QString& kind, const QString& text);
+    void setSymptom(explain::Symptom kind, const QString& text);
     /// The reference stays valid.
-    explain::Verdict& addLead(const QString& claim) { return verdicts.emplace_back(explain::Verdict{claim}); }
+    explain::Verdict& addLead(const QString& claim, Blame blame = Blame::None) {
+        return verdicts.emplace_back(explain::Verdict{.claim = claim, .blame = blame});
+    }
     void note(const QString& text);
     void noteDoubts(RankId rank, const std::vector<std::string>& doubts);
     void setActivity(const QString& text);
@@ -54,6 +55,10 @@ class Inquest {
     /// Queries share one search operation, which keeps other commands out.
     Task<> beginQueries();
     void endQueries();
+    /// The same before a search of the session. It fails if that would re-execute the job.
+    Status prepareSearch();
+    /// Cancels the task after this share of the remaining budget. Returns its error instead of failing.
+    Task<Status> within(double share, Task<> task);
     /// The answer's error ends the task.
     Task<seek::Answer> ask(RankId rank, seek::Query query);
     Task<seek::Answer> askGoodRun(RankId rank, seek::Query query);
@@ -90,8 +95,11 @@ class Inquest {
     [[nodiscard]] explain::Step stepAt(const FindingSide& side, explain::Step::Role role) const;
     /// Empty if the file cannot be read.
     [[nodiscard]] QString statementAt(const SourceLocation& location);
+    /// True for a line of Python, about which it adds a note.
+    bool skipsScript(const SourceLocation& location);
 
   private:
+    [[nodiscard]] static bool isScript(const SourceLocation& location);
     Task<Destinations> holdOperation();
 
     GoodChain::SessionFactory m_sessions;
@@ -100,6 +108,7 @@ class Inquest {
     QString m_activity;
     std::function<void()> m_release;
     std::map<QString, parting::SourceText> m_sources;
+    QHash<QString, QStringList> m_scripts; ///< the lines of Python files
 };
 
 } // namespace stopline::replay

@@ -115,10 +115,9 @@ Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop&
     }
     const seek::Mark moment = exit->latest.empty() ? exit->first.moment : exit->latest.back();
     co_await blameBranch(inquest, verdict, found.rank, moment, kMostSearches);
-    const auto reduced =
-        std::ranges::find_if(verdict.steps, [](const Step& one) { return one.text.contains(u"reduced by"); });
-    if (verdict.steps.end() - reduced > 1) {
-        verdict.claim += u" The contribution of rank %1 keeps it going."_s.arg(rankText(reduced[1].rank));
+    if (verdict.contributor) {
+        verdict.claim +=
+            u" The contribution of rank %1 keeps it going."_s.arg(rankText(*verdict.contributor));
     }
     co_return Unit{};
 }
@@ -138,10 +137,13 @@ Task<> examineLoops(Inquest& inquest) {
             outsideMpi.push_back(view.rank);
         }
     }
-    if (unfinished.empty() || !inquest.result.kind.isEmpty()) {
+    if (unfinished.empty() || inquest.result.hasSymptom()) {
         co_return Unit{};
     }
-    inquest.setSymptom(u"unfinished"_s, u"The job has not finished."_s);
+    inquest.setSymptom(explain::Symptom::Unfinished, u"The job has not finished."_s);
+    if (inquest.skipsScript(inquest.session.ranks.rank(unfinished.front()).location)) {
+        co_return Unit{};
+    }
     inquest.setActivity(u"comparing iterations"_s);
     const auto repeats = [&inquest](const RankLoop& one) {
         return one.loop.repeats && !hasWindows(inquest.timeline(), one.rank);
@@ -185,9 +187,9 @@ Task<> examineLoops(Inquest& inquest) {
 } // namespace
 
 Task<> explainLoop(Inquest& inquest) {
-    const bool hadSymptom = !inquest.result.kind.isEmpty();
+    const bool hadSymptom = inquest.result.hasSymptom();
     const Status examined = co_await attempt(examineLoops(inquest));
-    if (!hadSymptom && !inquest.result.kind.isEmpty()) { // the loop may poll for a message with a wrong tag
+    if (!hadSymptom && inquest.result.hasSymptom()) { // the loop may poll for a message with a wrong tag
         co_await explainMisuse(inquest);
     }
     co_return examined;

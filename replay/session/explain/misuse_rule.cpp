@@ -1,4 +1,5 @@
 // An error that the checks have found in the arguments of MPI calls.
+#include "replay/session/explain/omissions.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 #include <QRegularExpression>
@@ -17,11 +18,18 @@ Task<QVector<OriginChoice>> argumentsOf(Inquest& inquest, CallRef call) {
     co_return trail.values();
 }
 
+/// Their arguments have nothing to do with each other.
+bool hasDifferentCollectives(const Timeline& timeline, const Finding& finding) {
+    const std::vector<FindingSide>& sides = finding.sides;
+    return sides.size() > 1 && sides[0].call && sides[1].call && timeline.collectiveOf(*sides[0].call) &&
+           detailsOf(timeline, *sides[0].call).function != detailsOf(timeline, *sides[1].call).function;
+}
+
 } // namespace
 
 Task<> explainMisuse(Inquest& inquest) {
     // While a rank is in an endless loop, the others wait at harmless near matches.
-    const bool hasSymptom = !inquest.result.kind.isEmpty();
+    const bool hasSymptom = inquest.result.hasSymptom();
     const auto finding = std::ranges::find_if(inquest.findings, [hasSymptom](const Finding& one) {
         return (one.kind == FindingKind::NearMatch && hasSymptom) || one.kind == FindingKind::MpiError ||
                (one.level == FindingLevel::Error && one.kind >= FindingKind::InvalidArgument &&
@@ -30,12 +38,17 @@ Task<> explainMisuse(Inquest& inquest) {
     if (finding == inquest.findings.end()) {
         co_return Unit{};
     }
-    inquest.setSymptom(u"misuse"_s, Inquest::sentence(finding->rule().summary.toString()));
-    explain::Verdict& verdict = addFinding(inquest, *finding);
+    inquest.setSymptom(explain::Symptom::Misuse, Inquest::sentence(finding->rule().summary.toString()));
+    // A wrong call can be harmless beside a failure elsewhere.
+    const std::optional<RankView>& failed = inquest.ending.failed;
+    explain::Verdict& verdict = addFinding(inquest, *finding, !failed || hasFailedInMpi(*failed));
+    if (verdict.steps.isEmpty() || inquest.skipsScript(verdict.steps.first().location) ||
+        hasDifferentCollectives(inquest.timeline(), *finding)) {
+        co_return Unit{};
+    }
 
-    const bool comparesCalls =
-        finding->kind == FindingKind::NearMatch ||
-        (finding->kind >= FindingKind::TypeMismatch && finding->kind <= FindingKind::CollectiveMismatch);
+    constexpr int kPeerArgument = 4;
+    const bool comparesCalls = isDisagreement(*finding);
     std::vector<QVector<OriginChoice>> calls;
     for (const FindingSide& side : finding->sides) {
         if (side.call && !side.after && calls.size() < (comparesCalls ? 2U : 1U)) {
@@ -51,7 +64,8 @@ Task<> explainMisuse(Inquest& inquest) {
         co_return Unit{};
     }
     const auto isNamed = [&finding](const OriginChoice& one) {
-        return (one.scalar.expression.endsWith(u"_null") && finding->text.contains(u"MPI_ERR_")) ||
+        return (one.isNullHandle &&
+                (finding->kind == FindingKind::InvalidArgument || finding->kind == FindingKind::MpiError)) ||
                finding->text.contains(QRegularExpression(uR"((?<![Rr]ank) %1\b)"_s.arg(one.scalar.text())));
     };
     QVector<OriginChoice> arguments = calls.front();
@@ -62,7 +76,7 @@ Task<> explainMisuse(Inquest& inquest) {
                               [](const OriginChoice& choice) { return choice.scalar.expression; });
         if (calls.size() == 1 ? isNamed(one)
                               : other != calls.back().end() && other->scalar.text() != one.scalar.text() &&
-                                    (isCollective || one.scalar.expression != u"argument 4")) {
+                                    (isCollective || one.argument != kPeerArgument)) {
             const QVector<OriginChoice> wrong = calls.size() == 1 ? QVector{one} : QVector{one, *other};
             co_return co_await addInputs(inquest, verdict, wrong, 3);
         }

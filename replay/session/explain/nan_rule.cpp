@@ -1,7 +1,7 @@
 // A NaN or an infinity in the output.
-#include "replay/explanation/printed_numbers.h"
 #include "replay/explanation/written_nans.h"
 #include "replay/files/file_check.h"
+#include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 #include "replay/session/jobs/job_files.h"
@@ -25,7 +25,8 @@ std::string bytesOfOne() {
 
 Task<> blameFirstNan(Inquest& inquest) {
     OriginApi& origin = inquest.session.origin;
-    inquest.endQueries();
+    const Status possible = inquest.prepareSearch();
+    co_await possible;
     Task<> search = inquest.await(origin.findNan(NanList::Request::First));
     co_await search;
     inquest
@@ -79,6 +80,8 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
     co_return true;
 }
 
+} // namespace
+
 Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
     const QDeadlineTimer patience(inquest.deadline.remainingTime() / 2);
     explain::Verdict& verdict = inquest.addLead(u"The value was not finite here already."_s);
@@ -105,27 +108,36 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
     }
 
     Cure cure = finiteWitness(trail);
-    if (hasSkipped) { // no experiment links this value to the printed one
+    if (hasSkipped || inquest.result.kind != explain::Symptom::Nan) { // no experiment leads to the symptom
         cure.judge = [](const experiment::Trial&) { return QString(); };
     }
     if (trail.values().isEmpty()) {
         verdict.claim = u"The value begins here, and no operation has made it."_s;
-        co_return co_await testSkippedAssignments(inquest, trail, cure, verdict);
+        Step use = verdict.steps.value(1, printed.step);
+        use.role = Step::Role::Cause;
+        co_return co_await testSkippedAssignments(inquest, trail, cure, use);
     }
     co_await nameOperands(inquest, trail);
     update();
-    const QString& summary = trail.chain.summary;
-    verdict.claim = u"The printed %1 comes from this statement, whose operands are finite%2."_s.arg(
+    const QString operation = QString::fromStdString(trail.chain.answer.computation.exception);
+    verdict.blame = Blame::Cause;
+    verdict.claim = u"The %1%2 comes from this statement, whose operands are finite%3."_s.arg(
+        inquest.result.kind == explain::Symptom::Nan ? u"printed "_s : QString(),
         printed.choice.scalar.text(),
-        summary.startsWith(u"computed from") ? u". It is "_s + summary : QString());
+        operation.isEmpty() ? QString() : u". It is computed from "_s + operation);
     verdict.steps.first().text += u", with "_s + trail.operandsText();
     experiment::Request request = cure.request;
     request.change = trail.changeOfStore(
         trail.end().cell.bytes.size() == sizeof(float) ? bytesOfOne<float>() : bytesOfOne<double>());
     const experiment::Trial trial = co_await inquest.test(trail.end().rank, request);
     if (const QString success = cure.judge(trial); !success.isEmpty()) {
-        verdict.experiment =
+        const QString text =
             u"In a replay in which this result is 1, rank %1 %2."_s.arg(rankText(trail.end().rank), success);
+        if (trail.witness.sent.event == 0) {
+            verdict.experiment = text;
+        } else {
+            verdict.evidence = text + u" The rest of the way to the output was not tested."_s;
+        }
     }
     // Zeros make quotients fail, and negative numbers roots and logarithms.
     QVector<OriginChoice> operands = trail.values();
@@ -137,11 +149,12 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
     co_return co_await addInputs(inquest, verdict, operands, 2);
 }
 
+namespace {
+
 /// The first NaN that the lowest rank formats. The journal does not tell which rank has written a file.
 Task<PrintedValue> locateFormattedNan(Inquest& inquest) {
-    constexpr int kMostRanks = 16;
     const Timeline& timeline = inquest.timeline();
-    for (int number = 0; number < std::min(timeline.rankCount(), kMostRanks); ++number) {
+    for (int number = 0; number < timeline.rankCount(); ++number) {
         const RankId rank(number);
         const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
         const seek::Query query = experiment::Request{
@@ -157,85 +170,127 @@ Task<PrintedValue> locateFormattedNan(Inquest& inquest) {
     co_return failure(u"no rank passes a NaN to printf, a C++ stream or a Fortran unit"_s);
 }
 
+/// Keeps a text as the symptom for the case that no search can tell whether it is a number.
+class SuspectedNan {
+  public:
+    SuspectedNan(Inquest& inquest, QString symptom) : m_inquest(inquest), m_symptom(std::move(symptom)) {}
+    ~SuspectedNan() {
+        if (!m_isRefuted) {
+            accept();
+        }
+    }
+    SuspectedNan(const SuspectedNan&) = delete;
+    SuspectedNan& operator=(const SuspectedNan&) = delete;
+
+    void accept() { m_inquest.setSymptom(explain::Symptom::Nan, m_symptom); }
+    /// The text can be a word, or the rest of an earlier run. That is assumed if no rank has made a NaN.
+    Task<> settleByFirstNan(const QString& whyNotFollowed) {
+        m_inquest.note(u"%1 That was not followed: %2"_s.arg(m_symptom, whyNotFollowed));
+        const Status made = co_await attempt(blameFirstNan(m_inquest));
+        const NanList& scanned = m_inquest.session.origin.nans();
+        m_isRefuted = !made && scanned.complete && scanned.operations.isEmpty() && scanned.notes.isEmpty();
+        co_return Unit{};
+    }
+
+  private:
+    Inquest& m_inquest;
+    QString m_symptom;
+    bool m_isRefuted = false;
+};
+
+explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::WrittenNans& found) {
+    explain::Coverage coverage{u"a NaN in the job's files so far"_s};
+    if (!journal.listsAll) {
+        coverage.gaps.push_back({u"the run has no complete list of its files"_s});
+    }
+    for (const auto& [files, kind] :
+         {std::pair(&found.unread, u"binary or large files"_s),
+          std::pair(&journal.remoteOutputs, u"files on other hosts' own disks"_s)}) {
+        if (!files->isEmpty()) {
+            coverage.gaps.push_back({u"%1 were not read (%2, such as %3)"_s.arg(
+                kind, QString::number(files->size()), QFileInfo(files->first()).fileName())});
+        }
+    }
+    return coverage;
+}
+
+explain::Coverage coverageOfOutput(const Inquest& inquest) {
+    explain::Coverage coverage{u"a NaN or an infinity in standard output or error"_s};
+    if (const qint64 dropped = inquest.searches.output().droppedLines(); dropped != 0) {
+        coverage.gaps.push_back({u"the first %1 lines are no longer kept"_s.arg(dropped)});
+    }
+    if (inquest.ranks.restored()) {
+        coverage.gaps.push_back({u"a restored run lacks its earlier output"_s});
+    }
+    return coverage;
+}
+
 Task<> explainWrittenNan(Inquest& inquest) {
     constexpr qint64 kMostBytes = 256 << 20;
     Future<FileFindings> listed;
     inquest.files.listOutputs(listed.handler());
     const FileFindings journal = co_await listed;
-    const QStringList& paths = journal.outputs;
-    std::function<explain::WrittenNans()> work = std::bind_front(explain::findWrittenNans, paths, kMostBytes);
+    std::function<explain::WrittenNans()> work =
+        std::bind_front(explain::findWrittenNans, journal.outputs, kMostBytes);
     const explain::WrittenNans found = co_await Inquest::inBackground(std::move(work));
     if (!found.first) {
-        inquest.result.ruledOut
-            << u"A NaN or an infinity in standard output or error, and a NaN in the job's text files so far."_s +
-                   (found.unread.isEmpty() ? QString()
-                                           : u" Binary or large files were not read: %1, such as %2."_s.arg(
-                                                 QString::number(found.unread.size()),
-                                                 QFileInfo(found.unread.first()).fileName()));
+        inquest.result.coverage.push_back(coverageOfFiles(journal, found));
         co_return Unit{};
     }
-    const QString symptom = u"Line %1 of %2 has \"%3\""_s.arg(
-        QString::number(found.first->number), QFileInfo(found.first->file).fileName(), found.first->text);
+    SuspectedNan suspected(inquest, u"Line %1 of %2 has \"%3\"."_s.arg(
+                                        QString::number(found.first->number),
+                                        QFileInfo(found.first->file).fileName(), found.first->text));
     const Result<PrintedValue> printed = co_await attempt(locateFormattedNan(inquest));
-    if (printed) {
-        inquest.setSymptom(u"nan"_s, symptom + u'.');
-        co_return co_await followNan(inquest, printed.value());
+    if (!printed) {
+        const QString why = printed.error().text;
+        co_return co_await suspected.settleByFirstNan(why);
     }
-    // The text can be a word, or the rest of an earlier run.
-    inquest.note(u"%1, which was not followed: %2"_s.arg(symptom, printed.error().text));
-    const Status made = co_await attempt(blameFirstNan(inquest));
-    if (made) {
-        inquest.setSymptom(u"nan"_s, symptom + u'.');
+    suspected.accept();
+    co_return co_await followNan(inquest, printed.value());
+}
+
+Task<PrintedValue> locateNan(Inquest& inquest, const PrintedNan& line) {
+    const seek::Query query = co_await inquest.searches.output().queryFor(line.line);
+    co_return co_await locatePrinted(inquest, line.rank, query, line.number);
+}
+
+Task<> explainPrintedNan(Inquest& inquest) {
+    constexpr std::size_t kMostLines = 6;
+    // An infinity can be a limit or the name of a norm, so NaNs come first.
+    std::vector<PrintedNan> lines = printedNans(inquest.searches.output(), "nan", kMostLines);
+    std::ranges::copy(printedNans(inquest.searches.output(), "inf", kMostLines), std::back_inserter(lines));
+    if (lines.empty()) {
+        inquest.result.coverage.push_back(coverageOfOutput(inquest));
+        co_return Unit{};
     }
-    co_return Unit{};
+    SuspectedNan suspected(inquest, lines.front().sentence);
+    QString why;
+    for (const PrintedNan& line : lines) {
+        const Result<PrintedValue> printed = co_await attempt(locateNan(inquest, line));
+        if (printed) {
+            inquest.setSymptom(explain::Symptom::Nan, line.sentence);
+            co_return co_await followNan(inquest, printed.value());
+        }
+        why = why.isEmpty() ? printed.error().text : why;
+    }
+    co_return co_await suspected.settleByFirstNan(why);
 }
 
 } // namespace
 
 Task<> explainNan(Inquest& inquest) {
-    constexpr int kMostLines = 6;
-    const OutputMoments& output = inquest.searches.output();
+    const auto isFound = [&inquest] {
+        return inquest.result.kind == explain::Symptom::Nan || !inquest.verdicts.empty();
+    };
     inquest.setActivity(u"following the NaN"_s);
-    QString unfollowed;
-    // An infinity can be a limit or the name of a norm, so NaNs come first.
-    for (const char* word : {"nan", "inf"}) {
-        int tries = 0;
-        for (std::size_t i = 0; i < output.lines().size() && tries < kMostLines; ++i) {
-            const OutputMoments::Printed line = output.lines()[i];
-            const QString text = line.rank.value() >= 0 && line.text.toLower().contains(word)
-                                     ? QString::fromUtf8(line.text)
-                                     : QString();
-            const auto numbers = explain::numbersIn(text);
-            const auto number = std::ranges::find_if(
-                numbers, [word](const auto& one) { return one.text.contains(QLatin1String(word)); });
-            if (number == numbers.end()) {
-                continue;
-            }
-            ++tries;
-            const QString symptom = u"Rank %1 prints \"%2\"."_s.arg(rankText(line.rank), text.simplified());
-            const seek::Query query = co_await output.queryFor(i);
-            const Result<PrintedValue> printed =
-                co_await attempt(locatePrinted(inquest, line.rank, query, number->text));
-            if (printed) {
-                inquest.setSymptom(u"nan"_s, symptom);
-                co_return co_await followNan(inquest, printed.value());
-            }
-            if (unfollowed.isEmpty()) {
-                unfollowed = symptom;
-                inquest.note(u"\"%1\" was not followed: %2"_s.arg(text.simplified(), printed.error().text));
-            }
-        }
+    co_await explainPrintedNan(inquest);
+    if (!isFound()) {
+        co_await explainWrittenNan(inquest);
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
-    if (unfollowed.isEmpty()) {
-        co_await explainWrittenNan(inquest);
-        if (!inquest.verdicts.empty() || sent == inquest.findings.end()) {
-            co_return Unit{};
-        }
-    }
-    const Status found = co_await attempt(blameFirstNan(inquest));
-    if (found || sent != inquest.findings.end()) {
-        inquest.setSymptom(u"nan"_s, unfollowed.isEmpty() ? sent->text : unfollowed);
+    if (!isFound() && sent != inquest.findings.end()) {
+        inquest.setSymptom(explain::Symptom::Nan, sent->text);
+        co_await blameFirstNan(inquest);
     }
     co_return Unit{};
 }

@@ -11,6 +11,11 @@ using explain::Step;
 
 namespace {
 
+bool isInCollective(const Timeline& timeline, const OriginLink& link) {
+    const auto call = timeline.callAt(link.rank, link.event);
+    return call && timeline.collectiveOf(*call);
+}
+
 /// The trail has just passed a message that the statement `reader` has used. Tells whether the owner had
 /// assigned the value again when it came to that statement itself.
 Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader, const Step& printed) {
@@ -18,7 +23,7 @@ Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader
     const auto sent =
         std::ranges::find(links.begin() + reader, links.end(), seek::Link::Kind::Sent, &OriginLink::kind);
     const OriginLink& read = links[reader];
-    if (sent == links.end() || !sent->what.contains(u"send", Qt::CaseInsensitive) ||
+    if (sent == links.end() || isInCollective(inquest.timeline(), *sent) ||
         trail.end().kind != seek::Link::Kind::Assigned || !read.target ||
         read.target->mark.stops.size() == 0) {
         co_return false;
@@ -35,6 +40,7 @@ Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader
     const seek::Link& store = answer.value().links.front();
     explain::Verdict& verdict = inquest.verdicts.emplace_front(explain::Verdict{
         u"This statement reads a stale ghost cell. Its owner has changed the value since the last exchange."_s});
+    verdict.blame = Blame::Cause;
     verdict.add(Step::of(read, Step::Role::Cause));
     verdict.add(Step::of(*sent, Step::Role::Input));
     verdict.add(inquest.stepAt(sent->rank, store.spot, Step::Role::Input,
@@ -118,7 +124,7 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
     int searches = 0;
     for (; !open.empty() && searches < kMostSearches && !patience.hasExpired(); open.pop_front()) {
         if (const QString defect = defectAtEnd(open.front()); !defect.isEmpty()) {
-            inquest.verdicts = {{defect}};
+            inquest.verdicts = {{.claim = defect, .blame = Blame::Cause}};
             inquest.verdicts.front().addEffects(open.front().chain.links);
             inquest.verdicts.front().add(printed);
             co_return Unit{};
@@ -146,9 +152,11 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
     if (searches == 0) {
         co_return Unit{};
     }
-    inquest.note(
-        u"The nearest %1 operands include no stale ghost cell, unset memory or integer overflow, but the others can. A good run (`--reference`) lets the search choose among all"_s
-            .arg(searches));
+    inquest.result.coverage.push_back(
+        {u"a stale ghost cell, unset memory or an integer overflow"_s,
+         {},
+         {{u"only the nearest %1 operands were examined, and no library routine. A good run (`--reference`) lets the search choose among all"_s
+               .arg(searches)}}});
     co_return Unit{};
 }
 
@@ -166,7 +174,7 @@ Task<> explainNumber(Inquest& inquest) {
     const RankId rank = found->rank;
     const QString line = QString::fromUtf8(found->text);
     const QString number = explain::numberAt(line, part).value().text;
-    inquest.setSymptom(u"number"_s,
+    inquest.setSymptom(explain::Symptom::Number,
                        u"Rank %1 prints %2 in \"%3\"."_s.arg(rankText(rank), number, line.simplified()));
     inquest.setActivity(u"following the number"_s);
     const seek::Query query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
@@ -181,7 +189,7 @@ Task<> explainNumber(Inquest& inquest) {
     } else {
         inquest.note(u"The number was not followed: "_s + printed.error().text);
     }
-    co_return co_await searchCorruption(inquest, true);
+    co_return co_await searchCorruption(inquest, false);
 }
 
 } // namespace stopline::replay

@@ -2,7 +2,7 @@
 // symptom.
 #pragma once
 
-#include "replay/session/explain/inquest.h"
+#include "replay/session/explain/trail.h"
 
 namespace stopline::replay {
 
@@ -13,5 +13,8 @@ Task<> explainNan(Inquest& inquest);
 Task<> explainMisuse(Inquest& inquest);
 Task<> explainLoop(Inquest& inquest);
 Task<> explainNumber(Inquest& inquest);
+
+/// Adds the origin of a NaN or an infinity that the program has printed or tested.
+Task<> followNan(Inquest& inquest, const PrintedValue& printed);
 
 } // namespace stopline::replay

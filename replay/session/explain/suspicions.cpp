@@ -1,6 +1,9 @@
 #include "replay/session/explain/suspicions.h"
 
 #include "replay/session/api/memory_api.h"
+#include "replay/session/explain/callers.h"
+
+#include <QDir>
 
 namespace stopline::replay {
 
@@ -9,21 +12,56 @@ using explain::Step;
 
 namespace {
 
-bool touchesLead(const Inquest& inquest, const Finding& finding) {
-    return !inquest.verdicts.empty() &&
-           std::ranges::any_of(inquest.verdicts.front().steps, [&](const Step& step) {
-               return std::ranges::any_of(finding.sides, [&](const FindingSide& side) {
-                   return side.source.line == step.location.line && side.source.file == step.location.file;
+/// The finding lies on the way to the symptom: at a step of the first lead, or in the failed stack.
+bool isTiedToSymptom(const Inquest& inquest, const Finding& finding) {
+    const auto hasSideAt = [&finding](const SourceLocation& place) {
+        return place.known() && std::ranges::any_of(finding.sides, [&place](const FindingSide& side) {
+                   return side.source.line == place.line &&
+                          QDir::cleanPath(side.source.file) == QDir::cleanPath(place.file);
                });
-           });
+    };
+    const auto stack =
+        std::ranges::find(inquest.result.facts, explain::Fact::Kind::Stack, &explain::Fact::kind);
+    return (stack != inquest.result.facts.end() &&
+            std::ranges::any_of(stack->frames, hasSideAt, &explain::Fact::Frame::location)) ||
+           (!inquest.verdicts.empty() &&
+            std::ranges::any_of(inquest.verdicts.front().steps, hasSideAt, &Step::location));
 }
 
-Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool areLikely) {
+bool damagesMemory(const Finding& finding) {
+    return finding.kind >= FindingKind::HeapOverrun && finding.kind <= FindingKind::InvalidFree;
+}
+
+explain::Coverage coverageOf(const QString& subject, const std::vector<RankMemory>& ranks,
+                             const Status& status) {
+    explain::Coverage coverage{subject};
+    if (!status) {
+        coverage.gaps.push_back({status.error().text});
+        return coverage;
+    }
+    for (const RankMemory& one : ranks) {
+        if (!one.summary) {
+            coverage.addGap(one.rank, u"the search has failed: the rank "_s + one.error);
+        } else if (one.summary->firstEvent != 0) {
+            coverage.addGap(one.rank, u"the start of the run was not searched"_s);
+        } else if (!one.summary->complete) {
+            coverage.addGap(one.rank, u"the end of the run was not searched"_s);
+        } else if (!one.summary->gaps.empty()) {
+            coverage.addGap(one.rank, u"the search has gaps, which that command lists"_s);
+        } else {
+            coverage.complete << one.rank;
+        }
+    }
+    return coverage;
+}
+
+Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed) {
     constexpr std::size_t kMostFindings = 2;
     const bool races = subject == memory::Subject::Threads;
     const QString noun = races ? u"data races"_s : u"memory errors"_s;
     inquest.setActivity(u"searching for "_s + noun);
-    inquest.endQueries();
+    const Status possible = inquest.prepareSearch();
+    co_await possible;
     // The search ends before the budget does, so that its findings so far count.
     const QObject scope;
     QTimer::singleShot(
@@ -38,57 +76,58 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool areLikely) 
                one.level == FindingLevel::Note;
     });
     const auto others =
-        std::ranges::stable_partition(found, std::bind_front(touchesLead, std::cref(inquest)));
+        std::ranges::stable_partition(found, std::bind_front(isTiedToSymptom, std::cref(inquest)));
     const auto firstLead = inquest.verdicts.begin();
     for (std::size_t i = 0; i < std::min(found.size(), kMostFindings); ++i) {
-        addFinding(inquest, found[i]);
-        if (areLikely || i < found.size() - others.size()) {
+        const bool isTied = i < found.size() - others.size();
+        addFinding(inquest, found[i], isTied);
+        if (isTied || (hasCrashed && damagesMemory(found[i]))) {
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
         }
     }
     const std::vector<RankMemory>& ranks = inquest.session.memory.ranks();
     const QString command = races ? u"`check --threads`"_s : u"`check --memory`"_s;
-    if (!status) {
+    if (found.empty()) {
+        inquest.result.coverage.push_back(
+            coverageOf(u"the %1 that %2 finds"_s.arg(noun, command), ranks, status));
+    } else if (!status) {
         inquest.note(u"The search for %1 is incomplete: %2"_s.arg(noun, status.error().text));
     } else if (found.size() > kMostFindings) {
         inquest.note(u"There are more %1; %2 lists them"_s.arg(noun, command));
-    } else if (!std::ranges::all_of(
-                   ranks, [](const RankMemory& one) { return one.summary && one.summary->complete; })) {
-        inquest.note(memoryCoverageText(ranks));
-    } else if (found.empty()) {
-        inquest.result.ruledOut << u"The %1 that %2 finds."_s.arg(noun, command);
-        for (const RankMemory& one : ranks) {
-            if (one.summary && (one.summary->firstEvent != 0 || !one.summary->gaps.empty())) {
-                inquest.note(u"The search for %1 has gaps on rank %2; %3 lists them"_s.arg(
-                    noun, rankText(one.rank), command));
-                break;
-            }
-        }
     }
     co_return Unit{};
 }
 
 } // namespace
 
-explain::Verdict& addFinding(Inquest& inquest, const Finding& finding) {
+bool isDisagreement(const Finding& finding) {
+    return finding.kind == FindingKind::NearMatch ||
+           (finding.kind >= FindingKind::TypeMismatch && finding.kind <= FindingKind::CollectiveMismatch);
+}
+
+explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTied) {
     constexpr std::size_t kMostSides = 3;
-    explain::Verdict& verdict = inquest.addLead(finding.text);
+    const qsizetype blamed = finding.sides.size() > 1 && isDisagreement(finding) ? 2 : 1;
+    explain::Verdict& verdict =
+        isTied ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
+               : inquest.addLead(finding.text + u" No chain or experiment ties this to the symptom."_s);
     for (const FindingSide& side :
          std::span(finding.sides).first(std::min(finding.sides.size(), kMostSides))) {
-        verdict.add(inquest.stepAt(side, verdict.steps.isEmpty() ? Step::Role::Cause : Step::Role::Input));
+        verdict.add(
+            inquest.stepAt(side, verdict.steps.size() < blamed ? Step::Role::Cause : Step::Role::Input));
     }
     return verdict;
 }
 
-Task<> searchCorruption(Inquest& inquest, bool areLikely) {
+Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
+    co_await nameCallers(inquest); // these searches can take the rest of the budget
     if (inquest.sawThreads) {
-        co_await searchSubject(inquest, memory::Subject::Threads, areLikely);
+        co_await searchSubject(inquest, memory::Subject::Threads, hasCrashed);
     }
-    co_return co_await searchSubject(inquest, memory::Subject::Memory, areLikely);
+    co_return co_await searchSubject(inquest, memory::Subject::Memory, hasCrashed);
 }
 
-Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& cure,
-                              const explain::Verdict& lead) {
+Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& cure, const Step& use) {
     const OriginLink& end = trail.end();
     if (!trail.values().isEmpty() || end.kind > seek::Link::Kind::Initial ||
         end.kind == seek::Link::Kind::Computed) {
@@ -110,22 +149,19 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
             cures.emplace_back(i, success);
         }
     }
-    // If several assignments would do, as in the cases of a selection, the intended one is not known.
-    const bool isOnly = cures.size() == 1;
     cures.resize(std::min<std::size_t>(cures.size(), 2));
     for (const auto& [i, success] : cures) {
         const QString store = lineText(inquest.stepAt(end.rank, links[i + 1].spot, {}, {}).location);
+        // The experiment cannot tell whether the assignment or the use was meant to be skipped.
         explain::Verdict verdict{
-            u"This branch skips the assignment at %1, so the value stays %2."_s.arg(store, end.value)};
+            .claim =
+                u"These places disagree: the branch skips the assignment at %1, and the other place uses the value, which is still %2."_s
+                    .arg(store, end.value),
+            .evidence =
+                u"In a replay that makes the assignment, rank %1 %2."_s.arg(rankText(end.rank), success),
+            .blame = Blame::Either};
         co_await blameBranch(inquest, verdict, end.rank, links[i].spot.moment, 1);
-        if (isOnly) {
-            verdict.experiment =
-                u"In a replay that makes the assignment, rank %1 %2."_s.arg(rankText(end.rank), success);
-            for (Step step : lead.steps) {
-                step.role = Step::Role::Effect;
-                verdict.steps << step;
-            }
-        }
+        verdict.add(use);
         inquest.verdicts.push_front(verdict);
     }
     co_return Unit{};

@@ -22,7 +22,7 @@ std::optional<OriginChoice> Trail::suspect() const {
     all.removeIf(
         [this](const OriginChoice& one) { return chain.kind == u"real" && one.scalar.kind != u"real"; });
     const auto weight = [](const OriginChoice& one) { return std::abs(one.scalar.text().toDouble()); };
-    const bool madeHere = end().value.contains(u"nan") || end().value.contains(u"inf");
+    const bool madeHere = !Scalar{{}, chain.kind, end().cell}.isFinite();
     return all.isEmpty() || madeHere ? std::nullopt
                                      : std::optional(*std::ranges::max_element(all, {}, weight));
 }
@@ -64,6 +64,10 @@ Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
     if (const std::string& overflow = answer.computation.overflow; !overflow.empty()) {
         trail.chain.links.last().what +=
             u", after the 32-bit overflow of "_s + QString::fromStdString(overflow);
+    }
+    if (trail.end().kind == seek::Link::Kind::Unknown) {
+        inquest.note(u"The origin of %1 is %2"_s.arg(
+            choice.scalar.expression.isEmpty() ? u"a value"_s : choice.scalar.expression, trail.end().what));
     }
     inquest.noteDoubts(trail.last.rank, answer.doubts);
     co_return Unit{};
@@ -112,6 +116,10 @@ Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoi
             Step step = Step::of(link, Step::Role::Input);
             if (&link == &trail.chain.links.first()) {
                 step.text.prepend(choice.scalar.expression + u": "_s);
+            }
+            if (&link != &trail.chain.links.first() && std::prev(&link)->isReduction &&
+                !verdict.contributor) {
+                verdict.contributor = link.rank;
             }
             if (link.kind != seek::Link::Kind::Sent &&
                 (link.location.known() || &link == &trail.chain.links.first())) {

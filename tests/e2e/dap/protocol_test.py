@@ -184,7 +184,7 @@ class Tests(unittest.TestCase):
     def test_explain(self):
         client = self.start(program=str(BUILD / "demo/rows"), ranks=3)
         client.wait_stopped(0, 1, 2)
-        self.assertRegex(client.console("explain"), r"Confirmed: .*\n +1\. cause +\[0\] rows.c:34 ")
+        self.assertRegex(client.console("explain"), r"Lead: Two ranks disagree.*\n +1\. either +\[0\] rows.c:34 ")
         self.assertIn("Explain: following the operands", [one["message"] for one in client.events("progressUpdate")])
         client.console("goto-step 1")
         self.assertEqual((self.lines(0), self.value("i", 0), self.value("middle", 0)), ([34], "4", "4"))

@@ -4,3 +4,4 @@ include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 # The default tests have each symptom once, and the correct program.
 stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} .
     "correct_program|stale_ghost|overwritten_pointer|too_few_messages|nan_from_quotient|wrong_type|loop_without_calls|number_without_defect")
+stopline_case_tests(explain answers openmpi ${MPIRUN_OPENMPI} . "stop_text_without_checkpoints|python_loop|caught_exception")

@@ -45,12 +45,20 @@ class Tests(Case):
         places = [step["location"] for step in self.reply["verdicts"][0]["steps"] if step["role"] == role]
         return "\n".join(Path(one["file"]).read_text().splitlines()[one["line"] - 1] for one in places if one["line"])
 
-    def expect(self, result, cause, *inputs):
+    def expect(self, result, cause, *inputs, role="cause"):
         self.assertEqual(self.reply["result"], result, self.reply)
-        self.assertIn(cause, self.lines("cause"), self.reply)
+        self.assertIn(cause, self.lines(role), self.reply)
         for one in inputs:
             self.assertIn(one, self.lines("input"), self.reply)
         return self.reply["verdicts"][0]
+
+    def expect_traced(self, place, *inputs):
+        return self.expect("lead", place, *inputs, role="traced")
+
+    def expect_either(self, place, *inputs):
+        verdict = self.expect("lead", place, *inputs, role="either")
+        self.assertEqual([step["role"] for step in verdict["steps"]].count("either"), 2, verdict)
+        return verdict
 
     def expect_no_symptom(self, *arguments):
         reply = self.explain(*arguments, code=0)
@@ -64,28 +72,29 @@ class Tests(Case):
 
     def test_too_few_messages(self):
         self.explain(*job(self.build(DEMOS / "rows.c"), ranks=3))
-        verdict = self.expect("confirmed", "i < middle", "middle = rows / 2")
+        verdict = self.expect_either("i < middle", "middle = rows / 2")
         self.assertEqual(verdict["steps"][0]["text"], "with i = 4, middle = 4")
+        self.assertIn("rank 0 makes the matching MPI_Send", verdict["evidence"])
 
     def test_too_few_messages_optimised(self):
         self.explain(*job(self.build(DEMOS / "rows.c", options="-O3"), ranks=3))
-        self.expect("confirmed", "i < middle")
+        self.expect_either("i < middle")
 
     def test_null_pointer_from_a_search(self):
         for options, cause in ("-O0", "return NULL"), ("-O2", "lookup(tables, 5, kind)"):
             program = self.build("missing_entry.c", options=options)
             self.explain(*job(program))
-            self.assertIn("kind = 5", self.expect("lead", cause, "MPI_Scatter")["steps"][0]["text"])
+            self.assertIn("kind = 5", self.expect_traced(cause, "MPI_Scatter")["steps"][0]["text"])
         output = self.script("run; wait; focus 1; reverse-next; where 1", *NO_RERUN, *job(program))
         self.assertRegex(output, r"> where 1\n.*app.c:30 main")
 
     def test_skipped_collective(self):
         self.fault("skip")
-        self.assertEqual(self.expect("confirmed", "SKIP")["steps"][0]["rank"], 1)
+        self.assertEqual(self.expect_either("SKIP")["steps"][0]["rank"], 1)
 
     def test_wrong_tag(self):
         self.fault("tag")
-        self.expect("lead", "MPI_", "TAG")
+        self.expect_either("MPI_", "TAG")
 
     def test_wrong_type(self):
         reply = self.explain(*job(self.build("symptoms.c", ("Send(pair, 2, MPI_INT", "Send(pair, 2, MPI_FLOAT"))))
@@ -97,12 +106,12 @@ class Tests(Case):
 
     def test_loop_of_collectives(self):
         self.explain(*job(self.build("loop_without_progress.c")))
-        verdict = self.expect("confirmed", "while (unfinished)", "mine = next < 6", "FAULT")
+        verdict = self.expect("confirmed", "while (unfinished)", "mine = next < 6", "FAULT", role="traced")
         self.assertIn("rank 1 keeps it going", verdict["claim"])
 
     def test_loop_without_calls(self):
         self.fault("spin")
-        self.assertEqual(self.expect("confirmed", "SPIN")["steps"][0]["rank"], 1)
+        self.assertEqual(self.expect("confirmed", "SPIN", role="traced")["steps"][0]["rank"], 1)
 
     def test_slow_job(self):
         reply = self.fault("slow", "--timeout", 8)
@@ -116,12 +125,12 @@ class Tests(Case):
         for options in ("-O0", "-O3"):
             with self.subTest(options):
                 self.heat("stands", "--timeout", 3, options=options)
-                claim = self.expect("lead", "TIME")["claim"]
+                claim = self.expect_traced("TIME")["claim"]
                 self.assertRegex(claim, "its condition compares (0 with 1|1 with 0) in each examined iteration")
 
     def test_flag_from_a_nan(self):
         self.heat("nan", "--timeout", 3)
-        self.assertRegex(self.expect("lead", "OPEN", "residual < 1e-3")["claim"], "compares .*nan")
+        self.assertRegex(self.expect_traced("OPEN", "residual < 1e-3")["claim"], "compares .*nan")
 
     def test_slow_time_loop(self):
         reply = self.heat("slow", "--timeout", 3)
@@ -130,14 +139,14 @@ class Tests(Case):
 
     def test_two_conditions_skip_a_collective(self):
         self.heat("empty")
-        texts = [one["text"] for one in self.expect("confirmed", "EMPTY")["steps"]]
+        texts = [one["text"] for one in self.expect_either("EMPTY")["steps"]]
         self.assertIn("goes on to its call, with cells = 0", texts)
         self.heat("emptier")
-        self.assertEqual(self.expect("lead", "EMPTY", "int cells")["steps"][0]["rank"], 1)
+        self.assertEqual(self.expect_traced("EMPTY", "int cells")["steps"][0]["rank"], 1)
 
     def test_member_by_mistake(self):
         self.heat("member")
-        self.assertIn("MEMBER", self.lines("cause"))
+        self.assertIn("MEMBER", self.lines("either"))
         self.assertIn("WORKERS", self.lines("input"))
 
     def test_null_communicator(self):
@@ -155,7 +164,7 @@ class Tests(Case):
         self.explain("--number", "mean =", *job(self.build(
             "heat.c", ("static void relax", far),
             ('printf("mean = %g\\n", mean);', 'char text[40]; format(text, mean); printf("mean = %s\\n", text);'))))
-        self.expect("lead", "MEAN", "AREA")
+        self.expect_traced("MEAN", "AREA")
 
     def test_nan_from_overflow(self):
         self.explain(*job(self.build("heat.c", ("sum / area", "0.0 / (area - 605032704)")), "overflow"))
@@ -164,11 +173,11 @@ class Tests(Case):
 
     def test_return_before_an_exchange(self):
         self.heat("unchanged")
-        self.assertIn("UNCHANGED", self.lines("cause"), self.reply)
+        self.assertIn("UNCHANGED", self.lines("either"), self.reply)
 
     def test_number_without_defect(self):
         self.heat("", "--number", "mean =")
-        verdict = self.expect("lead", "MEAN", "AREA", "MPI_Reduce", "field[i] += 1")
+        verdict = self.expect_traced("MEAN", "AREA", "MPI_Reduce", "field[i] += 1")
         self.assertEqual(verdict["claim"], "The number is computed here, from these inputs.")
 
     def test_waiting_for_the_clock(self):
@@ -176,7 +185,7 @@ class Tests(Case):
 
     def test_null_pointer(self):
         self.fault("null")
-        self.expect("confirmed", "OWNERS", "int owners")
+        self.expect_either("OWNERS", "int owners")
 
     def test_overwritten_pointer(self):
         self.fault("overrun")
@@ -186,15 +195,15 @@ class Tests(Case):
         for name in ("abort", "assert", "division", "exit"):
             with self.subTest(name):
                 self.fault(name)
-                self.expect("lead", name.upper(), "CELLS")
+                self.expect_traced(name.upper(), "CELLS")
 
     def test_exception(self):
         self.explain(*job(self.build("throws.cpp"), "throw"))
-        self.expect("lead", "width <= 0", "width = 1 - rank")
+        self.expect_traced("width <= 0", "width = 1 - rank")
 
     def test_nan_from_quotient(self):
         self.fault("nan", "--html", "report.html")
-        self.assertIn("rank 1 sends 10 instead of", self.expect("confirmed", "DENSITY", "VOLUME")["experiment"])
+        self.assertIn("rank 1 sends 10 instead of", self.expect("lead", "DENSITY", "VOLUME")["evidence"])
         page = (self.folder / "report.html").read_text()
         self.assertIn("&lt;density&gt;", page)
         self.assertRegex(page, "<mark>.*DENSITY</mark>")
@@ -207,7 +216,7 @@ class Tests(Case):
         for source, cause in (("symptoms.c", "DENSITY"), ("root.f90", "sqrt"), ("throws.cpp", "width / width")):
             with self.subTest(source):
                 self.explain(*job(self.build(source, options="-O3"), *["nan"] * source.endswith(".c")))
-                self.expect("confirmed", cause)
+                self.expect("lead" if source == "symptoms.c" else "confirmed", cause)  # that NaN passes a message
 
     def test_nan_in_a_file(self):
         for source, line, *arguments in (("profile.f90", 4), ("profile.cpp", 3), ("profile.cpp", 3, "stream")):
@@ -216,11 +225,11 @@ class Tests(Case):
                 self.expect("confirmed", "/ mass")
                 self.assertIn(f"Line {line} of speed1.txt", self.reply["symptom"])
         self.expect_no_symptom(*job(self.build("profile.f90", ("3 * rank", "7 * rank"))))
-        self.assertIn("text files", self.reply["ruledOut"][0])
+        self.assertIn("A NaN in the job's files so far.", self.reply["ruledOut"])
 
     def test_nan_from_skipped_assignment(self):
         self.explain(*job(self.build(DEMOS / "nan_through_halo.c"), ranks=4))
-        self.assertLessEqual(len(self.expect("confirmed", "if (rank == size) u[5] = 0;")["steps"]), 9)
+        self.assertLessEqual(len(self.expect_either("if (rank == size) u[5] = 0;")["steps"]), 9)
 
     def test_number_from_stale_ghost(self):
         self.explain("--number", "1: ", *job(self.build(STALE)))
@@ -326,12 +335,12 @@ class Tests(Case):
         self.assertIn("has not restored u[0]", self.reply["verdicts"][0]["claim"])
 
     def test_recordings(self):
-        for name, cause in (("nan", "DENSITY"), ("skip", "SKIP"), ("null", "OWNERS")):
+        for name, cause, role in ("nan", "DENSITY", "cause"), ("skip", "SKIP", "either"), ("null", "OWNERS", "either"):
             with self.subTest(name):
                 command = "record" if name == "nan" else "check"
                 self.stopline(command, "-o", "run.stopline", *job(self.build("symptoms.c"), name), code=None)
                 self.explain("run.stopline")
-                self.expect("confirmed", cause)
+                self.assertIn("In a replay", self.expect("lead", cause, role=role)["evidence"])
 
     def test_verb_and_budget(self):
         output = self.script("-explain; run; wait exited; explain budget 0.001; explain; goto-step 1; "
@@ -339,7 +348,7 @@ class Tests(Case):
                              *NO_RERUN, *job(self.build("symptoms.c"), "nan"))
         self.assertIn("there is no job", output)
         self.assertIn("Incomplete: The time budget of 0.001 s is used up.", output)
-        self.assertEqual(output.count("Confirmed: The printed"), 2, output)
+        self.assertEqual(output.count("Lead: The printed"), 2, output)
         self.assertIn("choose a step from 1 to", output)
 
     def test_cancel(self):

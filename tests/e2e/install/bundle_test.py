@@ -92,8 +92,8 @@ class Tests(Case):
     def test_explain(self):
         self.unpack()
         printed = self.call(self.stopline, "explain", "mpirun.openmpi", "-n", 4, BUILD / "demo/rows", code=1)
-        self.assertIn("Confirmed: At this branch, rank 0 turns away from the MPI_Send that rank 1 expects.\n"
-                      "  1. cause  [0] rows.c:34  with i = 4, middle = 4\n", printed)
+        self.assertIn("At this branch, rank 0 turns away from the MPI_Send that rank 1 expects.\n"
+                      "  1. either [0] rows.c:34  with i = 4, middle = 4\n", printed)
 
     def test_editor(self):
         """The test of `stopline dap` that includes a picture of the diagram."""

@@ -52,6 +52,9 @@ class Tests(Case):
     def test_cxx(self):
         self.check(1, "-O2")
 
+    def test_c(self):
+        self.check(3, "-O2")
+
     def test_rare_cases(self):
         self.check(145, "-O0")  # ::index beside an argument and another file's static of that name
         self.check(46, "-O2")  # an unused argument whose name the next module has too

@@ -1,0 +1,90 @@
+#include "replay/session/explain/ending.h"
+
+#include "replay/describe/signals.h"
+#include "replay/describe/words.h"
+#include "replay/session/explain/omissions.h"
+#include "replay/timeline/waits/rank_end.h"
+
+#include <algorithm>
+#include <csignal>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Symptom;
+
+namespace {
+
+/// A restored rank can stand before the end that its trace has.
+const RankEnd* recordedEnd(const Timeline& timeline, RankId rank) {
+    return rank.value() < timeline.rankCount() ? timeline.endOf(rank) : nullptr;
+}
+
+int fatalSignalOf(const RankView& view, const RankEnd* end) {
+    if (view.phase == RankPhase::Stopped && view.why == StopWhy::Signal) {
+        return signalOfName(view.detail.section(u',', 0, 0));
+    }
+    return view.exitSignal != 0                                   ? view.exitSignal
+           : end != nullptr && end->kind == RankEnd::Kind::Signal ? end->code
+                                                                  : 0;
+}
+
+bool hasFinalized(const Timeline& timeline, RankId rank) {
+    const auto last = rank.value() < timeline.rankCount() && timeline.callCount(rank) > 0
+                          ? timeline.callAt(rank, timeline.lastEvent(rank))
+                          : std::nullopt;
+    return last && detailsOf(timeline, *last).function == trace::FunctionId::Finalize;
+}
+
+Ending endingOfRank(const RankView& view, const Timeline& timeline, bool isRestored) {
+    const RankEnd* end = isRestored ? recordedEnd(timeline, view.rank) : nullptr;
+    const int signal = fatalSignalOf(view, end);
+    const QString text = u"Rank %1: %2."_s.arg(rankText(view.rank), stateText(view));
+    const bool hasExited = view.phase == RankPhase::Exited && !view.endedWithJob;
+    if (view.phase == RankPhase::Lost || (signal != 0 && !isOwnFault(signal) && !view.endedWithJob)) {
+        return {Symptom::Killed, text, view, signal};
+    }
+    if (stoppedByFailure(view) || view.phase == RankPhase::Failed || (hasExited && view.exitCode != 0) ||
+        (end != nullptr && end->isFailure())) {
+        return {Symptom::Failure, text, view, signal};
+    }
+    return hasExited || (isRestored && hasFinalized(timeline, view.rank))
+               ? Ending()
+               : Ending{Symptom::Unfinished, u"The job has not finished."_s};
+}
+
+bool describesEnd(const Finding& finding) {
+    return finding.kind == FindingKind::Exception || finding.kind == FindingKind::MissingFinalize ||
+           (finding.kind >= FindingKind::MpiError && finding.kind <= FindingKind::ExitCode);
+}
+
+} // namespace
+
+Ending Ending::of(const Implementations& session, const RankTable& ranks,
+                  const std::vector<Finding>& findings) {
+    // Ranks abort or exit because of another one, and the launcher then kills the rest.
+    const auto order = [](const Ending& one) {
+        const RankView view = one.failed.value_or(RankView());
+        return std::tuple(one.kind == Symptom::None, !one.failed, !isOwnFault(one.signal),
+                          one.signal != SIGKILL, one.kind == Symptom::Killed, !stoppedByFailure(view),
+                          view.phase, view.why);
+    };
+    Ending first;
+    for (int rank = 0; rank < session.ranks.rankCount(); ++rank) {
+        const RankProcess* live = ranks.live(RankId(rank));
+        const Ending own = endingOfRank(live != nullptr ? live->view() : session.ranks.rank(RankId(rank)),
+                                        session.recording.timeline(), ranks.restored());
+        first = order(own) < order(first) ? own : first;
+    }
+    const auto finding = std::ranges::find_if(findings, [&first](const Finding& one) {
+        return first.failed ? one.ranks.contains(first.failed->rank) && describesEnd(one)
+                            : one.kind == FindingKind::Deadlock;
+    });
+    if (finding != findings.end()) {
+        first.kind = first.failed ? first.kind : Symptom::Deadlock;
+        first.text = finding->text;
+    }
+    return first;
+}
+
+} // namespace stopline::replay

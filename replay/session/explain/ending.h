@@ -1,0 +1,25 @@
+#pragma once
+
+#include "replay/explanation/explanation.h"
+#include "replay/session/api/uses.h"
+
+namespace stopline::replay {
+
+class RankTable;
+
+/// How a job has ended, or where it stands. That is known without a replay.
+struct Ending {
+    explain::Symptom kind = explain::Symptom::None; ///< None: every rank has exited with code 0
+    QString text = {};
+    std::optional<RankView> failed = {};
+    int signal = 0; ///< that has stopped or ended that rank
+
+    [[nodiscard]] static Ending of(const Implementations& session, const RankTable& ranks,
+                                   const std::vector<Finding>& findings);
+};
+
+[[nodiscard]] inline bool hasFailedInMpi(const RankView& failed) {
+    return failed.why == StopWhy::MpiError || (failed.why == StopWhy::Signal && failed.insideMpi);
+}
+
+} // namespace stopline::replay

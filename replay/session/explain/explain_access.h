@@ -1,0 +1,22 @@
+#pragma once
+
+namespace stopline::replay {
+
+class CurrentRecording;
+struct Implementations;
+class JobFiles;
+class RankTable;
+class SearchSystem;
+class VariableInspector;
+
+/// The parts of the session that `explain` works with.
+struct ExplainAccess {
+    const Implementations& session;
+    const RankTable& ranks;
+    const CurrentRecording& recording;
+    VariableInspector& inspector;
+    SearchSystem& searches;
+    JobFiles& files;
+};
+
+} // namespace stopline::replay
