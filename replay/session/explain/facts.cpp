@@ -60,7 +60,7 @@ QString enteredText(const QVector<mi::Frame>& frames) {
     QStringList names;
     for (const mi::Frame& frame : frames) {
         if (frame.function != u"??" && !frame.function.startsWith(u"stopline")) {
-            names.prepend(frame.function.section(u'(', 0, 0));
+            names.prepend(frame.function.section(u'(', 0, 0).replace(u"PMPI_"_s, u"MPI_"_s));
         }
     }
     names.removeDuplicates();
@@ -76,6 +76,10 @@ Task<> addFailedStack(Inquest& inquest, RankId rank) {
     const auto isForeign = [isLibrary = LibraryFrames(frames)](const mi::Frame& one) {
         return !one.interpreted && isLibrary(one);
     };
+    if (const auto entry = std::ranges::find(frames, u"main"_s, &mi::Frame::function);
+        entry != frames.end() && !frames.last().interpreted) {
+        frames.resize(entry - frames.begin() + 1);
+    }
     QString entered;
     if (const auto own = std::ranges::find_if_not(frames, isForeign); own != frames.end()) {
         const bool isRaised = own->interpreted && inquest.ending.signal == 0;
@@ -97,8 +101,6 @@ Task<> addFailedStack(Inquest& inquest, RankId rank) {
         if (at.location.known()) {
             const FrameValues operands = co_await operandsOfLine(inquest, at);
             fact.frames[i].values = operands;
-            const FrameValues arguments = co_await variablesOfFrame(inquest, at, true);
-            addNewValues(fact.frames[i].values, arguments);
         }
     }
     co_return Unit{};

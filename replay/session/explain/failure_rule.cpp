@@ -68,7 +68,8 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         if (trail.end().kind == seek::Link::Kind::Unset || trail.end().kind == seek::Link::Kind::Allocated) {
             verdict.claim = u"The value that makes the rank crash was never set."_s;
         }
-        const Step use = Step::of(trail.chain.links.first(), Step::Role::Cause);
+        Step use = Step::of(trail.chain.links.first(), Step::Role::Cause);
+        use.callers = inquest.failedStack().mid(1);
         co_return co_await testSkippedAssignments(inquest, trail, cure, use);
     }
     verdict.claim =
@@ -95,24 +96,29 @@ Task<bool> endsEitherWay(Inquest& inquest, const Guard& guard) {
              : !end.call.starts_with("MPI_") || end.call == "MPI_Abort" || end.call == "MPI_Finalize");
 }
 
-Task<std::optional<Guard>> decisiveGuard(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
+/// The last test outside error handlers, as the jumps of its line, the latest first. Empty if there is none.
+Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
     constexpr std::uint64_t kMostCalls = 4;
-    std::optional<Guard> inHandler;
+    std::vector<Guard> inHandler;
     for (std::uint64_t back = 0; back < kMostCalls && 2 * back <= place.stretch.event; ++back) {
         const std::vector<Guard> guards =
             co_await guardsOf(inquest, place, rank, place.stretch.event - 2 * back);
-        for (const Guard& guard : guards) {
-            if (guard.leadsAway()) {
+        for (auto guard = guards.begin(); guard != guards.end(); ++guard) {
+            if (guard->leadsAway()) {
                 continue;
             }
-            if (place.stack.empty() || guard.decision.branch.function == place.stack.front().function) {
-                co_return std::optional(guard);
+            const std::vector<Guard> line(
+                guard, std::find_if(guard, guards.end(), [&guard](const Guard& one) {
+                    return one.decision.branch != guard->decision.branch || one.leadsAway();
+                }));
+            if (place.stack.empty() || guard->decision.branch.function == place.stack.front().function) {
+                co_return line;
             }
-            const bool isInHandler = co_await endsEitherWay(inquest, guard);
+            const bool isInHandler = co_await endsEitherWay(inquest, *guard);
             if (!isInHandler) {
-                co_return std::optional(guard);
+                co_return line;
             }
-            inHandler = inHandler ? inHandler : guard;
+            inHandler = inHandler.empty() && inquest.verdicts.empty() ? line : inHandler;
         }
     }
     co_return inHandler;
@@ -164,11 +170,12 @@ constexpr int kSearchesPerInput = 4;
 
 Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place,
                       const QString& outcome) {
-    const std::optional<Guard> guard = co_await decisiveGuard(inquest, rank, place);
-    if (!guard || place.stack.empty()) {
+    constexpr std::size_t kMostJumps = 3;
+    const std::vector<Guard> guards = co_await decisiveGuards(inquest, rank, place);
+    if (guards.empty() || place.stack.empty()) {
         co_return failure(u"no branch shortly before %1 has led to it"_s.arg(outcome));
     }
-    const seek::Mark moment = co_await momentOf(inquest, *guard);
+    const seek::Mark moment = co_await momentOf(inquest, guards.front());
     // Turning this branch would always avoid the failure, so that experiment would prove nothing.
     explain::Verdict& verdict = inquest.addLead(u"This is the last test that has led to %1."_s.arg(outcome));
     const seek::SourceFrame& frame = place.stack.back();
@@ -178,7 +185,20 @@ Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& 
                                 last.kind == seek::Trigger::Kind::Code ? last.address : 0, frame.file,
                                 frame.line, frame.function},
                                Step::Role::Effect, outcome));
-    const Trail branch = co_await blameBranch(inquest, verdict, rank, moment, kSearchesPerInput);
+    Trail branch = co_await examineInstruction(inquest, rank, moment);
+    for (std::size_t i = 1; i < std::min(guards.size(), kMostJumps); ++i) { // as in `failed && rank == 0`
+        const seek::Mark earlier = co_await momentOf(inquest, guards[i]);
+        const Trail part = co_await examineInstruction(inquest, rank, earlier);
+        for (const OriginChoice& one : part.chain.choices) {
+            if (!one.isNameless &&
+                std::ranges::none_of(branch.chain.choices, [&one](const OriginChoice& known) {
+                    return known.scalar.expression == one.scalar.expression;
+                })) {
+                branch.chain.choices << one;
+            }
+        }
+    }
+    co_await addBranch(inquest, verdict, branch, kSearchesPerInput);
 
     // The program's own test for NaNs only reports one, so its origin goes first.
     const QVector<OriginChoice> operands = branch.values();

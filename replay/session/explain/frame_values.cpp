@@ -57,11 +57,14 @@ Task<FrameValues> evaluateInPython(Inquest& inquest, RankFrame at, FrameValues n
 } // namespace
 
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at) {
-    if (at.frame.interpreted()) {
-        return evaluateInPython(inquest, at,
-                                pythonNamesIn(inquest.statementAt(at.location), at.location.line));
+    if (!at.frame.interpreted()) {
+        co_return co_await askForValues(inquest, at, "line_values.of_line");
     }
-    return askForValues(inquest, std::move(at), "line_values.of_line");
+    const FrameValues names = pythonNamesIn(inquest.statementAt(at.location), at.location.line);
+    FrameValues values = co_await evaluateInPython(inquest, at, names);
+    const FrameValues arguments = co_await variablesOfFrame(inquest, at, true);
+    addNewValues(values, arguments);
+    co_return values;
 }
 
 Task<FrameValues> operandsOfConditions(Inquest& inquest, RankFrame at) {

@@ -14,7 +14,7 @@ struct RankFrame {
     SourceLocation location;
 };
 
-/// Those that the statement at the location names.
+/// Those that the statement at the location names, and the function's arguments.
 Task<FrameValues> operandsOfLine(Inquest& inquest, RankFrame at);
 /// Those that the last conditions up to the location name, the nearest first.
 Task<FrameValues> operandsOfConditions(Inquest& inquest, RankFrame at);

@@ -46,6 +46,15 @@ void Inquest::setActivity(const QString& text) {
     searches.operation().setTitle(m_activity);
 }
 
+QVector<SourceLocation> Inquest::failedStack() const {
+    QVector<SourceLocation> places;
+    if (const auto stack = std::ranges::find(result.facts, explain::Fact::Kind::Stack, &explain::Fact::kind);
+        stack != result.facts.end()) {
+        std::ranges::transform(stack->frames, std::back_inserter(places), &explain::Fact::Frame::location);
+    }
+    return places;
+}
+
 bool Inquest::hasConfirmed() const {
     return std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
 }

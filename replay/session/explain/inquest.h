@@ -48,6 +48,8 @@ class Inquest : public ExplainAccess {
     void note(const QString& text);
     void noteDoubts(RankId rank, const std::vector<std::string>& doubts);
     void setActivity(const QString& text);
+    /// The frames of the failed rank, innermost first. Empty if there are none.
+    [[nodiscard]] QVector<SourceLocation> failedStack() const;
     [[nodiscard]] bool hasConfirmed() const;
     [[nodiscard]] explain::Explanation conclude();
     [[nodiscard]] static QString sentence(const QString& text);

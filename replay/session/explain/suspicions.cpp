@@ -12,20 +12,30 @@ using explain::Step;
 
 namespace {
 
+auto sideAt(const Finding& finding, const SourceLocation& place) {
+    return std::ranges::find_if(finding.sides, [&place](const FindingSide& side) {
+        return place.known() && side.source.line == place.line &&
+               QDir::cleanPath(side.source.file) == QDir::cleanPath(place.file);
+    });
+}
+
 /// The finding lies on the way to the symptom: at a step of the first lead, or in the failed stack.
 bool isTiedToSymptom(const Inquest& inquest, const Finding& finding) {
     const auto hasSideAt = [&finding](const SourceLocation& place) {
-        return place.known() && std::ranges::any_of(finding.sides, [&place](const FindingSide& side) {
-                   return side.source.line == place.line &&
-                          QDir::cleanPath(side.source.file) == QDir::cleanPath(place.file);
-               });
+        return sideAt(finding, place) != finding.sides.end();
     };
-    const auto stack =
-        std::ranges::find(inquest.result.facts, explain::Fact::Kind::Stack, &explain::Fact::kind);
-    return (stack != inquest.result.facts.end() &&
-            std::ranges::any_of(stack->frames, hasSideAt, &explain::Fact::Frame::location)) ||
+    return std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
            (!inquest.verdicts.empty() &&
             std::ranges::any_of(inquest.verdicts.front().steps, hasSideAt, &Step::location));
+}
+
+/// Passing an unset value on is harmless, so the use at the failed line goes first.
+Finding withFailedUseFirst(const Inquest& inquest, Finding finding) {
+    const auto index = sideAt(finding, inquest.failedStack().value(0)) - finding.sides.cbegin();
+    if (finding.kind == FindingKind::UninitialisedValue && index < std::ssize(finding.sides)) {
+        std::iter_swap(finding.sides.begin(), finding.sides.begin() + index);
+    }
+    return finding;
 }
 
 bool damagesMemory(const Finding& finding) {
@@ -80,7 +90,7 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
     const auto firstLead = inquest.verdicts.begin();
     for (std::size_t i = 0; i < std::min(found.size(), kMostFindings); ++i) {
         const bool isTied = i < found.size() - others.size();
-        addFinding(inquest, found[i], isTied);
+        addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
         if (isTied || (hasCrashed && damagesMemory(found[i]))) {
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
         }

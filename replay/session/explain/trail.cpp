@@ -130,14 +130,17 @@ Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoi
     co_return Unit{};
 }
 
-Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank, const seek::Mark& moment,
-                        int searches) {
-    const Trail branch = co_await examineInstruction(inquest, rank, moment);
+Task<> addBranch(Inquest& inquest, explain::Verdict& verdict, const Trail& branch, int searches) {
     Step step = Step::of(branch.end(), Step::Role::Cause);
     step.text = branch.operandsText().isEmpty() ? step.text : u"with "_s + branch.operandsText();
     verdict.add(step);
-    Task<> inputs = addInputs(inquest, verdict, branch.values(), searches);
-    co_await inputs;
+    return addInputs(inquest, verdict, branch.values(), searches);
+}
+
+Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank, const seek::Mark& moment,
+                        int searches) {
+    const Trail branch = co_await examineInstruction(inquest, rank, moment);
+    co_await addBranch(inquest, verdict, branch, searches);
     co_return branch;
 }
 

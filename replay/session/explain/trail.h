@@ -35,6 +35,8 @@ Task<Trail> examineInstruction(Inquest& inquest, RankId rank, const seek::Mark& 
 /// Adds the origins of the first few choices to a verdict.
 Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoice> choices, int searches);
 /// Makes a branch the cause, and the origins of its operands the inputs.
+Task<> addBranch(Inquest& inquest, explain::Verdict& verdict, const Trail& branch, int searches);
+/// The same for the branch at a moment.
 Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank, const seek::Mark& moment,
                         int searches);
 

@@ -15,7 +15,8 @@ class Tests(explain_test.Tests):
         return [frame["source"] for frame in self.fact(kind)["frames"]]
 
     def test_stop_text_without_checkpoints(self):
-        self.explain("--rewind", "rerun", *job(self.build("stops.f90")))
+        self.environment["STOPLINE_REWIND"] = "rerun"
+        self.explain(*job(self.build("stops.f90")))
         self.assertEqual(self.fact("message")["lines"], ["ERROR STOP too deep"])
         inner, outer = self.fact("stack")["frames"][:2]
         self.assertEqual(inner["values"], {"depth(cell)": "3", "cell": "3"})
@@ -42,7 +43,7 @@ class Tests(explain_test.Tests):
         self.expect("lead", "SPEED")
         self.explain(*job(program, "flag"))
         self.assertEqual(self.sources("nan"), ["const double speed = mass / mass;"])
-        self.expect_traced("bad != 0")
+        self.expect_traced("bad != 0", "MPI_Allreduce")
         self.expect_no_symptom(*job(program, "none"))
         self.assertEqual(self.reply["facts"], [])
 

@@ -43,7 +43,7 @@ int main(int argc, char** argv) {
         giveUp(error.what());
     }
     const double speed = speedOf(has("nan") || has("flag") ? 1 - rank : 1);
-    if (has("nan") && speed != speed) { // CHECK
+    if (has("nan") && !(speed < 1e9)) { // CHECK
         giveUp("bad speed");
     }
     int bad = std::isnan(speed) ? 1 : 0;
