@@ -33,9 +33,10 @@ void TextSink::write(std::FILE* stream, const QString& line) {
     const QByteArray bytes = line.toUtf8() + '\n';
     std::fwrite(bytes.constData(), 1, static_cast<std::size_t>(bytes.size()), stream);
     std::fflush(stream);
-    if (m_transcript.isOpen()) {
-        m_transcript.write(bytes);
-        m_transcript.flush();
+    if (m_transcript.isOpen() && (m_transcript.write(bytes) < 0 || !m_transcript.flush())) {
+        std::fprintf(stderr, "stopline: The transcript %s is incomplete: %s.\n", qPrintable(m_transcript.fileName()),
+                     qPrintable(m_transcript.errorString()));
+        m_transcript.close();
     }
 }
 

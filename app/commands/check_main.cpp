@@ -5,13 +5,13 @@
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/output/output_file.h"
 #include "replay/report/report.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QCoreApplication>
 #include <QFile>
-#include <QSaveFile>
 
 #include <cstdio>
 
@@ -36,8 +36,8 @@ QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     }
     for (const QString& path :
          {line.check.html, line.check.sarif, line.check.searchesHistory() ? QString() : line.recordFile}) {
-        if (QSaveFile file(path); !path.isEmpty() && !file.open(QIODevice::WriteOnly)) {
-            problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, file.errorString());
+        if (const Status usable = path.isEmpty() ? Status(Unit{}) : checkOutput(path); !usable) {
+            problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, usable.error().text);
         }
     }
     problems.removeAll(QString());
@@ -180,12 +180,11 @@ QString trialsText(const RaceTrials& trials) {
 } // namespace
 
 bool writeReport(const QString& path, const std::function<QByteArray()>& contents) {
-    QSaveFile file(path);
-    if (path.isEmpty() || (file.open(QIODevice::WriteOnly) && file.write(contents()) >= 0 && file.commit())) {
-        return true;
+    const Status written = path.isEmpty() ? Status(Unit{}) : writeOutput(path, contents());
+    if (!written) {
+        say(u"%1 cannot be written: %2."_s.arg(path, written.error().text));
     }
-    say(u"%1 cannot be written: %2."_s.arg(path, file.errorString()));
-    return false;
+    return written.ok();
 }
 
 QString whyNoCheck(const CommandLine& line) {

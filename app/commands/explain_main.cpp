@@ -6,10 +6,10 @@
 #include "app/commands/memory_check_run.h"
 #include "app/commands/record_main.h"
 #include "replay/explanation/presentation.h"
+#include "replay/output/output_file.h"
 #include "replay/session/api/explain_api.h"
 
 #include <QJsonDocument>
-#include <QSaveFile>
 
 namespace stopline::app {
 
@@ -47,12 +47,11 @@ bool loopsForEver(replay::UsesAll session, MemoryCheckRun& run, std::chrono::sec
 } // namespace
 
 int runExplain(replay::UsesAll session, const CommandLine& line) {
-    const auto refuseReport = [](const QSaveFile& file) {
-        say(u"%1 cannot be written: %2. Name another file."_s.arg(file.fileName(), file.errorString()));
+    if (const Status usable =
+            line.check.html.isEmpty() ? Status(Unit{}) : replay::checkOutput(line.check.html);
+        !usable) {
+        say(u"%1 cannot be written: %2. Name another file."_s.arg(line.check.html, usable.error().text));
         return kScriptWrong;
-    };
-    if (QSaveFile file(line.check.html); !line.check.html.isEmpty() && !file.open(QIODevice::WriteOnly)) {
-        return refuseReport(file);
     }
     applySessionOptions(session, line);
     MemoryCheckRun run(session, line);
@@ -77,11 +76,9 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
                          : textLines(result).join(u'\n').toUtf8())
                   .constData());
     std::fflush(stdout);
-    if (QSaveFile file(line.check.html);
-        !line.check.html.isEmpty() &&
-        !(file.open(QIODevice::WriteOnly) &&
-          file.write(htmlPage(result, publicCommandOf(session.job().launch()))) >= 0 && file.commit())) {
-        return refuseReport(file);
+    if (!writeReport(line.check.html,
+                     [&] { return htmlPage(result, publicCommandOf(session.job().launch())); })) {
+        return kScriptWrong;
     }
     return run.interrupted()               ? kScriptWrong
            : !result.kind.isEmpty()        ? kScriptFailed

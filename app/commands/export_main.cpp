@@ -5,8 +5,7 @@
 #include "replay/export/export_chrome.h"
 #include "replay/export/export_otf2.h"
 #include "replay/job/recorder/private_contents.h"
-
-#include <QSaveFile>
+#include "replay/output/output_file.h"
 
 #include <cstdio>
 
@@ -15,16 +14,17 @@ namespace stopline::app {
 namespace {
 
 QString writeChrome(const replay::LoadedRecording& loaded, const QString& path) {
-    QSaveFile file(path); // an old file stays until the new one is whole
-    if (!file.open(QIODevice::WriteOnly)) {
-        return file.errorString();
-    }
-    const QString wrong = replay::exportChrome(loaded, file);
-    if (!wrong.isEmpty()) {
-        file.cancelWriting();
-        return wrong;
-    }
-    return file.commit() ? QString() : file.errorString();
+    QString wrong;
+    const Status written = replay::writeOutput(path, [&](QIODevice& file) {
+        wrong = replay::exportChrome(loaded, file);
+        return wrong.isEmpty();
+    });
+    return wrong.isEmpty() ? written.error().text : wrong;
+}
+
+QString writeStripped(const QString& from, const QString& path) {
+    const Status usable = replay::checkOutput(path);
+    return usable ? replay::writeStrippedCopy(from, path) : usable.error().text;
 }
 
 } // namespace
@@ -46,7 +46,7 @@ int runExport(const CommandLine& line) {
     for (const QString& word : command) {
         loaded.file.command.push_back(toNative(word));
     }
-    const QString wrong = strips ? replay::writeStrippedCopy(line.openFile, line.exportTo)
+    const QString wrong = strips ? writeStripped(line.openFile, line.exportTo)
                           : otf2 ? replay::exportOtf2(loaded, line.exportTo)
                                  : writeChrome(loaded, line.exportTo);
     if (!wrong.isEmpty()) {

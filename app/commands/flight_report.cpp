@@ -11,12 +11,12 @@
 #include "replay/job/stored/kept_program.h"
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/job/stored/saved_stack.h"
+#include "replay/output/output_file.h"
 #include "replay/report/report.h"
 #include "replay/symbols/function_label.h"
 
 #include <QCoreApplication>
 #include <QProcess>
-#include <QSaveFile>
 
 namespace stopline::app {
 
@@ -96,13 +96,11 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
     report.savedRanks =
         savedRankLines(loaded.file).mid(2).join(u'\n') + u"\n\n"_s +
         (saved.empty() ? QString() : variablesOfSavedRank(loaded.path, saved.front().events.rank));
-    QSaveFile file(html);
     // The values of variables are as private as the images.
-    const bool written = file.open(QIODevice::WriteOnly) &&
-                         file.setPermissions(QFile::ReadOwner | QFile::WriteOwner) &&
-                         file.write(replay::htmlReport(report)) >= 0 && file.commit();
+    const Status written =
+        replay::writeOutput(html, replay::htmlReport(report), replay::OutputAccess::OwnerOnly);
     say(written ? u"The report is in %1."_s.arg(html)
-                : u"%1 cannot be written: %2."_s.arg(html, file.errorString()));
+                : u"%1 cannot be written: %2."_s.arg(html, written.error().text));
 }
 
 } // namespace

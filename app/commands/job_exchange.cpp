@@ -2,13 +2,13 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/job.h"
+#include "replay/output/output_file.h"
 #include "tracelib/format/each_job.h"
 
 #include <QCoreApplication>
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QRegularExpression>
-#include <QSaveFile>
 
 #include <sys/file.h>
 #include <unistd.h>
@@ -146,10 +146,7 @@ QString JobPost::pathOf(const QString& suffix) const {
 
 /// A post that is lost shows as a job that has not finished.
 void JobPost::post(const QJsonObject& state) const {
-    if (QSaveFile file(pathOf(u"json"_s)); file.open(QIODevice::WriteOnly)) {
-        file.write(QJsonDocument(state).toJson(QJsonDocument::Compact));
-        file.commit();
-    }
+    std::ignore = replay::writeOutput(pathOf(u"json"_s), QJsonDocument(state).toJson(QJsonDocument::Compact));
 }
 
 void JobPost::awaitEnd() const {

@@ -8,10 +8,12 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
+#include "replay/output/output_file.h"
 #include "replay/session/session.h"
 #include "replay/session/api/uses.h"
 
 #include <QApplication>
+#include <QFileInfo>
 #include <QScreen>
 #include <QSettings>
 #include <QTimer>
@@ -150,9 +152,11 @@ int runWindow(char* programName, const CommandLine& line) {
             QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
         }
         settleWindow(&window);
-        const bool saved = window.grab().save(line.screenshotFile);
+        const Status saved = replay::writeOutput(line.screenshotFile, [&](QIODevice& file) {
+            return window.grab().save(&file, qPrintable(QFileInfo(line.screenshotFile).suffix()));
+        });
         if (!saved) {
-            std::fprintf(stderr, "stopline: %s cannot be written\n", qPrintable(line.screenshotFile));
+            std::fprintf(stderr, "stopline: %s cannot be written: %s\n", qPrintable(line.screenshotFile), qPrintable(saved.error().text));
         }
         return saved ? kScriptOk : kScriptFailed;
     }

@@ -9,6 +9,7 @@
 #include "app/window/diagram_tools.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
+#include "replay/output/output_file.h"
 
 #include <QDir>
 #include <QDockWidget>
@@ -179,8 +180,10 @@ Result<QString> WindowScript::saveScreenshot(const QString& name) {
         return failure(u"%1 cannot be made"_s.arg(m_directory));
     }
     const QString path = QDir(m_directory).absoluteFilePath(name + u".png"_s);
-    if (!m_window->grab().save(path)) {
-        return failure(u"%1 cannot be written"_s.arg(path));
+    if (const Status written = replay::writeOutput(
+            path, [this](QIODevice& file) { return m_window->grab().save(&file, "png"); });
+        !written) {
+        return failure(u"%1 cannot be written: %2"_s.arg(path, written.error().text));
     }
     m_pictures << path;
     return path;

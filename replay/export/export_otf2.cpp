@@ -4,6 +4,7 @@
 
 #include "replay/export/otf2_definitions.h"
 #include "replay/export/otf2_one_sided.h"
+#include "replay/output/output_file.h"
 
 #include <QFile>
 #include <QFileInfo>
@@ -280,12 +281,7 @@ class ArchiveWriter {
     std::map<std::uint64_t, Pending> m_pending; ///< by serial
 };
 
-} // namespace
-
-QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
-    if (QFileInfo::exists(directory)) {
-        return QStringLiteral("%1 exists already; an OTF2 archive is a new directory").arg(directory);
-    }
+Status writeArchive(const LoadedRecording& loaded, const QString& directory) {
     QString wrong;
     OTF2_Error_RegisterCallback(onError, &wrong);
     OTF2_Archive* archive =
@@ -302,7 +298,16 @@ QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
         wrong = QStringLiteral("%1 cannot be made").arg(directory);
     }
     OTF2_Error_RegisterCallback(onError, nullptr);
-    return wrong;
+    return wrong.isEmpty() ? Status(Unit{}) : Error{ErrorCode::Unavailable, wrong};
+}
+
+} // namespace
+
+QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
+    if (QFileInfo::exists(directory)) {
+        return QStringLiteral("%1 exists already; an OTF2 archive is a new directory").arg(directory);
+    }
+    return writeOutputDirectory(directory, [&loaded](const QString& part) { return writeArchive(loaded, part); }).error().text;
 }
 
 } // namespace stopline::replay

@@ -1,9 +1,7 @@
 #include "replay/inspect/array_data.h"
 
 #include "replay/describe/words.h"
-#include "replay/files/own_output.h"
-
-#include <QSaveFile>
+#include "replay/inspect/csv_file.h"
 
 #include <bit>
 #include <charconv>
@@ -128,14 +126,7 @@ QString ArrayData::statisticsText() const {
     return parts.join(u", ");
 }
 
-Status writeCsv(const Arrays& arrays, const QString& path, const std::function<bool(int)>& proceed) {
-    QSaveFile file(path);
-    const auto failure = [&] {
-        return Error{ErrorCode::Unavailable, u"Cannot write %1: %2."_s.arg(path, file.errorString())};
-    };
-    if (!file.open(QIODevice::WriteOnly)) {
-        return failure();
-    }
+static bool writeArrayRows(const Arrays& arrays, QIODevice& file, const std::function<bool(int)>& proceed) {
     qint64 total = 0;
     qsizetype dimensions = 0;
     for (const auto& array : arrays) {
@@ -152,21 +143,21 @@ Status writeCsv(const Arrays& arrays, const QString& path, const std::function<b
         const QString rank = rankText(array->rank());
         for (qint64 index = 0; index < array->count(); ++index, ++written) {
             if (written % 4096 == 0 && !proceed(int(written * 100 / std::max<qint64>(total, 1)))) {
-                return Error{ErrorCode::Cancelled, u"The export was cancelled."_s};
+                return false;
             }
             QStringList subscripts = array->layout().subscripts(index);
             subscripts.resize(dimensions);
             if (file.write(QString(rank + u',' + subscripts.join(u',') + u',' + array->text(index) + u'\n')
                                .toLatin1()) < 0) {
-                return failure();
+                return false;
             }
         }
     }
-    if (!file.commit()) {
-        return failure();
-    }
-    noteExportedFile(path);
-    return Unit{};
+    return true;
+}
+
+Status writeCsv(const Arrays& arrays, const QString& path, const std::function<bool(int)>& proceed) {
+    return writeCsvFile(path, [&](QIODevice& file) { return writeArrayRows(arrays, file, proceed); });
 }
 
 } // namespace stopline::replay

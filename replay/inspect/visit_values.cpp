@@ -1,10 +1,8 @@
 #include "replay/inspect/visit_values.h"
 
 #include "replay/describe/words.h"
-#include "replay/files/own_output.h"
+#include "replay/inspect/csv_file.h"
 #include "replay/reverse/payload.h"
-
-#include <QSaveFile>
 
 #include <bit>
 
@@ -103,23 +101,20 @@ CsvWriter visitCsvWriter(const PastValues& values) {
         }
     }
     return [rows](const QString& path, const std::function<bool(int)>& proceed) -> Status {
-        QSaveFile file(path);
-        bool written = file.open(QIODevice::WriteOnly) && file.write("rank,visit,event,thread,value\n") > 0;
-        for (std::size_t i = 0; written && i < rows->size(); ++i) {
-            if (i % 4096 == 0 && !proceed(int(i * 100 / rows->size()))) {
-                return Error{ErrorCode::Cancelled, u"The export was cancelled."_s};
+        return writeCsvFile(path, [&](QIODevice& file) {
+            bool written = file.write("rank,visit,event,thread,value\n") > 0;
+            for (std::size_t i = 0; written && i < rows->size(); ++i) {
+                if (i % 4096 == 0 && !proceed(int(i * 100 / rows->size()))) {
+                    return false;
+                }
+                const VisitRow& row = (*rows)[i];
+                const QStringList cells{rankText(row.rank), QString::number(row.number),
+                                        QString::number(row.event), QString::number(row.thread),
+                                        csvCell(row.value)};
+                written = file.write(QString(cells.join(u',') + u'\n').toUtf8()) > 0;
             }
-            const VisitRow& row = (*rows)[i];
-            const QStringList cells{rankText(row.rank), QString::number(row.number),
-                                    QString::number(row.event), QString::number(row.thread),
-                                    csvCell(row.value)};
-            written = file.write(QString(cells.join(u',') + u'\n').toUtf8()) > 0;
-        }
-        if (!written || !file.commit()) {
-            return Error{ErrorCode::Unavailable, u"Cannot write %1: %2."_s.arg(path, file.errorString())};
-        }
-        noteExportedFile(path);
-        return Unit{};
+            return written;
+        });
     };
 }
 

@@ -1,10 +1,11 @@
 #include "viewer/widget/picture_file.h"
 
+#include "replay/output/output_file.h"
+
 #include <QFileInfo>
 #include <QImageWriter>
 #include <QPainter>
 #include <QPdfWriter>
-#include <QSaveFile>
 #include <QSvgGenerator>
 #include <QWidget>
 
@@ -24,30 +25,29 @@ QString writePicture(const QString& path, const QWidget& widget,
         paint(painter);
         return painter.end();
     };
-    QSaveFile file(path);
-    bool written = file.open(QIODevice::WriteOnly);
-    if (written && format == "svg") {
-        QSvgGenerator svg;
-        svg.setOutputDevice(&file);
-        svg.setResolution(widget.logicalDpiY());
-        svg.setSize(widget.size());
-        svg.setViewBox(widget.rect());
-        svg.setTitle(widget.accessibleName());
-        written = paintOn(svg);
-    } else if (written && format == "pdf") {
-        QPdfWriter pdf(&file);
-        pdf.setResolution(widget.logicalDpiY());
-        pdf.setPageSize(QPageSize(QSizeF(widget.size()) / widget.logicalDpiY(), QPageSize::Inch, {},
-                                  QPageSize::ExactMatch));
-        pdf.setPageMargins({});
-        written = paintOn(pdf);
-    } else if (written) {
+    const Status written = replay::writeOutput(path, [&](QIODevice& file) {
+        if (format == "svg") {
+            QSvgGenerator svg;
+            svg.setOutputDevice(&file);
+            svg.setResolution(widget.logicalDpiY());
+            svg.setSize(widget.size());
+            svg.setViewBox(widget.rect());
+            svg.setTitle(widget.accessibleName());
+            return paintOn(svg);
+        }
+        if (format == "pdf") {
+            QPdfWriter pdf(&file);
+            pdf.setResolution(widget.logicalDpiY());
+            pdf.setPageSize(QPageSize(QSizeF(widget.size()) / widget.logicalDpiY(), QPageSize::Inch, {},
+                                      QPageSize::ExactMatch));
+            pdf.setPageMargins({});
+            return paintOn(pdf);
+        }
         QImage image(widget.size() * widget.devicePixelRatioF(), QImage::Format_RGB32);
         image.setDevicePixelRatio(widget.devicePixelRatioF());
-        written = paintOn(image) && image.save(&file, format.constData());
-    }
-    return written && file.commit() ? QString()
-                                    : QObject::tr("Cannot write %1: %2").arg(path, file.errorString());
+        return paintOn(image) && image.save(&file, format.constData());
+    });
+    return written ? QString() : QObject::tr("Cannot write %1: %2").arg(path, written.error().text);
 }
 
 } // namespace stopline::viewer

@@ -7,9 +7,8 @@
 #include "replay/describe/words.h"
 #include "replay/files/own_output.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/output/output_file.h"
 #include "replay/report/html_parts.h"
-
-#include <QSaveFile>
 
 namespace stopline::app {
 
@@ -62,9 +61,8 @@ Task<> exportVerb(Context& c) {
     const QByteArray bytes = !chain                    ? exportedFindings(c.session, path)
                              : path.endsWith(u".html") ? chainPage(c.session)
                                                        : chainAsText(c.session).toUtf8();
-    QSaveFile file(path);
-    if (!file.open(QIODevice::WriteOnly) || file.write(bytes) < 0 || !file.commit()) {
-        co_return failure(u"%1 cannot be written: %2"_s.arg(path, file.errorString()));
+    if (const Status written = writeOutput(path, bytes); !written) {
+        co_return failure(u"%1 cannot be written: %2"_s.arg(path, written.error().text));
     }
     noteExportedFile(path);
     c.print(u"Exported the %1 to %2."_s.arg(c.line.words.first(), path));
