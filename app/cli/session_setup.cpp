@@ -1,5 +1,6 @@
 #include "app/cli/session_setup.h"
 
+#include "replay/job/launch/run_consent.h"
 #include "replay/session/api/comparison_api.h"
 
 namespace stopline::app {
@@ -15,6 +16,14 @@ void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> ses
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
     session.comparison().setOptions(line.comparison);
+}
+
+void setUsersAsker(replay::Uses<replay::NoticeApi> session, const replay::NoticeApi::Asker& asker) {
+    const auto askToRun = [asker](const QString& text, const replay::RunConsent::Answer& answer) {
+        asker({QObject::tr("Run the recorded command?"), text, QObject::tr("Run")}, answer);
+    };
+    session.notices().setAsker(asker);
+    replay::RunConsent::setAsker(asker ? askToRun : replay::RunConsent::Asker());
 }
 
 } // namespace stopline::app

@@ -8,4 +8,7 @@ namespace stopline::app {
 void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> session,
                          const CommandLine& line);
 
+/// The asker gets the session's questions, and those about other people's recordings from any session.
+void setUsersAsker(replay::Uses<replay::NoticeApi> session, const replay::NoticeApi::Asker& asker);
+
 } // namespace stopline::app

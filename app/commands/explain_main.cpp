@@ -5,6 +5,7 @@
 #include "app/commands/check_main.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/record_main.h"
+#include "app/commands/terminal_consent.h"
 #include "replay/explanation/presentation.h"
 #include "replay/output/output_file.h"
 #include "replay/session/api/explain_api.h"
@@ -53,6 +54,11 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
         say(u"%1 cannot be written: %2. Name another file."_s.arg(line.check.html, usable.error().text));
         return kScriptWrong;
     }
+    TerminalConsent consent;
+    consent.askAhead(line.comparison.reference);
+    if (consent.refused()) {
+        return kScriptWrong;
+    }
     applySessionOptions(session, line);
     MemoryCheckRun run(session, line);
     // The job stands still during each test for a loop. Most jobs are healthy and end soon after the first
@@ -61,6 +67,9 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     if (!run.runJob(
             [&] { return loopsForEver(session, run, std::exchange(budget, std::chrono::seconds(20))); })) {
         return kScriptWrong; // the session has said why
+    }
+    if (consent.refused()) {
+        return kScriptWrong;
     }
     if (run.interrupted()) {
         say(u"explaining the run so far. Another Ctrl+C cancels that."_s);

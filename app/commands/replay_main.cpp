@@ -2,9 +2,10 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
+#include "app/commands/terminal_consent.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/launch/run_consent.h"
 #include "replay/job/recorder/recording_job.h"
-#include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/order/order_log.h"
 #include "replay/recording/loaded_recording.h"
@@ -16,13 +17,6 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 
 namespace {
-
-void announceForeign(const QString& path, const replay::RecordingFile& file,
-                     const replay::LaunchSpec& launch) {
-    if (!replay::isOwnRecording(path, file)) {
-        say(u"Running the command stored in %1: %2"_s.arg(path, replay::shellLineOf(launch)));
-    }
-}
 
 int replayOneRank(const CommandLine& line) {
     replay::RecordingFile file;
@@ -46,7 +40,9 @@ int replayOneRank(const CommandLine& line) {
     if (!rank->warning().isEmpty()) {
         say(rank->warning());
     }
-    announceForeign(line.openFile, file, rank->launch());
+    if (!rank->consent().requestNow(rank->launchLine())) {
+        return kScriptFailed;
+    }
     const auto lease = privateFiles(line.openFile, file, rank->launch().workingDirectory);
     replay::AloneRun run(rank, replay::replayLayerSettings(lease.get()));
     QObject::connect(&run, &replay::AloneRun::said, &say);
@@ -97,8 +93,11 @@ int addDataLog(CommandLine line) {
     for (const QString& text : loaded.problems + loaded.notes) {
         say(text);
     }
+    if (!replay::RunConsent(line.openFile, loaded.file)
+             .requestNow(replay::recordedLaunchLine(loaded.file, line.replayLauncher))) {
+        return kScriptFailed;
+    }
     line.launch = replay::recordedLaunch(loaded.file, line.replayLauncher);
-    announceForeign(line.openFile, loaded.file, line.launch);
     line.fixedAddresses = true;
     const RunEnd end = recordAgain(line, loaded, [&loaded](RankId rank) {
         return replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
@@ -145,6 +144,7 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
 }
 
 int runReplay(const CommandLine& line) {
+    TerminalConsent consent;
     return line.recordData ? addDataLog(line) : replayOneRank(line);
 }
 

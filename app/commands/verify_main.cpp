@@ -3,12 +3,12 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
+#include "app/commands/terminal_consent.h"
 #include "gdbmi/agent/protocol/digest_protocol.h"
 #include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch/replay_launch.h"
-#include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/job/verdicts.h"
 
@@ -202,9 +202,9 @@ int runVerify(const CommandLine& line) {
         say(error);
         return kScriptFailed;
     }
-    if (!replay::isOwnRecording(line.openFile, file)) {
-        say(u"Running the command stored in %1: %2"_s.arg(line.openFile,
-                                                          replay::shellLineOf(first->launch())));
+    TerminalConsent consent;
+    if (!first->consent().requestNow(first->launchLine())) {
+        return kScriptFailed;
     }
     bool verified = true;
     for (const int end = line.alone.rank < 0 ? file.rankCount() : options.rank + 1; options.rank < end;

@@ -63,6 +63,7 @@ void WatchedReplay::run(const QString& path, const RecordingFile& file, RankId r
     if (!stored) {
         return;
     }
+    stored->consent().assumeOwn();
     const auto lease = privateFiles(path, file, stored->launch().workingDirectory);
     AloneRun replay(stored, replayLayerSettings(lease.get()));
     // An OpenMP thread that spins would fault all the time.

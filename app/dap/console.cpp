@@ -1,5 +1,6 @@
 #include "app/dap/console.h"
 
+#include "app/cli/session_setup.h"
 #include "app/dispatch/completion.h"
 #include "app/dispatch/gdb_words.h"
 #include "app/script/selected_frame.h"
@@ -29,7 +30,7 @@ Console::Console(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle, co
                  Variables& variables)
     : m_adapter(adapter), m_session(adapter.session), m_stops(stops), m_lifecycle(lifecycle),
       m_frames(frames), m_variables(variables) {
-    m_session.notices().setAsker(std::bind_front(&Console::ask, this));
+    setUsersAsker(m_session, std::bind_front(&Console::ask, this));
     RequestRunner& requests = adapter.requests;
     requests.add({.name = u"evaluate",
                   .fields = {{u"expression", Text, true}, {u"frameId", Integer}, {u"context", Text}},
@@ -43,7 +44,7 @@ Console::Console(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle, co
 }
 
 Console::~Console() {
-    m_session.notices().setAsker({});
+    setUsersAsker(m_session, {});
 }
 
 void Console::ask(const Question& question, const NoticeApi::Answer& answer) {

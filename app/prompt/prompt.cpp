@@ -2,6 +2,7 @@
 
 #include "app/batch/script_runner.h"
 #include "app/cli/program_memory.h"
+#include "app/cli/session_setup.h"
 #include "app/dispatch/completion.h"
 #include "app/dispatch/gdb_words.h"
 #include "app/prompt/habit_notes.h"
@@ -52,11 +53,11 @@ class Prompt : public QObject {
         connect(&m_reporter, &JobReporter::stopsReported, this, [this] { m_runner.showDisplays(); });
         m_reporter.setHeld([this] { return m_leavingLoop || m_runner.dispatcher().tracker().acting(); });
         if (m_editor.onTerminal()) { // piped input is a script
-            session.notices().setAsker(std::bind_front(&Prompt::ask, this));
+            setUsersAsker(session, std::bind_front(&Prompt::ask, this));
         }
         QTimer::singleShot(0, this, [this, line] { start(line); });
     }
-    ~Prompt() override { m_session.notices().setAsker({}); }
+    ~Prompt() override { setUsersAsker(m_session, {}); }
 
   private:
     void ask(const Question& question, const NoticeApi::Answer& answer) {

@@ -1,5 +1,6 @@
 #include "app/window/question_dialog.h"
 
+#include "app/cli/session_setup.h"
 #include "app/widgets/question_box.h"
 #include "replay/session/api/uses.h"
 
@@ -9,8 +10,8 @@
 namespace stopline::app {
 
 void askInDialogs(replay::Uses<replay::NoticeApi> session, QWidget* window) {
-    session.notices().setAsker([parent = QPointer<QWidget>(window)](const replay::Question& question,
-                                                                    const replay::NoticeApi::Answer& answer) {
+    setUsersAsker(session, [parent = QPointer<QWidget>(window)](const replay::Question& question,
+                                                                const replay::NoticeApi::Answer& answer) {
         newQuestionBox(question, answer, parent)->open();
     });
 }

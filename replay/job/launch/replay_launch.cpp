@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "gdbmi/base/native/native_text.h"
+#include "replay/job/launch/run_consent.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QFileInfo>
@@ -61,7 +62,7 @@ QVector<std::pair<QString, QString>> recordedVariables(const RecordingFile& file
     return parsed ? variablesOfOptions(parsed.value()) : QVector<std::pair<QString, QString>>();
 }
 
-LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choice) {
+static LaunchSpec buildRecordedLaunch(const RecordingFile& file, const LauncherChoice& choice) {
     LaunchSpec spec;
     spec.command = recordedCommand(file);
     spec.workingDirectory = fromNative(file.directory);
@@ -82,6 +83,15 @@ LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choic
     command.contexts.first().options += choice.arguments;
     spec.command = agent::commandWords(command);
     return spec;
+}
+
+LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choice) {
+    RunConsent::require(file);
+    return buildRecordedLaunch(file, choice);
+}
+
+QString recordedLaunchLine(const RecordingFile& file, const LauncherChoice& choice) {
+    return shellLineOf(withoutLauncherOutput(buildRecordedLaunch(file, choice)));
 }
 
 LaunchSpec withoutLauncherOutput(LaunchSpec spec) {

@@ -60,11 +60,7 @@ bool descriptionCoversData(const StoredImage& stored) {
     return !image || !image->hasImageSum() || !imageKeyOf(image->keyName).empty();
 }
 
-std::string computeSeal(const RecordingFile& file) {
-    const QByteArray key = readSealKey();
-    if (key.isEmpty()) {
-        return {};
-    }
+std::string codeOfContents(const RecordingFile& file, const QByteArray& key) {
     QMessageAuthenticationCode code(QCryptographicHash::Sha256, key);
     const auto add = [&code](const std::string& field) {
         code.addData(QByteArray::number(qulonglong{field.size()}) + ':');
@@ -81,9 +77,6 @@ std::string computeSeal(const RecordingFile& file) {
     for (const RecordedRank& rank : file.ranks) {
         addCommand(rank.directory, rank.command);
         for (const StoredImage& image : rank.images) {
-            if (!descriptionCoversData(image)) {
-                return {};
-            }
             add(image.description);
         }
     }
@@ -96,7 +89,20 @@ std::string computeSeal(const RecordingFile& file) {
     return code.result().toHex().toStdString();
 }
 
+std::string computeSeal(const RecordingFile& file) {
+    const QByteArray key = readSealKey();
+    const auto isCovered = [](const RecordedRank& rank) {
+        return std::ranges::all_of(rank.images, descriptionCoversData);
+    };
+    return !key.isEmpty() && std::ranges::all_of(file.ranks, isCovered) ? codeOfContents(file, key)
+                                                                        : std::string();
+}
+
 } // namespace
+
+std::string fingerprintOf(const RecordingFile& file) {
+    return codeOfContents(file, QByteArray::number(qlonglong(file.started))) + file.seal;
+}
 
 std::string sealOf(const RecordingFile& file) {
     ensureSealKey();

@@ -14,6 +14,8 @@ struct RecordingFile;
 /// the key if there is none. Empty if that fails.
 [[nodiscard]] std::string sealOf(const RecordingFile& file);
 [[nodiscard]] bool isOwnRecording(const QString& path, const RecordingFile& file);
+/// Identifies the contents that a seal covers. It needs no key.
+[[nodiscard]] std::string fingerprintOf(const RecordingFile& file);
 
 /// Names a new secret key for one image. Empty if the user's key cannot be created.
 [[nodiscard]] std::string newImageKeyName();

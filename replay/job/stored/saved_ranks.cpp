@@ -116,7 +116,7 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
                         .arg(savedRankList(std::span(saved).subspan(kMostAtOnce)));
         saved.resize(kMostAtOnce);
     }
-    const auto restored = std::make_shared<RestoredRanks>();
+    const auto restored = std::make_shared<RestoredRanks>(path, file);
     restored->m_jobSize = file.jobs().all().front().size;
     restored->m_recording.setFileName(path);
     if (!restored->m_recording.open(QIODevice::ReadOnly)) {
@@ -158,7 +158,11 @@ QString RestoredRanks::add(const SavedRank& rank, const std::string& program) {
     return {};
 }
 
-LaunchSpec RestoredRanks::launchOf(RankId rank) const {
+QString RestoredRanks::launchLine() const {
+    return GuardedRanks::launchLine() + u", with memory and code from the recording"_s;
+}
+
+LaunchSpec RestoredRanks::buildLaunch(RankId rank) const {
     LaunchSpec spec;
     spec.alone = shared_from_this();
     spec.command = {m_starts.at(rank).program};

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
-#include "replay/job/stored/lone_ranks.h"
+#include "replay/job/stored/guarded_ranks.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QFile>
@@ -24,8 +24,10 @@ struct SavedRank {
 [[nodiscard]] std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& problems);
 
 /// Those that are restored in a session.
-class RestoredRanks final : public LoneRanks, public std::enable_shared_from_this<RestoredRanks> {
+class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_this<RestoredRanks> {
   public:
+    using GuardedRanks::GuardedRanks;
+
     static constexpr std::size_t kMostAtOnce = 8;
 
     /// Takes the most important ranks that this host can restore, or only `options.rank`. Null if there is
@@ -36,10 +38,11 @@ class RestoredRanks final : public LoneRanks, public std::enable_shared_from_thi
                                                        std::shared_ptr<const KeptProgram> kept = {});
 
     [[nodiscard]] std::vector<LoneRank> members() const override { return m_members; }
-    [[nodiscard]] LaunchSpec launchOf(RankId rank) const override;
+    [[nodiscard]] QString launchLine() const override;
     void configureRank(RankId rank, agent::RankConfig& config) const override;
 
   private:
+    [[nodiscard]] LaunchSpec buildLaunch(RankId rank) const override;
     struct Start {
         QString program;
         QTemporaryFile plan;

@@ -89,7 +89,7 @@ std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const 
     } else if (rank.job != kFirstJob) {
         error = u"A spawned process cannot run alone."_s;
     }
-    const auto stored = std::make_shared<StoredRank>();
+    const auto stored = std::make_shared<StoredRank>(path, file);
     stored->m_options = options;
     stored->m_calls = log.calls;
     stored->m_values = QByteArray::fromStdString(rank.values);
@@ -173,7 +173,7 @@ QString StoredRank::unpackStreams(const QString& path, const StoredDataLog& log)
     return {};
 }
 
-LaunchSpec StoredRank::launchOf(RankId) const {
+LaunchSpec StoredRank::buildLaunch(RankId) const {
     LaunchSpec spec = m_launch;
     spec.alone = shared_from_this();
     if (m_second) {

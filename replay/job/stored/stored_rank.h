@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/job/stored/lone_ranks.h"
+#include "replay/job/stored/guarded_ranks.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QTemporaryFile>
@@ -12,8 +12,10 @@ namespace stopline::replay {
 class SecondReplay;
 
 /// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
-class StoredRank final : public LoneRanks, public std::enable_shared_from_this<StoredRank> {
+class StoredRank final : public GuardedRanks, public std::enable_shared_from_this<StoredRank> {
   public:
+    using GuardedRanks::GuardedRanks;
+
     /// Returns null and sets `error` if the recording has no usable log of the rank.
     static std::shared_ptr<const StoredRank> unpack(const QString& path, const RecordingFile& file,
                                                     const AloneOptions& options, QString& error);
@@ -24,12 +26,12 @@ class StoredRank final : public LoneRanks, public std::enable_shared_from_this<S
     [[nodiscard]] RankId rank() const { return RankId(m_options.rank); }
     [[nodiscard]] quint64 calls() const { return m_calls; }
     [[nodiscard]] std::vector<LoneRank> members() const override { return {{rank()}}; }
-    [[nodiscard]] LaunchSpec launchOf(RankId) const override;
     void configureRank(RankId, agent::RankConfig& config) const override;
     /// Why the log ends before the rank did; empty if it is complete.
     [[nodiscard]] const QString& warning() const { return m_warning; }
 
   private:
+    [[nodiscard]] LaunchSpec buildLaunch(RankId) const override;
     [[nodiscard]] QString unpackStreams(const QString& path, const StoredDataLog& log);
     [[nodiscard]] QString prepareLaunch(const RecordingFile& file, const RecordedRank& rank);
     void offerSecondReplay(const QString& path, const RecordingFile& file);

@@ -1,6 +1,7 @@
 #include "replay/session/jobs/recording_importer.h"
 
 #include "replay/describe/words.h"
+#include "replay/job/launch/run_consent.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
@@ -94,29 +95,17 @@ void RecordingImporter::leave() {
 
 void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
     const LoadedRecording* loaded = m_opener.opened();
-    if (loaded == nullptr || m_confirmed || isOwnRecording(loaded->path, loaded->file)) {
+    if (loaded == nullptr || m_confirmed) {
         then(true);
         return;
     }
-    const QString command =
-        shellLineOf(m_stored ? m_stored->launch()
-                             : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher))) +
-        (m_ranks.restored() ? tr(", with memory and code from the recording") : QString());
-    if (!m_notices.canAsk()) {
-        m_notices.say(Severity::Info, tr("Running the command stored in the recording: %1").arg(command));
-        then(true);
-        return;
-    }
-    const QString text =
-        tr("%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
-           "The recording can also supply the command's input and the contents of files. Run it only if you "
-           "trust its source.")
-            .arg(printable(QFileInfo(loaded->path).fileName()), command);
-    m_notices.ask({tr("Run the recorded command?"), text, tr("Run")},
-                  [this, then, opening = m_openings](bool yes) {
-                      m_confirmed = yes && opening == m_openings;
-                      then(m_confirmed);
-                  });
+    const QString command = m_stored ? dynamic_cast<const GuardedRanks&>(*m_stored).launchLine()
+                                     : recordedLaunchLine(loaded->file, m_launcher);
+    RunConsent(loaded->path, loaded->file)
+        .request(command, *this, [this, then, opening = m_openings](bool yes) {
+            m_confirmed = yes && opening == m_openings;
+            then(m_confirmed);
+        });
 }
 
 void RecordingImporter::prepareReplay() {

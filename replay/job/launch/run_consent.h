@@ -1,0 +1,51 @@
+// The one decision whether anything may run from a recording. Each function that turns a recording into a
+// LaunchSpec calls require(), so a feature that forgets to ask gets nothing to start.
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include <functional>
+#include <string>
+
+namespace stopline::replay {
+
+struct LauncherChoice;
+struct RecordingFile;
+
+/// The consent belongs to the recording's contents, and lasts as long as the process. So it also holds for
+/// the sessions that a search opens for itself. Only for the main thread.
+class RunConsent {
+  public:
+    using Answer = std::function<void(bool yes)>;
+    using Asker = std::function<void(const QString& question, const Answer&)>;
+
+    /// A process without a user sets none. It prints each command to standard error, and then runs it.
+    static void setAsker(Asker asker);
+
+    /// The user's own recording has the consent from the start.
+    RunConsent(const QString& path, const RecordingFile& file);
+
+    /// `command` is shown to the user. `then` may be called at once, and is dropped with `requester`.
+    void request(const QString& command, const QObject& requester, const Answer& then) const;
+    /// For subcommands, whose asker answers before it returns.
+    [[nodiscard]] bool requestNow(const QString& command) const;
+    /// For a file that this process has just recorded. It has no seal if the user's key cannot be stored.
+    void assumeOwn() const;
+
+    /// These assert that the consent is given.
+    void require() const;
+    static void require(const RecordingFile& file);
+
+  private:
+    struct Decision;
+    static Decision& decisionOn(const RecordingFile& file);
+
+    QString m_path;
+    Decision* m_decision;
+};
+
+/// The command of recordedLaunch() as a replay runs it, for RunConsent::request().
+[[nodiscard]] QString recordedLaunchLine(const RecordingFile& file, const LauncherChoice& choice);
+
+} // namespace stopline::replay
