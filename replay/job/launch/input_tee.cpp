@@ -3,13 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <climits>
 #include <fcntl.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
 #include <unistd.h>
+#include <utility>
 
 namespace stopline::replay {
 
 namespace {
-constexpr qint64 kMostWaiting = 256 << 10; ///< bytes that the launcher has not taken yet, after which no more is read
+constexpr int kOfferLookMs = 10;
 constexpr int kLaterMs = 200;
 
 /// Reading a terminal that another job has would stop us.
@@ -17,67 +22,126 @@ bool isOthersTerminal(int fd) {
     const pid_t group = ::tcgetpgrp(fd);
     return group >= 0 && group != ::getpgrp();
 }
+
+/// The next bytes, which stay in the input. Empty at its end, and for a terminal.
+QByteArray peekInput(int fd) {
+    std::array<char, PIPE_BUF> bytes{};
+    const off_t at = ::lseek(fd, 0, SEEK_CUR);
+    ssize_t got = at >= 0 ? ::pread(fd, bytes.data(), bytes.size(), at) : ::recv(fd, bytes.data(), bytes.size(), MSG_PEEK | MSG_DONTWAIT);
+    if (std::array<int, 2> copy{}; got < 0 && ::pipe2(copy.data(), O_CLOEXEC) == 0) {
+        got = ::tee(fd, copy[1], bytes.size(), SPLICE_F_NONBLOCK) > 0 ? ::read(copy[0], bytes.data(), bytes.size()) : 0;
+        ::close(copy[0]);
+        ::close(copy[1]);
+    }
+    return {bytes.data(), std::max<qsizetype>(got, 0)};
+}
 } // namespace
 
-InputTee::InputTee(int fd, QProcess& launcher, QObject* parent) : QObject(parent), m_fd(fd), m_launcher(launcher) {
+InputTee::InputTee(int fd, QProcess& launcher, QObject* parent) : QObject(parent), m_fd(::fcntl(fd, F_GETFD) < 0 ? -1 : fd) {
+    if (::pipe2(m_pipe.data(), O_CLOEXEC | O_NONBLOCK) != 0) {
+        launcher.setInputChannelMode(QProcess::ForwardedInputChannel);
+        return;
+    }
+    launcher.setStandardInputFile(QStringLiteral("/proc/self/fd/%1").arg(m_pipe[0])); // opened anew, so it blocks
+    m_writable.setSocket(m_pipe[1]);
     m_later.setSingleShot(true);
-    m_later.setInterval(kLaterMs);
-    connect(&m_later, &QTimer::timeout, this, &InputTee::wait);
-    connect(&m_launcher, &QProcess::bytesWritten, this, [this] {
-        if (m_notifier != nullptr && !m_notifier->isEnabled() && !m_later.isActive() && !m_ended) {
-            wait();
+    m_later.callOnTimeout(this, [this] { m_readable.setEnabled(true); });
+    m_offerWatch.callOnTimeout(this, &InputTee::settleOffer);
+    connect(&m_readable, &QSocketNotifier::activated, this, &InputTee::read);
+    connect(&m_writable, &QSocketNotifier::activated, this, &InputTee::write);
+    connect(&launcher, &QProcess::stateChanged, this, [this](QProcess::ProcessState state) {
+        if (state == QProcess::NotRunning) { // before finished(), at which the recording is written
+            settleOffer();
+            m_offerWatch.stop();
+            m_later.stop();
+            m_readable.setEnabled(false);
+            m_writable.setEnabled(false);
         }
     });
-    connect(&m_launcher, &QProcess::finished, this, [this] {
-        m_later.stop();
-        m_notifier.reset();
-    });
+}
+
+InputTee::~InputTee() {
+    m_writable.setEnabled(false);
+    for (const int one : m_pipe) {
+        if (one >= 0) {
+            ::close(one);
+        }
+    }
 }
 
 void InputTee::start() {
-    if (::fcntl(m_fd, F_GETFD) < 0) { // started without any
+    if (m_pipe[1] < 0) {
+        return;
+    }
+    if (m_fd < 0) { // started without any
         end();
         return;
     }
-    m_notifier = std::make_unique<QSocketNotifier>(m_fd, QSocketNotifier::Read);
-    connect(m_notifier.get(), &QSocketNotifier::activated, this, &InputTee::read);
-}
-
-void InputTee::wait() {
-    if (m_notifier != nullptr && !m_ended) {
-        m_notifier->setEnabled(m_launcher.bytesToWrite() < kMostWaiting);
-    }
+    m_readable.setSocket(m_fd);
+    m_readable.setEnabled(true);
 }
 
 void InputTee::read() {
+    m_readable.setEnabled(false);
     if (isOthersTerminal(m_fd)) {
-        m_notifier->setEnabled(false);
-        m_later.start();
+        m_later.start(kLaterMs);
         return;
     }
+    m_offer = m_bytes.isEmpty() ? peekInput(m_fd) : QByteArray();
+    if (!m_offer.isEmpty() && ::write(m_pipe[1], m_offer.constData(), std::size_t(m_offer.size())) > 0) { // all or nothing
+        m_offerWatch.start(kOfferLookMs);
+        return;
+    }
+    m_offer.clear();
     std::array<char, 64 << 10> buffer{};
     const ssize_t got = ::read(m_fd, buffer.data(), buffer.size());
-    if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
-        return;
-    }
-    if (got <= 0) {
+    if (got > 0) {
+        m_unwritten = QByteArray(buffer.data(), got);
+        keep(m_unwritten);
+        write();
+    } else if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
+        m_readable.setEnabled(true);
+    } else {
         end();
+    }
+}
+
+void InputTee::write() {
+    const ssize_t sent = ::write(m_pipe[1], m_unwritten.constData(), std::size_t(m_unwritten.size()));
+    m_unwritten.remove(0, std::max<qsizetype>(sent, 0));
+    m_writable.setEnabled(!m_unwritten.isEmpty());
+    m_readable.setEnabled(m_unwritten.isEmpty());
+}
+
+void InputTee::keep(QByteArrayView bytes) {
+    const qsizetype room = kMostBytes - m_bytes.size();
+    m_bytes.append(bytes.first(std::min(bytes.size(), room)));
+    m_cutShort = m_cutShort || bytes.size() > room;
+}
+
+/// Takes from our input as much as the launcher has read.
+void InputTee::settleOffer() {
+    int unread = 0;
+    if (m_offer.isEmpty() || ::ioctl(m_pipe[0], FIONREAD, &unread) != 0 || unread >= m_offer.size()) {
+        m_offerWatch.setInterval(std::min(m_offerWatch.interval() + 1, kLaterMs));
         return;
     }
-    const qsizetype room = kMostBytes - m_bytes.size();
-    m_bytes.append(buffer.data(), std::min<qsizetype>(got, room));
-    m_cutShort = m_cutShort || got > room;
-    m_launcher.write(buffer.data(), got);
-    wait();
+    const qsizetype taken = m_offer.size() - unread;
+    keep(m_offer.first(taken));
+    if (pollfd input{m_fd, POLLIN, 0}; ::poll(&input, 1, 0) > 0) { // another reader may have been faster
+        [[maybe_unused]] const ssize_t got = ::read(m_fd, m_offer.data(), std::size_t(taken));
+    }
+    m_offer.remove(0, taken);
+    if (m_offer.isEmpty()) {
+        m_offerWatch.stop();
+        m_readable.setEnabled(true);
+    }
 }
 
 /// The launcher gets the end behind all that it has not taken yet.
 void InputTee::end() {
     m_ended = true;
-    if (m_notifier != nullptr) {
-        m_notifier->setEnabled(false);
-    }
-    m_launcher.closeWriteChannel();
+    ::close(std::exchange(m_pipe[1], -1));
 }
 
 } // namespace stopline::replay

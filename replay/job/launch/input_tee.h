@@ -7,15 +7,18 @@
 #include <QSocketNotifier>
 #include <QTimer>
 
-#include <memory>
+#include <array>
 
 namespace stopline::replay {
 
+/// A launcher may never read its input, as with `--stdin none`, and the next command of a script then needs it. So the
+/// first piece is only offered: it stays in our input until the launcher has read it.
 class InputTee : public QObject {
     Q_OBJECT
   public:
-    /// Reads from `fd`, which stays the caller's. `launcher` has been told to take its input from us, and outlives this.
+    /// Reads from `fd`, which stays the caller's. `launcher` has not started yet, and outlives this.
     InputTee(int fd, QProcess& launcher, QObject* parent);
+    ~InputTee() override;
 
     /// Begins when the launcher runs.
     void start();
@@ -28,12 +31,18 @@ class InputTee : public QObject {
 
   private:
     void read();
-    void wait();
+    void write();
+    void keep(QByteArrayView bytes);
+    void settleOffer();
     void end();
 
     int m_fd;
-    QProcess& m_launcher;
-    std::unique_ptr<QSocketNotifier> m_notifier;
+    std::array<int, 2> m_pipe{-1, -1}; ///< to the launcher
+    QSocketNotifier m_readable{QSocketNotifier::Read};
+    QSocketNotifier m_writable{QSocketNotifier::Write};
+    QByteArray m_unwritten;
+    QByteArray m_offer; ///< in the pipe, and still in our input
+    QTimer m_offerWatch;
     QTimer m_later; ///< for a terminal that belongs to somebody else just now
     QByteArray m_bytes;
     bool m_ended = false;
