@@ -4,7 +4,9 @@
 #include "app/commands/check_main.h"
 #include "app/commands/job_exchange.h"
 #include "app/commands/job_outcome.h"
+#include "gdbmi/agent/launcher/launcher.h"
 #include "replay/job/launch/signal_relay.h"
+#include "replay/job/recorder/private_contents.h"
 #include "replay/report/merged_report.h"
 
 #include <QEventLoop>
@@ -86,6 +88,19 @@ QString jobCountText(int count) {
     return (count == 1 ? u"%1 job"_s : u"%1 jobs"_s).arg(count);
 }
 
+JobOutcome outcomeOf(const JobExchange& exchange, int number) {
+    JobOutcome job = JobOutcome::fromJson(exchange.postOf(number));
+    replay::LaunchSpec plain;
+    plain.command = exchange.plainCommandOf(number);
+    if (!plain.command.isEmpty()) {
+        job.state = JobOutcome::State::Unhandled;
+        job.command = agent::joinWords(replay::publicCommandOf(plain));
+        job.messages
+            << u"It ran without Stopline, which cannot start in the job's environment. Put `stopline --version` before the job to see why."_s;
+    }
+    return job;
+}
+
 struct JobCounts {
     int done = 0;
     int missed = 0;
@@ -95,7 +110,7 @@ struct JobCounts {
 JobCounts listJobs(const JobExchange& exchange, bool checks, replay::MergedReport& report) {
     JobCounts counts;
     for (int number = 1, count = exchange.jobCount(); number <= count; ++number) {
-        const JobOutcome job = JobOutcome::fromJson(exchange.postOf(number));
+        const JobOutcome job = outcomeOf(exchange, number);
         const QString summary = u"%1: %2"_s.arg(job.command, outcomeText(job, checks));
         const bool done = job.state == JobOutcome::State::Done;
         const bool missed = !done && job.state != JobOutcome::State::NoMpi;
@@ -113,6 +128,12 @@ JobCounts listJobs(const JobExchange& exchange, bool checks, replay::MergedRepor
         for (const QString& message : job.messages) {
             say(u"job %1: %2"_s.arg(QString::number(number), message));
         }
+    }
+    if (!exchange.hasCountedAll()) {
+        ++counts.missed;
+        report.addUnchecked(
+            u"jobs that could not be registered in %1 (it may be full, or the command may have emptied it)"_s
+                .arg(QDir::tempPath()));
     }
     if (const QStringList programs = exchange.unhandledPrograms(); !programs.isEmpty()) {
         constexpr qsizetype kMostNamed = 10;
@@ -143,8 +164,9 @@ int reportJobs(const CommandLine& line, const JobExchange& exchange, int code, b
         say(u"%1 recorded in %2."_s.arg(jobCountText(counts.done), line.recordFile));
         return code;
     }
-    say(u"%1%2 checked: %3.%4"_s.arg(
+    say(u"%1%2 checked: %3.%4%5"_s.arg(
         interrupted ? u"interrupted; so far "_s : QString(), jobCountText(counts.done), report.totals(),
+        counts.missed != 0 ? u" Some jobs were not checked."_s : QString(),
         code != 0 ? u" %1 exited with code %2."_s.arg(name, QString::number(code)) : QString()));
     const bool html = writeReport(line.check.html, [&report] { return report.html(); });
     const bool sarif = writeReport(line.check.sarif, [&report] { return report.sarif(); });

@@ -20,8 +20,6 @@ using namespace Qt::StringLiterals;
 namespace {
 
 constexpr QStringView kRequestFile = u"request";
-/// AddressSanitizer refuses to start after another preloaded library.
-constexpr QStringView kSanitizerOption = u"verify_asan_link_order=0";
 
 QString jobFile(const QString& folder, int job, const QString& suffix) {
     return u"%1/%2.%3"_s.arg(folder, QString::number(job), suffix);
@@ -42,6 +40,35 @@ void removeEntry(const char* name, const QString& entry) {
     }
 }
 
+QByteArrayList variablesStartingWith(std::string_view prefix) {
+    QByteArrayList entries;
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+        if (std::string_view(*entry).starts_with(prefix)) {
+            entries << *entry;
+        }
+    }
+    return entries;
+}
+
+QByteArray loaderFileContents() {
+    std::string bytes;
+    for (const QByteArray& entry : variablesStartingWith(jobs::kLoaderPrefix)) {
+        bytes += unescapeBytes(entry.toStdString()) + '\0';
+    }
+    return QByteArray::fromStdString(bytes);
+}
+
+void restoreJobsLoaderVariables() {
+    for (const QByteArray& entry : variablesStartingWith(jobs::kLoaderPrefix)) {
+        qunsetenv(entry.left(entry.indexOf('=')).constData());
+    }
+    for (const QByteArray& entry : variablesStartingWith(jobs::kHiddenPrefix)) {
+        const QByteArray name = entry.left(entry.indexOf('='));
+        qunsetenv(name.constData());
+        qputenv(name.constData() + jobs::kHiddenPrefix.size(), entry.mid(name.size() + 1));
+    }
+}
+
 } // namespace
 
 JobExchange::JobExchange(const QStringList& arguments)
@@ -55,14 +82,17 @@ JobExchange::JobExchange(const QStringList& arguments)
     const QJsonObject request{{u"arguments"_s, QJsonArray::fromStringList(arguments)},
                               {u"directory"_s, QDir::currentPath()},
                               {u"library"_s, m_library}};
-    QFile unhandled(m_folder.filePath(QLatin1StringView(jobs::kUnhandledFile)));
+    const auto create = [this](const char* name, const QByteArray& bytes) {
+        return replay::writeOutput(m_folder.filePath(QLatin1StringView(name)), bytes).ok();
+    };
     if (!QFileInfo(installed).isFile()) {
         m_problem = u"%1 is missing. Build or install Stopline again."_s.arg(installed);
     } else if (!m_folder.isValid() || m_library.contains(separators) ||
                (m_library != installed && !QFile::link(installed, m_library)) ||
                !QFile::link(QFile::symLinkTarget(u"/proc/self/exe"_s),
                             m_folder.filePath(QLatin1StringView(jobs::kStoplineLink))) ||
-               !unhandled.open(QIODevice::WriteOnly) || !m_request.open(QIODevice::WriteOnly) ||
+               !create(jobs::kUnhandledFile, {}) || !create(jobs::kAllCountedFile, {}) ||
+               !create(jobs::kLoaderFile, loaderFileContents()) || !m_request.open(QIODevice::WriteOnly) ||
                m_request.write(QJsonDocument(request).toJson()) < 0 || !m_request.flush() ||
                ::flock(m_request.handle(), LOCK_EX) != 0) {
         m_problem =
@@ -73,23 +103,38 @@ JobExchange::JobExchange(const QStringList& arguments)
 
 QProcessEnvironment JobExchange::trapping(QProcessEnvironment environment) const {
     prependEntry(environment, u"LD_PRELOAD"_s, m_library);
-    prependEntry(environment, u"ASAN_OPTIONS"_s, kSanitizerOption.toString());
+    prependEntry(environment, u"ASAN_OPTIONS"_s, QLatin1StringView(jobs::kSanitizerOption));
     environment.insert(QLatin1StringView(jobs::kFolderVariable), m_folder.path());
     return environment;
 }
 
 int JobExchange::jobCount() const {
-    return int(QDir(m_folder.path()).entryList({u"*.claim"_s}, QDir::Files, QDir::NoSort).size());
+    return int(QDir(m_folder.path())
+                   .entryList({u"*."_s + QLatin1StringView(jobs::kClaimSuffix)}, QDir::Files, QDir::NoSort)
+                   .size());
 }
 
 bool JobExchange::isAtWork(int job) const {
-    QFile claim(jobFile(m_folder.path(), job, u"claim"_s));
+    QFile claim(jobFile(m_folder.path(), job, QLatin1StringView(jobs::kClaimSuffix)));
     return claim.open(QIODevice::ReadOnly) && ::flock(claim.handle(), LOCK_SH | LOCK_NB) != 0;
 }
 
 QJsonObject JobExchange::postOf(int job) const {
     QFile file(jobFile(m_folder.path(), job, u"json"_s));
     return file.open(QIODevice::ReadOnly) ? QJsonDocument::fromJson(file.readAll()).object() : QJsonObject();
+}
+
+QStringList JobExchange::plainCommandOf(int job) const {
+    QFile claim(jobFile(m_folder.path(), job, QLatin1StringView(jobs::kClaimSuffix)));
+    QStringList words =
+        fromNative(claim.open(QIODevice::ReadOnly) ? claim.readAll().toStdString() : std::string())
+            .split(QChar::Null);
+    words.removeLast();
+    return words;
+}
+
+bool JobExchange::hasCountedAll() const {
+    return QFile::exists(m_folder.filePath(QLatin1StringView(jobs::kAllCountedFile)));
 }
 
 QStringList JobExchange::unhandledPrograms() const {
@@ -110,9 +155,10 @@ JobPost::JobPost()
         m_request = QJsonDocument::fromJson(m_requestFile.readAll()).object();
     }
     qunsetenv(jobs::kFolderVariable);
+    restoreJobsLoaderVariables();
     if (!m_request.isEmpty()) {
         removeEntry("LD_PRELOAD", m_request[u"library"].toString());
-        removeEntry("ASAN_OPTIONS", kSanitizerOption.toString());
+        removeEntry("ASAN_OPTIONS", QLatin1StringView(jobs::kSanitizerOption));
     }
 }
 
@@ -132,12 +178,20 @@ int JobPost::claimNumber() {
         return 0;
     }
     const std::string claim = toNative(m_claim.fileName());
-    for (m_number = 1; ::link(claim.c_str(), toNative(pathOf(u"claim"_s)).c_str()) != 0; ++m_number) {
+    for (m_number = 1;
+         ::link(claim.c_str(), toNative(pathOf(QLatin1StringView(jobs::kClaimSuffix))).c_str()) != 0;
+         ++m_number) {
         if (errno != EEXIST) {
             return 0;
         }
     }
     return m_number;
+}
+
+void JobPost::noteUncounted() const {
+    if (!m_folder.isEmpty()) {
+        QFile::remove(m_folder + u'/' + QLatin1StringView(jobs::kAllCountedFile));
+    }
 }
 
 QString JobPost::pathOf(const QString& suffix) const {

@@ -28,6 +28,10 @@ class JobExchange {
     [[nodiscard]] bool isAtWork(int job) const;
     /// What it has posted last.
     [[nodiscard]] QJsonObject postOf(int job) const;
+    /// Empty unless the job has run as usual because its Stopline could not start.
+    [[nodiscard]] QStringList plainCommandOf(int job) const;
+    /// False if a job has run that could not get a number.
+    [[nodiscard]] bool hasCountedAll() const;
     /// The names of the MPI programs that have run outside the jobs.
     [[nodiscard]] QStringList unhandledPrograms() const;
     /// Later launchers run as usual. JobPost::awaitEnd() goes on waiting.
@@ -52,6 +56,8 @@ class JobPost {
     [[nodiscard]] QString directory() const;
     /// Gives the job the next number. 0 if that fails.
     int claimNumber();
+    /// The job runs without a number.
+    void noteUncounted() const;
     void post(const QJsonObject& state) const;
     /// Blocks until the command's Stopline has ended.
     void awaitEnd() const;

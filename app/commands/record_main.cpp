@@ -113,6 +113,7 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     }
     QCoreApplication::exec();
     end.recorded = job.eventsSeen() != 0;
+    end.unknownMpi = job.hasUnknownMpi();
     end.saved = job.flight() != nullptr && job.flight()->hasSaved();
     end.failure = end.hung ? QStringLiteral("no rank has begun or ended an MPI call for %1 s (polls that find nothing do not count)").arg(line.hangSeconds) : job.failure();
     if (end.failure.isEmpty() && end.code != 0) {
@@ -179,14 +180,15 @@ int runUntilFail(const CommandLine& line) {
 } // namespace
 
 int runRecord(const CommandLine& line) {
-    if (line.untilFail > 0) {
-        return runUntilFail(line);
-    }
+    return line.untilFail > 0 ? runUntilFail(line) : recordJob(line).code;
+}
+
+RunEnd recordJob(const CommandLine& line) {
     if (line.jitter != 0) {
         say(QStringLiteral("Calls are delayed at random, one in eight by up to 4 ms: --jitter %1.").arg(line.jitter));
     }
     const bool existed = QFile::exists(line.recordFile); // then the job says that it keeps the file
-    const RunEnd end = runOnce(line, line.recordFile, line.jitter);
+    RunEnd end = runOnce(line, line.recordFile, line.jitter);
     if (!end.recorded && !existed && QFile::exists(line.recordFile)) {
         say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. If no cause is given above, `stopline doctor` examines the job.")
                 .arg(line.recordFile));
@@ -194,7 +196,7 @@ int runRecord(const CommandLine& line) {
     if (end.saved) {
         reportSavedJob(line.recordFile, line.flight->html);
     }
-    return end.code;
+    return end;
 }
 
 } // namespace stopline::app

@@ -23,9 +23,13 @@ struct RunEnd {
     bool interrupted = false; ///< by a signal to us
     bool started = false;
     bool recorded = false; ///< a rank has called MPI
+    bool unknownMpi = false; ///< a rank may have called MPI unseen
     bool saved = false;    ///< the flight recorder has stored an image
     QString failure;
 };
+
+/// runRecord() without --until-fail.
+RunEnd recordJob(const CommandLine& line);
 
 /// Records one run, which `prepare` may change before it starts.
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {});

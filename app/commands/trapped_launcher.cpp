@@ -4,7 +4,9 @@
 #include "app/commands/chosen_job.h"
 #include "app/commands/job_exchange.h"
 #include "app/commands/job_outcome.h"
+#include "gdbmi/agent/host/preload_plan.h"
 #include "gdbmi/agent/launcher/launcher.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/findings/suppressions.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/signal_relay.h"
@@ -65,6 +67,20 @@ CommandLine lineOfJob(CommandLine line, const QStringList& command, const QStrin
     return line;
 }
 
+/// The agents would refuse to start such a program.
+QString whyNoModule(const QString& name, const QDir& directory, const replay::Installation& installation) {
+    agent::ProgramInfo program;
+    if (agent::checkProgram(toNative(name.contains(u'/') ? directory.absoluteFilePath(name) : name),
+                            program)) {
+        return {}; // it may exist on the ranks' hosts
+    }
+    agent::PreloadPlan plan;
+    const auto fault = agent::planPreload(program, toNative(installation.libraryDirectory), plan);
+    return fault && fault->code == "library-missing" && !plan.mpiPath.empty()
+               ? fromNative(fault->text + ' ' + fault->remedy)
+               : QString();
+}
+
 /// Empty if Stopline can run the job. Sets the name of its program.
 QString whyUnhandled(const CommandLine& line, QString& program) {
     replay::Installation installation = replay::Installation::find();
@@ -76,6 +92,13 @@ QString whyUnhandled(const CommandLine& line, QString& program) {
     }
     if (!check.command) {
         return check.command.error().text;
+    }
+    for (const agent::AppContext& context : check.command.value().contexts) {
+        if (QString why =
+                whyNoModule(context.program.first(), QDir(line.launch.workingDirectory), installation);
+            !why.isEmpty()) {
+            return why;
+        }
     }
     constexpr qsizetype kLongestName = 60;
     program = QFileInfo(check.command.value().contexts.first().program.first())
@@ -99,7 +122,7 @@ bool checkTrappedJob(const CommandLine& line, int number, JobOutcome& outcome) {
         }
         return 0;
     });
-    if (outcome.totals.isEmpty() && end.started && !end.recorded && end.code == 0) {
+    if (outcome.totals.isEmpty() && end.started && !end.recorded && !end.unknownMpi && end.code == 0) {
         outcome.state = JobOutcome::State::NoMpi;
         outcome.messages.clear(); // a suite may launch serial programs too
     }
@@ -109,11 +132,12 @@ bool checkTrappedJob(const CommandLine& line, int number, JobOutcome& outcome) {
 
 bool recordTrappedJob(const CommandLine& line, JobOutcome& outcome) {
     const QDateTime earlier = QFileInfo(line.recordFile).lastModified();
-    outcome.code = runRecord(line);
+    const RunEnd end = recordJob(line);
+    outcome.code = end.code;
     const bool written = QFileInfo(line.recordFile).lastModified() != earlier;
-    outcome.state = written ? JobOutcome::State::Done : JobOutcome::State::Unhandled;
+    outcome.state = written && !end.unknownMpi ? JobOutcome::State::Done : JobOutcome::State::Unhandled;
     outcome.recording = written ? line.recordFile : QString();
-    return true;
+    return end.started;
 }
 
 /// Nothing if the launcher is to run without Stopline.
@@ -145,13 +169,19 @@ int runTrappedLauncher(const QStringList& words) {
     JobPost post;
     const QStringList command = launcherCommand(words);
     const CommandLine line = post.arguments().isEmpty() ? CommandLine() : parseCommandLine(post.arguments());
-    const bool wanted = (line.eachJob || !line.chosenJob.isEmpty()) && !onlyAsksLauncher(command);
-    const int number = wanted ? post.claimNumber() : 0;
-    if (number != 0 && !line.eachJob) {
+    if (onlyAsksLauncher(command)) {
+        return becomeLauncher(words);
+    }
+    const int number = line.eachJob || !line.chosenJob.isEmpty() ? post.claimNumber() : 0;
+    if (number == 0) {
+        post.noteUncounted();
+        return becomeLauncher(words);
+    }
+    if (!line.eachJob) {
         return offerJob(post, number, command, line.chosenJob) ? 128 + SIGTERM : becomeLauncher(words);
     }
     const QString directory = QDir::currentPath();
-    if (number != 0 && QDir::setCurrent(post.directory())) {
+    if (QDir::setCurrent(post.directory())) {
         if (const std::optional<int> code =
                 handleTrappedJob(lineOfJob(line, command, directory), number, post)) {
             return *code;

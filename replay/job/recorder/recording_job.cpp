@@ -248,6 +248,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     });
     connect(link, &agent::AgentLink::fault, this,
             [this, &rank](const QString& code, const QString& text, const QString& remedy) {
+                m_unknownMpi = m_unknownMpi || code == u"mpi-unknown" || code == u"mpi-static";
                 if (code != QLatin1StringView(agent::kBackgroundEndedCode)) {
                     rank.faults += bytesOf(text) + '\n';
                 }

@@ -63,6 +63,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] const agent::AgentLink* link(RankId rank) const;
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
+    /// A rank has an MPI whose calls cannot be recorded.
+    [[nodiscard]] bool hasUnknownMpi() const { return m_unknownMpi; }
     /// How the rank ended that is most likely the cause of a job that ended badly; empty when every rank ended well.
     [[nodiscard]] QString failure() const;
     /// From here on ranks that a signal to end ends, or of whose end nothing is told (agents may be killed with their ranks),
@@ -138,6 +140,7 @@ class RecordingJob : public QObject {
     std::unique_ptr<FlightRecorder> m_flight;
     Job::Configure m_configureReplay;
     bool m_fixedAddresses = false;
+    bool m_unknownMpi = false;
     bool m_faultSaid = false;
     struct Chunk {
         ChunkType type;
