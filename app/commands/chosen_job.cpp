@@ -1,5 +1,6 @@
 #include "app/commands/chosen_job.h"
 
+#include "app/commands/process_session.h"
 #include "app/commands/record_main.h"
 #include "gdbmi/agent/launcher/launcher.h"
 #include "replay/job/launch/input_tee.h"
@@ -75,18 +76,21 @@ bool offerJob(const JobPost& post, int number, const QStringList& command, const
     post.post(job);
     if (chosen) {
         post.awaitEnd();
+        killProcessSession(::getsid(0)); // the debugger may have been killed, or know another session
     }
     return chosen;
 }
 
 ChosenJob::~ChosenJob() {
-    if (m_command > 0) {
+    if (m_suspended) {
+        killProcessSession(m_command);
+    } else if (m_command > 0) {
         ::kill(-m_command, SIGTERM);
         ::kill(-m_command, SIGCONT);
     }
 }
 
-/// The command gets a process group of its own, and so no terminal. Standard output is the debugger's.
+/// The command gets a session of its own, and so no terminal. Standard output is the debugger's.
 QString ChosenJob::start(const replay::LaunchSpec& launch) {
     const QString name = launch.command.first();
     const QString program = name.contains(u'/') ? QDir(launch.workingDirectory).absoluteFilePath(name)
@@ -106,7 +110,7 @@ QString ChosenJob::start(const replay::LaunchSpec& launch) {
     if (m_command == 0) {
         replay::SignalRelay::restoreInheritedActions();
         const int input = ::open(paths.get()[1], O_RDONLY | O_CLOEXEC);
-        if (input >= 0 && ::setpgid(0, 0) == 0 && ::dup2(input, STDIN_FILENO) >= 0 &&
+        if (input >= 0 && ::setsid() >= 0 && ::dup2(input, STDIN_FILENO) >= 0 &&
             ::dup2(STDERR_FILENO, STDOUT_FILENO) >= 0 && ::chdir(paths.get()[2]) == 0) {
             ::execve(paths.get()[0], words.get(), variables.get());
         }
@@ -156,7 +160,8 @@ QString ChosenJob::find(CommandLine& line) {
                                         u"--each-job %1` lists the jobs that Stopline sees."_s.arg(
                                             line.launch.command.first(), line.chosenJob);
     }
-    ::kill(-m_command, SIGSTOP); // so that its own time limits do not run out
+    m_suspended = true;
+    suspendProcessSession(m_command); // so that its own time limits do not run out
     adopt(*chosen, line.launch);
     m_exchange.remove();
     return {};

@@ -7,7 +7,8 @@
 namespace stopline::app {
 
 /// The command stays suspended while this exists, so that the files which it has prepared stay too. Then it
-/// is ended, since its job has not run for it.
+/// is killed, since its job has not run for it. At SIGTERM, make would delete the result, and a script could
+/// go on.
 class ChosenJob {
   public:
     /// `arguments` are Stopline's own.
@@ -25,7 +26,8 @@ class ChosenJob {
     void adopt(const QJsonObject& job, replay::LaunchSpec& launch);
 
     JobExchange m_exchange;
-    pid_t m_command = 0; ///< also its process group
+    pid_t m_command = 0; ///< also its process group and its session
+    bool m_suspended = false;
     QFile m_input;
 };
 
