@@ -1,5 +1,6 @@
 #include "app/cli/quit_on_signal.h"
 
+#include "app/dispatch/verb_freeze.h"
 #include "replay/job/launch/signal_relay.h"
 #include "replay/session/api/uses.h"
 
@@ -22,6 +23,7 @@ std::array<int, 2> channel{-1, -1}; ///< a handler may only write; the event loo
 
 void onSignal(int number) {
     std::signal(number, SIG_DFL); // the next one is obeyed at once
+    verbsAreFrozen = true;
     const char byte = static_cast<char>(number);
     if (::write(channel[0], &byte, 1) != 1) {
         ::_exit(128 + number);

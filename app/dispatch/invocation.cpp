@@ -1,5 +1,6 @@
 #include "app/dispatch/invocation.h"
 
+#include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/describe/words.h"
 
@@ -44,6 +45,9 @@ Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* 
 }
 
 void Invocation::start() {
+    if (verbsAreFrozen) {
+        return;
+    }
     STOPLINE_LOG("verb: ", m_context.line.text.toStdString());
     if (!m_failure) {
         const QScopedValueRollback running(m_running, true);
@@ -77,7 +81,7 @@ void Invocation::reportSlowGdb(RankId rank) {
 }
 
 void Invocation::advance() {
-    if (m_finished || m_running || (!m_task && !m_failure)) {
+    if (verbsAreFrozen || m_finished || m_running || (!m_task && !m_failure)) {
         return;
     }
     {

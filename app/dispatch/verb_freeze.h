@@ -1,0 +1,11 @@
+#pragma once
+
+#include <atomic>
+
+namespace stopline::app {
+
+/// Set, also by a signal handler, when Stopline is told to end. From then on no verb starts, goes on or
+/// finishes.
+inline std::atomic<bool> verbsAreFrozen{false};
+
+} // namespace stopline::app
