@@ -44,6 +44,8 @@ stopline_component(stopline_panels panels GROUPED APART frames messages QT widge
 stopline_component(stopline_views views QT widgets USES stopline_widgets)
 stopline_component(stopline_analysis_panels analysis QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_app window QT widgets USES stopline_analysis_panels stopline_views stopline_panels stopline_source PRIVATE stopline_session ALONE window_main.cpp)
+target_link_libraries(stopline_app PRIVATE ${CMAKE_DL_LIBS})
+target_link_options(stopline PRIVATE LINKER:--dynamic-list=${CMAKE_CURRENT_SOURCE_DIR}/window/exports.list)
 target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DIR})
 target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
 set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)

@@ -1,6 +1,8 @@
 #include "app/cli/quit_on_signal.h"
 
+#include "app/cli/run_rescue.h"
 #include "app/dispatch/verb_freeze.h"
+#include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/signal_relay.h"
 #include "replay/session/api/uses.h"
 
@@ -9,6 +11,7 @@
 #include <QTimer>
 
 #include <array>
+#include <atomic>
 #include <csignal>
 #include <cstdio>
 #include <sys/socket.h>
@@ -21,8 +24,15 @@ namespace {
 constexpr int kPatienceMs = 10'000;
 std::array<int, 2> channel{-1, -1}; ///< a handler may only write; the event loop reads
 
+std::atomic<bool> hasHungUp{false};
+RunRescue* hangUpRescue = nullptr; ///< owned by the session's events
+
 void onSignal(int number) {
-    std::signal(number, SIG_DFL); // the next one is obeyed at once
+    if (number != SIGHUP) {
+        std::signal(number, SIG_DFL); // the next one is obeyed at once
+    } else if (hasHungUp.exchange(true) || verbsAreFrozen) {
+        return; // the shell and the kernel each send one
+    }
     verbsAreFrozen = true;
     const char byte = static_cast<char>(number);
     if (::write(channel[0], &byte, 1) != 1) {
@@ -36,7 +46,27 @@ void onSignal(int number) {
     std::quick_exit(128 + number); // the prompt restores the terminal
 }
 
+void endJobAndLeave(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session, int number) {
+    if (!session.ranks().jobExists() && !session.ranks().retired()) {
+        leave(session, number);
+    }
+    QObject::connect(session.events(), &replay::SessionEvents::jobEnded, [session, number] { leave(session, number); });
+    QTimer::singleShot(kPatienceMs, session.events(), [session, number] { leave(session, number); });
+    session.control().kill();
+}
+
 } // namespace
+
+void rescueOnHangUp(replay::UsesAll session) {
+    if (const quint64 bytes = RunRescue::configuredBytes(session); bytes > 0) {
+        hangUpRescue = new RunRescue(session, bytes);
+        replay::detachLaunchersFromTerminal();
+    }
+}
+
+void noteHangUp() {
+    onSignal(SIGHUP);
+}
 
 void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session) {
     replay::SignalRelay::start(replay::SignalRelay::Scope::Notifications);
@@ -49,12 +79,13 @@ void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::Control
         if (::read(channel[1], &number, 1) != 1) {
             return;
         }
-        if (!session.ranks().jobExists() && !session.ranks().retired()) {
-            leave(session, number);
+        if (hangUpRescue != nullptr && number == SIGHUP) {
+            hangUpRescue->start([session] { endJobAndLeave(session, SIGHUP); });
+        } else if (hangUpRescue != nullptr && hangUpRescue->isActive()) {
+            hangUpRescue->finish(QStringLiteral("another signal ended Stopline"));
+        } else {
+            endJobAndLeave(session, number);
         }
-        QObject::connect(session.events(), &replay::SessionEvents::jobEnded, [session, number] { leave(session, number); });
-        QTimer::singleShot(kPatienceMs, session.events(), [session, number] { leave(session, number); });
-        session.control().kill();
     });
     for (const int number : {SIGTERM, SIGHUP, SIGINT}) {
         // One that was ignored when the program was started (nohup) stays so.

@@ -104,8 +104,12 @@ void LineEditor::receive() {
     if (count > 0) {
         m_input.append(bytes.data(), count);
     } else if (count == 0 || (errno != EINTR && errno != EAGAIN)) {
-        m_endOfInput = true;
         m_notifier.setEnabled(false);
+        if (m_terminal) { // there, Ctrl+D arrives as a key
+            emit hungUp();
+            return;
+        }
+        m_endOfInput = true;
     }
     if (const qsizetype at = m_terminal ? m_input.lastIndexOf(char(m_terminal->c_cc[VINTR])) : -1; at >= 0) {
         m_input.remove(0, at + 1);

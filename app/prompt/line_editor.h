@@ -32,6 +32,8 @@ class LineEditor : public QObject {
     void entered(const QString& line);
     void interrupted();
     void ended();
+    /// The terminal has gone. No line follows.
+    void hungUp();
 
   private:
     void showPrompt(const QString& prompt);

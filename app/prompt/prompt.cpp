@@ -2,6 +2,8 @@
 
 #include "app/batch/script_runner.h"
 #include "app/cli/program_memory.h"
+#include "app/cli/quit_on_signal.h"
+#include "app/cli/rescued_runs.h"
 #include "app/cli/session_setup.h"
 #include "app/dispatch/completion.h"
 #include "app/dispatch/gdb_words.h"
@@ -48,6 +50,7 @@ class Prompt : public QObject {
             perform(u"quit"_s);
         });
         connect(&m_editor, &LineEditor::interrupted, this, &Prompt::interrupt);
+        connect(&m_editor, &LineEditor::hungUp, this, &noteHangUp);
         connect(&m_reporter, &JobReporter::text, this, [this](const QString& text) { print(stdout, text); });
         connect(&m_reporter, &JobReporter::shownRankStopped, this, &Prompt::showStop);
         connect(&m_reporter, &JobReporter::stopsReported, this, [this] { m_runner.showDisplays(); });
@@ -91,8 +94,22 @@ class Prompt : public QObject {
         m_editor.print([&] { m_sink.write(stream, text); });
     }
 
+    void offerRescuedRuns() {
+        for (const RescuedRun& run : takeRescuedRuns()) {
+            print(stdout, run.text);
+            if (!run.file.isEmpty()) {
+                print(stdout, u"To go back into it, type: open "_s +
+                                  (run.file.contains(u' ') ? u"\"%1\""_s.arg(run.file) : run.file));
+            }
+        }
+    }
+
     void start(const CommandLine& line) {
         print(stdout, u"Stopline " STOPLINE_VERSION ". `help` lists the verbs. Ctrl+C pauses the job."_s);
+        if (m_editor.onTerminal()) {
+            rescueOnHangUp(m_session);
+            offerRescuedRuns();
+        }
         if ((!line.openFile.isEmpty() && !m_runner.openRecording(line.openFile)) ||
             (line.external && !m_runner.openExternal(*line.external))) {
             QCoreApplication::exit(kScriptFailed);

@@ -1,5 +1,6 @@
 #include "app/window/window_main.h"
 
+#include "app/window/lost_connection.h"
 #include "app/window/question_dialog.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
@@ -137,11 +138,16 @@ int runWindow(char* programName, const CommandLine& line) {
         window.setLaunch(line.launch);
     }
     window.show();
+    if (!unattended) {
+        rescueOnHangUp(session);
+        surviveLossOfDisplay();
+    }
+    const bool offersRun = !unattended && offerRescuedRuns(window);
     if (!line.openFile.isEmpty() && line.scriptFile.isEmpty()) {
         session.job().openRecording(line.openFile);
     } else if (line.external && line.scriptFile.isEmpty()) {
         session.job().openExternal(*line.external);
-    } else if (!line.hasProgram() && !unattended) {
+    } else if (!line.hasProgram() && !unattended && !offersRun) {
         QTimer::singleShot(0, &window, &MainWindow::showLaunchDialog);
     }
     if (!line.scriptFile.isEmpty()) {

@@ -24,6 +24,8 @@ namespace stopline::replay {
 
 namespace {
 
+bool launchersAreDetached = false;
+
 /// Asking a launcher for its version starts a process; once a launcher is enough.
 agent::LauncherKind kindOf(const QString& launcher) {
     static QMap<QString, agent::LauncherKind> known;
@@ -170,6 +172,10 @@ LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) 
     return plan;
 }
 
+void detachLaunchersFromTerminal() {
+    launchersAreDetached = true;
+}
+
 void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::AgentServer& server) {
     QProcessEnvironment environment = jobEnvironment(spec);
     environment.insert(QString::fromLatin1(agent::kConnectVariable), server.connectAddress());
@@ -193,6 +199,9 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
         keepLauncher(launcher);
     }
     launcher.setChildProcessModifier([] {
+        if (launchersAreDetached) {
+            ::setsid();
+        }
         SignalRelay::restoreInheritedActions();
         ::prctl(PR_SET_PDEATHSIG, SIGTERM);
         ::setrlimit(RLIMIT_NOFILE, &usersLimit);

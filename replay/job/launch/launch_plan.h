@@ -31,6 +31,8 @@ struct LaunchCheck {
 /// The launcher's command line, and the problems that can be found without starting the job.
 [[nodiscard]] LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation);
 [[nodiscard]] LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation);
+/// Later launchers start in a session of their own, where a hangup of the terminal does not reach them.
+void detachLaunchersFromTerminal();
 
 /// Sets a launcher's environment, directory and input as asked for, with what its agents need to find `server`. It is told
 /// to end when this process is killed, so that it removes its own files.

@@ -1,0 +1,73 @@
+#include "app/cli/rescued_runs.h"
+
+#include <QCoreApplication>
+#include <QDateTime>
+#include <QDir>
+#include <QSettings>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+constexpr auto kRescuedGroup = "rescued"_L1;
+
+QDir rescueRoot() {
+    const QString state = qEnvironmentVariable("XDG_STATE_HOME");
+    return {(state.startsWith(u'/') ? state : QDir::homePath() + u"/.local/state"_s) +
+            u"/stopline/rescued"_s};
+}
+
+/// One lost connection can end many sessions, and some may still be saving. So recent folders all stay.
+void removeOldRescues() {
+    constexpr int kKeptRuns = 3;
+    const QDateTime recent = QDateTime::currentDateTime().addSecs(-600);
+    int kept = 0;
+    for (const QFileInfo& entry : rescueRoot().entryInfoList(
+             {u"????????-??????-*"_s}, QDir::Dirs | QDir::NoSymLinks, QDir::Name | QDir::Reversed)) {
+        QDir folder(entry.filePath());
+        const bool hasRun = !folder.entryList({u"*.stopline"_s}).isEmpty();
+        if ((!hasRun || ++kept > kKeptRuns) && entry.lastModified() < recent) {
+            folder.removeRecursively();
+        }
+    }
+}
+
+} // namespace
+
+QString createRescueFolder() {
+    const QDir root = rescueRoot();
+    const QString name = QDateTime::currentDateTime().toString(u"yyyyMMdd-HHmmss-") +
+                         QString::number(QCoreApplication::applicationPid());
+    if (root.mkpath(u"."_s)) {
+        root.mkdir(name, QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
+    }
+    return root.filePath(name);
+}
+
+void noteRescuedRun(const QString& folder, const RescuedRun& run) {
+    QSettings settings;
+    settings.beginGroup(kRescuedGroup);
+    settings.setValue(QFileInfo(folder).fileName(), QStringList{run.file, run.text});
+    settings.sync();
+    if (!run.file.isEmpty()) {
+        removeOldRescues();
+    }
+}
+
+QList<RescuedRun> takeRescuedRuns() {
+    QSettings settings;
+    settings.beginGroup(kRescuedGroup);
+    QList<RescuedRun> runs;
+    for (const QString& key : settings.childKeys()) {
+        const QStringList note = settings.value(key).toStringList();
+        if (note.size() == 2 && (note.first().isEmpty() || QFile::exists(note.first()))) {
+            runs << RescuedRun{note.first(), note.last()};
+        }
+        settings.remove(key);
+    }
+    return runs;
+}
+
+} // namespace stopline::app
