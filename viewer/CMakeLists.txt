@@ -7,6 +7,6 @@ if(NOT STOPLINE_GUI)
 endif()
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Svg)
-stopline_component(stopline_viewer widget QT widgets USES stopline_viewer_paint PRIVATE stopline_output Qt6::Svg)
+stopline_component(stopline_viewer widget QT widgets USES stopline_viewer_paint stopline_output PRIVATE Qt6::Svg)
 # The definition that Qt6::Svg adds would not match the precompiled header.
 set_target_properties(Qt6::Svg PROPERTIES INTERFACE_COMPILE_DEFINITIONS "")
