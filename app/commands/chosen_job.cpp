@@ -73,17 +73,18 @@ bool offerJob(const JobPost& post, int number, const QStringList& command, const
         job[u"environment"] =
             QJsonArray::fromStringList(QProcessEnvironment::systemEnvironment().toStringList());
     }
+    const std::vector<pid_t> sessions = sessionsBelowStopline();
     post.post(job);
     if (chosen) {
         post.awaitEnd();
-        killProcessSession(::getsid(0)); // the debugger may have been killed, or know another session
+        killProcessSessions(sessions); // the debugger may have been killed, and knows only the first one
     }
     return chosen;
 }
 
 ChosenJob::~ChosenJob() {
     if (m_suspended) {
-        killProcessSession(m_command);
+        killProcessSessions({m_command});
     } else if (m_command > 0) {
         ::kill(-m_command, SIGTERM);
         ::kill(-m_command, SIGCONT);

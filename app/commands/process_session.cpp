@@ -17,19 +17,28 @@ namespace {
 /// Start times and process ids, so parents come before their children.
 using SessionMembers = std::set<std::pair<quint64, pid_t>>;
 
+/// Indices into /proc/PID/stat, counted from the state.
+constexpr int kParentField = 1;
+constexpr int kStartTimeField = 19;
+
+/// 0 if the process has gone.
+quint64 statField(pid_t pid, int index) {
+    QFile file(u"/proc/%1/stat"_s.arg(pid));
+    const QByteArray text = file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
+    return text.mid(text.lastIndexOf(')') + 2).split(' ').value(index).toULongLong();
+}
+
+bool runsStopline(pid_t pid) {
+    return QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)) == QFile::symLinkTarget(u"/proc/self/exe"_s);
+}
+
 SessionMembers membersOfSession(pid_t session) {
-    constexpr int kStartTimeField = 19; // counted from the state
-    const QString stopline = QFile::symLinkTarget(u"/proc/self/exe"_s);
     SessionMembers members;
     for (const QString& name : QDir(u"/proc"_s).entryList({u"[1-9]*"_s}, QDir::Dirs, QDir::NoSort)) {
         // A session outside our namespace has the number 0.
-        if (QFile file(u"/proc/%1/stat"_s.arg(name));
-            session > 0 && ::getsid(name.toInt()) == session &&
-            QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(name)) != stopline && file.open(QIODevice::ReadOnly)) {
-            const QByteArray text = file.readAll();
-            members.emplace(
-                text.mid(text.lastIndexOf(')') + 2).split(' ').value(kStartTimeField).toULongLong(),
-                name.toInt());
+        if (const pid_t pid = name.toInt();
+            pid > 0 && session > 0 && ::getsid(pid) == session && !runsStopline(pid)) {
+            members.emplace(statField(pid, kStartTimeField), pid);
         }
     }
     return members;
@@ -55,11 +64,29 @@ void suspendProcessSession(pid_t session) {
 }
 
 /// Children first: the kernel would resume an orphaned process group with SIGHUP.
-void killProcessSession(pid_t session) {
-    const SessionMembers members = stopMembers(session);
+void killProcessSessions(const std::vector<pid_t>& sessions) {
+    SessionMembers members;
+    for (const pid_t session : sessions) {
+        members.merge(stopMembers(session));
+    }
     for (auto member = members.rbegin(); member != members.rend(); ++member) {
         ::kill(member->second, SIGKILL);
     }
+}
+
+std::vector<pid_t> sessionsBelowStopline() {
+    std::vector<pid_t> sessions{::getsid(0)};
+    for (pid_t pid = ::getppid(); pid > 0; pid = pid_t(statField(pid, kParentField))) {
+        const pid_t session = ::getsid(pid);
+        if (runsStopline(pid)) {
+            std::erase(sessions, session); // that one has the user's shell
+            return sessions;
+        }
+        if (session != sessions.front()) {
+            sessions.insert(sessions.begin(), session);
+        }
+    }
+    return {sessions.back()};
 }
 
 } // namespace stopline::app

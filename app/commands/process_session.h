@@ -2,12 +2,16 @@
 #pragma once
 
 #include <sys/types.h>
+#include <vector>
 
 namespace stopline::app {
 
 /// Spares the processes that run Stopline.
 void suspendProcessSession(pid_t session);
 /// With SIGKILL. It spares the processes that run Stopline, which end by themselves.
-void killProcessSession(pid_t session);
+void killProcessSessions(const std::vector<pid_t>& sessions);
+/// Those of this process and of its ancestors below the nearest Stopline, outermost first. Without such an
+/// ancestor, only its own.
+[[nodiscard]] std::vector<pid_t> sessionsBelowStopline();
 
 } // namespace stopline::app
