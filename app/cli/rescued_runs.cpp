@@ -24,8 +24,8 @@ void removeOldRescues() {
     constexpr int kKeptRuns = 3;
     const QDateTime recent = QDateTime::currentDateTime().addSecs(-600);
     int kept = 0;
-    for (const QFileInfo& entry : rescueRoot().entryInfoList(
-             {u"????????-??????-*"_s}, QDir::Dirs | QDir::NoSymLinks, QDir::Name | QDir::Reversed)) {
+    for (const QFileInfo& entry : rescueRoot().entryInfoList({u"20*-*-*"_s}, QDir::Dirs | QDir::NoSymLinks,
+                                                             QDir::Name | QDir::Reversed)) {
         QDir folder(entry.filePath());
         const bool hasRun = !folder.entryList({u"*.stopline"_s}).isEmpty();
         if ((!hasRun || ++kept > kKeptRuns) && entry.lastModified() < recent) {

@@ -133,7 +133,7 @@ QString RunRescue::whyTooLarge() const {
     return bytes <= m_mostBytes
                ? QString()
                : u"saving needs more than %1 (STOPLINE_RESCUE_SIZE, or half of the free space)"_s.arg(
-                     replay::bytesText(m_mostBytes));
+                     bytesText(m_mostBytes));
 }
 
 void RunRescue::leaveNote(const QString& why) const {
