@@ -1,6 +1,7 @@
 """Commands that start MPI jobs themselves: `--each-job` and `--job`."""
 import json
 import shutil
+import signal
 import subprocess
 import unittest
 
@@ -126,6 +127,89 @@ class Tests(RelaxCase):
         self.assertFalse((self.folder / "went_on").exists())
         output = self.script("run", "--job", 3, "./job.sh", code=2)
         self.assertIn("relax read\nstopline: ./job.sh has ended without starting the job `3`.", output)
+
+    def test_make_keeps_the_result_of_a_chosen_job(self) -> None:
+        self.compile("small_job")
+        (self.folder / "Makefile").write_text(f"result.dat:\n\t{LAUNCHER} -n 1 ./small_job 1\n")
+        self.script("run; wait exited", "--job", 1, "make")
+        self.wait_until(lambda: not self.processes())
+        self.assertEqual((self.folder / "result.dat").read_text(), "1\n")
+
+    def test_script_ends_with_its_chosen_job(self) -> None:
+        self.write_script("trap 'echo the time limit is near' TERM HUP\nLAUNCHER -n 1 ./relax > new.txt\n"
+                          "mv new.txt final.txt")
+        (self.folder / "final.txt").write_text("earlier results\n")
+        for wrapper in ("", "timeout 100", "setsid -w", "set -m;"):
+            for verbs, code in (("quit", 0), ("shell kill $PPID", 143), ("shell kill -9 $PPID", -signal.SIGKILL)):
+                with self.subTest(wrapper=wrapper, verbs=verbs):
+                    self.script(verbs, "--job", 1, "bash", "-c", f"{wrapper} ./job.sh; rm final.txt", code=code)
+                    self.wait_until(lambda: not self.processes())
+                    self.assertEqual((self.folder / "final.txt").read_text(), "earlier results\n")
+
+    def sweep(self, command: str, loop: str, summary: str) -> None:
+        self.compile("small_job")
+        self.write_script(loop)
+        done = self.apart(command, "--each-job", "./job.sh")
+        self.assertEqual((done.returncode, done.stdout), (0, "value 1\nvalue 2\nvalue 3\n"), done.stderr)
+        self.assertIn(summary, done.stderr)
+
+    def test_loop_keeps_its_pipe(self) -> None:
+        self.sweep("check", "seq 3 | while read -r value; do LAUNCHER --stdin none -n 1 ./small_job $value; done",
+                   "3 jobs checked: no findings.\n")
+
+    def test_loop_keeps_its_file(self) -> None:
+        (self.folder / "mpiexec").write_text(f'#!/bin/sh\nexec {LAUNCHER} "$@" < /dev/null\n')
+        (self.folder / "mpiexec").chmod(0o755)
+        self.sweep("record", "seq 3 > list; while read -r value; do $PWD/mpiexec -n 1 ./small_job $value; done < list",
+                   "3 jobs recorded")
+
+    def test_long_input_arrives(self) -> None:
+        self.write_script("seq 200000 > list; cat list | LAUNCHER -n 1 cmp - list && LAUNCHER -n 1 cmp - list < list")
+        self.stopline("record", "--each-job", "./job.sh")
+
+    def test_older_libraries(self) -> None:
+        """As after `module load gcc/9`. Stopline cannot start with this library, and the job must get its path."""
+        (self.folder / "old").mkdir()
+        self.compile_text("int unused;", "-shared", "-o", "old/libstdc++.so.6")
+        self.environment["LD_BIND_NOW"] = "1"
+        self.write_script("export LD_LIBRARY_PATH=$PWD/old; unset LD_BIND_NOW\n"
+                          "LAUNCHER -n 1 sh -c 'echo ${LD_LIBRARY_PATH##*:}$LD_BIND_NOW; env | grep ^STOPLINE_OF; "
+                          "exec ./relax well 0' 2> /dev/null")
+        self.assertEqual(self.stopline("check", "--each-job", "./job.sh"),
+                         f"{self.folder}/old\nstopline: 1 job checked: no findings.\n")
+
+    def test_own_sanitizer_options(self) -> None:
+        self.compile_text("int main(void) { return 0; }", "-fsanitize=address", "-o", "serial_test")
+        self.write_script("ASAN_OPTIONS=detect_leaks=0 ./serial_test && echo passed")
+        done = self.apart("record", "--each-job", "./job.sh")
+        self.assertEqual((done.returncode, done.stdout), (0, "passed\n"), done.stderr)
+
+    def test_job_runs_where_stopline_cannot(self) -> None:
+        """The limit leaves room for a shell, and none for Qt."""
+        (self.folder / "mpiexec").write_text(f'#!/bin/sh\nulimit -Sv unlimited\nexec {LAUNCHER} "$@"\n')
+        (self.folder / "mpiexec").chmod(0o755)
+        self.write_script("LAUNCHER -n 2 ./relax; ulimit -Sv 20000; ./mpiexec -n 2 ./relax")
+        done = self.apart("check", "--each-job", "./job.sh")
+        self.assertEqual((done.returncode, done.stdout), (2, STEPS * 2), done.stderr)
+        self.assertIn("job 2: ./mpiexec -n 2 ./relax: not checked.\n", done.stderr)
+        self.assertIn("not checked: job 2.\nstopline: 1 job checked: no findings. Some jobs were not checked.\n",
+                      done.stderr)
+
+    def test_unhandled_jobs_run(self) -> None:
+        for command, before, code, text in (("record", "rmdir run.jobs", 0, "not recorded: job 1."),
+                                            ("check", "export STOPLINE_LIBRARIES=$PWD", 2, "no module for this MPI"),
+                                            ("check", "rm $STOPLINE_EACH_JOB/request", 2, "could not be registered")):
+            self.write_script(f"{before}; LAUNCHER -n 2 ./relax")
+            done = self.apart(command, "--each-job", "./job.sh")
+            self.assertEqual((done.returncode, done.stdout), (code, STEPS), done.stderr)
+            self.assertIn(text, done.stderr)
+
+    def test_static_mpi_is_not_checked(self) -> None:
+        self.compile_text("int PMPI_Init(void) { return 0; } int MPI_Init(void) { return PMPI_Init(); }\n"
+                          "int main(void) { return MPI_Init(); }", "-o", "static_mpi")
+        self.write_script("LAUNCHER -n 1 ./relax; LAUNCHER -n 1 ./static_mpi")
+        self.assertIn('job 2: MPI is linked into "./static_mpi" statically',
+                      self.stopline("check", "--each-job", "./job.sh", code=2))
 
     def test_options(self) -> None:
         for arguments, text in ((["check", "--each-job"], "--each-job needs a command"),

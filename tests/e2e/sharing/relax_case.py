@@ -35,6 +35,10 @@ class RelaxCase(Case):
         """Another program of the folder."""
         subprocess.run([f"mpicc.{MPI}", "-g", SOURCES / f"{name}.c", "-o", self.folder / name], check=True, timeout=120)
 
+    def compile_text(self, text: str, *options: str) -> None:
+        """C code without MPI."""
+        subprocess.run(["gcc", "-xc", "-", *options], input=text, text=True, cwd=self.folder, check=True, timeout=120)
+
     def rebuild(self) -> None:
         """Moves all lines, and changes the code of both files."""
         for name, old, new in (("relax.c", "step == 30", "step == 31"), ("weight.c", "0.5", "0.25")):
