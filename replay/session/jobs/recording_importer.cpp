@@ -37,6 +37,17 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// The data log ends there, so a restored rank cannot enter the call.
+bool isInsideFinalize(const Timeline& timeline, RankId rank, Place place) {
+    const auto call = timeline.callAt(rank, place.event);
+    return place.inside && call &&
+           timeline.details(rank, timeline.call(*call).beginDetails).function == trace::FunctionId::Finalize;
+}
+
+} // namespace
+
 RecordingImporter::RecordingImporter(Core& core, RecordSystem& record, RecordingSetup& setup)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_launch(core.launch),
       m_recording(record.recording), m_opener(record.opener), m_io(record.io),
@@ -195,7 +206,8 @@ std::vector<Target> RecordingImporter::savedEnds() const {
             !m_recording.timeline().isBegin(one.rank, one.last)) {
             target.mark.kind = end->kind == RankEnd::Kind::Signal ? Mark::Kind::Signal : Mark::Kind::Abort;
             target.mark.stops.emplace_back(seek::Stop()); // its line is not known yet
-        } else if (index < present.size() && present[index].place.event == one.last) {
+        } else if (index < present.size() && present[index].place.event == one.last &&
+                   !isInsideFinalize(m_recording.timeline(), one.rank, present[index].place)) {
             target = present[index];
             target.mark.job = 0;
         } else if (const auto stack = savedStackOf(m_opener.opened()->file.ranks.at(index), one.last);

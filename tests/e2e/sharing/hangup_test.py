@@ -31,6 +31,7 @@ class Tests(RelaxCase):
         shell.expect_exact(PROMPT)
         shell.send(verbs.replace("; ", "\r") + "\rshell expr 4000 + 711\r")
         shell.expect_exact("4711\r")
+        self.assertNotRegex(shell.before, "expect: |is not a verb")
         shell.ptyproc.fileobj.close()
         self.wait_until(lambda: not self.processes())
 
@@ -69,6 +70,13 @@ class Tests(RelaxCase):
         self.lose_terminal("run; expect output 0 contains waits within 60; expect output 1 contains waits within 60; "
                            "focus 1")
         self.assertIn("The run is saved.", self.next_greeting())
+
+    def test_ranks_inside_calls(self) -> None:
+        for marker in ("REDUCE", "END"):
+            self.lose_terminal(f"delete all; break {line(marker)}; run; wait; delete all; focus 0; continue; "
+                               "expect ranks contains inside within 60")
+            verbs = f"expect where 0 {line(marker)}; expect where 1 {line(marker)}"
+            self.script(verbs, "open", self.saved_files()[-1])
 
     def test_past_of_an_ended_job(self) -> None:
         self.lose_terminal(f"run; wait exited; break {line('PRINT')}; focus 0; reverse-continue")
