@@ -1,5 +1,6 @@
 #include "app/window/window_main.h"
 
+#include "app/window/lost_connection.h"
 #include "app/window/question_dialog.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
@@ -8,10 +9,12 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
+#include "replay/output/output_file.h"
 #include "replay/session/session.h"
 #include "replay/session/api/uses.h"
 
 #include <QApplication>
+#include <QFileInfo>
 #include <QScreen>
 #include <QSettings>
 #include <QTimer>
@@ -135,11 +138,16 @@ int runWindow(char* programName, const CommandLine& line) {
         window.setLaunch(line.launch);
     }
     window.show();
+    if (!unattended) {
+        rescueOnHangUp(session);
+        surviveLossOfDisplay();
+    }
+    const bool offersRun = !unattended && offerRescuedRuns(window);
     if (!line.openFile.isEmpty() && line.scriptFile.isEmpty()) {
         session.job().openRecording(line.openFile);
     } else if (line.external && line.scriptFile.isEmpty()) {
         session.job().openExternal(*line.external);
-    } else if (!line.hasProgram() && !unattended) {
+    } else if (!line.hasProgram() && !unattended && !offersRun) {
         QTimer::singleShot(0, &window, &MainWindow::showLaunchDialog);
     }
     if (!line.scriptFile.isEmpty()) {
@@ -150,9 +158,11 @@ int runWindow(char* programName, const CommandLine& line) {
             QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
         }
         settleWindow(&window);
-        const bool saved = window.grab().save(line.screenshotFile);
+        const Status saved = replay::writeOutput(line.screenshotFile, [&](QIODevice& file) {
+            return window.grab().save(&file, qPrintable(QFileInfo(line.screenshotFile).suffix()));
+        });
         if (!saved) {
-            std::fprintf(stderr, "stopline: %s cannot be written\n", qPrintable(line.screenshotFile));
+            std::fprintf(stderr, "stopline: %s cannot be written: %s\n", qPrintable(line.screenshotFile), qPrintable(saved.error().text));
         }
         return saved ? kScriptOk : kScriptFailed;
     }

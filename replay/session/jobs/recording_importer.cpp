@@ -1,6 +1,7 @@
 #include "replay/session/jobs/recording_importer.h"
 
 #include "replay/describe/words.h"
+#include "replay/job/launch/run_consent.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
@@ -35,6 +36,17 @@
 #include <vector>
 
 namespace stopline::replay {
+
+namespace {
+
+/// The data log ends there, so a restored rank cannot enter the call.
+bool isInsideFinalize(const Timeline& timeline, RankId rank, Place place) {
+    const auto call = timeline.callAt(rank, place.event);
+    return place.inside && call &&
+           timeline.details(rank, timeline.call(*call).beginDetails).function == trace::FunctionId::Finalize;
+}
+
+} // namespace
 
 RecordingImporter::RecordingImporter(Core& core, RecordSystem& record, RecordingSetup& setup)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_launch(core.launch),
@@ -94,29 +106,17 @@ void RecordingImporter::leave() {
 
 void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
     const LoadedRecording* loaded = m_opener.opened();
-    if (loaded == nullptr || m_confirmed || isOwnRecording(loaded->path, loaded->file)) {
+    if (loaded == nullptr || m_confirmed) {
         then(true);
         return;
     }
-    const QString command =
-        shellLineOf(m_stored ? m_stored->launch()
-                             : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher))) +
-        (m_ranks.restored() ? tr(", with memory and code from the recording") : QString());
-    if (!m_notices.canAsk()) {
-        m_notices.say(Severity::Info, tr("Running the command stored in the recording: %1").arg(command));
-        then(true);
-        return;
-    }
-    const QString text =
-        tr("%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
-           "The recording can also supply the command's input and the contents of files. Run it only if you "
-           "trust its source.")
-            .arg(printable(QFileInfo(loaded->path).fileName()), command);
-    m_notices.ask({tr("Run the recorded command?"), text, tr("Run")},
-                  [this, then, opening = m_openings](bool yes) {
-                      m_confirmed = yes && opening == m_openings;
-                      then(m_confirmed);
-                  });
+    const QString command = m_stored ? dynamic_cast<const GuardedRanks&>(*m_stored).launchLine()
+                                     : recordedLaunchLine(loaded->file, m_launcher);
+    RunConsent(loaded->path, loaded->file)
+        .request(command, *this, [this, then, opening = m_openings](bool yes) {
+            m_confirmed = yes && opening == m_openings;
+            then(m_confirmed);
+        });
 }
 
 void RecordingImporter::prepareReplay() {
@@ -206,7 +206,8 @@ std::vector<Target> RecordingImporter::savedEnds() const {
             !m_recording.timeline().isBegin(one.rank, one.last)) {
             target.mark.kind = end->kind == RankEnd::Kind::Signal ? Mark::Kind::Signal : Mark::Kind::Abort;
             target.mark.stops.emplace_back(seek::Stop()); // its line is not known yet
-        } else if (index < present.size() && present[index].place.event == one.last) {
+        } else if (index < present.size() && present[index].place.event == one.last &&
+                   !isInsideFinalize(m_recording.timeline(), one.rank, present[index].place)) {
             target = present[index];
             target.mark.job = 0;
         } else if (const auto stack = savedStackOf(m_opener.opened()->file.ranks.at(index), one.last);
