@@ -5,6 +5,7 @@
 #include "tracelib/preload/features/threads/thread_inputs.h"
 
 #include <sys/mman.h>
+#include <utility>
 
 namespace stopline::preload {
 

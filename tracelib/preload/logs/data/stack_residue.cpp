@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <algorithm>
 
