@@ -9,6 +9,13 @@ stopline_component(stopline_debuginfo debuginfo USES stopline_processor stopline
 stopline_component(stopline_native base/native QT core)
 stopline_component(stopline_mi mi QT core USES stopline_native)
 stopline_component(stopline_environment gdb/environment)
+# Preloaded into gdb. It needs no C++ runtime.
+add_library(stopline-gdb MODULE gdb/preload/${STOPLINE_PROCESSOR}/extended_state.cpp)
+target_compile_options(stopline-gdb PRIVATE -O2 -g0 -fno-exceptions -fno-threadsafe-statics -fvisibility=hidden -fno-sanitize=all)
+target_link_libraries(stopline-gdb PRIVATE stopline_warnings -Wl,--as-needed ${CMAKE_DL_LIBS})
+set_target_properties(stopline-gdb PROPERTIES LINKER_LANGUAGE C)
+install(TARGETS stopline-gdb DESTINATION ${STOPLINE_PRIVATE_DIR})
+add_dependencies(stopline_environment stopline-gdb)
 stopline_component(stopline_gdb gdb QT core USES stopline_diagnostics stopline_environment stopline_mi)
 find_package(OpenSSL 1.1.1 REQUIRED)
 stopline_component(stopline_protocol agent/protocol USES stopline_diagnostics stopline_trace_format OpenSSL::SSL)

@@ -224,6 +224,8 @@ void CommandQueue::answer(Record record) {
         QString text = toText(record["msg"].text());
         if (text.isEmpty()) {
             text = tr("gdb refuses %1 without saying why.").arg(nameOf(sent.command));
+        } else if (text == u"Quit") { // gdb's answer to the signal of ReadLimit
+            text = tr("gdb has not read the values within its time limit. Print a smaller part, or raise STOPLINE_READ_SECONDS.");
         }
         sent.command.handler(Error{ErrorCode::GdbError, text});
         return;

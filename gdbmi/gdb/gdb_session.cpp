@@ -67,7 +67,7 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
         if (diagnostics::logIsOn) {
             diagnostics::writeLog("to " + q->objectName().toStdString(), line.toStdString());
         }
-        transport->send(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())})));
+        transport->send(readLimit.around(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())}))));
     });
     QObject::connect(&queue, &CommandQueue::notResponding, q, &GdbSession::notResponding);
     QObject::connect(&queue, &CommandQueue::resumeTakenBack, q,

@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/gdb_commands.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/gdb/read_limit.h"
 #include "gdbmi/mi/mi_parser.h"
 #include "gdbmi/gdb/transcript.h"
 
@@ -114,6 +115,7 @@ struct GdbSession::Impl {
     GdbSession* q;
     MiTransport* transport;
     CommandQueue queue;
+    ReadLimit readLimit;
     LineReader reader;
     LibraryList libraries;
     std::unique_ptr<TranscriptWriter> transcript;

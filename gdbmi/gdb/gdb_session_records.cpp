@@ -53,6 +53,9 @@ void GdbSession::Impl::handle(Record&& record) {
         return;
     }
     malformedRun = 0;
+    if (readLimit.take(record)) {
+        return;
+    }
     switch (record.type) {
     case RecordType::Result:
         if (record.resultClass == ResultClass::Running) {

@@ -1,5 +1,7 @@
 #include "gdbmi/gdb/environment/gdb_environment.h"
 
+#include <cstdlib>
+#include <fcntl.h>
 #include <filesystem>
 #include <sstream>
 #include <string_view>
@@ -41,6 +43,24 @@ std::string pythonCache() {
     return {};
 }
 
+/// The library of gdbmi/gdb/preload, as LD_PRELOAD can name it. Empty if it is missing.
+std::string libraryForGdb() {
+    std::error_code error;
+    const auto here = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
+    for (const auto& folder : {here, here.parent_path() / "lib/stopline"}) {
+        std::string path = folder / "libstopline-gdb.so";
+        if (::access(path.c_str(), R_OK) != 0) {
+            continue;
+        }
+        if (path.find_first_of(" :$") == std::string::npos) {
+            return path;
+        }
+        static const int held = ::open(path.c_str(), O_PATH | O_CLOEXEC);
+        return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(held);
+    }
+    return {};
+}
+
 } // namespace
 
 GdbEnvironment gdbEnvironment(const std::string& gdb, const std::vector<std::string>& inherited) {
@@ -66,6 +86,10 @@ GdbEnvironment gdbEnvironment(const std::string& gdb, const std::vector<std::str
     }
     if (const std::string cache = pythonCache(); !cache.empty()) {
         result.variables.push_back("PYTHONPYCACHEPREFIX=" + cache);
+    }
+    if (const std::string library = libraryForGdb(); !library.empty()) {
+        result.variables.push_back("LD_PRELOAD=" + library);
+        result.options.insert(result.options.end(), {"-iex", "unset environment LD_PRELOAD"});
     }
     return result;
 }

@@ -1,4 +1,5 @@
 """Stopline's entry points in gdb. Every rank pays for this file at start-up, so the helpers load on first use."""
+import contextlib
 import os
 import sys
 from typing import Any
@@ -6,6 +7,7 @@ from typing import Any
 import gdb  # type: ignore
 
 sys.path.append(os.path.dirname(os.path.abspath(__file__)))
+os.environ.pop("LD_PRELOAD", None)  # libstopline-gdb.so is not for the programs that gdb starts
 
 # The modules whose functions the debugger and the seeker call.
 _CALLED = {
@@ -16,6 +18,9 @@ _CALLED = {
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
     "patches": "patching.patches", "python": "python.inspection", "python_lines": "python.lines",
     "reverse": "searches.reverse", "steps": "stops.steps", "takeover": "patching.takeover", "visits": "searches.visits"}
+# The functions and modules that only read, with a factor for their time limit. Some search all symbols.
+_READING = {"fortran": 8, "evaluation": 8, "arrays": 8, "scopes": 8, "statement_order": 8, "optimised": 1,
+            ("fortran", "variables"): 1, ("evaluation", "corrected_variables"): 1}
 _LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 
@@ -37,10 +42,24 @@ class StoplineCall(gdb.Command):  # type: ignore
         try:
             if module not in ("takeover", "patches", "copies") and not module.startswith("python"):
                 _stopline_module("expressions.evaluation").load_unwinders()
-            result = getattr(_stopline_module(_CALLED[module]), function)(*json.loads(bytes.fromhex(arguments)))
+            helper = getattr(_stopline_module(_CALLED[module]), function)
+            factor = _READING.get((module, function), _READING.get(module))
+            with _stopline_module("machine.deadline").limited(factor) if factor else contextlib.ExitStack():
+                result = helper(*json.loads(bytes.fromhex(arguments)))
         except Exception as error:
             raise gdb.GdbError(str(error)) from error
         gdb.write(f"\nstopline-reply {json.dumps([result])}\n")
+
+
+class StoplineLimit(gdb.Command):  # type: ignore
+    """stopline-limit 1|0: begins or ends the time limit of a request that only reads."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-limit", gdb.COMMAND_NONE)
+        gdb.write("stopline-limit-offered\n", gdb.STDLOG)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        _stopline_module("machine.deadline").set_limit(int(text))
 
 
 class StoplineQualified(gdb.Command):  # type: ignore
@@ -114,7 +133,9 @@ class StoplineFunction(gdb.Function):  # type: ignore
 
 _stopline_module("values.stl_printers")
 _stopline_module("stops.detours")
+gdb.pretty_printers.append(_stopline_module("frames.lost_records").printer_for)
 StoplineCall()
+StoplineLimit()
 StoplineQualified()
 StoplineIndexed()
 StoplineProgram()
@@ -131,8 +152,9 @@ _VERSION = int(gdb.VERSION.split(".")[0])
 if _VERSION < 15:
     gdb.execute("maintenance set target-non-stop off")
     gdb.events.inferior_call.connect(lambda event: _stopline_module("stops.conditions").on_call(event))
-if _VERSION < 14:
-    gdb.events.inferior_call.connect(lambda event: _stopline_module("machine.vectors").on_call(event))
+with open("/proc/self/maps", "rb") as _maps:
+    if _VERSION < 14 and b"/libstopline-gdb.so" not in _maps.read():
+        gdb.events.stop.connect(_stopline_module("machine.vectors").forbid_harmful_calls)
 _CONFIG = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
 _INIT_FILES = ([os.environ["STOPLINE_GDBINIT"]] if "STOPLINE_GDBINIT" in os.environ
                else [os.path.join(_CONFIG, "gdb/gdbinit"), os.path.expanduser("~/.gdbinit")])

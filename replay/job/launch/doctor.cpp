@@ -48,6 +48,9 @@ class Doctor {
         if (passed(u"gdb") && passed(u"ptrace")) {
             checkAttach();
         }
+        if (passed(u"gdb") && passed(u"ptrace")) {
+            checkCall();
+        }
         if (!launch.command) {
             say(Level::Problem, u"launcher"_s, launch.command.error().text,
                 u"Correct the job's command line."_s);
@@ -137,14 +140,36 @@ class Doctor {
     }
 
     /// The test process is gdb's sibling, as a rank is.
-    void checkAttach() {
+    [[nodiscard]] Trial attachedGdb(const QStringList& arguments) const {
         QProcess target;
         target.setChildProcessModifier([] { ::prctl(PR_SET_PTRACER, ::getppid(), 0, 0, 0); });
-        target.start(u"/bin/sh"_s, {u"-c"_s, u"read line"_s});
-        target.waitForStarted();
-        const Trial trial = gdb({u"-ex"_s, u"attach %1"_s.arg(target.processId())});
+        target.start(u"/bin/sh"_s, {u"-c"_s, u"echo; read line"_s});
+        target.waitForReadyRead();
+        Trial trial = gdb(QStringList{u"-ex"_s, u"attach %1"_s.arg(target.processId())} + arguments);
         target.kill();
         target.waitForFinished();
+        return trial;
+    }
+
+    void checkCall() {
+        const QString subject = u"function calls"_s;
+        const Trial trial = attachedGdb({u"-iex"_s, u"set debug-file-directory /nonexistent"_s, u"-iex"_s,
+                                         u"set print inferior-events off"_s, u"-ex"_s,
+                                         u"sharedlibrary /libc[-.]"_s, u"-ex"_s, u"print (int)abs(-42)"_s});
+        if (trial.code == 0 && trial.output.contains(u"$1 = 42")) {
+            say(Level::Ok, subject, u"gdb can call a function in a process."_s);
+        } else if (trial.output.contains(u"No symbol")) {
+            say(Level::Skipped, subject, u"The check needs a dynamically linked /bin/sh."_s);
+        } else {
+            say(Level::Problem, subject,
+                u"gdb cannot call a function in an expression or a condition: %1"_s.arg(
+                    trial.output.section(u'\n', -1)),
+                u"Install gdb 14 or later (conda-forge: gdb), and name it in STOPLINE_GDB."_s);
+        }
+    }
+
+    void checkAttach() {
+        const Trial trial = attachedGdb({});
         if (trial.code == 0) {
             say(Level::Ok, u"ptrace"_s, u"gdb can attach to a process."_s);
         } else if (const auto obstacle = agent::explainAttachFailure(trial.output, -1)) {

@@ -43,8 +43,9 @@ class Tests(Case):
             self.assertLessEqual(max(map(int, re.findall(r"Name: GLIBC_2\.(\d+)", text)), default=0), 28, name)
             self.assertNotRegex(text, r"GLIBC_(PRIVATE|ABI)|RUNPATH|rpath: \[(?!\$ORIGIN)", name)
         preloaded = sorted(name for name in headers if name.startswith("libstopline"))
-        self.assertEqual(preloaded, ["libstopline-checks.so", "libstopline-jobs.so", "libstopline-mpi-mpich.so",
-                                     "libstopline-mpi-openmpi.so", "libstopline-mpi-openmpi5.so"])
+        self.assertEqual(preloaded, ["libstopline-checks.so", "libstopline-gdb.so", "libstopline-jobs.so",
+                                     "libstopline-mpi-mpich.so", "libstopline-mpi-openmpi.so",
+                                     "libstopline-mpi-openmpi5.so"])
         for name in preloaded:
             self.assertLessEqual(set(re.findall(r"Shared library: \[(.*)\]", headers[name])), GLIBC_FILES, name)
             self.assertNotIn("RPATH", headers[name])

@@ -11,12 +11,14 @@ from stopline_gdb.expressions.pointers import with_plain_pointers
 from stopline_gdb.expressions.scopes import FORTRAN_NAME, RESERVED, meanings, respelled, with_fetched_pieces
 from stopline_gdb.expressions.slices import Reader
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.lost_records import is_lost, is_readable
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import assigns, closing, masked, tokens
 
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
 _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
 _SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*\w+)")
+_COMPONENT = re.compile(r"""'[^']*'|"[^"]*"|%\s*\w+|(?<![\w$:])([A-Za-z]\w*)\s*%\s*(\w+)""")
 _unwinders: List[bool] = []  # empty until they have been loaded
 _remembered: List[List[Any]] = []
 
@@ -33,6 +35,15 @@ def _check_subscripted(match: Any) -> str:
         if kind.code == gdb.TYPE_CODE_ARRAY and kind.dynamic and value.address is None:
             raise ValueError(f"The array {name} is optimised out here. Look at it in the caller, or compile with -O0.")
     return ""
+
+
+def _check_components(text: str) -> None:
+    for name, component in _COMPONENT.findall(text):
+        with contextlib.suppress(gdb.error):
+            value = gdb.parse_and_eval(name) if name else None
+            if value is not None and is_lost(value) and not any(
+                    one.name == component.lower() and is_readable(one) for one in value.type.strip_typedefs().fields()):
+                raise ValueError(f"{name} is optimised out here. Look at it in the caller, or compile with -O0.")
 
 
 def load_unwinders() -> None:
@@ -164,6 +175,7 @@ def qualify(expression: str) -> str:
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression
     qualified = respelled(view, text)
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
+    _check_components(qualified)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
     return _through_classes(qualified) if "%" in qualified else qualified
 

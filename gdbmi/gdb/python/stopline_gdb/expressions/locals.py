@@ -179,6 +179,8 @@ class Locals:
             text = str(value)
         except Lost:
             text = "<optimized out>"
+        except KeyboardInterrupt:  # of machine/deadline.py
+            text = "<not read within the time limit>"
         except (RuntimeError, ValueError, OverflowError, AttributeError) as error:  # gdb.error is a RuntimeError
             text = "<" + re.split(r"\.\s|\.$|\n", str(error))[0] + ">"
         return {"name": name, "type": kind, "value": text, "argument": argument, "composite": composite}

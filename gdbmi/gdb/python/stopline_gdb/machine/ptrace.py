@@ -1,7 +1,6 @@
 """Calls a function in a stopped thread with ptrace, for which gdb's own thread has the right.
 
-gdb's calls are not safe at any instruction: before version 14 they lose the AVX-512 registers on AMD processors, and
-fail on those with AMX. They also deliver pending signals.
+gdb's calls are not safe at any instruction: they deliver pending signals, and do not restore the AMX registers.
 """
 import array
 import contextlib

@@ -6,6 +6,7 @@ from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_gdb.frames.language import in_fortran
+from stopline_gdb.frames.lost_records import is_readable
 from stopline_gdb.source.assignments import may_assign
 from stopline_gdb.source.files import source_file
 
@@ -43,7 +44,7 @@ def _parts_in(part: Part) -> Iterator[Part]:
     if kind.code in _KINDS:
         yield part
     elif kind.code == gdb.TYPE_CODE_STRUCT and not (kind.tag or "").startswith("std::"):
-        for field in kind.fields():
+        for field in filter(is_readable, kind.fields()) if in_fortran() else kind.fields():
             if field.name and hasattr(field, "bitpos") and field.bitpos is not None and not field.bitsize:
                 text = part.text if field.is_base_class else part.text + ("%" if in_fortran() else ".") + field.name
                 yield from _parts_in(part._replace(text=text, offset=part.offset + field.bitpos // 8,

@@ -1,0 +1,33 @@
+"""Fortran variables of derived type that are not in memory. gdb aborts at their pointer and allocatable arrays."""
+from typing import Any, Optional
+
+import gdb  # type: ignore
+
+_LOST = "<optimized out>"
+
+
+def is_lost(value: Any) -> bool:
+    kind = value.type.strip_typedefs()
+    return bool(kind.code == gdb.TYPE_CODE_STRUCT and getattr(kind, "dynamic", False) and value.address is None
+                and value.is_optimized_out)
+
+
+def is_readable(field: Any) -> bool:
+    """Of a lost record. The compiler may keep such a component in a register."""
+    return not field.type.dynamic
+
+
+class _Printer:
+    def __init__(self, value: Any) -> None:
+        self._value = value
+
+    def to_string(self) -> str:
+        parts = {field.name: str(self._value[field]) if is_readable(field) else _LOST
+                 for field in self._value.type.strip_typedefs().fields()}
+        if set(parts.values()) == {_LOST}:
+            return _LOST
+        return "( " + ", ".join(f"{name} = {text}" for name, text in parts.items()) + " )"
+
+
+def printer_for(value: Any) -> Optional[_Printer]:
+    return _Printer(value) if is_lost(value) else None
