@@ -278,7 +278,9 @@ void Approach::stopped(RankProcess* rank) {
         there(rank);
     } else if (place && (view.why == StopWhy::Stopline || view.why == StopWhy::Paused)) {
         there(rank);
-    } else if (m_acceptsFailures && stoppedByFailure(view) && view.why != StopWhy::Signal) {
+    } else if (m_acceptsFailures && ((stoppedByFailure(view) && view.why != StopWhy::Signal) ||
+                                     (view.why == StopWhy::Stopline && target.place == Place{view.place.event, true}))) {
+        // The data log ends before a call that has failed.
         m_targets[std::size_t(rank->rank().value())] = {view.place, {}};
         traveller.approximate = true;
         rank->link()->setThreshold(kNoThreshold);

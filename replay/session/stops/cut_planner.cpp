@@ -2,6 +2,7 @@
 
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/session/core/core.h"
@@ -66,6 +67,15 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
         for (const LoneRank& one : m_ranks.loneRanks()) {
             const auto index = std::size_t(one.rank.value());
             (lone.at(index) = to.at(index)).alone = false;
+            // A restored rank cannot enter the call in which it waited or failed, because its data log ends
+            // there.
+            Target& target = lone[index];
+            const RankProcess* live = m_ranks.live(one.rank);
+            const bool standsBefore = live != nullptr && live->view().place == Place{one.last, false};
+            if (target.place.event == one.last && m_recording.timeline().isBegin(one.rank, one.last) &&
+                (target.mark.kind <= Mark::Kind::Inside || (standsBefore && target.place.inside))) {
+                target = {{one.last, false}, {}, StopWhy::Stopline};
+            }
         }
         return lone;
     }
