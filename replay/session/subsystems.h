@@ -35,9 +35,10 @@ struct Subsystems {
     ControlSystem control{core, record, stops, jobs};
     SearchSystem search{core, record, stops, control, &Subsystems::createOther};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
-    Explainer explainer{core,
-                        {api, core.ranks, record.recording, stops.inspector, search, jobs.files()},
-                        &Subsystems::createOther}; ///< uses `api` only in its commands
+    Explainer explainer{
+        core,
+        {api, core.ranks, record.recording, stops.inspector, search, jobs.files(), record.opener},
+        &Subsystems::createOther}; ///< uses `api` only in its commands
 
     Implementations api{.events = core.events,
                         .notices = core.notices,

@@ -2,11 +2,15 @@
 
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/session/explain/explain_access.h"
 #include "replay/session/explain/omissions.h"
+#include "replay/session/record/recording_opener.h"
 #include "replay/timeline/waits/rank_end.h"
 
 #include <algorithm>
 #include <csignal>
+#include <sys/wait.h>
 
 namespace stopline::replay {
 
@@ -53,6 +57,25 @@ Ending endingOfRank(const RankView& view, const Timeline& timeline, bool isResto
                : Ending{Symptom::Unfinished, u"The job has not finished."_s};
 }
 
+/// A replay does not repeat a signal from outside, so only the file knows of it.
+Ending endingFromOutside(const RecordingFile& file, const RankApi& ranks) {
+    Ending ending;
+    for (int i = 0; i < std::min(file.rankCount(), ranks.rankCount()); ++i) {
+        const RecordedRank& rank = file.ranks[std::size_t(i)];
+        const int signal =
+            rank.waitStatus != -1 && WIFSIGNALED(rank.waitStatus) ? WTERMSIG(rank.waitStatus) : 0;
+        if (signal == SIGKILL && rank.endedBy.empty() && (file.firstFailed < 0 || file.firstFailed == i)) {
+            return {Symptom::Killed,
+                    u"Rank %1 of the recorded job: %2."_s.arg(rankText(RankId(i)), endText(rank)),
+                    ranks.rank(RankId(i)), signal};
+        }
+        if (signal != 0 || rank.waitStatus == -1) {
+            ending = {Symptom::Unfinished, u"The recorded job has not finished."_s};
+        }
+    }
+    return ending;
+}
+
 bool describesEnd(const Finding& finding) {
     return finding.kind == FindingKind::Exception || finding.kind == FindingKind::MissingFinalize ||
            (finding.kind >= FindingKind::MpiError && finding.kind <= FindingKind::ExitCode);
@@ -60,8 +83,9 @@ bool describesEnd(const Finding& finding) {
 
 } // namespace
 
-Ending Ending::of(const Implementations& session, const RankTable& ranks,
-                  const std::vector<Finding>& findings) {
+Ending Ending::of(const ExplainAccess& access, const std::vector<Finding>& findings) {
+    const Implementations& session = access.session;
+    const RankTable& ranks = access.ranks;
     // Ranks abort or exit because of another one, and the launcher then kills the rest.
     const auto order = [](const Ending& one) {
         const RankView view = one.failed.value_or(RankView());
@@ -83,6 +107,9 @@ Ending Ending::of(const Implementations& session, const RankTable& ranks,
     if (finding != findings.end()) {
         first.kind = first.failed ? first.kind : Symptom::Deadlock;
         first.text = finding->text;
+    } else if (const LoadedRecording* loaded = access.opener.file(); loaded != nullptr && !first.failed) {
+        const Ending recorded = endingFromOutside(loaded->file, session.ranks);
+        first = recorded.kind != Symptom::None ? recorded : first;
     }
     return first;
 }

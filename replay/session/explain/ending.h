@@ -5,7 +5,7 @@
 
 namespace stopline::replay {
 
-class RankTable;
+struct ExplainAccess;
 
 /// How a job has ended, or where it stands. That is known without a replay.
 struct Ending {
@@ -14,8 +14,7 @@ struct Ending {
     std::optional<RankView> failed = {};
     int signal = 0; ///< that has stopped or ended that rank
 
-    [[nodiscard]] static Ending of(const Implementations& session, const RankTable& ranks,
-                                   const std::vector<Finding>& findings);
+    [[nodiscard]] static Ending of(const ExplainAccess& access, const std::vector<Finding>& findings);
 };
 
 [[nodiscard]] inline bool hasFailedInMpi(const RankView& failed) {

@@ -6,6 +6,7 @@ class CurrentRecording;
 struct Implementations;
 class JobFiles;
 class RankTable;
+class RecordingOpener;
 class SearchSystem;
 class VariableInspector;
 
@@ -17,6 +18,7 @@ struct ExplainAccess {
     VariableInspector& inspector;
     SearchSystem& searches;
     JobFiles& files;
+    const RecordingOpener& opener;
 };
 
 } // namespace stopline::replay

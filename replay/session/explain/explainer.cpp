@@ -55,7 +55,7 @@ Task<> settleJob(Inquest& inquest) {
         session.findings.update();
         co_await Inquest::until(isAnalysed);
         inquest.findings = session.findings.findings();
-        inquest.ending = Ending::of(session, inquest.ranks, inquest.findings);
+        inquest.ending = Ending::of(inquest, inquest.findings);
         co_await pauseJob(session);
     }
     co_return Unit{};
@@ -148,9 +148,12 @@ Explainer::Explainer(Core& core, const ExplainAccess& access, GoodChain::Session
 Explainer::~Explainer() = default;
 
 Status Explainer::start(const ExplainRequest& request) {
+    // A job without checkpoints leaves no process behind, but its output and findings remain.
+    const RecordingApi& recording = m_access.session.recording;
+    const bool hasRun = m_access.session.ranks.jobExists() || m_access.session.ranks.retired() ||
+                        (recording.hasEvents() && recording.openedRecording().isEmpty());
     const QString why = explaining() ? tr("an explanation is under way")
-                        : !m_access.session.ranks.jobExists() && !m_access.session.ranks.retired()
-                            ? tr("there is no job; use `run`, or `replay` for a recording")
+                        : !hasRun    ? tr("there is no job; use `run`, or `replay` for a recording")
                         : !m_access.session.control.operation().isEmpty()
                             ? tr("another operation is under way")
                             : QString();
@@ -160,7 +163,7 @@ Status Explainer::start(const ExplainRequest& request) {
     m_result.reset();
     m_inquest = std::make_unique<Inquest>(m_access, m_sessions, request);
     if (!request.onlyEndless) { // it stands if the search is cancelled at once
-        m_inquest->ending = Ending::of(m_access.session, m_access.ranks, {});
+        m_inquest->ending = Ending::of(m_access, {});
     }
     m_inquest->setActivity(tr("looking for a symptom"));
     m_budget.start(request.budget);
