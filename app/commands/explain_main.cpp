@@ -67,6 +67,7 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
     }
     applySessionOptions(session, line);
     MemoryCheckRun run(session, line);
+    run.keepJobForSearch();
     // The job stands still during each test for a loop. Most jobs are healthy and end soon after the first
     // one.
     std::chrono::seconds budget(7);

@@ -2,9 +2,11 @@
 
 #include "app/commands/record_main.h"
 #include "replay/describe/signals.h"
+#include "replay/job/launch/signal_relay.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QEventLoop>
+#include <QScopedValueRollback>
 #include <QSocketNotifier>
 #include <QTimer>
 
@@ -72,6 +74,14 @@ MemoryCheckRun::~MemoryCheckRun() {
     waitUntil([&ranks] { return !ranks.jobExists() && !ranks.hasLauncher(); }, QDeadlineTimer(20s));
 }
 
+void MemoryCheckRun::keepJobForSearch() {
+    SignalRelay::shieldJobs();
+    connect(&m_timeLimit.emplace(), &TimeLimit::approaches, this, [this](qint64 seconds) {
+        say(u"Slurm's time limit is in %1 s. The run so far is explained before that."_s.arg(seconds));
+        m_answerDue.emplace(seconds * 750ms); // the rest is for the report and the end of the job
+    });
+}
+
 bool MemoryCheckRun::waitUntil(const std::function<bool()>& condition, QDeadlineTimer deadline) {
     QEventLoop loop;
     QTimer look;
@@ -103,13 +113,15 @@ bool MemoryCheckRun::jobIsOver() {
     bool signalled = false;
     for (std::int32_t i = 0; i < ranks.rankCount(); ++i) {
         const RankView view = ranks.rank(RankId(i));
-        if (takesJobDown(view)) {
+        if (takesJobDown(view) || (view.phase == RankPhase::Stopped && view.why == StopWhy::Departure)) {
             return true;
         }
         signalled = signalled || stoppedByHarmlessSignal(view);
     }
     if (signalled && ranks.allStopped()) {
         m_session.control().continueRun();
+    } else if (ranks.alone() && ranks.allStopped()) {
+        return true; // at the end of their data logs
     }
     const FindingApi& findings = m_session.findings();
     if (findings.deadlock() == nullptr) {
@@ -117,7 +129,8 @@ bool MemoryCheckRun::jobIsOver() {
     } else if (!m_deadlock) {
         m_deadlock.emplace(findings.deadlockIsCertain() ? 0s : kPatience);
     }
-    return m_ended || m_interrupted || !ranks.jobExists() || (m_deadlock && m_deadlock->hasExpired());
+    return m_ended || m_interrupted || m_answerDue || !ranks.jobExists() ||
+           (m_deadlock ? m_deadlock->hasExpired() : m_recordedEnd && m_recordedEnd->isReached(ranks));
 }
 
 bool MemoryCheckRun::openRecording() {
@@ -135,6 +148,24 @@ bool MemoryCheckRun::openRecording() {
     return opened.value_or(false);
 }
 
+void MemoryCheckRun::awaitEnd(const std::function<bool()>& isHopeless, QDeadlineTimer limit) {
+    const QScopedValueRollback awaiting(m_awaitsEnd, true);
+    for (auto interval = 5s; !waitUntil([this] { return jobIsOver(); },
+                                        isHopeless ? std::min(limit, QDeadlineTimer(interval)) : limit);
+         interval *= 4) {
+        if (limit.hasExpired()) {
+            m_session.findings().noteTimeout();
+            break;
+        }
+        if (isHopeless() || jobIsOver()) {
+            break;
+        }
+        if (m_session.ranks().allStopped()) {
+            m_session.control().continueRun();
+        }
+    }
+}
+
 bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     LaunchSpec launch = m_line.launch;
     if (launch.inputFile.isEmpty() && canReopenInput()) {
@@ -146,11 +177,15 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     m_session.job().setRewindSettings(m_line.rewind);
     findings.setWatching(true);
     const QDeadlineTimer limit = deadlineAfter(m_line.check.timeout);
+    bool isRestored = false; // such ranks stand at the end of their recording
     if (m_line.openFile.isEmpty()) {
         m_session.control().run();
     } else if (!openRecording()) {
         return false;
-    } else if (!ranks.jobExists()) {
+    } else if (ranks.jobExists() || ranks.retired()) {
+        isRestored = true;
+    } else {
+        m_recordedEnd = RecordedEnd::of(ranks, m_session.recording().timeline());
         m_session.control().replay();
         waitUntil([this] { return m_session.control().operation().isEmpty() || m_interrupted; });
     }
@@ -158,19 +193,13 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
     if (launch.inputFile.isEmpty()) {
         passInput();
     }
-    for (auto interval = 5s; !waitUntil([this] { return jobIsOver(); },
-                                        isHopeless ? std::min(limit, QDeadlineTimer(interval)) : limit);
-         interval *= 4) {
-        if (limit.hasExpired()) {
-            findings.noteTimeout();
-            break;
-        }
-        if (isHopeless() || jobIsOver()) {
-            break;
-        }
-        if (ranks.allStopped()) {
-            m_session.control().continueRun();
-        }
+    if (const auto step = m_timeLimit && !launch.command.isEmpty()
+                              ? stepLimitOf(launch.command, QProcessEnvironment::systemEnvironment())
+                              : std::nullopt) {
+        m_timeLimit->endsIn(*step);
+    }
+    if (!isRestored) {
+        awaitEnd(isHopeless, limit);
     }
     if (!m_deadlock && m_session.control().whyNot(Verb::Pause).isEmpty()) {
         m_session.control().pause();
@@ -192,7 +221,8 @@ void MemoryCheckRun::awaitSearch(const std::function<bool()>& isOver, QDeadlineT
     };
     QString shown;
     waitUntil([&] {
-        if (m_interrupted || limit.hasExpired()) {
+        const bool isLate = m_answerDue && (m_awaitsEnd || m_answerDue->hasExpired());
+        if (m_interrupted || isLate || limit.hasExpired()) {
             m_session.control().cancel();
         }
         if (const QString now = m_session.control().operation(); std::exchange(shown, now) != now) {

@@ -2,6 +2,8 @@
 
 #include "app/cli/command_line.h"
 #include "app/commands/output_tail.h"
+#include "app/commands/recorded_end.h"
+#include "replay/job/recorder/time_limit.h"
 
 #include <QDeadlineTimer>
 
@@ -16,6 +18,8 @@ class MemoryCheckRun : public QObject {
     /// Ends the job.
     ~MemoryCheckRun() override;
 
+    /// Ctrl+C and the approach of Slurm's time limit then stop the job, and leave it alive for a search.
+    void keepJobForSearch();
     /// Runs the job until it ends, fails, deadlocks or times out, and makes the ordinary findings. False if
     /// no rank has started.
     /// `isHopeless` is asked at growing intervals. It leaves the job paused, and true ends the run.
@@ -33,6 +37,7 @@ class MemoryCheckRun : public QObject {
     /// False if the recording cannot be opened.
     bool openRecording();
     void passInput();
+    void awaitEnd(const std::function<bool()>& isHopeless, QDeadlineTimer limit);
     /// Looks at the ranks, and lets them go on from a signal that is no crash.
     bool jobIsOver();
     /// Runs the event loop. False if the time is over first.
@@ -46,6 +51,10 @@ class MemoryCheckRun : public QObject {
     bool m_interrupted = false;
     bool m_quiet = false; ///< the launcher's words about its killed job are of no interest
     std::optional<QDeadlineTimer> m_deadlock;
+    std::optional<RecordedEnd> m_recordedEnd;
+    std::optional<replay::TimeLimit> m_timeLimit;
+    std::optional<QDeadlineTimer> m_answerDue; ///< set when the time limit is near
+    bool m_awaitsEnd = false;
     QStringList m_said;
 };
 

@@ -193,6 +193,9 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
         keepLauncher(launcher);
     }
     launcher.setChildProcessModifier([] {
+        if (SignalRelay::shieldsJobs()) {
+            ::setpgid(0, 0);
+        }
         SignalRelay::restoreInheritedActions();
         ::prctl(PR_SET_PDEATHSIG, SIGTERM);
         ::setrlimit(RLIMIT_NOFILE, &usersLimit);

@@ -45,6 +45,7 @@ struct CaughtSignal {
     int code;
 };
 std::array<int, 2> caughtSignals{-1, -1}; ///< a pipe from the handler to the event loop
+bool jobsAreShielded = false;
 
 void catchSignal(int signal, siginfo_t* info, void*) {
     const int savedErrno = errno;
@@ -109,6 +110,14 @@ void SignalRelay::setLauncher(QProcess& launcher) {
     receivingLauncher() = &launcher;
 }
 
+void SignalRelay::shieldJobs() {
+    jobsAreShielded = true;
+}
+
+bool SignalRelay::shieldsJobs() {
+    return jobsAreShielded;
+}
+
 void SignalRelay::restoreInheritedActions() {
     for (int signal = 1; signal < NSIG; ++signal) {
         std::signal(signal, sigismember(&kInheritedIgnored, signal) == 1 ? SIG_IGN : SIG_DFL);
@@ -155,12 +164,16 @@ void SignalRelay::relay(int signal, bool fromKernel) {
         emit reservedSignalCame();
         return;
     }
+    if (signal == SIGINT && jobsAreShielded) {
+        emit interrupted(signal);
+        return;
+    }
     const pid_t launcher = receivingPid();
     if (endsJob(launcher, signal)) {
         emit interrupted(signal);
     }
     // The terminal always signals the whole group.
-    if (!m_witness.alsoReached(launcher, signal).value_or(fromKernel) && launcher != 0) {
+    if (!m_witness.alsoReached(launcher, signal).value_or(fromKernel && !jobsAreShielded) && launcher != 0) {
         ::kill(launcher, signal);
     }
     if (signal == SIGCONT) {

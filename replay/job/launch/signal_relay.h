@@ -26,6 +26,9 @@ class SignalRelay : public QObject {
     static void setLauncher(QProcess& launcher);
     /// This signal is meant for Stopline, and is not passed on.
     void reserve(int signal) { m_reserved = signal; }
+    /// SIGINT then only causes interrupted(). Later launchers must leave the terminal's process group.
+    static void shieldJobs();
+    [[nodiscard]] static bool shieldsJobs();
     /// Gives a forked child the signal actions that Stopline has inherited. Async-signal-safe.
     static void restoreInheritedActions();
 

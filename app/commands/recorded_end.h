@@ -1,0 +1,26 @@
+#pragma once
+
+#include "replay/session/api/rank_api.h"
+
+#include <QDeadlineTimer>
+
+#include <optional>
+#include <vector>
+
+namespace stopline::app {
+
+/// The end of a recorded job that was killed or saved on its way. Its re-execution would run on from there.
+class RecordedEnd {
+  public:
+    /// For the recording that is shown without a job. Nothing if that job has ended by itself.
+    [[nodiscard]] static std::optional<RecordedEnd> of(const replay::RankApi& ranks,
+                                                       const replay::Timeline& timeline);
+    /// Looks at the re-execution.
+    [[nodiscard]] bool isReached(const replay::RankApi& ranks);
+
+  private:
+    std::vector<EventIndex> m_lastEvents;
+    std::optional<QDeadlineTimer> m_patience;
+};
+
+} // namespace stopline::app
