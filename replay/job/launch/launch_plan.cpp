@@ -201,6 +201,8 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     launcher.setChildProcessModifier([] {
         if (launchersAreDetached) {
             ::setsid();
+        } else if (SignalRelay::shieldsJobs()) {
+            ::setpgid(0, 0);
         }
         SignalRelay::restoreInheritedActions();
         ::prctl(PR_SET_PDEATHSIG, SIGTERM);
