@@ -6,11 +6,11 @@
 #include "app/commands/flight_report.h"
 
 #include "replay/job/recorder/flight_recorder.h"
+#include "replay/job/recorder/hang_clock.h"
 #include "replay/job/recorder/recording_job.h"
 #include "replay/job/launch/signal_relay.h"
 
 #include <QCoreApplication>
-#include <QElapsedTimer>
 #include <QFile>
 #include <QTimer>
 
@@ -88,17 +88,14 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     }
     end.started = true;
     QTimer watch;
-    QElapsedTimer still;
-    quint64 seen = 0;
+    replay::HangClock still;
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
-        still.start();
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
             const quint64 now = job.eventsSeen();
             // A batch job's launcher may wait long for its nodes.
-            if (now != seen || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
-                seen = now;
-                still.start();
-            } else if (still.hasExpired(qint64(line.hangSeconds) * 1000)) {
+            if (job.flight() != nullptr && (now == 0 || job.flight()->saving())) {
+                still.restart();
+            } else if (still.observe(now) > std::chrono::seconds(line.hangSeconds)) {
                 job.setEndedBy(QStringLiteral("killed by stopline after %1 s without a new call").arg(line.hangSeconds));
                 // Asked first; a launcher that does not listen is ended.
                 const auto endJob = [&job, signal = end.hung ? SIGKILL : SIGTERM] { job.signalLauncher(signal); };
@@ -106,10 +103,10 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
                     ? job.flight()->saveBeforeEnd(QStringLiteral("No rank has begun or ended an MPI call for %1 s").arg(line.hangSeconds), endJob)
                     : endJob();
                 end.hung = true;
-                still.start();
+                still.restart();
             }
         });
-        watch.start(500);
+        watch.start(replay::HangClock::kPeriod);
     }
     QCoreApplication::exec();
     end.recorded = job.eventsSeen() != 0;

@@ -20,7 +20,7 @@ macro(flight_tests mpi compiler launcher all quick)
     stopline_case_tests(flight flight ${mpi} ${launcher} "${all}" "${quick}")
 endmacro()
 
-flight_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "crash|abort|changed_program|options")
+flight_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "crash|abort|changed_program|stalled_reader_is_no_hang|options")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     flight_tests(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIRUN_MPICH} "crash|abort|mpi_error|hang|openmp|terminated|image_of_crash" "")
 endif()

@@ -220,6 +220,21 @@ class Tests(Case):
         self.assertIn("error: Deadlock", output)
         self.assertIn("[deadlock]", self.expect_failure("HANG", "findings"))
 
+    def test_stalled_reader_is_no_hang(self) -> None:
+        """With --last the recorder waits for the reader, and otherwise the launcher does."""
+        subprocess.run([f"mpicc.{MPI}", SOURCES / "steady.c", "-o", self.folder / "steady"], check=True, timeout=120)
+        with contextlib.ExitStack() as stack:
+            recorders = [stack.enter_context(subprocess.Popen(
+                [STOPLINE, "record", option, value, "--hang", "4", "-o", f"{value}.stopline",
+                 *map(str, job("./steady", 200, ranks=1))], cwd=self.folder, env=self.environment, text=True,
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE))
+                for option, value in (("--last", "5s"), ("--until-fail", "1"))]
+            time.sleep(9)
+            for recorder in recorders:
+                output, errors = recorder.communicate(timeout=120)
+                self.assertNotIn("has begun or ended", errors)
+                self.assertEqual((recorder.returncode, output.count("\n"), output[-9:]), (0, 1601, "finished\n"))
+
     def test_slow_start_is_no_hang(self) -> None:
         output = self.record("--hang", 4, *job("sh", "-c", f"sleep 6; exec {LATE} 5 well", ranks=3), code=0)
         self.assertEqual(output.count(" total "), 3)
