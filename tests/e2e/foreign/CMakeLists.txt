@@ -14,7 +14,7 @@ foreign_tests(names "plugin_with_fortran_name|weak_references|lookups_of_a_wheel
 foreign_tests(address_space "limit|legacy_layout")
 stopline_case_tests(foreign large_files openmpi ${MPIRUN_OPENMPI} . "index_is_built_once")
 foreign_tests(own_faults "record_and_check|debugger|faults_of_the_program")
-foreign_tests(interposition "all_versions|old_versions|blocked_calls")
+foreign_tests(interposition "all_versions|caches_are_filled_at_load|old_versions|blocked_calls")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     stopline_case_tests(foreign memory_hooks mpich ${STOPLINE_MPIRUN_MPICH} . "patched_functions")
 endif()

@@ -59,6 +59,15 @@ class Tests(Case):
         self.assertEqual([(one, other) for one, other in zip(plain, traced) if one[:2] != other[:2]], [])
         return [row[0] for row in traced if row[2] == "0"]
 
+    def test_caches_are_filled_at_load(self):
+        """A later dlsym would wait for the loader's lock. The library fills only the caches in their section."""
+        for library in MODULE, BUILD / "bin/libstopline-checks.so":
+            symbols = re.findall(r"^\w+ .{7} (\S+)\t\w+ +(.*)", self.call("objdump", "-tC", library), re.M)
+            caches = [one for one in symbols if re.search(r"stopline_next\.|::nextFunction$", one[1])]
+            self.assertEqual([name for section, name in caches if section != "stopline_next"], [])
+            size = re.search(r"stopline_next +\w+ +\w+ \w+ (\w+)", self.call("readelf", "-SW", library))[1]
+            self.assertEqual(16 * len(caches), int(size, 16))
+
     def test_all_versions(self):
         for start in (GNU, "libreferences.so"):
             self.assertEqual(self.expect_bindings((GNU, "libc.so.6"), start), ["sched_getaffinity@GLIBC_2.3.3"])

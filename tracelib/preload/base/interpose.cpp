@@ -8,7 +8,7 @@ namespace stopline::preload {
 
 void resolveNextFunctions() {
     for (NextFunction* entry = firstNextFunction; entry != endOfNextFunctions; ++entry) {
-        findNext(entry->address, entry->name);
+        entry->get();
     }
     dlerror(); // an older libc lacks some of them
 }

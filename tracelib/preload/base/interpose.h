@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/machine/machine.h"
+#include "tracelib/machine/symbol_address.h"
 
 #include <atomic>
 #include <cerrno>
@@ -28,26 +29,27 @@ inline void* lookUpNext(const char* name) {
     return function; // also another preloaded library's, which has no version
 }
 
-/// Looks a function up on first use, because constructors of other libraries run before ours.
-inline void* findNext(std::atomic<void*>& cache, const char* name) {
-    void* function = cache.load(std::memory_order_relaxed);
-    if (function == nullptr) [[unlikely]] {
-        const int savedErrno = errno;
-        function = lookUpNext(name);
-        cache.store(function, std::memory_order_relaxed);
-        errno = savedErrno;
-    }
-    return function;
-}
-
-/// One use of STOPLINE_NEXT. The linker gathers them, so that interpose.cpp can resolve all at load.
+/// The cache of one name. The linker gathers them, so that interpose.cpp can resolve all at load.
 struct alignas(16) NextFunction {
     std::atomic<void*> address;
     const char* name;
+
+    /// Constructors of other libraries run before ours, so the cache can still be empty.
+    void* get() {
+        void* const function = address.load(std::memory_order_relaxed);
+        return function != nullptr ? function : resolve();
+    }
+    [[gnu::cold, gnu::noinline]] void* resolve() {
+        const int savedErrno = errno;
+        void* const function = lookUpNext(name);
+        address.store(function, std::memory_order_relaxed);
+        errno = savedErrno;
+        return function;
+    }
 };
 
-/// Call it at load. A later dlsym would clear the program's dlerror, and would not be safe in a signal
-/// handler.
+/// Call it at load. A later dlsym would clear the program's dlerror, would not be safe in a signal handler,
+/// and would wait for a thread that runs a constructor.
 void resolveNextFunctions();
 
 /// Hides a pointer's origin. libc declares many parameters as never null, which would delete our checks.
@@ -59,14 +61,28 @@ Type* mayBeNull(Type* pointer) {
 
 } // namespace stopline::preload
 
+/// The NextFunction for a string literal. GCC ignores the section of a static variable in a template, so the
+/// assembler defines it.
+// clang-format off
+#define STOPLINE_NEXT_CACHE(name) (*[] {                                                 \
+    ::stopline::preload::NextFunction* nextCache = nullptr;                              \
+    STOPLINE_SYMBOL_ADDRESS(nextCache, "stopline_next." name,                            \
+        ".ifndef stopline_next." name "\n"                                               \
+        ".pushsection .rodata.str1.1, \"aMS\", %%progbits, 1\n"                          \
+        ".Lstopline_name." name ": .asciz \"" name "\"\n"                                \
+        ".section stopline_next, \"awG\", %%progbits, stopline_next." name ", comdat\n"  \
+        ".weak stopline_next." name "\n"                                                 \
+        ".hidden stopline_next." name "\n"                                               \
+        ".balign 16\n"                                                                   \
+        "stopline_next." name ": .quad 0, .Lstopline_name." name "\n"                    \
+        ".popsection\n"                                                                  \
+        ".endif\n");                                                                     \
+    return nextCache;                                                                    \
+}())
+// clang-format on
+
 /// The next definition of a function after this library's.
-#define STOPLINE_NEXT(name)                                                                                  \
-    (reinterpret_cast<decltype(&::name)>([] {                                                                \
-        __attribute__((section("stopline_next"),                                                             \
-                       used)) static constinit ::stopline::preload::NextFunction nextFunction{nullptr,       \
-                                                                                              #name};        \
-        return ::stopline::preload::findNext(nextFunction.address, #name);                                   \
-    }()))
+#define STOPLINE_NEXT(name) (reinterpret_cast<decltype(&::name)>(STOPLINE_NEXT_CACHE(#name).get()))
 
 /// Exports a function of this file under a second name. On 64-bit Linux the "64" variants are the same
 /// functions.

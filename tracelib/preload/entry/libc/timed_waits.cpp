@@ -12,11 +12,11 @@ namespace {
 using FutureWait = bool(void* self, unsigned* word, unsigned value, bool timed, long seconds, long ns);
 
 /// libstdc++ may have been loaded for a plug-in alone.
-FutureWait* findFutureWait(std::atomic<void*>& cache, const char* name) {
-    if (findNext(cache, name) == nullptr) {
-        cache = dlsym(dlopen("libstdc++.so.6", RTLD_LAZY), name);
+FutureWait* findFutureWait(NextFunction& cache) {
+    if (cache.get() == nullptr) {
+        cache.address = dlsym(dlopen("libstdc++.so.6", RTLD_LAZY), cache.name);
     }
-    return reinterpret_cast<FutureWait*>(cache.load());
+    return reinterpret_cast<FutureWait*>(cache.address.load());
 }
 
 } // namespace
@@ -50,21 +50,23 @@ STOPLINE_EXPORT int clock_nanosleep(clockid_t clock, int flags, const timespec* 
 STOPLINE_EXPORT bool
 _ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE(
     void* self, unsigned* word, unsigned value, bool timed, long seconds, long ns) {
-    static constinit std::atomic<void*> next{nullptr};
+    NextFunction& next = STOPLINE_NEXT_CACHE(
+        "_ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_"
+        "untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE");
     const timespec time{seconds, ns};
     const Deadline deadline(CLOCK_REALTIME, &time, __builtin_return_address(0));
-    return findFutureWait(next, __func__)(self, word, value, timed, deadline.get()->tv_sec,
-                                          deadline.get()->tv_nsec);
+    return findFutureWait(next)(self, word, value, timed, deadline.get()->tv_sec, deadline.get()->tv_nsec);
 }
 
 STOPLINE_EXPORT bool
 _ZNSt28__atomic_futex_unsigned_base26_M_futex_wait_until_steadyEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE(
     void* self, unsigned* word, unsigned value, bool timed, long seconds, long ns) {
-    static constinit std::atomic<void*> next{nullptr};
+    NextFunction& next = STOPLINE_NEXT_CACHE(
+        "_ZNSt28__atomic_futex_unsigned_base26_M_futex_wait_until_"
+        "steadyEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE");
     const timespec time{seconds, ns};
     const Deadline deadline(CLOCK_MONOTONIC, &time, __builtin_return_address(0));
-    return findFutureWait(next, __func__)(self, word, value, timed, deadline.get()->tv_sec,
-                                          deadline.get()->tv_nsec);
+    return findFutureWait(next)(self, word, value, timed, deadline.get()->tv_sec, deadline.get()->tv_nsec);
 }
 
 // NOLINTEND(bugprone-reserved-identifier)

@@ -271,19 +271,16 @@ STOPLINE_EXPORT unsigned arc4random_uniform(unsigned bound) noexcept {
 /// taken the place of.
 STOPLINE_EXPORT unsigned _ZNSt13random_device9_M_getvalEv(void* device) {
     using Getval = unsigned (*)(void*);
-    static Getval next = nullptr;
-    if (next == nullptr) {
-        constexpr const char* kName = "_ZNSt13random_device9_M_getvalEv";
-        next = reinterpret_cast<Getval>(dlsym(RTLD_NEXT, kName));
-        if (next == nullptr) { // loaded for a plug-in alone
-            void* library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
-            next = library != nullptr ? reinterpret_cast<Getval>(dlsym(library, kName)) : nullptr;
-        }
-        if (next == nullptr) {
-            return 0;
-        }
+    NextFunction& cache = STOPLINE_NEXT_CACHE("_ZNSt13random_device9_M_getvalEv");
+    if (cache.get() == nullptr) { // loaded for a plug-in alone
+        void* library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
+        cache.address = library != nullptr ? dlsym(library, cache.name) : nullptr;
     }
-    return randomNumber(__builtin_return_address(0), [device] { return next(device); });
+    const auto next = reinterpret_cast<Getval>(cache.address.load());
+    if (next == nullptr) {
+        return 0;
+    }
+    return randomNumber(__builtin_return_address(0), [device, next] { return next(device); });
 }
 
 // --- Devices ---

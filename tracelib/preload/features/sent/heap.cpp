@@ -60,9 +60,8 @@ std::uint64_t hashOfHeap(void* mallocInfo) {
 }
 
 std::uint64_t hashOfHeap() {
-    static constinit std::atomic<void*> next{nullptr};
-    return strverscmp(gnu_get_libc_version(), "2.33") >= 0 ? hashOfHeap<std::size_t>(findNext(next, "mallinfo2"))
-                                                           : hashOfHeap<unsigned>(findNext(next, "mallinfo"));
+    return strverscmp(gnu_get_libc_version(), "2.33") >= 0 ? hashOfHeap<std::size_t>(STOPLINE_NEXT_CACHE("mallinfo2").get())
+                                                           : hashOfHeap<unsigned>(STOPLINE_NEXT_CACHE("mallinfo").get());
 }
 
 /// Allocated, as far as can be told: stacks lie above what is mapped, and that above the heap.
