@@ -3,6 +3,7 @@
 #include "tracelib/preload/features/threads/runtime_regions.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <cstring>
 #include <memory>
 
@@ -34,7 +35,7 @@ class Creation {
     bool m_waits;
 };
 
-TaskBegin logBegin(std::uint64_t name) {
+[[gnu::noinline]] TaskBegin logBegin(std::uint64_t name) {
     const TaskBegin begin{name, TaskLog::chooseStack(taskContext.point)};
     TaskLog::begin(taskContext.point, begin);
     return begin;
@@ -75,16 +76,71 @@ TaskContext contextOf(const GnuLabel& label) {
     return (label.pattern.flags & gnu::kFinal) != 0 ? TaskContext{} : label.context;
 }
 
-void runGnuTask(GnuLabel* label) {
-    void* const data = label->data();
-    if (label->isOfLoop) {
-        std::memcpy(data, label->bounds, sizeof label->bounds);
+/// For the state of a deep task. Null without memory.
+void* allocateForTask(std::size_t bytes) {
+    const TaskScope inRuntime(TaskPoint::Creation, true);
+    void* (*const volatile allocate)(std::size_t) = std::malloc; // a direct call could leave the scope
+    return allocate(bytes);
+}
+
+TaskBegin beginGnuTask(GnuLabel& label) {
+    if (label.isOfLoop) {
+        std::memcpy(label.data(), label.bounds, sizeof label.bounds);
     }
-    const TaskBegin begin = logBegin(
-        TaskLog::nameInLoop(label->name, label->isOfLoop ? label->bounds[0] - label->firstIteration : 0));
-    const TaskScope inside(contextOf(*label));
-    TaskLog::call(begin, {data, label->pattern.bytes, toWord(label->pattern.body), {toWord(data)}});
+    return logBegin(
+        TaskLog::nameInLoop(label.name, label.isOfLoop ? label.bounds[0] - label.firstIteration : 0));
+}
+
+struct DeepRun {
+    gnu::Body body;
+    void* data;
+    TaskScope inside;
+    TaskFrame frame;
+};
+
+/// Runs the task, unless it is deep. That one is only begun.
+[[gnu::noinline]] DeepRun* runOrBeginGnuTask(GnuLabel& label) {
+    const TaskBegin begin = beginGnuTask(label);
+    void* const data = label.data();
+    if (void* const memory = begin.stack == 0 ? allocateForTask(sizeof(DeepRun)) : nullptr) {
+        return new (memory) DeepRun{
+            label.pattern.body, data, TaskScope(contextOf(label)), {begin.name, data, label.pattern.bytes}};
+    }
+    const TaskScope inside(contextOf(label));
+    TaskFrame::call(begin, {data, label.pattern.bytes, toWord(label.pattern.body), {toWord(data)}});
     TaskLog::end();
+    return nullptr;
+}
+
+[[gnu::noinline]] void endDeepRun(DeepRun* run) {
+    std::destroy_at(run);
+    std::free(run);
+    TaskLog::end();
+}
+
+void runGnuTask(GnuLabel* label) {
+    if (DeepRun* const run = runOrBeginGnuTask(*label)) {
+        run->body(run->data);
+        endDeepRun(run);
+    }
+}
+
+/// A task that is not logged and has no copy function needs no more than this.
+struct ImmediateTask {
+    gnu::Body body;
+    void* data;
+    TaskContext context;
+};
+
+/// It always runs inside callRuntime(), so it needs no TaskScope to remember that context.
+void runImmediateTask(const ImmediateTask* task) {
+    taskContext = task->context;
+    thread.allocatesTasks = false;
+    deferredChildren.enterUndeferredTask();
+    task->body(task->data);
+    deferredChildren.leaveUndeferredTask();
+    taskContext = {nullptr, 0, TaskPoint::Creation};
+    thread.allocatesTasks = true;
 }
 
 void runUndeferredGnuTask(GnuLabel* label) {
@@ -109,6 +165,44 @@ void passGnuTask(Word (*function)(STOPLINE_WORDS), GnuLabel& label, Rest... rest
     function(toWord(label.name != 0 ? runGnuTask : runUndeferredGnuTask), toWord(given),
              pattern.copy != nullptr ? toWord(copyGnuTask) : 0, toWord(label.totalBytes()),
              toWord(label.alignment()), rest...);
+}
+
+/// Of the next call of GOMP_task by startDeepGnuTask().
+__thread Word deepArguments[10] __attribute__((tls_model("initial-exec")));
+
+/// As startGnuTask() and passGnuTask(), with the label on the heap. Null if the task goes to the runtime as
+/// it is.
+[[gnu::noinline]] Creation* beginDeepCreation() {
+    auto& [body, data, copy, bytes, alignment, ifClause, flags, dependences, priority, event] = deepArguments;
+    GnuLabel label{
+        {}, 0, gnu::Pattern::of(body, data, copy, bytes, alignment, flags), taskContext, 0, 0, false, false};
+    std::size_t room = label.totalBytes() + label.alignment();
+    auto* const creation = static_cast<Creation*>(
+        (flags & gnu::kDetached) == 0 ? allocateForTask(sizeof(Creation) + room) : nullptr);
+    if (creation == nullptr) {
+        return nullptr;
+    }
+    const bool mayDefer = static_cast<std::uint8_t>(ifClause) != 0;
+    label.name = mayDefer || (flags & gnu::kHasDependences) != 0 ? Creation::name() : 0;
+    label.hasData = copy == 0 && label.name != 0 && bytes != 0;
+    void* given = creation + 1;
+    auto* const placed = new (std::align(label.alignment(), label.totalBytes(), given, room)) GnuLabel(label);
+    if (label.hasData) {
+        std::memcpy(placed->data(), label.pattern.data, label.pattern.bytes);
+    }
+    body = toWord(label.name != 0 ? runGnuTask : runUndeferredGnuTask);
+    data = toWord(placed);
+    copy = copy != 0 ? toWord(copyGnuTask) : 0;
+    bytes = toWord(label.totalBytes());
+    alignment = toWord(label.alignment());
+    return new (creation) Creation(label.name != 0 && !mayDefer, true);
+}
+
+[[gnu::noinline]] void endDeepCreation(Creation* creation) {
+    if (creation != nullptr) {
+        std::destroy_at(creation);
+        std::free(creation);
+    }
 }
 
 /// `i` is the first iteration.
@@ -148,7 +242,7 @@ int runTask(int threadId, llvm::Thunk* thunk) {
     const TaskBegin begin = logBegin(TaskLog::nameInLoop(label.name, offset));
     const TaskScope inside(TaskContext{nullptr, label.level, {}, llvm::includesChildren(label.flags)});
     const ThreadTasks outer = std::exchange(threadTasks, {}); // it may wait for the dependences of a new task
-    TaskLog::call(begin, {thunk, label.bytes, toWord(label.routine), {threadId, toWord(thunk)}});
+    TaskFrame::call(begin, {thunk, label.bytes, toWord(label.routine), {threadId, toWord(thunk)}});
     threadTasks = outer;
     // The runtime would call them next, and they have to precede the step. Only it knows the last part of
     // an untied task.
@@ -194,6 +288,22 @@ void startGnuTask(STOPLINE_WORDS) {
         false, false};
     const Creation creation(isLogged && !mayDefer, true);
     passGnuTask(STOPLINE_NEXT(GOMP_task), label, f, g, h, i, j, k);
+}
+
+void startDeepGnuTask(Word a, Word b, Word c, Word d, Word e, Word f, Word g, Word h, Word i, Word j) {
+    Word* to = deepArguments;
+    [&to](auto... words) { ((*to++ = words), ...); }(a, b, c, d, e, f, g, h, i, j);
+    Creation* const creation = beginDeepCreation();
+    const auto function = STOPLINE_NEXT(GOMP_task);
+    const Word* const w = deepArguments;
+    callWith(function, w[0], w[1], w[2], w[3], w[4], w[5], w[6], w[7], w[8], w[9]);
+    endDeepCreation(creation);
+}
+
+void runGnuTaskAtOnce(gnu::Body body, void* data, Word flags) {
+    const ImmediateTask task{body, data, (flags & gnu::kFinal) != 0 ? TaskContext{} : taskContext};
+    callRuntime(STOPLINE_NEXT(GOMP_task), runImmediateTask, &task, 0L, sizeof task, alignof(ImmediateTask),
+                0L, flags, 0L, 0L, 0L);
 }
 
 void startGnuLoop(STOPLINE_WORDS) {

@@ -25,7 +25,7 @@ Payload& payloadOf(Task& task) {
 void runBody(const Payload* payload) {
     const TaskScope inside(payload->context);
     payload->settings.apply();
-    TaskLog::call(payload->begin, payload->body);
+    TaskFrame::call(payload->begin, payload->body);
 }
 
 void run(Task& task, const TaskBegin& begin) {

@@ -78,7 +78,7 @@ void run(Task& task, const TaskBegin& begin) {
     const TaskFollower& follower = taskContext.member->follower();
     const TaskScope inside(contextInTask(includesChildren(headerOf(thunk).flags)));
     headerOf(thunk).settings.apply();
-    TaskLog::call(begin, bodyOf(threadId, thunk));
+    TaskFrame::call(begin, bodyOf(threadId, thunk));
     if (!follower.hasResubmitted()) {
         destroy(threadId, thunk);
     }

@@ -234,11 +234,19 @@ void startGnuTask(STOPLINE_WORDS) {
         if (member != nullptr) {
             member->enter(member->create(0, nullptr, false));
         }
-        observer::startGnuTask(STOPLINE_PASS);
+        if (mayDefer || (g & gnu::kHasDependences) != 0 || c != 0) {
+            observer::startGnuTask(STOPLINE_PASS);
+        } else {
+            observer::runGnuTaskAtOnce(fromWord<gnu::Body>(a), fromWord<void*>(b), g);
+        }
         if (taskContext.member != nullptr) {
             taskContext.member->leave();
         }
     }
+}
+
+Word observerOfGnuTask() {
+    return TaskFrame::isDeep() ? toWord(observer::startDeepGnuTask) : toWord(startGnuTask);
 }
 
 template <unsigned kNumber>

@@ -67,7 +67,7 @@ bool TaskFollower::resubmit(const TaskBody& nextPart) {
     if (!check(TaskLog::begin(TaskPoint::Creation, begin))) {
         return false;
     }
-    TaskLog::call(begin, nextPart);
+    TaskFrame::call(begin, nextPart);
     check(TaskLog::end());
     return true;
 }
@@ -123,25 +123,31 @@ bool TaskFollower::runTasks(TaskPoint point) {
 }
 
 void TaskFollower::run(TaskPoint point, const TaskBegin& begin) {
-    TaskQueues& queues = m_member.team().queues();
-    Task* task = nullptr;
-    if (!check(
-            TaskLog::begin(point, begin, [&] { return (task = queues.takeNamed(begin.name)) != nullptr; })) ||
-        task == nullptr) {
-        return;
+    if (Task* const task = take(point, begin)) {
+        m_member.run(*task, begin);
+        finish(*task);
     }
-    m_member.run(*task, begin);
+}
+
+Task* TaskFollower::take(TaskPoint point, const TaskBegin& begin) {
+    Task* task = nullptr;
+    const auto change = [&] { return (task = m_member.team().queues().takeNamed(begin.name)) != nullptr; };
+    return check(TaskLog::begin(point, begin, change)) ? task : nullptr;
+}
+
+void TaskFollower::finish(Task& task) {
+    TaskQueues& queues = m_member.team().queues();
     const bool isFinished = !std::exchange(m_hasResubmitted, false); // otherwise it may have been freed
     bool hasNews = false;
-    const auto finish = [&] {
+    const auto change = [&] {
         if (isFinished) {
-            queues.finish(*task, m_member.place());
+            queues.finish(task, m_member.place());
         }
         hasNews = queues.isEmpty();
         return true;
     };
-    if (!check(TaskLog::end(finish))) {
-        threadOrder.lockTasks(finish);
+    if (!check(TaskLog::end(change))) {
+        threadOrder.lockTasks(change);
     }
     if (hasNews || !isActive()) {
         m_member.team().announce();

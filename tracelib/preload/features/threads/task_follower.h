@@ -36,7 +36,10 @@ class TaskFollower {
     /// Leaves the scheduling to the team if a step was missing.
     bool check(bool hasStep);
     [[nodiscard]] Task* find(std::uint64_t name) const;
-    void run(TaskPoint point, const TaskBegin& begin);
+    // The frames of these two are gone while the task runs.
+    [[gnu::noinline]] Task* take(TaskPoint point, const TaskBegin& begin);
+    [[gnu::noinline]] void finish(Task& task);
+    [[gnu::always_inline]] inline void run(TaskPoint point, const TaskBegin& begin);
 
     TaskMember& m_member;
     bool m_hasResubmitted = false;

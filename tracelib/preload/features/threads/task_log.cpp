@@ -1,6 +1,5 @@
 #include "tracelib/preload/features/threads/task_log.h"
 
-#include "tracelib/format/control/running_tasks.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
 
@@ -18,13 +17,12 @@ enum TaskSite : std::uint8_t { kCreationSite = 16, kEndSite, kLeaveSite, kArriva
 constinit std::atomic<trace::RunningTasks*> runningTasks{nullptr};
 __thread unsigned taskDepth __attribute__((tls_model("initial-exec")));
 
-/// Equal addresses on the stack let the debugger find a live stop in a replay.
-[[gnu::noinline]] void callBelow(Word stack, const TaskBody& body) {
-    constexpr std::size_t kMostGap = 16 << 10; // the stacks of a rank that runs alone lie elsewhere
-    const auto gap = static_cast<std::size_t>(toWord(__builtin_frame_address(0)) - stack);
-    void* const unused = __builtin_alloca(gap <= kMostGap ? gap : 0);
-    fromWord<void (*)(Word, Word)>(body.function)(body.arguments[0], body.arguments[1]);
-    asm volatile("" : : "r"(unused) : "memory");
+void setInnermostTask(std::uint64_t address, std::uint64_t& before) {
+    if (auto* const table = runningTasks.load(std::memory_order_relaxed);
+        table != nullptr && thread.slot != 0) {
+        before = table->threads[thread.slot - 1].innermost;
+        table->threads[thread.slot - 1].innermost = address;
+    }
 }
 
 } // namespace
@@ -88,25 +86,8 @@ std::optional<TaskBegin> TaskLog::next(TaskPoint point) {
 Word TaskLog::chooseStack(TaskPoint point) {
     constexpr Word kRoomInBarrier = 4096; // a worker has left the region's frames in its last barrier
     constexpr Word kRoom = 1536;
-    constexpr unsigned kMostDepth = 32; // a deep recursion needs its stack
-    const Word room = taskDepth >= kMostDepth ? 0 : point == TaskPoint::Barrier ? kRoomInBarrier : kRoom;
-    return toWord(__builtin_frame_address(0)) - room;
-}
-
-void TaskLog::call(const TaskBegin& task, const TaskBody& body) {
-    trace::RunningTasks* const table = runningTasks.load(std::memory_order_relaxed);
-    std::uint64_t unlisted = 0;
-    std::uint64_t& innermost =
-        table != nullptr && thread.slot != 0 ? table->threads[thread.slot - 1].innermost : unlisted;
-    const trace::RunningTask running{task.name, reinterpret_cast<std::uintptr_t>(body.data), body.bytes,
-                                     innermost};
-    const DeferredChildren outer = std::exchange(deferredChildren, {});
-    innermost = reinterpret_cast<std::uintptr_t>(&running);
-    ++taskDepth;
-    callBelow(task.stack, body);
-    --taskDepth;
-    innermost = running.outer;
-    deferredChildren = outer;
+    const Word room = point == TaskPoint::Barrier ? kRoomInBarrier : kRoom;
+    return !TaskFrame::isDeep() ? toWord(__builtin_frame_address(0)) - room : 0;
 }
 
 void TaskLog::prepare() {
@@ -117,6 +98,34 @@ void TaskLog::prepare() {
                MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) == toWord(RunningTasks::kAddress)) {
         runningTasks = fromWord<RunningTasks*>(toWord(RunningTasks::kAddress));
     }
+}
+
+TaskFrame::TaskFrame(std::uint64_t name, const void* data, std::size_t bytes)
+    : m_running{name, reinterpret_cast<std::uintptr_t>(data), bytes, 0},
+      m_outerChildren(std::exchange(deferredChildren, {})) {
+    setInnermostTask(reinterpret_cast<std::uintptr_t>(&m_running), m_running.outer);
+    ++taskDepth;
+}
+
+TaskFrame::~TaskFrame() {
+    std::uint64_t own = 0;
+    --taskDepth;
+    setInnermostTask(m_running.outer, own);
+    deferredChildren = m_outerChildren;
+}
+
+bool TaskFrame::isDeep() {
+    constexpr unsigned kMostDepth = 32;
+    return taskDepth >= kMostDepth;
+}
+
+/// Equal addresses on the stack let the debugger find a live stop in a replay.
+void TaskFrame::callBelow(Word first, Word second, Word function, Word stack) {
+    constexpr std::size_t kMostGap = 16 << 10; // the stacks of a rank that runs alone lie elsewhere
+    const auto gap = static_cast<std::size_t>(toWord(__builtin_frame_address(0)) - stack);
+    void* const unused = __builtin_alloca(gap <= kMostGap ? gap : 0);
+    fromWord<void (*)(Word, Word)>(function)(first, second);
+    asm volatile("" : : "r"(unused) : "memory");
 }
 
 } // namespace stopline::preload

@@ -2,6 +2,7 @@
 // scheduler, and a TaskTeam follows them in a replay.
 #pragma once
 
+#include "tracelib/format/control/running_tasks.h"
 #include "tracelib/preload/base/function_ref.h"
 #include "tracelib/preload/base/kernel.h"
 
@@ -20,7 +21,7 @@ enum class TaskPoint : std::uint8_t {
 /// The operands of ThreadStep::Kind::Began.
 struct TaskBegin {
     std::uint64_t name = 0;
-    Word stack = 0; ///< the task's frames lie at a fixed distance below this address
+    Word stack = 0; ///< the task's frames lie at a fixed distance below this address; 0: anywhere
 };
 
 /// The program's code and private data of a task.
@@ -54,7 +55,6 @@ class TaskLog {
 
     /// For a task that the runtime begins. It leaves room for the frames that a TaskTeam needs instead.
     static Word chooseStack(TaskPoint point);
-    static void call(const TaskBegin& task, const TaskBody& body);
     /// Maps the table of running tasks.
     static void prepare();
 
@@ -80,5 +80,33 @@ class DeferredChildren {
     std::uint64_t m_none; ///< a bit for each nested task; the lowest is the running one's
 };
 extern __thread DeferredChildren deferredChildren __attribute__((tls_model("initial-exec")));
+
+/// Surrounds the code of a task. Each level of nested tasks has one on the stack, so it is small, and the
+/// work that needs more room is done in functions that have returned by then.
+class TaskFrame {
+  public:
+    TaskFrame(std::uint64_t name, const void* data, std::size_t bytes);
+    ~TaskFrame();
+    TaskFrame(const TaskFrame&) = delete;
+    TaskFrame& operator=(const TaskFrame&) = delete;
+
+    /// The thread is in a recursion of tasks, which needs its stack more than equal addresses in a replay.
+    static bool isDeep();
+
+    [[gnu::always_inline]] static void call(TaskBegin task, const TaskBody& body) {
+        const TaskFrame frame(task.name, body.data, body.bytes);
+        if (task.stack != 0) {
+            callBelow(body.arguments[0], body.arguments[1], body.function, task.stack);
+        } else {
+            fromWord<void (*)(Word, Word)>(body.function)(body.arguments[0], body.arguments[1]);
+        }
+    }
+
+  private:
+    [[gnu::noinline]] static void callBelow(Word first, Word second, Word function, Word stack);
+
+    trace::RunningTask m_running;
+    DeferredChildren m_outerChildren;
+};
 
 } // namespace stopline::preload
