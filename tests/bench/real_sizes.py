@@ -94,7 +94,7 @@ def fine_grained(stopline: Path, rounds: int) -> Iterator[Row]:
     command = "mpirun", "-x", "OMP_WAIT_POLICY=passive", "-n", 1, "./fine_grained"
     pairs = [(run(stopline, "record", "--data=all", "-o", "run.stopline", *command), run(*command))
              for _ in range(rounds)]
-    for kernel, name in ("mutex", "Uncontended mutex"), ("dynamic", "Dynamic chunk"):
+    for kernel, name in ("mutex", "Uncontended mutex"), ("dynamic", "Dynamic chunk"), ("histogram", "Busy atomic"):
         times = [[float(one.find(rf"{kernel} ([\d.]+)")[1]) for one in pair] for pair in pairs]
         ratios = [recorded / plain for recorded, plain in times]
         recorded, plain = map(median, zip(*times))

@@ -1,4 +1,4 @@
-/* Prints the processor seconds of two kernels whose every iteration is a step of the thread log. */
+/* Prints the processor seconds of kernels whose every iteration concerns the thread log. */
 #include <mpi.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -22,6 +22,16 @@ static void dynamic(void) {
     }
 }
 
+/* Its order is given up after the first iterations. */
+static void histogram(void) {
+    static double bins[65536];
+#pragma omp for
+    for (long i = 0; i < 100000000; ++i) {
+#pragma omp atomic
+        bins[i * 40503 % 65536] += 1;
+    }
+}
+
 static void measure(const char* name, void (*kernel)(void)) {
     const clock_t begin = clock();
 #pragma omp parallel num_threads(2)
@@ -34,5 +44,6 @@ int main(int argc, char** argv) {
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
     measure("mutex", mutex);
     measure("dynamic", dynamic);
+    measure("histogram", histogram);
     return MPI_Finalize();
 }

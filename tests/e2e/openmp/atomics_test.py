@@ -47,6 +47,7 @@ class Tests(Case):
 
     def expect_exact_builds(self, source, compiler):
         for options in ("-O0",), ("-O0", *FIXED), ("-O1",), ("-O2", *FIXED), ("-O3", "-march=native"):
+            self.environment["STOPLINE_JUMPS"] = "anywhere" if "-no-pie" in options else ""
             with self.subTest(options):
                 self.expect_exact(*self.build(source, *options, compiler=compiler))
 
@@ -92,6 +93,12 @@ class Tests(Case):
         command = (*self.build("atomics.c", "-O2"), "hot")
         self.assertIn("busy 2000000,", self.expect_exact(*command))
         self.assertRegex(self.debug("run; wait exited; checkpoints 0", *command), r"; log \d(\.\d+)? MiB")
+
+    def test_busy_sites_get_their_instructions_back(self):
+        """The first two bytes of the last one cannot change in one store."""
+        command = self.build("busy_sites.c", "-O2")
+        self.assertIn("jjjjjjjj 0\noooooooj 9600000\n", self.stopline(*RECORD, *command))
+        self.assertIn("oooooooj 9600000\n", self.debug("break MPI_Finalize; run; wait; output", *command))
 
     def test_mutexes_keep_their_order_without_that_of_atomics(self):
         command = self.build("atomics.cpp", "-O2")

@@ -15,7 +15,13 @@ class Tests(OutsideCase):
         self.repeats("plain", "-O3")
 
     def test_readings_at_fixed_addresses(self) -> None:
+        self.environment["STOPLINE_JUMPS"] = "anywhere"
         self.repeats("plain", "-no-pie")
+
+    def test_unlogged_readings_name_the_switch(self) -> None:
+        self.build("cycles.c", "-no-pie")
+        self.record("plain")
+        self.assertIn("STOPLINE_JUMPS=anywhere", self.stopline("replay", "run.stopline", "--rank", 0, code=None))
 
     def test_planner_of_fftw(self) -> None:
         self.repeats("plain", "-O2", "-DFFTW", "-Wl,--no-as-needed", "-lfftw3_mpi", "-lfftw3")

@@ -8,6 +8,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace stopline::preload {
 
@@ -44,9 +45,24 @@ bool isAllCode(Code function) {
 }
 
 void divert(Code code) {
-    if (const auto detour = machine::planCycleDetour(code, CodePatcher::hasRoom)) {
+    const auto plan = [code](machine::HasRoom hasRoom) { return machine::planCycleDetour(code, hasRoom); };
+    if (const auto detour = plan(CodePatcher::hasRoom)) {
         codePatcher.insert(*detour);
+    } else if (CodePatcher::fitsAboveHeap(plan)) {
+        dataLog.replayer.suspect(CodePatcher::kHeapAdvice);
     }
+}
+
+/// A replay takes the switch from the log.
+bool padsSpareHeap() {
+    if (!InputCall::logHas(LogRevision::SparedHeap)) {
+        return false;
+    }
+    const LibraryScope programCode(false);
+    return InputCall("the setting STOPLINE_JUMPS").run([] {
+        const char* setting = std::getenv("STOPLINE_JUMPS");
+        return setting == nullptr || std::string_view(setting) != "anywhere";
+    }) != 0;
 }
 
 } // namespace
@@ -54,7 +70,7 @@ void divert(Code code) {
 void CycleCounter::start() {
     // A replay skips the readings inside MPI, where a network library may poll with them.
     if (InputCall::isCurrentLog() && machine::handleCycleReadings(onReading, thread.inLibrary)) {
-        codePatcher.start();
+        codePatcher.start(padsSpareHeap());
     }
 }
 

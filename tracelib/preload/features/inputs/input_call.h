@@ -32,7 +32,8 @@ enum class LogRevision : std::int32_t {
     Draws,
     AnySite,
     HookedMappings,
-    Latest = HookedMappings
+    SparedHeap,
+    Latest = SparedHeap
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.

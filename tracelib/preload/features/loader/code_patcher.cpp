@@ -1,6 +1,6 @@
 #include "tracelib/preload/features/loader/code_patcher.h"
 
-#include "tracelib/preload/base/pages.h"
+#include "tracelib/preload/features/loader/running_code.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -26,13 +26,17 @@ bool writeCode(Word address, const void* bytes, std::size_t size) {
 
 } // namespace
 
-void CodePatcher::start() {
+void CodePatcher::start(bool sparesHeap) {
     constexpr rlim_t kMostStackBytes = rlim_t{1} << 38;
     constexpr Word kStackGap = Word{16} << 20;
     rlimit stack{};
     kernel(SYS_prlimit64, 0, RLIMIT_STACK, 0, &stack);
     m_highestPad =
         toWord(getauxval(AT_RANDOM)) - toWord(std::min(stack.rlim_cur, kMostStackBytes)) - kStackGap;
+    if (sparesHeap) { // the heap's own start is random, and a replay must choose the same instructions
+        constexpr std::uint64_t kMostHeapBytes = std::uint64_t{1} << 42;
+        m_heapRoom = {std::min(getauxval(AT_PHDR), std::uint64_t(kernel(SYS_brk, 0))), kMostHeapBytes};
+    }
 }
 
 CodePatcher::Page* CodePatcher::pageOf(Word address) {
@@ -57,6 +61,11 @@ bool CodePatcher::isFree(Word address, std::size_t bytes) {
 }
 
 bool CodePatcher::hasRoom(Word address) {
+    const AddressRange heap = codePatcher.m_heapRoom;
+    return std::uint64_t(address) - heap.begin >= heap.bytes && hasRoomAnywhere(address);
+}
+
+bool CodePatcher::hasRoomAnywhere(Word address) {
     return codePatcher.isFree(address, machine::Detour::kPadBytes);
 }
 
@@ -130,6 +139,16 @@ void CodePatcher::bypass(Word resume, bool skips) {
                 writeCode(place, &after, 1);
             }
         }
+    }
+}
+
+void CodePatcher::restore(const machine::DetourBody& body, machine::Code patch) {
+    constexpr Word kMostSharedBytes = 4; // of the distance in an earlier instruction's jump
+    const auto length = std::size_t(body.pad.resume - body.site);
+    if (std::ranges::none_of(std::span(m_pads, m_padCount), [&](const Pad& pad) {
+            return pad.resume <= body.site && body.site < pad.resume + kMostSharedBytes;
+        })) {
+        replaceRunningInstruction(body.site, patch.first(length), machine::Code(body.original).first(length));
     }
 }
 

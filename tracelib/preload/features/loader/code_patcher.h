@@ -3,6 +3,7 @@
 
 #include "tracelib/machine/atomic_detour.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/pages.h"
 #include "tracelib/preload/base/pool.h"
 
 #include <bitset>
@@ -11,11 +12,19 @@ namespace stopline::preload {
 
 class CodePatcher {
   public:
-    void start();
+    /// A pad above the program ends the growth of its heap. malloc then maps memory that it never returns.
+    void start(bool sparesHeap);
     [[nodiscard]] bool isStarted() const { return m_highestPad != 0; }
 
     // These are called under the loader's lock.
     static bool hasRoom(Word address);
+    /// Calls `plan` with a machine::HasRoom. True if it would succeed in the heap's room.
+    template <typename Plan>
+    static bool fitsAboveHeap(Plan plan) {
+        return plan(hasRoomAnywhere).has_value();
+    }
+    /// The end of the message about a replay that differs after that.
+    static constexpr const char* kHeapAdvice = "; STOPLINE_JUMPS=anywhere logs more of its instructions";
     /// Memory for a body, below the module that begins at this address. 0 if there is none in reach.
     Word reserveBody(Word module);
     /// No thread may be running the instruction. False if it has stayed as it was.
@@ -25,6 +34,9 @@ class CodePatcher {
     /// Makes the detour of the instruction before `resume` skip its handler, or call it. One byte changes, so
     /// any thread may do this at any time.
     void bypass(Word resume, bool skips = true);
+    /// Puts the instruction of a bypassed detour back, while other threads may run it. The detour stays if
+    /// that is not safe. `patch` is that of its machine::Detour.
+    void restore(const machine::DetourBody& body, machine::Code patch);
 
   private:
     struct Pad {
@@ -36,11 +48,13 @@ class CodePatcher {
         std::bitset<machine::kPageBytes> used;
     };
 
+    static bool hasRoomAnywhere(Word address);
     Page* pageOf(Word address);
     bool isFree(Word address, std::size_t bytes);
     bool reserve(Word address, std::size_t bytes);
 
     Word m_highestPad = 0;
+    AddressRange m_heapRoom;
     Word m_lastModule = 0;
     Word m_lastBody = 0;
     Pool<Page, 8> m_pages;

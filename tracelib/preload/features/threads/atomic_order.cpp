@@ -48,7 +48,9 @@ class AtomicOrder::Attempt {
 
     [[nodiscard]] bool isLoad() const { return m_visit.body().isLoad; }
     /// If it is not logged, a thread that waits for its turn could have a lock that the awaited one needs.
-    [[nodiscard]] bool mayBeLock() const { return m_code.kind != Operation::Add && site.loadResume == 0; }
+    [[nodiscard]] bool mayBeLock() const {
+        return m_code.kind != Operation::Add && site.load.body == nullptr;
+    }
 
     /// A plain load decides whether the last owner of a shared_ptr counts down, so that does not repeat.
     /// Neither does the order in which threads get Python's lock.
@@ -218,8 +220,8 @@ bool AtomicOrder::putStep(const Attempt& attempt, AtomicDetails::End end) {
     m_gapBits.store(gapBits, std::memory_order_relaxed);
     const auto failures =
         std::uint16_t(std::min<std::uint32_t>(std::exchange(atomicFailures, 0), UINT16_MAX));
-    threadLog.put(
-        {ThreadStep::Kind::Atomic, 0, siteOf(fromWord<const void*>(attempt.site.resume)), m_turns++});
+    threadLog.put({ThreadStep::Kind::Atomic, 0, siteOf(fromWord<const void*>(attempt.site.update.resume())),
+                   m_turns++});
     threadLog.put(std::bit_cast<std::uint64_t>(AtomicDetails{attempt.hash(), failures, end, gapBits}));
     this->end(end, attempt.site);
     return true;

@@ -4,6 +4,8 @@
 #include "tracelib/preload/features/loader/code_patcher.h"
 #include "tracelib/preload/features/loader/function_table.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/features/threads/thread_log.h"
+#include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -59,8 +61,8 @@ bool hasOrderedAtomics(const LoadedModule& module) {
 }
 
 void setBypass(const PatchedAtomic& site, bool skips) {
-    codePatcher.bypass(site.resume, skips);
-    codePatcher.bypass(site.loadResume, skips);
+    codePatcher.bypass(site.update.resume(), skips);
+    codePatcher.bypass(site.load.resume(), skips);
 }
 
 } // namespace
@@ -152,12 +154,12 @@ void AtomicPatches::examine(const Module& module, machine::Code function) {
             continue;
         }
         PatchedAtomic& site = m_sites[m_count];
-        site.resume = divert(module, begin + toWord(found->offset));
-        if (site.resume == 0) {
+        site.update = divert(module, begin + toWord(found->offset));
+        if (site.update.body == nullptr) {
             continue;
         }
         lowest = found->load.value_or(found->offset);
-        site.loadResume = found->load ? divert(module, begin + toWord(lowest)) : 0;
+        site.load = found->load ? divert(module, begin + toWord(lowest)) : DivertedInstruction();
         site.instruction = found->instruction;
         site.isTested = found->isTested;
         site.mayCountReferences = module.imports.countsReferences;
@@ -168,18 +170,24 @@ void AtomicPatches::examine(const Module& module, machine::Code function) {
 }
 
 /// The removal of a breakpoint would put the instruction's first byte into the jump.
-Word AtomicPatches::divert(const Module& module, Word address) {
+DivertedInstruction AtomicPatches::divert(const Module& module, Word address) {
     const Word place = *fromWord<const std::uint8_t*>(address) != machine::kBreakpointOpcode
                            ? codePatcher.reserveBody(beginOf(module.loaded))
                            : 0;
-    auto detour = place != 0 ? machine::planAtomicDetour(address, module.originalAt(address), place,
-                                                         CodePatcher::hasRoom)
-                             : std::nullopt;
+    const machine::Code original = module.originalAt(address);
+    const auto plan = [&](machine::HasRoom hasRoom) {
+        return place != 0 ? machine::planAtomicDetour(address, original, place, hasRoom) : std::nullopt;
+    };
+    auto detour = plan(CodePatcher::hasRoom);
     if (!detour) {
-        return 0;
+        if (machine::decodeAtomic(original) && CodePatcher::fitsAboveHeap(plan)) {
+            dataLog.replayer.suspect(CodePatcher::kHeapAdvice);
+        }
+        return {};
     }
     detour->body.number = m_count;
-    return codePatcher.insert(*detour) ? detour->body.pad.resume : 0;
+    return {codePatcher.insert(*detour) ? fromWord<const machine::DetourBody*>(place) : nullptr,
+            detour->detour.patch};
 }
 
 void AtomicPatches::beforeThread() {
@@ -201,8 +209,16 @@ void AtomicPatches::beforeThread() {
 }
 
 void AtomicPatches::switchOff(PatchedAtomic& site) {
-    if (!site.isOff.exchange(true)) {
-        setBypass(site, true);
+    if (site.isOff.exchange(true)) {
+        return;
+    }
+    setBypass(site, true);
+    const StepScope scope; // no checkpoint has half an instruction
+    // The seeker keeps copies of a replay's code.
+    for (const DivertedInstruction* one : {&site.load, &site.update}) {
+        if (one->body != nullptr && rank.owner && !rank.replays()) {
+            codePatcher.restore(*one->body, one->patch);
+        }
     }
 }
 

@@ -8,13 +8,20 @@
 
 namespace stopline::preload {
 
+struct DivertedInstruction {
+    const machine::DetourBody* body = nullptr; ///< null: it has no detour
+    decltype(machine::Detour::patch) patch{};
+
+    [[nodiscard]] Word resume() const { return body != nullptr ? body->pad.resume : 0; }
+};
+
 struct PatchedAtomic {
     machine::AtomicInstruction instruction;
     bool isTested = false;
     bool mayCountReferences = false; ///< its module has libstdc++'s shared_ptr
     bool inOpenMp = false;
-    Word resume = 0;
-    Word loadResume = 0; ///< after the load before its loop; 0: there is none
+    DivertedInstruction update;
+    DivertedInstruction load; ///< before its loop
     std::atomic<bool> isOff{false};
     std::atomic<std::uint32_t> excess{0}; ///< visits that the log could not afford, or did not want
 };
@@ -41,8 +48,7 @@ class AtomicPatches {
     struct Module;
 
     void examine(const Module& module, machine::Code function);
-    /// Returns the address after the instruction, or 0.
-    Word divert(const Module& module, Word address);
+    DivertedInstruction divert(const Module& module, Word address);
 
     PatchedAtomic* m_sites = nullptr;
     std::uint32_t m_count = 0;

@@ -140,6 +140,9 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
         const std::size_t used = std::strlen(m_control->reason);
         std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "; before that it %s",
                       m_difference.cause);
+    } else if (const char* more = m_suspicion; how == PastEnd::Failed && more != nullptr) {
+        const std::size_t used = std::strlen(m_control->reason);
+        std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "%s", more);
     }
     if (how == PastEnd::Failed && m_data->alone == 0 && std::strstr(format, "diverged after") == format &&
         hasOtherThreads()) {

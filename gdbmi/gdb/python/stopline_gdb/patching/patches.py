@@ -132,7 +132,8 @@ class _Meter(gdb.Breakpoint):  # type: ignore
         from stopline_gdb.frames.dwarf import objfile_at
 
         keys = {(one.address, objfile_at(one.address)) for one in self.point.locations if one.enabled}
-        new = [key for key in keys if key not in self.compiled]
+        outdated = {key for key, one in self.compiled.items() if isinstance(one, Stub) and one.is_outdated()}
+        new = [key for key in keys if key not in self.compiled or key in outdated]
         try:
             if len(keys) > _MOST_SITES:
                 raise Refusal("the line has too many copies")

@@ -135,6 +135,10 @@ class Stub:
     def is_inserted(self) -> bool:
         return Memory().read(self.site, len(self.jump)) == self.jump
 
+    def is_outdated(self) -> bool:
+        """The library has put an atomic instruction back since. The first byte may be a breakpoint."""
+        return Memory().read(self.site, len(self.jump))[1:] not in (self.original[1:], self.jump[1:])
+
     def insert(self) -> None:
         for thread in threads():
             copy = self.copies.get(machine.place_of(thread))
