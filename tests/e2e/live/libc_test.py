@@ -3,6 +3,7 @@ import subprocess
 import unittest
 
 from live_case import MODES, STOPLINE, LiveCase
+from resident_memory import expect_plain_memory
 
 OFTEN = ("--checkpoint-interval", "6events")
 # The stack that one of our functions may add to libc's.
@@ -11,7 +12,7 @@ EXTRA_STACK = 6 << 10
 
 class Tests(LiveCase):
     def random_calls(self, mode, seed, turns):
-        """Returns the ranks' calls, the stack that each has used, and the files afterwards."""
+        """Returns the ranks' calls, the stack that each has used, the files afterwards, and the output."""
         self.prepare()
         (self.work / "folder").mkdir()
         (self.work / "folder/inner").write_text("inner\n")
@@ -20,21 +21,22 @@ class Tests(LiveCase):
         deep = self.work.joinpath(*(f"{level:0200}" for level in range(6)))
         deep.mkdir(parents=True)
         (deep / "file").write_text("deep\n")
-        self.launch(mode, seed, turns, self.folder / "calls", options=OFTEN if mode == "debugger" else ())
+        output = self.launch(mode, seed, turns, self.folder / "calls", options=OFTEN if mode == "debugger" else ())
         lines = [line.rsplit(" stack ", 1) for rank in (0, 1)
                  for line in (self.folder / f"calls.{rank}").read_text(errors="replace").splitlines()]
         self.assertEqual(len(lines), 8 * turns)
-        return [call for call, _ in lines], [int(stack) for _, stack in lines], self.tree()
+        return [call for call, _ in lines], [int(stack) for _, stack in lines], self.tree(), output
 
     def compare(self, seed, modes, turns=150):
-        calls, stacks, files = self.random_calls("plain", seed, turns)
+        calls, stacks, files, output = self.random_calls("plain", seed, turns)
         self.assertTrue(any("locks 1" in call for call in calls) and any("cancelled" in call for call in calls))
         for mode in modes:
             with self.subTest(seed=seed, mode=mode):
-                our_calls, our_stacks, our_files = self.random_calls(mode, seed, turns)
+                our_calls, our_stacks, our_files, our_output = self.random_calls(mode, seed, turns)
                 for number, (plain, ours) in enumerate(zip(calls, our_calls)):
                     self.assertEqual(plain, ours, f"call {number}")
                 self.assertEqual(files, our_files)
+                expect_plain_memory(self, output, our_output)
                 extra, call = max((ours - plain, call) for plain, ours, call in zip(stacks, our_stacks, calls))
                 self.assertLessEqual(extra, EXTRA_STACK, call)
 

@@ -14,10 +14,14 @@ from random_program import Program
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 from checkpoint_case import MPI, NO_RERUN, Case, job, values  # noqa: E402
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "live"))
+from resident_memory import expect_plain_memory  # noqa: E402
+
 SOURCES = Path(__file__).resolve().parent / "programs"
 GCC, CLANG, GCC_ON_LIBOMP = ["gcc"], ["clang"], ["gcc", "-l:libomp.so.5", "-Wl,--as-needed"]
 RECORD = ("record", "--data=all", "-o", "run.stopline")
 OFTEN = ("--checkpoint-interval", "6events")
+EXTRA_STACK = 384  # for each level of tasks
 VERIFIED = "[0] is verified between event 0 and the exit\n"
 
 
@@ -124,6 +128,23 @@ class Tests(Case):
                 self.assertIn("its OpenMP tasks repeat only with --serial-threads", alone)
                 self.expect("total 5050\n", self.debug("ranks", *options, *command))
 
+    def test_region_in_a_constructor(self):
+        self.build("constructor_region.c", GCC, "-shared", "-fPIC", "-DLIBRARY", output="plugin.so")
+        self.expect("loaded\n", self.stopline(*RECORD, *self.build("constructor_region.c", GCC), "./plugin.so"))
+
+    def test_heap_keeps_its_room(self):
+        for toolchain, *options in (CLANG,), (GCC, "-fno-pie", "-no-pie"):
+            command = self.build("heap_room.c", toolchain, *options)
+            expect_plain_memory(self, self.plain(command), self.stopline(*RECORD, *command))
+
+    def test_stack_of_nested_tasks(self):
+        for toolchain, depth in (GCC, 14000), (CLANG, 100):
+            command = (*self.build("nested_tasks.c", toolchain), depth)
+            plain, ours = (re.search(rf"visited {depth + 100}, bytes (\d+) (\d+)", output).groups()
+                           for output in (self.plain(command), self.stopline(*RECORD, *command)))
+            for before, after in zip(plain, ours):
+                self.assertLessEqual(int(after) - int(before), EXTRA_STACK, (toolchain, plain, ours))
+
     def expect_stops_in_tasks(self, toolchain):
         """A live stop is found again at the same address of the stack, however its task was begun."""
         command = self.build("long_region.c", toolchain, "-O0")
@@ -173,7 +194,11 @@ class Tests(Case):
     def expect_random_program(self, program, toolchain):
         (self.folder / "random.c").write_text(program.source)
         command = self.build(self.folder / "random.c", toolchain, program.optimisation, *program.placement)
-        result = re.match(r"result \w+\n", self.plain(command))[0]
+        plain = self.plain((*command, "memory"))
+        result = re.match(r"result \w+\n", plain)[0]
+        expect_plain_memory(self, plain, self.expect(result, self.stopline(*RECORD, *command, "memory")))
+        if program.placement:
+            self.environment["STOPLINE_JUMPS"] = "anywhere"
         recorded = self.expect(result, self.stopline(*RECORD, *command))
         repeats = program.logs_tasks and (toolchain == GCC or "OMP_MAX_ACTIVE_LEVELS" not in program.settings)
         debugged = self.expect(result, self.debug("verify all 0" if repeats else "ranks", *command))
@@ -185,8 +210,8 @@ class Tests(Case):
         environment = self.environment
         for seed in seeds:
             program = Program(seed)
-            self.environment = environment | program.settings
             for toolchain in GCC, CLANG:
+                self.environment = environment | program.settings
                 with self.subTest(seed=seed, toolchain=toolchain):
                     self.expect_random_program(program, toolchain)
 

@@ -35,6 +35,8 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
+#include "resident_memory.inc"
+
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 #define ANY(array) (array)[draw(COUNT(array))]
 enum { SLOTS = 4, CALLS_PER_TURN = 8, PAINTED_BYTES = 64 << 10, PAINT = 0xa5, UNTOUCHED_ERRNO = 4242 };
@@ -450,6 +452,7 @@ int main(int argc, char** argv) {
         for (int i = 0; turn % 2 == rank && i < CALLS_PER_TURN; ++i) makeCall(transcript);
     }
     MPI_Barrier(MPI_COMM_WORLD);
+    if (rank == 0) print_memory();
     MPI_Finalize();
     return 0;
 }

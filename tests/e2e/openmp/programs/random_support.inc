@@ -6,6 +6,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "../../live/programs/resident_memory.inc"
+
 /* Also in a plain run, libomp 14 fails an assertion in an undeferred untied task, and can crash when a team
    with tasks changes its size. */
 #ifdef __clang__
@@ -129,5 +131,8 @@ int main(int argc, char** argv) {
     schedule = mix_all(mix_all(rounding + seen + bits_of(inexact), order, 4), trail, LEVELS * THREADS);
     result += tickets + folded + narrow + spun + (word)exact;
     printf("result %lx\nschedule %lx\n", mix_all(mix_all(result, guarded, 4), chains, 256), schedule);
+    if (argc > 1) {
+        print_memory();
+    }
     return MPI_Finalize();
 }
