@@ -44,9 +44,11 @@ FreeReplay::Stop FreeReplay::advance(seek::Resumption how, std::uint64_t firstCa
     while (true) {
         m_setup.inquiry.tick();
         replay.probe.beforeCall = std::max(segment() + 1, firstCall);
-        if (replay.inCall == 0 || replay.probe.trap == trace::ProbeTrap::AfterCall ||
+        // A call makes system calls up to its trap, and the other threads wait for that trap.
+        const bool mayReturn = replay.inCall != 0 || m_awaitedReturn == segment();
+        if (!mayReturn || replay.probe.trap == trace::ProbeTrap::AfterCall ||
             replay.probe.afterCalls != segment()) {
-            replay.probe.afterCalls = replay.probe.beforeCall;
+            m_awaitedReturn = replay.probe.afterCalls = replay.probe.beforeCall;
         }
         const Kind kind = m_probe->run(how).kind;
         if (kind == Kind::Library && replay.ended != trace::PastEnd::None) {

@@ -39,6 +39,7 @@ class FreeReplay {
   private:
     const Setup& m_setup;
     std::unique_ptr<seek::Probe> m_probe;
+    std::uint64_t m_awaitedReturn = UINT64_MAX; ///< the serial number of a call
 };
 
 } // namespace stopline::experiment

@@ -353,6 +353,9 @@ static bool claimAt(bool inInit) {
         // A rank that runs alone writes neither. valgrind's leak check would take minutes over the parts beyond the files' ends.
         mprotect(reinterpret_cast<std::byte*>(&header) + trace::kBlockOffset, trace::blockBytesFor(rank.header->blockBytes), PROT_NONE);
         hideValueLog();
+        if (inInit) { // a replayed MPI_Init has no gate
+            waitAtGate(Gate::Init);
+        }
     }
     return true;
 }
