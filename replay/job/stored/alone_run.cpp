@@ -28,8 +28,8 @@ QString AloneRun::start(const QByteArray& input) {
     spec.environment << m_hidden.value_or(decltype(spec.environment)());
     const LaunchPlan plan = planLaunch(spec, m_installation);
     if (m_hidden) {
-        m_agent.setStandardOutputFile(QProcess::nullDevice());
-        m_agent.setStandardErrorFile(QProcess::nullDevice());
+        m_agent.setStandardOutputFile(m_outputFiles.first);
+        m_agent.setStandardErrorFile(m_outputFiles.second);
     } else {
         m_agent.setProcessChannelMode(QProcess::ForwardedChannels);
     }

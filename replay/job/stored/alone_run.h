@@ -15,6 +15,10 @@ class AloneRun : public QObject {
 
     /// For a replay that only Stopline looks at: it adds to the environment, and discards the output.
     void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
+    /// Keeps the output of a hidden replay in these files.
+    void setOutputFiles(QString output, QString errors) {
+        m_outputFiles = {std::move(output), std::move(errors)};
+    }
     /// Tells of a long silence with waits(), and ends a replay that hangs. `recorded` is the job's duration.
     void watchForHang(std::chrono::nanoseconds recorded) { m_hang.emplace(recorded); }
     /// Ends the rank. finished() follows.
@@ -41,6 +45,7 @@ class AloneRun : public QObject {
     std::shared_ptr<const StoredRank> m_rank;
     QByteArray m_files;
     std::optional<QVector<std::pair<QString, QString>>> m_hidden;
+    std::pair<QString, QString> m_outputFiles{QProcess::nullDevice(), QProcess::nullDevice()};
     Installation m_installation = Installation::find();
     std::optional<int> m_exitCode;
     std::optional<HangWatch> m_hang;

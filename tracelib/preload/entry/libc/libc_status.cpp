@@ -28,8 +28,7 @@ void beforeLock(int fd) {
 } // namespace
 
 STOPLINE_EXPORT off_t lseek(int fd, off_t offset, int from) noexcept {
-    return loggedDescriptors.ask("lseek", fd, offset ^ from,
-                                 [&] { return STOPLINE_NEXT(lseek)(fd, offset, from); });
+    return loggedDescriptors.seek(fd, offset ^ from, [&] { return STOPLINE_NEXT(lseek)(fd, offset, from); });
 }
 STOPLINE_ALIAS(lseek64, lseek);
 

@@ -53,8 +53,8 @@ ssize_t writeStreamBuffer(FILE* stream, const void* data, ssize_t length) {
 }
 
 off_t seekStream(FILE* stream, off_t offset, int from) {
-    return loggedDescriptors.ask("lseek", stream->_fileno, offset ^ from,
-                                 [&] { return STOPLINE_NEXT(_IO_file_seek)(stream, offset, from); });
+    return loggedDescriptors.seek(stream->_fileno, offset ^ from,
+                                  [&] { return STOPLINE_NEXT(_IO_file_seek)(stream, offset, from); });
 }
 
 /// The answer decides the size of the buffer, and whether it is flushed at each line.

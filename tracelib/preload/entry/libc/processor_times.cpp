@@ -2,12 +2,37 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 
 #include <sys/resource.h>
 #include <sys/times.h>
 
 namespace stopline::preload {
 namespace {
+
+int varyTimes(rusage* usage, int result) {
+    if (usage == nullptr) {
+        return result;
+    }
+    for (timeval* time : {&usage->ru_utime, &usage->ru_stime}) {
+        const std::int64_t us = time->tv_usec + variedReplay.advanceClocks() / 1000;
+        *time = {time->tv_sec + us / 1'000'000, us % 1'000'000};
+    }
+    for (long* count : {&usage->ru_maxrss, &usage->ru_minflt, &usage->ru_majflt, &usage->ru_inblock,
+                        &usage->ru_oublock, &usage->ru_nvcsw, &usage->ru_nivcsw}) {
+        *count += variedReplay.variesProcess() ? *count + 1 : 0;
+    }
+    return result;
+}
+
+clock_t varyTimes(tms* times, clock_t result) {
+    constexpr std::int64_t kNsPerTick = 10'000'000;
+    if (times != nullptr) {
+        times->tms_utime += variedReplay.advanceClocks() / kNsPerTick;
+        times->tms_stime += variedReplay.advanceClocks() / kNsPerTick;
+    }
+    return result + variedReplay.advanceClocks() / kNsPerTick;
+}
 
 template <typename Times, typename Ask>
 auto loggedTimes(const void* caller, Times* times, Ask ask) {
@@ -19,7 +44,8 @@ auto loggedTimes(const void* caller, Times* times, Ask ask) {
     const auto bytes = std::as_writable_bytes(std::span(times, times != nullptr ? 1 : 0));
     const ValueRoute route = isMainThread() ? replayLayer.beginValue(kKind, bytes) : ValueRoute::Thread;
     if (route == ValueRoute::Replayed) {
-        return static_cast<Result>(replayLayer.result());
+        const auto logged = static_cast<Result>(replayLayer.result());
+        return variedReplay.varies() ? varyTimes(times, logged) : logged;
     }
     std::int64_t result = ask();
     const std::size_t used = result == -1 ? 0 : bytes.size();

@@ -9,6 +9,7 @@
 #include "tracelib/preload/features/inputs/operations.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 #include "tracelib/preload/entry/libc/library_load.h"
 
 #include <cerrno>
@@ -380,5 +381,7 @@ STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
 STOPLINE_EXPORT pid_t getpid() noexcept {
     // A past process goes on with the number of the rank that it was forked from.
     const auto now = []() -> std::int64_t { return rank.replays() && rank.owner ? rank.shownPid() : syscall(SYS_getpid); };
-    return static_cast<pid_t>(pidsConcern(__builtin_return_address(0)) ? valueOf(ValueKind::Pid, now) : now());
+    const void* const caller = __builtin_return_address(0);
+    const std::int64_t pid = pidsConcern(caller) ? valueOf(ValueKind::Pid, now) : now();
+    return static_cast<pid_t>(variedReplay.isOn() && valuesConcern(caller) ? variedReplay.reading(ValueKind::Pid, pid) : pid);
 }

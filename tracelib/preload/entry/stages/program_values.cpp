@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 #include "tracelib/preload/rank/python/python_api.h"
 
 #include <cstring>
@@ -32,6 +33,7 @@ bool awaitsInterpreter(const void* caller) {
 std::int64_t threadValueOf(trace::ValueKind kind, std::int64_t system) {
     std::int64_t value = isClock(kind) ? toProgramClock(kind, system) : system;
     if (exchangeThreadValue(static_cast<std::uint8_t>(kind), value) && isClock(kind)) {
+        value = variedReplay.reading(kind, value);
         noteReplayedClock(kind, value, system);
     }
     return value;
@@ -51,6 +53,9 @@ bool replayValue(trace::ValueKind kind, std::int64_t& value, std::span<std::byte
                 : bytes.empty() ? system
                                 : kernel(SYS_getrandom, bytes.data(), bytes.size(), 0);
         return true;
+    }
+    if (kind != trace::ValueKind::Pid) { // getpid() also changes those that are not logged
+        value = variedReplay.reading(kind, value, bytes);
     }
     if (isClock(kind)) {
         noteReplayedClock(kind, value, system);

@@ -6,6 +6,7 @@
 #include "tracelib/preload/features/loader/code_patcher.h"
 #include "tracelib/preload/features/loader/function_table.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -127,6 +128,7 @@ void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
             dataLog.replayer.noteDifference("reads the cycle counter more often than the data log follows");
         }
     }
+    reading.cycles += std::uint64_t(variedReplay.advanceClocks());
 }
 
 } // namespace stopline::preload

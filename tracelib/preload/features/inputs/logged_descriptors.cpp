@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/spin_lock.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/features/inputs/file_copies.h"
 #include "tracelib/preload/features/inputs/large_files.h"
 #include "tracelib/preload/features/inputs/new_modules.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
@@ -190,7 +191,12 @@ long LoggedDescriptors::read(int fd, const iovec* parts, int count, off_t offset
         return input.run(call);
     }
     if (count == 1 && kind != Kind::LargeFile) {
-        return input.of(toWord(parts->iov_len)).run(call, Filled::counted(parts->iov_base, parts->iov_len));
+        const long size =
+            input.of(toWord(parts->iov_len)).run(call, Filled::counted(parts->iov_base, parts->iov_len));
+        if (size > 0 && offset < 0) {
+            copies::read(fd, {static_cast<char*>(parts->iov_base), std::size_t(size)});
+        }
+        return size;
     }
     offset = offset < 0 && kind == Kind::LargeFile ? kernel(SYS_lseek, fd, 0, SEEK_CUR) : offset;
     const long result = input.run(call);
@@ -225,6 +231,12 @@ long LoggedDescriptors::write(int fd, std::size_t usual, Call<> call) {
 long LoggedDescriptors::ask(const char* function, int fd, long argument, Call<> call, Filled filled) {
     InputCall input(function);
     return concern(input, fd).of(argument).run(call, filled);
+}
+
+long LoggedDescriptors::seek(int fd, long argument, Call<> call) {
+    const long position = ask("lseek", fd, argument, call);
+    copies::sought(fd, position);
+    return position;
 }
 
 long LoggedDescriptors::change(const char* function, int fd, Call<> call) {

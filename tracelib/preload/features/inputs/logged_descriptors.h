@@ -48,6 +48,7 @@ class LoggedDescriptors {
     /// `usual` is the result of a complete write.
     long write(int fd, std::size_t usual, Call<> call);
     long ask(const char* function, int fd, long argument, Call<> call, Filled filled = {});
+    long seek(int fd, long argument, Call<> call);
     /// For a change of the file that a replay must not make.
     long change(const char* function, int fd, Call<> call);
     void* map(std::size_t length, int protection, int flags, int fd, off_t offset, Call<> call);

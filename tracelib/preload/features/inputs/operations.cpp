@@ -5,6 +5,7 @@
 #include "tracelib/preload/features/files/listing.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/features/inputs/file_copies.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/rank/process/rank.h"
 
@@ -370,7 +371,11 @@ int removeEntry(At at, Removes removes, Call<const char*> call) {
 }
 
 int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> call) {
-    return loggedChange("rename", from, [&] { return renameInView(from, to, flags, call); });
+    const int result = loggedChange("rename", from, [&] { return renameInView(from, to, flags, call); });
+    if (result == 0) {
+        copies::renamed(from, to);
+    }
+    return result;
 }
 
 int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call) {
@@ -378,9 +383,11 @@ int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call
 }
 
 int openFile(At at, int flags, Access access, Call<const char*, int> call) {
-    return loggedDescriptors.open(
+    const int fd = loggedDescriptors.open(
         InputCall("open").named(mayBeNull(at.path)).of(flags).changes(!readsContents(flags)),
         [&] { return openDescriptor(at, flags, access, call); }, at);
+    copies::opened(fd, at, flags);
+    return fd;
 }
 
 FILE* openStream(InputCall& input, const char* path, const char* mode, const void* caller,
@@ -398,8 +405,10 @@ FILE* openStream(InputCall& input, const char* path, const char* mode, const voi
         const char plainMode[] = {mode[0], (flags & O_ACCMODE) == O_RDWR ? '+' : '\0', '\0'};
         return call(used, plainMode, stream);
     };
-    return loggedDescriptors.openStream(input.of(flags).changes(!readsContents(flags)), path, stream, open,
-                                        substitute);
+    loggedDescriptors.openStream(input.of(flags).changes(!readsContents(flags)), path, stream, open,
+                                 substitute);
+    copies::opened(stream != nullptr ? stream->_fileno : -1, {AT_FDCWD, path}, flags);
+    return stream;
 }
 
 int createTemporary(InputCall& input, char* pattern, int suffixLength, Call<> viaLibc,

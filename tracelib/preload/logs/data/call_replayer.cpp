@@ -11,6 +11,7 @@
 #include "tracelib/preload/logs/data/send_sampler.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 
 #include <algorithm>
@@ -85,6 +86,9 @@ void sleepInReplay(long nanoseconds) {
 void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control, LogState& state) {
     if (m_data == nullptr) {
         m_start = m_afterEvent = state.position.bytes[trace::kCallStream];
+        if (data.alone != 0) {
+            variedReplay.start();
+        }
     }
     m_data = &data;
     m_control = &control;
@@ -582,6 +586,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
 }
 
 void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
+    if (variedReplay.isOn()) [[unlikely]] {
+        return variedReplay.noteSent(call, effect, *m_state, m_eventAfter);
+    }
     if ((m_control->ignoresSends != 0 && !memoryCheck.isOn()) || otherBuild.isOn() || sendSampler.isOn()) {
         return;
     }
@@ -654,8 +661,8 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
         return;
     case EffectKind::Store:
         if (call.spec->action == Action::Bcast && effect.base == call.argument(Role::SendBuffer) &&
-            memoryCheck.isOn()) {
-            return; // the root keeps its unset bytes
+            (memoryCheck.isOn() || variedReplay.variesProcess() || variedReplay.leaps())) {
+            return; // the root keeps its unset or changed bytes
         }
         // MPI does not write the buffer of a root, so a watchpoint must not see a store of equal bytes.
         if (call.spec->action != Action::Bcast || std::memcmp(target, &effect + 1, effect.value) != 0) {
@@ -733,6 +740,9 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     if (!trace::changesWindow(effect.kind) && memoryCheck.isOn()) [[unlikely]] {
         deliverChecked(call, effect, bytes);
     } else if (!trace::changesWindow(effect.kind)) {
+        if (variedReplay.isOn()) [[unlikely]] {
+            bytes = variedReplay.delivery(call, effect, *m_state, m_eventAfter, bytes);
+        }
         const Word start = m_state->base(call, effect.base);
         trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
             std::memcpy(fromWord<void*>(dataLog.addresses.locate(start, offset)), bytes, size);

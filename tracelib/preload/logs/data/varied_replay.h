@@ -1,0 +1,64 @@
+// Changes the readings of a rank that runs alone, and passes the changes on through its messages.
+#pragma once
+
+#include "tracelib/format/control/varied_replay.h"
+#include "tracelib/format/logs/values.h"
+#include "tracelib/preload/logs/data/effects.h"
+
+#include <atomic>
+#include <span>
+#include <string_view>
+
+namespace stopline::preload {
+
+class VariedReplay {
+  public:
+    void start();
+    [[nodiscard]] bool isOn() const { return m_folder != nullptr; }
+    [[nodiscard]] const char* folder() const { return m_folder; }
+    [[nodiscard]] bool varies() const { return m_variation != trace::varied::Variation::None; }
+    [[nodiscard]] bool variesProcess() const { return m_variation == trace::varied::Variation::Process; }
+    /// Every other such replay changes only the process id, since the rest can make a library leave the log.
+    [[nodiscard]] bool variesInputs() const { return variesProcess() && m_isOdd; }
+    [[nodiscard]] bool leaps() const { return m_variation == trace::varied::Variation::LeapingClocks; }
+
+    /// These change nothing in other processes.
+    std::int64_t reading(trace::ValueKind kind, std::int64_t logged, std::span<std::byte> bytes = {});
+    /// The nanoseconds to add to the next reading of a duration.
+    std::int64_t advanceClocks();
+
+    /// `event` ends the call.
+    void noteSent(const LoggedCall& call, const Effect& effect, LogState& state, std::uint64_t event);
+    /// Returns the data to deliver in place of the `logged` data.
+    const std::byte* delivery(const LoggedCall& call, const Effect& effect, LogState& state,
+                              std::uint64_t event, const std::byte* logged);
+
+  private:
+    struct Buffers {
+        std::byte unchanged[trace::varied::kMostMessageBytes];
+        std::byte delivered[trace::varied::kMostMessageBytes];
+    };
+
+    /// Between 0 and 1.
+    double draw();
+    [[nodiscard]] long open(std::string_view name, int flags) const;
+    [[nodiscard]] long openMessage(std::span<const std::byte> logged, int flags) const;
+    /// True if the data differs from that of the unchanged replay, which is then in its buffer.
+    bool compare(std::span<const std::byte> sent, std::uint64_t event);
+    void varyResult(const Effect& effect, const std::byte* own);
+
+    const char* m_folder = nullptr;
+    trace::varied::Variation m_variation = trace::varied::Variation::None;
+    bool m_isOdd = false;
+    Buffers* m_buffers = nullptr;
+    std::atomic<std::uint64_t> m_draws{0};
+    std::atomic<std::int64_t> m_delayNs{0};
+    std::int64_t m_dateShiftNs = 0;
+    std::uint64_t m_sentBytes = 0;
+    std::uint64_t m_changedWords = 0;
+    std::uint64_t m_messages = 0;
+    std::uint64_t m_lastSentBytes = 0;
+};
+extern VariedReplay variedReplay;
+
+} // namespace stopline::preload
