@@ -20,17 +20,7 @@ struct PrintedNumber {
 /// The number in which `part` of the line ends, or else the next one.
 [[nodiscard]] std::optional<PrintedNumber> numberAt(const QString& line, const QString& part);
 
-struct PrintedDifference {
-    qsizetype line = 0;
-    qsizetype goodLine = 0;
-    QString text;
-    QString goodText;
-};
-
-/// Pairs the lines that differ only in numbers, and gives the first difference of each such column. Lines
-/// that occur more often in one run are paired from the start, or with `fromEnd` from the end.
-[[nodiscard]] QVector<PrintedDifference>
-differingNumbers(const QStringList& lines, const QStringList& good, bool fromEnd,
-                 const std::function<bool(double good, double bad)>& differs);
+/// Equal for lines that differ only in numbers and blanks.
+[[nodiscard]] QString patternOf(QString line);
 
 } // namespace stopline::explain

@@ -89,7 +89,10 @@ struct Outcome {
     bool differs = false;        ///< from the live run, as in the data of a message
     std::uint64_t effects = 0;   ///< a hash of all that it has written, and of its memory at the end
     std::string output = {};     ///< the first megabytes of standard output
-    auto fields() { return std::tie(ending, value, call, arguments, spot, stack, differs, effects, output); }
+    std::uint64_t written = 0;   ///< `effects` without the memory
+    auto fields() {
+        return std::tie(ending, value, call, arguments, spot, stack, differs, effects, output, written);
+    }
 };
 
 struct Trial {

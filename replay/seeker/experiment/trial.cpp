@@ -207,6 +207,7 @@ class TrialRunner {
                     probe.registers().argument(0) == 1 && outcome.output.size() < kMostOutput ? bytes : "";
             }
         }
+        outcome.written = outcome.effects;
         outcome.differs = probe.replay().differs != 0;
         if (m_change.kind == Change::Kind::Message) {
             const ProgramState state(m_setup.search.image(), probe, kMostMemory);

@@ -1,12 +1,12 @@
 // Another result than that of a good run.
 #include "replay/explanation/printed_numbers.h"
 #include "replay/session/api/section_api.h"
+#include "replay/session/explain/result_comparison.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 #include "replay/session/explain/wrong_element.h"
 
 #include <QRegularExpression>
-#include <QScopeGuard>
 
 namespace stopline::replay {
 
@@ -14,27 +14,6 @@ using namespace Qt::StringLiterals;
 using explain::Step;
 
 namespace {
-
-/// One of the nearest operands is the result of a clock.
-Task<bool> comesFromClock(Inquest& inquest, const OriginChoice& choice) {
-    constexpr int kMostSearches = 10;
-    static const QRegularExpression kClock(u"^(result of|written by) .*(time|clock|rusage|random numbers)"_s,
-                                           QRegularExpression::CaseInsensitiveOption);
-    std::deque<OriginChoice> open{choice};
-    for (int count = 0; count < kMostSearches && !open.empty(); ++count, open.pop_front()) {
-        Trail trail;
-        co_await extend(inquest, trail, open.front());
-        if (trail.end().what.contains(kClock) ||
-            std::ranges::any_of(trail.chain.choices, [](const OriginChoice& one) {
-                return one.scalar.expression.contains(kClock);
-            })) {
-            co_return true;
-        }
-        std::ranges::copy(trail.values().mid(0, trail.end().kind == seek::Link::Kind::Received ? 1 : 2),
-                          std::back_inserter(open));
-    }
-    co_return false;
-}
 
 /// Why another rank count gives another value there; empty if it should not.
 QString excuseOfLayout(const compare::Difference& difference) {
@@ -55,11 +34,14 @@ QString excuseOfLayout(const compare::Difference& difference) {
 void describeChain(const OriginChain& chain, explain::Verdict& verdict) {
     verdict = {u"The runs differ here already."_s};
     QVector<OriginLink> links = chain.links;
-    links.removeIf(
-        [](const OriginLink& one) { return one.what.startsWith(u"value of") && !one.location.known(); });
+    if (!links.isEmpty() && links.first().kind == seek::Link::Kind::Unknown &&
+        !links.first().location.known()) {
+        links.removeFirst(); // it only names the element of a message
+    }
     if (const auto& fault = chain.verdict) {
         verdict.claim = Inquest::sentence(fault->reason);
-        verdict.experiment = fault->experiment.isEmpty() ? QString() : Inquest::sentence(fault->experiment);
+        verdict.claim +=
+            fault->experiment.isEmpty() ? QString() : u' ' + Inquest::sentence(fault->experiment);
         for (const OriginLink& place : fault->places) {
             verdict.add(Step::of(place, verdict.steps.isEmpty() ? Step::Role::Cause : Step::Role::Input));
         }
@@ -126,6 +108,83 @@ class DifferenceRule {
             co_return co_await compareSection();
         }
         co_await compareMessages();
+        m_results.emplace(m_inquest, m_report, m_options.tolerance);
+        co_await m_results->open();
+        if (hasFinished()) {
+            m_symptom = co_await m_results->findDifference();
+            describeCoverage();
+        }
+        if (m_symptom) {
+            setSymptom(m_symptom->text());
+        } else if (m_results->coverage().isComplete()) {
+            if (!m_report.differences.empty()) {
+                m_inquest.note(u"Only messages differ; `diff` lists them. The first is at "_s +
+                               textOf(m_report.differences.front()));
+            }
+            co_return Unit{};
+        }
+        const Status searched = co_await attempt(searchCause());
+        if (m_symptom && m_symptom->output.stream != 0 &&
+            m_symptom->difference.kind <= explain::OutputDifference::Kind::Text) {
+            Task<> last = m_inquest.verdicts.empty() ? showPrintingStatement() : testRepair();
+            co_await last;
+        }
+        co_return searched;
+    }
+
+  private:
+    [[nodiscard]] bool hasFinished() const {
+        for (int rank = 0; rank < m_inquest.session.ranks.rankCount(); ++rank) {
+            if (const RankView view = m_inquest.session.ranks.live(RankId(rank));
+                view.phase != RankPhase::Exited || view.exitCode != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void describeCoverage() {
+        const ResultComparison::Coverage& covered = m_results->coverage();
+        if (covered.isHurried) {
+            m_inquest.note(
+                u"The budget did not suffice to tell whether the difference comes from a clock or a seed"_s);
+        }
+        if (m_symptom) {
+            return;
+        }
+        if (covered.agreeing != 0) {
+            ruleOut(u"Other results in the output of %1%2."_s.arg(
+                rankListText(covered.ranks),
+                covered.files != 0 ? u" and in "_s + compare::countText(quint64(covered.files), u"file"_s)
+                                   : QString()));
+        }
+        if (covered.varying != 0) {
+            m_inquest.note(u"Results that change with clocks, seeds or process ids were left out: %1%2"_s.arg(
+                compare::countText(quint64(covered.varying), u"difference"_s),
+                covered.firstVarying.isEmpty() ? QString()
+                                               : u", as in \"%1\""_s.arg(covered.firstVarying.simplified())));
+        }
+        if (!covered.firstCount.isEmpty()) {
+            m_inquest.note(
+                u"Integers can depend on the layout, and were left out. One differs in \"%1\""_s.arg(
+                    covered.firstCount.simplified()));
+        }
+        if (!covered.otherRanks.isEmpty()) {
+            const QString text = u"The output of %1 was not compared"_s.arg(rankListText(covered.otherRanks));
+            m_inquest.note(covered.error.isEmpty() ? text
+                                                   : u"%1, because the good run cannot be replayed: %2"_s.arg(
+                                                         text, covered.error));
+        }
+        if (!covered.otherFiles.isEmpty()) {
+            m_inquest.note(u"%1 could not be compared, such as %2"_s.arg(
+                compare::countText(quint64(covered.otherFiles.size()), u"file"_s),
+                covered.otherFiles.first()));
+        }
+    }
+
+    /// Without a symptom, the messages stand in for the results that could not be compared.
+    Task<> searchCause() {
+        co_await skipHarmlessMessages();
         const bool differs = !m_report.differences.empty();
         if (m_report.sameRanks && (differs || m_comparison.pausedRank())) {
             co_return co_await followMessage();
@@ -136,32 +195,43 @@ class DifferenceRule {
             setSymptom(first);
             latest = m_inquest.timeline().callAt(first.call.rank, first.call.event);
         }
-        std::optional<WrongElement> printed;
-        if (!differs) {
-            printed = co_await compareOutput();
-        }
-        if (!m_report.restart && (printed || !m_report.sameRanks)) {
+        const Result<WrongElement> printed = co_await attempt(locateSymptom());
+        if (!m_report.restart && (m_symptom || !m_report.sameRanks)) {
             const Status compared = co_await attempt(compareArrays(latest));
             if (!compared) {
                 m_inquest.note(compared.error().text);
             }
         }
         if (printed && m_inquest.verdicts.empty()) {
-            co_await followElement(*printed);
+            co_await followElement(printed.value());
+        } else if (m_symptom && m_inquest.verdicts.empty()) {
+            m_inquest.note(u"The result was not followed: "_s + printed.error().text);
         }
-        if (m_inquest.result.kind.isEmpty() && m_report.sameRanks && m_given.tolerance.exact()) {
+        if (m_inquest.verdicts.empty() && m_report.sameRanks && m_given.tolerance.exact()) {
             m_options.tolerance = {};
             co_await compareMessages();
+            co_await skipHarmlessMessages();
             if (!m_report.differences.empty()) {
                 co_await followMessage();
             }
         }
+        if (m_inquest.result.kind.isEmpty() && hasFinished() && m_results->coverage().ranks.isEmpty()) {
+            co_return failure(u"no output could be compared with that of the good run"_s);
+        }
         co_return Unit{};
     }
 
-  private:
+    static QString textOf(const compare::Difference& difference) {
+        return u"%1: %2"_s.arg(difference.headline(), difference.summary());
+    }
     void setSymptom(const compare::Difference& difference) {
-        setSymptom(u"%1: %2"_s.arg(difference.headline(), difference.summary()));
+        if (hasFinished()) {
+            m_inquest.setSymptom(
+                u"difference"_s,
+                u"Only messages are known to differ from the good run: %1."_s.arg(textOf(difference)));
+        } else {
+            setSymptom(textOf(difference));
+        }
     }
     void setSymptom(const QString& text) {
         m_inquest.setSymptom(u"difference"_s, u"The run differs from the good one: %1."_s.arg(text));
@@ -174,24 +244,29 @@ class DifferenceRule {
         return std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance);
     }
 
-    /// Leaves a report whose first difference is not known to be harmless.
     Task<> compareMessages() {
-        for (bool excused = true; excused;) {
-            m_inquest.endQueries();
-            m_inquest.setActivity(u"comparing with the good run"_s);
-            m_comparison.setOptions(m_options);
-            const Status begun = m_comparison.start();
-            co_await begun;
-            const Inquest::Condition isOver = [this] { return !m_comparison.percent(); };
-            co_await Inquest::until(isOver);
-            if (m_comparison.report() == nullptr) {
-                co_return failure(m_comparison.error());
-            }
-            m_report = *m_comparison.report();
-            if (m_report.differences.empty()) {
+        m_inquest.endQueries();
+        m_inquest.setActivity(u"comparing with the good run"_s);
+        m_comparison.setOptions(m_options);
+        const Status begun = m_comparison.start();
+        co_await begun;
+        const Inquest::Condition isOver = [this] { return !m_comparison.percent(); };
+        co_await Inquest::until(isOver);
+        if (m_comparison.report() == nullptr) {
+            co_return failure(m_comparison.error());
+        }
+        m_report = *m_comparison.report();
+        co_return Unit{};
+    }
+
+    /// Leaves a report whose first difference is not known to be harmless.
+    Task<> skipHarmlessMessages() {
+        while (!m_report.differences.empty()) {
+            const bool excused = co_await excuse(m_report.differences.front());
+            if (!excused) {
                 break;
             }
-            excused = co_await excuse(m_report.differences.front());
+            co_await compareMessages();
         }
         if (m_report.differences.empty() && m_report.comparedAnything() && !m_options.tolerance.exact()) {
             ruleOut(m_report.sameRanks
@@ -202,7 +277,7 @@ class DifferenceRule {
     }
 
     Task<bool> excuse(const compare::Difference& difference) {
-        constexpr int kMostTimings = 4;
+        constexpr int kMostTests = 4;
         if (!difference.values || difference.senders.empty()) {
             co_return false;
         }
@@ -221,27 +296,53 @@ class DifferenceRule {
             co_return true;
         }
         m_inquest.setActivity(u"testing the difference at "_s + site);
-        co_await m_inquest.beginQueries();
-        bool harmless = co_await isHarmless(m_inquest.searches.operation(), m_inquest.goodRun,
-                                            m_options.reference, difference);
-        if (harmless) {
+        const bool varies = co_await m_results->variesByItself(difference);
+        if (varies) {
+            ruleOut(u"Differing data at %1: it comes from a clock, a seed or a process id."_s.arg(site));
+        } else if (m_symptom && m_report.differences.size() == 1 && m_excuses[site] == kMostTests - 1) {
+            co_return false; // a loop may use only its last result
+        } else {
+            const bool harmless = co_await changesNothing(difference);
+            if (!harmless) {
+                co_return false;
+            }
             ruleOut(
                 u"Differing data that is sent at %1: the good data changes nothing in its receiver."_s.arg(
                     site));
-        } else if (value.isReal() && difference.values->count < kMostTimers) {
-            const OriginChoice sent =
-                ChainSearch::choiceOf(difference.senders.front(), {{}, u"real"_s, {0, value.bad}});
-            harmless = co_await comesFromClock(m_inquest, sent);
-            if (harmless) {
-                ruleOut(u"Differing data at %1: it comes from a clock."_s.arg(site));
-            }
-            if (harmless && ++m_timings[site] == kMostTimings) {
-                m_options.ignored << site;
-                m_inquest.note(u"The later calls at %1 were taken for timings too"_s.arg(site));
+        }
+        m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
+        if ((varies || m_symptom) && ++m_excuses[site] == kMostTests) {
+            m_options.ignored << site;
+            m_inquest.note(u"The later calls at %1 were taken for harmless too"_s.arg(site));
+        }
+        co_return true;
+    }
+
+    /// Data that a rank only keeps cannot have caused a differing result.
+    Task<bool> changesNothing(compare::Difference difference) {
+        co_await m_inquest.beginQueries();
+        const auto test = m_symptom ? isUnused : isHarmless;
+        std::vector<std::pair<RankId, EventIndex>> deliveries{
+            {difference.receiver.rank, difference.delivery}};
+        const Timeline& timeline = m_inquest.timeline();
+        const auto call = timeline.callAt(difference.call.rank, difference.call.event);
+        if (const auto index = call ? timeline.collectiveOf(*call) : std::nullopt;
+            index && difference.call.function != trace::FunctionId::Reduce) {
+            const Collective collective = timeline.collectives()[index->value()];
+            for (std::size_t i = 0; i < collective.members.size(); ++i) {
+                const auto member = collective.arrived[i];
+                const bool isRoot = member && difference.call.function == trace::FunctionId::Bcast &&
+                                    (*member).rank == difference.call.rank;
+                if (member && !isRoot && (*member).rank != difference.receiver.rank) {
+                    deliveries.emplace_back((*member).rank, timeline.call(*member).end);
+                }
             }
         }
-        if (harmless) {
-            m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
+        bool harmless = true;
+        for (std::size_t i = 0; harmless && i < deliveries.size(); ++i) {
+            std::tie(difference.receiver.rank, difference.delivery) = deliveries[i];
+            harmless = co_await test(m_inquest.searches.operation(), m_inquest.goodRun, m_options.reference,
+                                     difference);
         }
         co_return harmless;
     }
@@ -334,60 +435,77 @@ class DifferenceRule {
         co_return Unit{};
     }
 
-    /// Recordings have no output, so a replay of the good run's first rank supplies it.
-    Task<std::optional<WrongElement>> compareOutput() {
-        static const QRegularExpression kTiming(
-            uR"(\b(elapsed|wall|cpu|sec|clock|runtime|memory|date)|/s\b|\d:\d\d)"_s,
-            QRegularExpression::CaseInsensitiveOption);
-        m_inquest.setActivity(u"comparing the output"_s);
-        const RankId rank(0);
-        const seek::Query replay = experiment::Request().query();
-        const seek::Answer answer = co_await m_inquest.askGoodRun(rank, replay);
-        const QStringList good =
-            QString::fromStdString(
-                wire::decode<experiment::Trial>(answer.data).value_or(experiment::Trial()).control.output)
-                .split(u'\n');
+    [[nodiscard]] Result<seek::Query> queryForSymptom() const {
         const OutputMoments& output = m_inquest.searches.output();
-        QStringList lines;
-        for (const OutputMoments::Printed& line : output.lines()) {
-            lines << (line.rank == rank && line.stream == 1 ? QString::fromUtf8(line.text) : QString());
-        }
-        const auto differences =
-            explain::differingNumbers(lines, good, m_report.restart.has_value(), differs());
-        QStringList skipped;
-        for (const explain::PrintedDifference& one : differences) {
-            const bool isCount = !one.text.contains(u'.') && !one.goodText.contains(u'.');
-            if (lines[one.line].contains(kTiming) ||
-                (isCount && (!m_report.sameRanks || m_report.restart ||
-                             lines[one.line].contains(u"thread", Qt::CaseInsensitive)))) {
-                continue;
-            }
-            const seek::Query own = co_await output.queryFor(std::size_t(one.line));
-            seek::Query theirs{seek::Query::Kind::Output};
-            theirs.text = good[one.goodLine].toStdString();
-            const Result<PrintedValue> bad = co_await attempt(locatePrinted(m_inquest, rank, own, one.text));
-            if (!bad) {
-                skipped << lines[one.line].simplified();
-                continue;
-            }
-            const bool isTiming = co_await comesFromClock(m_inquest, bad.value().choice);
-            if (!isTiming) {
-                setSymptom(u"rank 0 prints %1 instead of %2 in \"%3\""_s.arg(one.text, one.goodText,
-                                                                             lines[one.line].simplified()));
-                const PrintedValue right =
-                    co_await locatePrinted(m_inquest, rank, theirs, one.goodText, true);
-                co_return std::optional(WrongElement{{bad.value().choice, right.choice}});
+        qsizetype left = m_symptom->difference.position;
+        for (std::size_t i = 0; i < output.lines().size() && !m_symptom->difference.line.isEmpty(); ++i) {
+            const OutputMoments::Printed& line = output.lines()[i];
+            if (line.rank == m_symptom->rank && line.stream == m_symptom->output.stream && left-- == 0) {
+                return output.queryFor(i);
             }
         }
-        if (!skipped.isEmpty()) {
-            m_inquest.note(
-                u"\"%1\" differs from the good run's line, but its number cannot be followed"_s.arg(
-                    skipped.first()));
-        } else if (good.size() > 1) {
-            ruleOut(
-                u"Other numbers in the lines that rank 0 prints in both runs, apart from timings and counts."_s);
+        return failure(u"the difference is in no whole line of the output"_s);
+    }
+
+    Task<WrongElement> locateSymptom() {
+        if (!m_symptom || m_symptom->difference.number.isEmpty()) {
+            co_return failure(u"it is no number"_s);
         }
-        co_return std::optional<WrongElement>();
+        const explain::OutputDifference& one = m_symptom->difference;
+        const seek::Query own = co_await queryForSymptom();
+        seek::Query theirs{seek::Query::Kind::Output};
+        theirs.text = one.goodLine.toStdString();
+        theirs.stream = own.stream;
+        const PrintedValue bad = co_await locatePrinted(m_inquest, m_symptom->rank, own, one.number);
+        const PrintedValue good =
+            co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, true);
+        co_return WrongElement{{bad.choice, good.choice}};
+    }
+
+    Task<> showPrintingStatement() {
+        const seek::Query query = co_await queryForSymptom();
+        const seek::Answer answer = co_await m_inquest.ask(m_symptom->rank, query);
+        m_inquest.addLead(u"This statement prints the differing result."_s)
+            .add(m_inquest.stepAt(m_symptom->rank, answer.spot, Step::Role::Effect,
+                                  m_symptom->difference.line.simplified()));
+        co_return Unit{};
+    }
+
+    /// Null unless an experiment has brought a value of the chain closer to the good one.
+    [[nodiscard]] const VerdictTest::Repair* repair() const {
+        const auto& fault = m_inquest.session.origin.chain().verdict;
+        return fault && !fault->experiment.isEmpty()
+                   ? &m_inquest.searches.originCommands().verdictTest().repair()
+                   : nullptr;
+    }
+
+    void confirm(const QString& effect) {
+        const FaultVerdict& fault = m_inquest.session.origin.chain().verdict.value();
+        m_inquest.verdicts.back().claim = Inquest::sentence(fault.reason);
+        m_inquest.verdicts.back().experiment = Inquest::sentence(fault.experiment) + effect;
+    }
+
+    /// Runs the chain's experiment on to the symptom. The log still delivers the old messages.
+    Task<> testRepair() {
+        if (repair() == nullptr) {
+            co_return Unit{};
+        }
+        experiment::Trial trial;
+        if (repair()->rank == m_symptom->rank && m_symptom->output.stream == 1) {
+            const experiment::Request request{experiment::Request::Kind::ToEnd, repair()->change};
+            trial = co_await m_inquest.test(m_symptom->rank, request);
+        }
+        const explain::OutputDifference& wrong = m_symptom->difference;
+        const qsizetype index = QString::fromStdString(trial.control.output).split(u'\n').indexOf(wrong.line);
+        const QString line = QString::fromStdString(trial.changed.output).split(u'\n').value(index);
+        if (!line.isEmpty() && explain::patternOf(line) == explain::patternOf(wrong.goodLine) &&
+            (wrong.number.isEmpty() ||
+             explain::numbersIn(line).value(wrong.column).text == wrong.goodNumber)) {
+            confirm(u" It then prints \"%1\"."_s.arg(line.simplified()));
+        } else {
+            m_inquest.verdicts.back().claim += u" That does not show that the result becomes right."_s;
+        }
+        co_return Unit{};
     }
 
     Task<> compareSection() {
@@ -407,16 +525,21 @@ class DifferenceRule {
         }
         m_inquest.setSymptom(u"difference"_s, Inquest::sentence(sections.report()->summary().value(0)));
         const Status begun = Unit{};
-        co_return co_await followComparison(m_inquest, begun);
+        co_await followComparison(m_inquest, begun);
+        if (repair() != nullptr && repair()->correctsStart) {
+            confirm({});
+        }
+        co_return Unit{};
     }
 
-    static constexpr std::uint64_t kMostTimers = 200; ///< in one message
     Inquest& m_inquest;
     ComparisonApi& m_comparison;
     const compare::Options m_given;
     compare::Options m_options;
     compare::Report m_report;
-    std::map<QString, int> m_timings; ///< by site
+    std::optional<ResultComparison> m_results;
+    std::optional<DifferingResult> m_symptom;
+    std::map<QString, int> m_excuses; ///< by site
 };
 
 } // namespace
@@ -430,7 +553,7 @@ Task<> explainDifference(Inquest& inquest) {
     const auto& fault = inquest.session.origin.chain().verdict;
     if (!inquest.result.kind.isEmpty() && !inquest.hasConfirmed() &&
         (!fault || (fault->basis == FaultVerdict::Basis::None && !fault->certain) || inquest.sawThreads)) {
-        co_await searchCorruption(inquest, inquest.sawThreads);
+        co_await searchCorruption(inquest, false);
     }
     co_return Unit{};
 }

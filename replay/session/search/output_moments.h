@@ -29,6 +29,10 @@ class OutputMoments : public QObject {
     /// The lines that are still kept.
     [[nodiscard]] const std::deque<Printed>& lines() const { return m_lines; }
     [[nodiscard]] qint64 droppedLines() const { return m_dropped; }
+    [[nodiscard]] QByteArray unfinishedLine(RankId rank, int stream) const {
+        const auto found = m_unfinished.find({rank, stream});
+        return found != m_unfinished.end() ? found->second : QByteArray();
+    }
     /// For the statement that printed one of lines().
     [[nodiscard]] Result<seek::Query> queryFor(std::size_t index) const;
 

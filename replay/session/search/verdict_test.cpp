@@ -15,12 +15,12 @@ Task<experiment::Trial> runTrial(const SearchOperation& search, RankId rank,
     co_return wire::decode<experiment::Trial>(answer.data).value_or(experiment::Trial());
 }
 
-Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QString& recording,
-                      const compare::Difference& difference) {
-    using enum trace::CallClass;
-    const trace::CallClass type = trace::functionClass(difference.call.function);
-    if (difference.kind != compare::Difference::Kind::Value || !difference.values ||
-        (type != Send && type != Isend && type != Sendrecv)) {
+namespace {
+
+/// Gives the receiver the good data. True if it sends the same, and that part of the outcome stays.
+Task<bool> keepsOutcome(const SearchOperation& search, GoodChain& good, const QString& recording,
+                        const compare::Difference& difference, std::uint64_t experiment::Outcome::*part) {
+    if (difference.kind != compare::Difference::Kind::Value || !difference.values) {
         co_return false;
     }
     const compare::ValuePair& first = difference.values->first;
@@ -32,17 +32,34 @@ Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QStr
         const Result<seek::Answer> sent =
             co_await attempt(good.require(recording, difference.good.rank, query));
         if (!sent || sent.value().parts.empty() ||
-            sent.value().parts.front().bytes.size() != difference.bytes || difference.fields.size() != 1) {
+            sent.value().parts.back().bytes.size() != difference.bytes ||
+            (difference.reduction && sent.value().parts.back().sent) || difference.fields.size() != 1) {
             co_return false;
         }
-        request.change.value = sent.value().parts.front().bytes.substr(first.offset);
+        request.change.value = sent.value().parts.back().bytes.substr(first.offset);
     }
     const experiment::Trial trial = co_await runTrial(search, difference.receiver.rank, request);
     const auto isFaithful = [](const experiment::Outcome& one) {
         return one.ending == experiment::Outcome::Ending::EndOfLog && !one.differs;
     };
     co_return isFaithful(trial.control) && isFaithful(trial.changed) &&
-        trial.control.effects == trial.changed.effects;
+        trial.control.*part == trial.changed.*part;
+}
+
+} // namespace
+
+Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QString& recording,
+                      const compare::Difference& difference) {
+    using enum trace::CallClass;
+    const trace::CallClass type = trace::functionClass(difference.call.function);
+    return type == Send || type == Isend || type == Sendrecv
+               ? keepsOutcome(search, good, recording, difference, &experiment::Outcome::effects)
+               : finishedTask(false);
+}
+
+Task<bool> isUnused(const SearchOperation& search, GoodChain& good, const QString& recording,
+                    const compare::Difference& difference) {
+    return keepsOutcome(search, good, recording, difference, &experiment::Outcome::written);
 }
 
 void VerdictTest::begin(const GoodRun& good, const std::optional<compare::Difference>& difference) {
@@ -123,7 +140,7 @@ void VerdictTest::addLink(const OriginChain& chain, const OriginChain& good, con
     }
 }
 
-Task<QString> VerdictTest::effectOf(const Leg& leg, const Change& change) const {
+Task<QString> VerdictTest::effectOf(const Leg& leg, const Change& change) {
     const experiment::Request request{experiment::Request::Kind::ToWitness, change, leg.witness};
     const experiment::Trial trial = co_await runTrial(m_search, leg.rank, request);
     const Scalar& good = leg.good;
@@ -135,6 +152,10 @@ Task<QString> VerdictTest::effectOf(const Leg& leg, const Change& change) const 
         !(value == good.cell.bytes || distance(value) < distance(trial.control.value))) {
         co_return QString();
     }
+    m_repair = {leg.rank, change,
+                leg.rank == m_legs.front().rank &&
+                    wire::encode(leg.witness) == wire::encode(m_legs.front().witness) &&
+                    experiment::areClose(value, good.cell.bytes)};
     co_return u"rank %1 %2 %3 instead of %4 in line %5, %6"_s.arg(
         rankText(leg.rank), leg.witness.sent.event != 0 ? u"sends"_s : u"has"_s, good.format(value),
         good.format(trial.control.value), QString::number(trial.changed.spot.line),

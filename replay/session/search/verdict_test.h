@@ -14,6 +14,9 @@ Task<experiment::Trial> runTrial(const SearchOperation& search, RankId rank,
 /// True only if the good data in that message changes nothing that its receiver sends, writes or keeps.
 Task<bool> isHarmless(const SearchOperation& search, GoodChain& good, const QString& recording,
                       const compare::Difference& difference);
+/// The same for a message or a collective, but its receiver may keep other data.
+Task<bool> isUnused(const SearchOperation& search, GoodChain& good, const QString& recording,
+                    const compare::Difference& difference);
 
 /// Tests the verdict on a chain that is compared with a good run. The log still delivers the old messages, so
 /// an experiment covers the chain's part in one rank.
@@ -30,6 +33,14 @@ class VerdictTest {
     /// Confirms or withdraws the chain's verdict, or leaves it a lead.
     Task<OriginChain> judge(OriginChain chain, const OriginChain& good);
 
+    struct Repair {
+        RankId rank{0};
+        experiment::Change change;
+        bool correctsStart = false; ///< the chain's first value has become the good one
+    };
+    /// Of the latest verdict with an experiment.
+    [[nodiscard]] const Repair& repair() const { return m_repair; }
+
   private:
     /// The chain's part in one rank.
     struct Leg {
@@ -41,13 +52,14 @@ class VerdictTest {
     };
     /// Completes "rank N ..." if the change brings the witness closer to its good value; otherwise it is
     /// empty.
-    Task<QString> effectOf(const Leg& leg, const experiment::Change& change) const;
+    Task<QString> effectOf(const Leg& leg, const experiment::Change& change);
 
     const SearchOperation& m_search;
     GoodChain& m_good;
     QString m_recording;
     std::optional<compare::Difference> m_difference;
     std::vector<Leg> m_legs;
+    Repair m_repair;
 };
 
 } // namespace stopline::replay

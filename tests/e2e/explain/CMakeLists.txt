@@ -1,6 +1,9 @@
 # From a symptom to its cause. The tests compile their programs, since most of them edit the source.
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
+stopline_case_tests(explain reference openmpi ${MPIRUN_OPENMPI} .
+    "result_with_unit|harmless_change_first|readings_and_unread_bytes|mean_of_ranks|thread_pool")
+
 # The default tests have each symptom once, and the correct program.
 stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} .
     "correct_program|stale_ghost|overwritten_pointer|too_few_messages|nan_from_quotient|wrong_type|loop_without_calls|number_without_defect")

@@ -233,16 +233,22 @@ class Tests(Case):
         self.record(program, ranks=1)
         return *REFERENCE, *job(program)
 
+    def expect_tested_lead(self, *lines):
+        """Its experiment corrects a value, but does not reach a result that the user sees."""
+        verdict = self.expect("lead", *lines)
+        self.assertRegex(verdict["claim"], "In a replay that .* the good run")
+        return verdict
+
     def test_stale_ghost(self):
         self.explain(*self.other_layout(STALE))
-        verdict = self.expect("confirmed", "r[i] = u[i + 1]", "MPI_Sendrecv", "1.01 * u[i]")
+        verdict = self.expect_tested_lead("r[i] = u[i + 1]", "MPI_Sendrecv", "1.01 * u[i]")
         self.assertIn("The ghost cell u[7] is stale", verdict["claim"])
 
     def test_stale_ghost_behind_a_message(self):
         arguments = self.other_layout(STALE)
         line = (SOURCES / STALE).read_text().split("COMPARE")[0].count("\n") + 1
         self.explain("--section", f"s[1:n+1] at app.c:{line}", *arguments)
-        self.expect("confirmed", "r[i] = u[i + 1]", "1.01 * u[i]")
+        self.expect_tested_lead("r[i] = u[i + 1]", "1.01 * u[i]")
 
     def test_wrong_element(self):
         self.explain(*self.other_layout("halo_row_argument.c"))
@@ -250,7 +256,7 @@ class Tests(Case):
 
     def test_wrong_rows_behind_a_reduction(self):
         verdict = self.explain(*self.other_layout("descent.c"))["verdicts"][0]
-        self.expect("confirmed", "r[i][j] = source[i][j]", "MPI_Sendrecv", "u[i][j] += length")
+        self.expect_tested_lead("r[i][j] = source[i][j]", "MPI_Sendrecv", "u[i][j] += length")
         self.assertRegex(verdict["claim"], r"The ghost cell \S+ is stale")
         self.expect_no_symptom(*self.other_layout("descent.c", ("number != 3", "number >= 0")))
 
@@ -259,7 +265,7 @@ class Tests(Case):
                              ("if (size > 1)", "if (size > 0)"))
         self.record(program, ranks=3)
         self.explain(*REFERENCE, *job(program))
-        self.expect("confirmed", "r[i][j] = source[i][j]", "u[i][j] += length")
+        self.expect_tested_lead("r[i][j] = source[i][j]", "u[i][j] += length")
 
     def test_correct_exchanges(self):
         self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE))
@@ -268,14 +274,14 @@ class Tests(Case):
     def test_broadcast_of_the_layout(self):
         settings = "int all; MPI_Comm_size(MPI_COMM_WORLD, &all); MPI_Bcast(&all, 1, MPI_INT, 0, MPI_COMM_WORLD);"
         self.explain(*self.other_layout(STALE, ("MPI_Init(&argc, &argv);", "MPI_Init(&argc, &argv); " + settings)))
-        self.expect("confirmed", "r[i] = u[i + 1]")
+        self.expect_tested_lead("r[i] = u[i + 1]")
 
     def test_sum_that_cancels(self):
         terms = ("int all; MPI_Comm_size(MPI_COMM_WORLD, &all); double left = all == 1 ? 0.1 + 0.2 - 0.3 : 0;"
                  "MPI_Allreduce(MPI_IN_PLACE, &left, 1, MPI_DOUBLE, MPI_SUM, MPI_COMM_WORLD);")
         start = "MPI_Init(&argc, &argv);"
         self.expect_no_symptom(*self.other_layout(STALE, EXCHANGE, (start, start + terms)))
-        self.assertIn("rounding error of a sum that is zero", self.reply["notes"][0])
+        self.assertIn("rounding error of a sum that is zero", self.reply["notes"][1])
 
     def other_version(self, source, *edits):
         self.record(self.build(source, name="good"))
@@ -283,20 +289,23 @@ class Tests(Case):
 
     def test_rename(self):
         self.explain(*self.other_version("rename_blamed.cpp", ("count", "total"), ("limit / 2", "limit * 2")))
-        self.expect("confirmed", "limit * 2")
+        self.expect_tested_lead("limit * 2")
         self.assertIn("kept", self.lines("effect"))
         self.expect_no_symptom(*self.other_version("rename_blamed.cpp", ("count", "total")))
 
     def test_rounding(self):
         rounding = ("(1.0 / (i + 3)) * 7.0", "7.0 / (i + 3)")
         self.explain(*self.other_version("rounding_hides_fault.c", rounding, ("- 0.25", "+ 0.25")))
-        self.expect("confirmed", "+ 0.25")
-        self.explain(*self.other_version("rounding_hides_fault.c", rounding))
+        self.expect("lead", "+ 0.25")
+        self.expect_no_symptom(*self.other_version("rounding_hides_fault.c", rounding))
+        silent = ('printf("%g\\n", w[0]);', "")
+        self.record(self.build("rounding_hides_fault.c", silent, name="good"))
+        self.explain(*REFERENCE, *job(self.build("rounding_hides_fault.c", silent, rounding)))
         self.assertIn("only rounding", self.expect("lead", "7.0 / (i + 3)")["claim"])
 
     def test_terms_that_cancel(self):
         self.explain(*self.other_version("cancellation.c", ("1e-10", "2e-10")))
-        self.expect("confirmed", "argc + 2e-10")
+        self.expect_tested_lead("argc + 2e-10")
 
     def test_operand_by_experiment(self):
         for options in ("-O0", "-O2"):
@@ -304,7 +313,7 @@ class Tests(Case):
                 self.record(self.build("small_operand.c", name="good", options=options))
                 program = self.build("small_operand.c", ("1e-13", "5e-13"), ("1.25", "1.5"), options=options)
                 self.explain(*REFERENCE, *job(program))
-                self.expect("confirmed", "x * 1.5")
+                self.expect_tested_lead("x * 1.5")
                 (self.folder / "good.stopline").unlink()
 
     def test_difference_only_in_output(self):

@@ -19,7 +19,7 @@ TEST(PrintedNumbers, AreFoundInTheSpellingsOfCAndFortran) {
     EXPECT_EQ(numberAt(u"step 3: energy = 4.25"_s, u"step 3"_s).value().text.toStdString(), "3");
 }
 
-TEST(PrintedNumbers, RandomTextEqualsItself) {
+TEST(PrintedNumbers, DoNotOverlapInRandomText) {
     const QString letters = u"019.+-edDnaif ="_s;
     std::mt19937 random(unsigned(letters.size()));
     for (int round = 0; round < 3000; ++round) {
@@ -31,7 +31,6 @@ TEST(PrintedNumbers, RandomTextEqualsItself) {
         for (const PrintedNumber& one : numbersIn(line)) {
             ASSERT_LE(std::exchange(end, one.end), one.begin) << qPrintable(line);
         }
-        ASSERT_TRUE(differingNumbers({line}, {line}, false, std::less<>()).isEmpty()) << qPrintable(line);
     }
 }
 

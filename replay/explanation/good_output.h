@@ -1,0 +1,75 @@
+// One stream or file of a good run, and its parts that come from clocks, seeds and process ids.
+#pragma once
+
+#include <QBitArray>
+#include <QHash>
+#include <QSet>
+#include <QStringList>
+
+#include <cstdint>
+#include <functional>
+
+namespace stopline::explain {
+
+struct OutputDifference {
+    /// The most telling kind comes first.
+    enum class Kind : std::uint8_t { Real, Integer, Text, Bytes };
+    Kind kind = Kind::Real;
+    qsizetype position = 0; ///< the index of the bad run's line or byte
+    QString line = {};      ///< empty if that run lacks it, as the next one
+    QString goodLine = {};
+    qsizetype column = 0; ///< among the numbers of the line
+    QString number = {};
+    QString goodNumber = {};
+};
+
+struct OutputRules {
+    enum class Pairing : std::uint8_t {
+        InOrder,
+        // These two compare only numbers, in the lines that have the same words.
+        FromStart,
+        FromEnd,
+    };
+    Pairing pairing = Pairing::InOrder;
+    std::function<bool(double good, double bad)> differs;
+    QStringList names = {}; ///< of the hosts and programs of both runs, which count as one word
+};
+
+struct OutputComparison {
+    QVector<OutputDifference> differences; ///< the first ones of each kind, by kind and then by position
+    qsizetype unexplained = 0;             ///< the number of all
+    qsizetype agreeing = 0;                ///< lines or bytes
+    qsizetype varying = 0;                 ///< differences that are left out
+    QString firstVarying;                  ///< its line
+};
+
+class GoodOutput {
+  public:
+    explicit GoodOutput(QByteArray bytes = {});
+
+    /// Adds the output of a replay with other readings. Unless it `isComplete`, it has ended early.
+    void addVariant(const QByteArray& bytes, bool isComplete);
+    [[nodiscard]] OutputComparison compare(const QByteArray& bad, const OutputRules& rules) const;
+    /// The end of a file that is as long as this output, to which both runs may have appended.
+    [[nodiscard]] QByteArray tailOf(const QByteArray& bad) const;
+
+  private:
+    class Comparer;
+    struct Variation {
+        QSet<qsizetype> columns;
+        bool words = false;
+        bool all = false; ///< the line can be absent
+    };
+
+    void addVariantLine(qsizetype index, const QString& line);
+    [[nodiscard]] OutputComparison compareBytes(const QByteArray& bad) const;
+
+    QByteArray m_bytes;
+    bool m_isBinary;
+    QStringList m_lines;
+    QHash<qsizetype, Variation> m_variations; ///< by line
+    QBitArray m_varyingWords;                 ///< of binary data
+    bool m_lengthVaries = false;
+};
+
+} // namespace stopline::explain

@@ -1,0 +1,267 @@
+#include "replay/session/explain/result_comparison.h"
+
+#include "gdbmi/base/native/native_text.h"
+#include "replay/files/file_check.h"
+#include "replay/job/rank_table.h"
+#include "replay/session/api/comparison_api.h"
+#include "replay/session/jobs/job_files.h"
+#include "tracelib/format/control/varied_replay.h"
+
+#include <QFile>
+#include <QFileInfo>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::OutputComparison;
+using explain::OutputDifference;
+using trace::varied::kVariations;
+
+QString DifferingResult::text() const {
+    constexpr qsizetype kLongestQuote = 200;
+    const auto quote = [](const QString& line) {
+        return line.trimmed().isEmpty() ? u"nothing"_s
+                                        : u"\"%1\""_s.arg(line.simplified().left(kLongestQuote));
+    };
+    if (difference.kind == OutputDifference::Kind::Bytes) {
+        return u"%1 differs from byte %2 on"_s.arg(
+            output.stream == 0 ? output.file : u"the output of rank "_s + rankText(rank),
+            QString::number(difference.position));
+    }
+    const QString subject =
+        output.stream != 0
+            ? u"rank %1 prints"_s.arg(rankText(rank))
+            : u"line %1 of %2 has"_s.arg(QString::number(difference.position + 1), output.file);
+    return difference.kind == OutputDifference::Kind::Text
+               ? u"%1 %2 instead of %3"_s.arg(subject, quote(difference.line), quote(difference.goodLine))
+               : u"%1 %2 instead of %3 in %4"_s.arg(subject, difference.number, difference.goodNumber,
+                                                    quote(difference.line));
+}
+
+ResultComparison::ResultComparison(Inquest& inquest, compare::Report messages, compare::Tolerance tolerance)
+    : m_inquest(inquest), m_messages(std::move(messages)), m_deadline(inquest.deadline.remainingTime() / 2),
+      m_rules{{}, std::bind_front(&compare::Tolerance::isExceeded, tolerance)} {}
+
+Task<> ResultComparison::open() {
+    co_await m_good.open(m_inquest.session.comparison.options().reference);
+    bool sameThreads = true;
+    for (int rank = 0; rank < std::min(m_good.file().rankCount(), m_inquest.timeline().rankCount()); ++rank) {
+        const RecordedRank& good = m_good.file().ranks[std::size_t(rank)];
+        if (const RankProcess* live = m_inquest.ranks.live(RankId(rank))) {
+            const agent::Hello& own = live->link()->hello();
+            m_directory = rank == 0 ? own.directory : m_directory;
+            sameThreads = sameThreads && own.threads == good.threads;
+            m_rules.names << own.program << fromNative(good.program) << own.directory
+                          << fromNative(good.directory) << own.host << fromNative(good.host)
+                          << fromNative(own.command.substr(0, own.command.find('\0')))
+                          << fromNative(good.command.empty() ? std::string() : good.command.front());
+        }
+    }
+    m_rules.names.removeDuplicates();
+    std::ranges::stable_sort(m_rules.names, std::greater(), [](const QString& name) { return name.size(); });
+    using enum explain::OutputRules::Pairing;
+    m_rules.pairing = m_messages.restart                    ? FromEnd
+                      : m_messages.sameRanks && sameThreads ? InOrder
+                                                            : FromStart;
+    co_return Unit{};
+}
+
+bool ResultComparison::isReduced(const OutputDifference& difference) const {
+    return std::ranges::any_of(m_messages.differences, [&](const compare::Difference& one) {
+        const auto is = [&one](const std::string& bytes, const QString& number) {
+            return Scalar{{}, one.values->first.isReal() ? u"real"_s : u"signed"_s, {0, bytes}}
+                       .text()
+                       .toDouble() == number.toDouble();
+        };
+        return one.reduction && one.values && is(one.values->first.bad, difference.number) &&
+               is(one.values->first.good, difference.goodNumber);
+    });
+}
+
+/// MPI's own warnings are missing in a replay. With another layout, most integers count ranks, cells or
+/// iterations.
+void ResultComparison::dropExpected(OutputComparison& found, const OutputName& name) {
+    found.differences.removeIf([&](const OutputDifference& one) {
+        const bool isCount =
+            one.kind == OutputDifference::Kind::Integer && !hasSameLayout() && !isReduced(one);
+        if (isCount && m_coverage.firstCount.isEmpty()) {
+            m_coverage.firstCount = one.line;
+        }
+        return isCount || (one.kind == OutputDifference::Kind::Text && name.stream == 2);
+    });
+}
+
+/// Their replays leave the changed messages that the rank's next replays receive.
+Task<> ResultComparison::varyPeers(RankId rank) {
+    const bool mayPassReadings =
+        !m_messages.sameRanks ||
+        std::ranges::any_of(m_messages.differences, [](const compare::Difference& one) {
+            return !one.reduction && one.bytes <= trace::varied::kMostMessageBytes;
+        });
+    for (int number = 0; mayPassReadings && number < m_good.file().rankCount() && !m_deadline.hasExpired();
+         ++number) {
+        const RankId peer(number);
+        const Status loaded = co_await attempt(m_good.load(peer, m_deadline));
+        while (loaded && peer != rank && m_good.ranks().at(peer).variants < kVariations) {
+            co_await m_good.vary(peer, m_deadline);
+        }
+    }
+    co_return Unit{};
+}
+
+Task<OutputComparison> ResultComparison::compareOutput(RankId rank, OutputName name, QByteArray bytes) {
+    constexpr unsigned kMostVariants = 6 * kVariations;
+    OutputComparison found;
+    for (qsizetype before = -1;;) {
+        const GoodResults::Rank& good = m_good.ranks().at(rank);
+        const std::function<OutputComparison()> work = [output = good.outputs.at(name), bytes,
+                                                        rules = m_rules,
+                                                        isContinued = good.continued.contains(name)] {
+            const QByteArray tail = isContinued ? output.tailOf(bytes) : bytes;
+            OutputComparison result = output.compare(tail, rules);
+            const QByteArray head = bytes.chopped(tail.size());
+            for (OutputDifference& one : result.differences) {
+                one.position += one.kind == OutputDifference::Kind::Bytes ? head.size() : head.count('\n');
+            }
+            return result;
+        };
+        found = co_await Inquest::inBackground(work);
+        dropExpected(found, name);
+        // Rounded timers can keep their values by chance, so the rounds go on while they explain more.
+        const bool endsRound = good.variants != 0 && good.variants % kVariations == 0;
+        if (found.differences.isEmpty() || good.variants == kMostVariants ||
+            (endsRound && std::exchange(before, found.unexplained) == found.unexplained)) {
+            break;
+        }
+        if (m_deadline.hasExpired()) {
+            m_coverage.isHurried = true;
+            break;
+        }
+        if (good.variants == kVariations) {
+            co_await varyPeers(rank);
+        }
+        co_await m_good.vary(rank, m_deadline);
+    }
+    m_coverage.agreeing += found.agreeing;
+    m_coverage.varying += found.varying;
+    m_coverage.firstVarying =
+        m_coverage.firstVarying.isEmpty() ? found.firstVarying : m_coverage.firstVarying;
+    co_return found;
+}
+
+Task<> ResultComparison::compareStreams(RankId rank) {
+    const OutputMoments& output = m_inquest.searches.output();
+    std::map<int, QByteArray> streams;
+    for (const OutputMoments::Printed& line : output.lines()) {
+        if (line.rank == rank) {
+            streams[line.stream].append(line.text).append('\n');
+        }
+    }
+    if (!m_messages.sameRanks && rank != RankId(0)) { // it has other data than its namesake
+        m_coverage.otherRanks.insert(m_coverage.otherRanks.size(), streams.contains(1) ? 1 : 0, rank);
+        co_return Unit{};
+    }
+    if (!m_deadline.hasExpired() || rank == RankId(0)) {
+        const Status loaded = co_await attempt(m_good.load(rank, m_deadline));
+        m_coverage.error = loaded ? m_coverage.error : loaded.error().text;
+    }
+    for (int stream = 1; stream <= 2; ++stream) {
+        const OutputName name{stream};
+        if (output.droppedLines() != 0 || !m_good.ranks().contains(rank) ||
+            !m_good.ranks().at(rank).outputs.contains(name)) {
+            m_coverage.otherRanks << rank;
+            co_return Unit{};
+        }
+        const QByteArray bytes = streams[stream] + output.unfinishedLine(rank, stream);
+        const OutputComparison found = co_await compareOutput(rank, name, bytes);
+        if (!found.differences.isEmpty()) {
+            m_found.push_back({rank, name, found.differences.first()});
+        }
+    }
+    m_coverage.ranks << rank;
+    co_return Unit{};
+}
+
+Task<> ResultComparison::compareFiles() {
+    Future<FileFindings> listed;
+    m_inquest.files.listOutputs(listed.handler());
+    const FileFindings journal = co_await listed;
+    m_coverage.otherFiles = journal.remoteOutputs;
+    // The replay of a recording has private files, and the real ones may be those of any run.
+    const bool areOwn = m_inquest.session.recording.openedRecording().isEmpty();
+    const bool knowsWriters =
+        !m_messages.sameRanks || std::ssize(m_good.ranks()) == m_good.file().rankCount();
+    for (const QString& path : journal.outputs) {
+        const OutputName name = OutputName::ofFile(path, m_directory);
+        const std::function<std::optional<QByteArray>()> read = [path]() -> std::optional<QByteArray> {
+            QFile file(path);
+            return QFileInfo(path).isFile() && file.open(QIODevice::ReadOnly)
+                       ? std::optional(file.read(GoodResults::kMostOutputBytes + 1))
+                       : std::nullopt;
+        };
+        const std::optional<QByteArray> bytes = co_await Inquest::inBackground(read);
+        const auto writes = [&name](const auto& one) { return one.second.outputs.contains(name); };
+        if (!bytes) {
+            continue;
+        }
+        if (!areOwn || !knowsWriters || bytes->size() > GoodResults::kMostOutputBytes ||
+            std::ranges::count_if(m_good.ranks(), writes) != 1) {
+            m_coverage.otherFiles << name.file;
+            continue;
+        }
+        const RankId writer = std::ranges::find_if(m_good.ranks(), writes)->first;
+        const OutputComparison found = co_await compareOutput(writer, name, *bytes);
+        if (found.differences.isEmpty()) {
+            ++m_coverage.files;
+        } else if (m_messages.sameRanks && !m_messages.restart &&
+                   (hasSameLayout() || found.differences.first().kind != OutputDifference::Kind::Bytes)) {
+            m_found.push_back({writer, name, found.differences.first()});
+        } else { // its order and its parts can depend on the layout
+            m_coverage.otherFiles << name.file;
+        }
+    }
+    co_return Unit{};
+}
+
+Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
+    m_inquest.setActivity(u"comparing the results"_s);
+    const auto kindOf = [](const DifferingResult& one) { return one.difference.kind; };
+    const auto hasNumber = [&] {
+        return !m_found.empty() &&
+               kindOf(std::ranges::min(m_found, {}, kindOf)) < OutputDifference::Kind::Text;
+    };
+    for (int rank = 0; rank < m_inquest.timeline().rankCount() && !hasNumber(); ++rank) {
+        co_await compareStreams(RankId(rank));
+    }
+    if (!hasNumber()) {
+        co_await compareFiles();
+    }
+    co_return m_found.empty() ? std::nullopt : std::optional(std::ranges::min(m_found, {}, kindOf));
+}
+
+Task<bool> ResultComparison::variesByItself(const compare::Difference& difference) {
+    if (!difference.good.known() || difference.goodBytes > trace::varied::kMostMessageBytes ||
+        (!difference.values && difference.kind != compare::Difference::Kind::Data)) {
+        co_return false;
+    }
+    const RankId rank = difference.good.rank;
+    const auto varies = [&](quint64 offset, quint64 bytes) {
+        const quint64 end = difference.good.event.value() + 1;
+        const auto& words = m_good.ranks().at(rank).varyingWords;
+        return words.lower_bound({end, offset / 4 * 4}) != words.lower_bound({end, offset + bytes});
+    };
+    const auto allVary = [&] {
+        const auto& values = difference.values;
+        return values ? varies(values->first.offset, values->first.bad.size()) &&
+                            varies(values->lastOffset, values->first.bad.size())
+                      : varies(0, difference.goodBytes);
+    };
+    const Status loaded = co_await attempt(m_good.load(rank, m_deadline));
+    while (loaded && !allVary() && m_good.ranks().at(rank).variants < kVariations &&
+           !m_deadline.hasExpired()) {
+        co_await m_good.vary(rank, m_deadline);
+    }
+    co_return loaded&& allVary();
+}
+
+} // namespace stopline::replay
