@@ -1,5 +1,6 @@
 #pragma once
 
+#include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/threads/stall_watch.h"
 
 namespace stopline::preload {
