@@ -145,9 +145,9 @@ class DifferenceRule {
 
     void describeCoverage() {
         const ResultComparison::Coverage& covered = m_results->coverage();
-        if (covered.isHurried) {
+        if (m_symptom && covered.mayVary) {
             m_inquest.note(
-                u"The budget did not suffice to tell whether the difference comes from a clock or a seed"_s);
+                u"The difference may come from a clock or a seed: not all replays that vary them have finished"_s);
         }
         if (m_symptom) {
             return;

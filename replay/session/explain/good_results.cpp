@@ -132,6 +132,7 @@ Task<> GoodResults::replay(RankId rank, unsigned number, QDeadlineTimer deadline
 Task<> GoodResults::collect(RankId rank, unsigned number, bool isComplete) {
     Rank known = number == 0 ? Rank() : m_ranks.at(rank);
     known.variants = number;
+    known.hasLeftLog = known.hasLeftLog || !isComplete;
     const std::function<Rank()> read = std::bind_front(readReplayFolder, known, folderOf(rank, number),
                                                        m_unpacked->launch().workingDirectory, isComplete);
     known = co_await Inquest::inBackground(read);

@@ -32,6 +32,7 @@ class GoodResults {
         std::set<OutputName> continued;                     ///< files that may have had earlier contents
         std::set<std::pair<quint64, quint64>> varyingWords; ///< as in trace::varied::ChangedWord
         unsigned variants = 0;
+        bool hasLeftLog = false; ///< a variant has ended early
     };
 
     Task<> open(QString recording);

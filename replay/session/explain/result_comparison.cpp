@@ -134,7 +134,7 @@ Task<OutputComparison> ResultComparison::compareOutput(RankId rank, OutputName n
             break;
         }
         if (m_deadline.hasExpired()) {
-            m_coverage.isHurried = true;
+            m_coverage.mayVary = true;
             break;
         }
         if (good.variants == kVariations) {
@@ -142,6 +142,7 @@ Task<OutputComparison> ResultComparison::compareOutput(RankId rank, OutputName n
         }
         co_await m_good.vary(rank, m_deadline);
     }
+    m_coverage.mayVary |= !found.differences.isEmpty() && m_good.ranks().at(rank).hasLeftLog;
     m_coverage.agreeing += found.agreeing;
     m_coverage.varying += found.varying;
     m_coverage.firstVarying =

@@ -27,8 +27,8 @@ class ResultComparison {
         QString firstCount;         ///< a line whose integer may differ because of the layout
         QVector<RankId> otherRanks; ///< whose output was not compared
         QStringList otherFiles;
-        QString error;          ///< of a replay
-        bool isHurried = false; ///< the time did not suffice for all variations
+        QString error;        ///< of a replay
+        bool mayVary = false; ///< a difference remains, but not all variations have run to the end
 
         [[nodiscard]] bool isComplete() const {
             return agreeing + varying > 0 && otherRanks.isEmpty() && otherFiles.isEmpty();

@@ -3,6 +3,7 @@
 #include <mpi.h>
 #include <random>
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization, bugprone-random-generator-seed)
 std::mt19937 engine; // only an option that is switched off draws from it
 
 int main(int argc, char** argv) {
