@@ -9,6 +9,7 @@
 #include "tracelib/preload/features/inputs/operations.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 #include "tracelib/preload/entry/libc/library_load.h"
 
 #include <cerrno>
@@ -271,19 +272,16 @@ STOPLINE_EXPORT unsigned arc4random_uniform(unsigned bound) noexcept {
 /// taken the place of.
 STOPLINE_EXPORT unsigned _ZNSt13random_device9_M_getvalEv(void* device) {
     using Getval = unsigned (*)(void*);
-    static Getval next = nullptr;
-    if (next == nullptr) {
-        constexpr const char* kName = "_ZNSt13random_device9_M_getvalEv";
-        next = reinterpret_cast<Getval>(dlsym(RTLD_NEXT, kName));
-        if (next == nullptr) { // loaded for a plug-in alone
-            void* library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
-            next = library != nullptr ? reinterpret_cast<Getval>(dlsym(library, kName)) : nullptr;
-        }
-        if (next == nullptr) {
-            return 0;
-        }
+    NextFunction& cache = STOPLINE_NEXT_CACHE("_ZNSt13random_device9_M_getvalEv");
+    if (cache.get() == nullptr) { // loaded for a plug-in alone
+        void* library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
+        cache.address = library != nullptr ? dlsym(library, cache.name) : nullptr;
     }
-    return randomNumber(__builtin_return_address(0), [device] { return next(device); });
+    const auto next = reinterpret_cast<Getval>(cache.address.load());
+    if (next == nullptr) {
+        return 0;
+    }
+    return randomNumber(__builtin_return_address(0), [device, next] { return next(device); });
 }
 
 // --- Devices ---
@@ -383,5 +381,7 @@ STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
 STOPLINE_EXPORT pid_t getpid() noexcept {
     // A past process goes on with the number of the rank that it was forked from.
     const auto now = []() -> std::int64_t { return rank.replays() && rank.owner ? rank.shownPid() : syscall(SYS_getpid); };
-    return static_cast<pid_t>(pidsConcern(__builtin_return_address(0)) ? valueOf(ValueKind::Pid, now) : now());
+    const void* const caller = __builtin_return_address(0);
+    const std::int64_t pid = pidsConcern(caller) ? valueOf(ValueKind::Pid, now) : now();
+    return static_cast<pid_t>(variedReplay.isOn() && valuesConcern(caller) ? variedReplay.reading(ValueKind::Pid, pid) : pid);
 }

@@ -6,8 +6,10 @@
 #include "tracelib/preload/features/loader/code_patcher.h"
 #include "tracelib/preload/features/loader/function_table.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/varied_replay.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace stopline::preload {
 
@@ -44,9 +46,24 @@ bool isAllCode(Code function) {
 }
 
 void divert(Code code) {
-    if (const auto detour = machine::planCycleDetour(code, CodePatcher::hasRoom)) {
+    const auto plan = [code](machine::HasRoom hasRoom) { return machine::planCycleDetour(code, hasRoom); };
+    if (const auto detour = plan(CodePatcher::hasRoom)) {
         codePatcher.insert(*detour);
+    } else if (CodePatcher::fitsAboveHeap(plan)) {
+        dataLog.replayer.suspect(CodePatcher::kHeapAdvice);
     }
+}
+
+/// A replay takes the switch from the log.
+bool padsSpareHeap() {
+    if (!InputCall::logHas(LogRevision::SparedHeap)) {
+        return false;
+    }
+    const LibraryScope programCode(false);
+    return InputCall("the setting STOPLINE_JUMPS").run([] {
+        const char* setting = std::getenv("STOPLINE_JUMPS");
+        return setting == nullptr || std::string_view(setting) != "anywhere";
+    }) != 0;
 }
 
 } // namespace
@@ -54,7 +71,7 @@ void divert(Code code) {
 void CycleCounter::start() {
     // A replay skips the readings inside MPI, where a network library may poll with them.
     if (InputCall::isCurrentLog() && machine::handleCycleReadings(onReading, thread.inLibrary)) {
-        codePatcher.start();
+        codePatcher.start(padsSpareHeap());
     }
 }
 
@@ -111,6 +128,7 @@ void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
             dataLog.replayer.noteDifference("reads the cycle counter more often than the data log follows");
         }
     }
+    reading.cycles += std::uint64_t(variedReplay.advanceClocks());
 }
 
 } // namespace stopline::preload
