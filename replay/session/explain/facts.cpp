@@ -35,7 +35,7 @@ QStringList lastLinesOf(const OutputMoments& output, RankId rank) {
 std::vector<Fact> lastMessages(const Inquest& inquest) {
     const OutputMoments& output = inquest.searches.output();
     const auto last = std::find_if(output.lines().rbegin(), output.lines().rend(),
-                                   [](const auto& one) { return one.rank.value() >= 0; });
+                                   [&inquest](const auto& one) { return inquest.isProgramOutput(one); });
     if (last == output.lines().rend()) {
         return {};
     }
@@ -43,8 +43,11 @@ std::vector<Fact> lastMessages(const Inquest& inquest) {
     for (const RankId rank : {inquest.ending.failed ? inquest.ending.failed->rank : RankId(0), last->rank}) {
         const QStringList lines = lastLinesOf(output, rank);
         if (!lines.isEmpty() && (facts.empty() || facts.back().lines != lines)) {
-            facts.push_back(
-                {Fact::Kind::Message, u"The last output of rank %1:"_s.arg(rankText(rank)), {}, lines});
+            facts.push_back({Fact::Kind::Message,
+                             u"The last output of %1:"_s.arg(rank.value() < 0 ? u"the job"_s
+                                                                              : u"rank "_s + rankText(rank)),
+                             {},
+                             lines});
         }
     }
     return facts;
@@ -134,7 +137,7 @@ Task<> gatherFacts(Inquest& inquest) {
     std::vector<Fact>& facts = inquest.result.facts;
     const std::vector<Fact> messages = lastMessages(inquest);
     facts.insert(facts.begin(), messages.begin(), messages.end());
-    if (const auto printed = printedNans(inquest.searches.output(), "nan", 1); !printed.empty()) {
+    if (const auto printed = printedNans(inquest, "nan", 1); !printed.empty()) {
         facts.push_back({Fact::Kind::Nan, printed.front().sentence});
     }
     co_return Unit{};

@@ -98,6 +98,13 @@ Task<> GoodResults::replay(RankId rank, unsigned number, QDeadlineTimer deadline
             co_return failure(unpacked.second);
         }
     }
+    const QObject requester;
+    Future<bool> answer;
+    m_unpacked->consent().request(m_unpacked->launchLine(), requester, answer.handler());
+    const bool mayRun = co_await answer;
+    if (!mayRun) {
+        co_return failure(u"running its command was declined"_s);
+    }
     const QString folder = folderOf(rank, number);
     if (!m_root.isValid() || !QDir().mkpath(folder) ||
         !QDir(folder).mkpath(QString::fromLatin1(varied::kMessages))) {

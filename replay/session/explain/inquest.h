@@ -90,6 +90,10 @@ class Inquest : public ExplainAccess {
         co_return result.get();
     }
 
+    /// Lines without a rank are the launcher's, except in a flight recording.
+    [[nodiscard]] bool isProgramOutput(const OutputMoments::Printed& line) const {
+        return line.rank.value() >= 0 || ranks.restored();
+    }
     [[nodiscard]] const Timeline& timeline() const { return session.recording.timeline(); }
     [[nodiscard]] explain::Step stepAt(RankId rank, const seek::Spot& spot, explain::Step::Role role,
                                        const QString& text) const;

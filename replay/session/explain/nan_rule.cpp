@@ -257,8 +257,8 @@ Task<PrintedValue> locateNan(Inquest& inquest, const PrintedNan& line) {
 Task<> explainPrintedNan(Inquest& inquest) {
     constexpr std::size_t kMostLines = 6;
     // An infinity can be a limit or the name of a norm, so NaNs come first.
-    std::vector<PrintedNan> lines = printedNans(inquest.searches.output(), "nan", kMostLines);
-    std::ranges::copy(printedNans(inquest.searches.output(), "inf", kMostLines), std::back_inserter(lines));
+    std::vector<PrintedNan> lines = printedNans(inquest, "nan", kMostLines);
+    std::ranges::copy(printedNans(inquest, "inf", kMostLines), std::back_inserter(lines));
     if (lines.empty()) {
         inquest.result.coverage.push_back(coverageOfOutput(inquest));
         co_return Unit{};

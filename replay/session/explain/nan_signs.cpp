@@ -7,11 +7,12 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-std::vector<PrintedNan> printedNans(const OutputMoments& output, const char* word, std::size_t most) {
+std::vector<PrintedNan> printedNans(const Inquest& inquest, const char* word, std::size_t most) {
+    const OutputMoments& output = inquest.searches.output();
     std::vector<PrintedNan> found;
     for (std::size_t i = 0; i < output.lines().size() && found.size() < most; ++i) {
         const OutputMoments::Printed& line = output.lines()[i];
-        if (line.rank.value() < 0 || !line.text.toLower().contains(word)) {
+        if (!inquest.isProgramOutput(line) || !line.text.toLower().contains(word)) {
             continue;
         }
         const QString text = QString::fromUtf8(line.text);
@@ -20,7 +21,9 @@ std::vector<PrintedNan> printedNans(const OutputMoments& output, const char* wor
             numbers, [word](const auto& one) { return one.text.contains(QLatin1String(word)); });
         if (number != numbers.end()) {
             found.push_back({i, line.rank, number->text,
-                             u"Rank %1 prints \"%2\"."_s.arg(rankText(line.rank), text.simplified())});
+                             u"%1 prints \"%2\"."_s.arg(
+                                 line.rank.value() < 0 ? u"The job"_s : u"Rank "_s + rankText(line.rank),
+                                 text.simplified())});
         }
     }
     return found;

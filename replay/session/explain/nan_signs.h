@@ -12,8 +12,7 @@ struct PrintedNan {
     QString sentence;
 };
 /// The first lines with a number that is spelt with this word, "nan" or "inf".
-[[nodiscard]] std::vector<PrintedNan> printedNans(const OutputMoments& output, const char* word,
-                                                  std::size_t most);
+[[nodiscard]] std::vector<PrintedNan> printedNans(const Inquest& inquest, const char* word, std::size_t most);
 
 /// Adds the first operation that has made one as a fact, or else what the search has covered.
 Task<> addFirstNanFact(Inquest& inquest);

@@ -15,8 +15,7 @@ class Tests(explain_test.Tests):
         return [frame["source"] for frame in self.fact(kind)["frames"]]
 
     def test_stop_text_without_checkpoints(self):
-        self.environment["STOPLINE_REWIND"] = "rerun"
-        self.explain(*job(self.build("stops.f90")))
+        self.explain("--checkpoint-memory", "1M", *job(self.build("stops.f90")))
         self.assertEqual(self.fact("message")["lines"], ["ERROR STOP too deep"])
         inner, outer = self.fact("stack")["frames"][:2]
         self.assertEqual(inner["values"], {"depth(cell)": "3", "cell": "3"})

@@ -245,7 +245,7 @@ class Tests(Case):
     def expect_tested_lead(self, *lines):
         """Its experiment corrects a value, but does not reach a result that the user sees."""
         verdict = self.expect("lead", *lines)
-        self.assertRegex(verdict["claim"], "In a replay that .* the good run")
+        self.assertRegex(verdict["evidence"], "In a replay that .* the good run")
         return verdict
 
     def test_stale_ghost(self):
@@ -261,7 +261,7 @@ class Tests(Case):
 
     def test_wrong_element(self):
         self.explain(*self.other_layout("halo_row_argument.c"))
-        self.expect("lead", "*buffer = u[cell]", "last = n - 1")
+        self.expect_traced("*buffer = u[cell]", "last = n - 1")
 
     def test_wrong_rows_behind_a_reduction(self):
         verdict = self.explain(*self.other_layout("descent.c"))["verdicts"][0]

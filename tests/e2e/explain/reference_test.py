@@ -78,7 +78,7 @@ class Tests(Case):
         self.record(source)
         reply = self.expect(self.build(source, harmless, ("- 0.5", "+ 0.5")), "prints 5.500000 instead of 3.500000",
                             "lead", "FAULT")
-        self.assertIn("sends 1.25 instead of 2.25", reply["verdicts"][0]["claim"])
+        self.assertIn("sends 1.25 instead of 2.25", reply["verdicts"][0]["evidence"])
         self.expect_clean(self.build(source, harmless))
 
     def test_readings_and_unread_bytes(self):
