@@ -226,7 +226,8 @@ Task<> explainDeadlock(Inquest& inquest) {
         const auto found = std::ranges::find(inquest.findings, kind, &Finding::kind);
         return found != inquest.findings.end() ? &*found : nullptr;
     };
-    const Finding* deadlock = findingOf(FindingKind::Deadlock);
+    // The other ranks wait for one that has failed, which is no fault of theirs.
+    const Finding* deadlock = inquest.ending.failed ? nullptr : findingOf(FindingKind::Deadlock);
     const Finding* mismatch = findingOf(FindingKind::CollectiveMismatch);
     if (deadlock == nullptr && mismatch == nullptr) {
         co_return Unit{};

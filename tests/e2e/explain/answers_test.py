@@ -1,4 +1,6 @@
 """An answer of `stopline explain` begins with the facts, and claims only what it has shown."""
+import json
+import re
 import unittest
 
 import explain_test
@@ -15,7 +17,9 @@ class Tests(explain_test.Tests):
         return [frame["source"] for frame in self.fact(kind)["frames"]]
 
     def test_stop_text_without_checkpoints(self):
-        self.explain("--checkpoint-memory", "1M", *job(self.build("stops.f90")))
+        output = self.script("run; wait stopped 1; explain", "--json", "--rewind", "rerun",
+                             *job(self.build("stops.f90")))
+        self.reply = json.loads(re.findall('^{.*"facts".*', output, re.M)[0])["data"]
         self.assertEqual(self.fact("message")["lines"], ["ERROR STOP too deep"])
         inner, outer = self.fact("stack")["frames"][:2]
         self.assertEqual(inner["values"], {"depth(cell)": "3", "cell": "3"})
@@ -39,6 +43,9 @@ class Tests(explain_test.Tests):
     def test_own_check_for_nans(self):
         program = self.build("own_checks.cpp")
         self.explain(*job(program, "nan"))
+        self.assertEqual(self.fact("stack")["frames"][1]["values"]["speed"], "-nan(0x8000000000000)")
+        self.assertEqual(self.sources("nan"), ["const double speed = mass / mass;"])
+        self.explain(*job(self.build("own_checks.cpp", ('has("nan") && ', ""), name="plain"), "nan"))
         self.expect("lead", "SPEED")
         self.explain(*job(program, "flag"))
         self.assertEqual(self.sources("nan"), ["const double speed = mass / mass;"])
@@ -103,7 +110,7 @@ class Tests(explain_test.Tests):
         self.explain("--log-size", "16M", *job(self.build("lost_history.c")))
         self.assertEqual(self.fact("stack")["frames"][0]["values"]["summary"], "0x0")
         self.assertNotIn("memory errors", " ".join(self.reply["ruledOut"]))
-        self.assertRegex(self.reply["notRuledOut"][-1], "memory errors.*on ranks 0-1, the start of the run was not")
+        self.assertRegex(self.reply["notRuledOut"][-1], "memory errors.*on ranks 0,1, the start of the run was not")
 
 
 if __name__ == "__main__":

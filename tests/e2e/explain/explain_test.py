@@ -173,7 +173,7 @@ class Tests(Case):
 
     def test_return_before_an_exchange(self):
         self.heat("unchanged")
-        self.assertIn("UNCHANGED", self.lines("either"), self.reply)
+        self.assertIn("UNCHANGED", self.lines("traced"), self.reply)
 
     def test_number_without_defect(self):
         self.heat("", "--number", "mean =")
@@ -216,7 +216,7 @@ class Tests(Case):
         for source, cause in (("symptoms.c", "DENSITY"), ("root.f90", "sqrt"), ("throws.cpp", "width / width")):
             with self.subTest(source):
                 self.explain(*job(self.build(source, options="-O3"), *["nan"] * source.endswith(".c")))
-                self.expect("lead" if source == "symptoms.c" else "confirmed", cause)  # that NaN passes a message
+                self.expect("confirmed" if source == "throws.cpp" else "lead", cause)  # the others pass a message
 
     def test_nan_in_a_file(self):
         for source, line, *arguments in (("profile.f90", 4), ("profile.cpp", 3), ("profile.cpp", 3, "stream")):
@@ -310,7 +310,7 @@ class Tests(Case):
         silent = ('printf("%g\\n", w[0]);', "")
         self.record(self.build("rounding_hides_fault.c", silent, name="good"))
         self.explain(*REFERENCE, *job(self.build("rounding_hides_fault.c", silent, rounding)))
-        self.assertIn("only rounding", self.expect("lead", "7.0 / (i + 3)")["claim"])
+        self.assertIn("only rounding", self.expect_traced("7.0 / (i + 3)")["claim"])
 
     def test_terms_that_cancel(self):
         self.explain(*self.other_version("cancellation.c", ("1e-10", "2e-10")))
