@@ -89,7 +89,6 @@ GdbEnvironment gdbEnvironment(const std::string& gdb, const std::vector<std::str
     }
     if (const std::string library = libraryForGdb(); !library.empty()) {
         result.variables.push_back("LD_PRELOAD=" + library);
-        result.options.insert(result.options.end(), {"-iex", "unset environment LD_PRELOAD"});
     }
     return result;
 }
