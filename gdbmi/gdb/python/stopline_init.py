@@ -12,7 +12,7 @@ os.environ.pop("LD_PRELOAD", None)  # libstopline-gdb.so is not for the programs
 # The modules whose functions the debugger and the seeker call.
 _CALLED = {
     "commands": "expressions.commands", "rewriting": "stops.rewriting", "scopes": "expressions.scopes",
-    "statement_order": "frames.statement_order", "line_values": "values.line_values",
+    "statement_order": "frames.statement_order", "line_values": "searches.line_values",
     "arrays": "values.arrays", "breakpoints": "stops.breakpoints", "calls": "searches.calls", "copies": "stops.copies",
     "edits": "values.edits", "evaluation": "expressions.evaluation", "fortran": "values.fortran",
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
