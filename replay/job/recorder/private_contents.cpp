@@ -21,8 +21,8 @@ QStringList takeVariablesFrom(QStringList& words) {
     const agent::LauncherKind kind = agent::kindFromWords(words);
     const auto parsed = agent::parseCommand(words, kind);
     // If the program's place is unclear, any word may be an option.
-    agent::LauncherCommand command =
-        parsed ? parsed.value() : agent::LauncherCommand{words.value(0), kind, {{words.mid(1), {}, 0}}};
+    const agent::LauncherCommand unclear{words.value(0), kind, {{words.mid(1), {}, 0}}};
+    agent::LauncherCommand command = parsed ? parsed.value() : unclear;
     QStringList variables = agent::takeVariables(command);
     if (!variables.isEmpty()) {
         words = parsed ? agent::commandWords(command)
