@@ -31,7 +31,8 @@ stopline_component(stopline_session_jobs session/jobs QT core USES stopline_sess
 stopline_component(stopline_session_control session/control QT core USES stopline_session_jobs)
 stopline_component(stopline_session_search session/search QT core USES stopline_session_control stopline_parting)
 stopline_component(stopline_session_analysis session/analysis QT core USES stopline_session_search)
-stopline_component(stopline_session_explain session/explain QT core USES stopline_session_analysis stopline_inspect)
+stopline_component(stopline_steps steps QT core USES stopline_session_api)
+stopline_component(stopline_session_explain session/explain QT core USES stopline_session_analysis stopline_inspect stopline_steps)
 stopline_component(stopline_session session QT core USES stopline_session_explain)
 # The script is sent to each gdb, so no host needs the file.
 file(READ session/stops/reapply_assignments.py script)

@@ -93,6 +93,9 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
         report.output = QString::fromStdString(output->second);
     }
     const auto kept = replay::KeptProgram::unpack(loaded.path, loaded.file, problems);
+    if (kept) {
+        kept->showSources();
+    }
     report.savedRanks =
         savedRankLines(loaded.file).mid(2).join(u'\n') + u"\n\n"_s +
         (saved.empty() ? QString() : variablesOfSavedRank(loaded.path, saved.front().events.rank));

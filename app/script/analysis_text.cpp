@@ -50,7 +50,7 @@ std::vector<SiteTime> sitesOf(Uses<RecordingApi> session, const RangeProfile& pr
 QString loopText(Uses<RecordingApi> session, RankId rank, const Loop& loop) {
     const CallRef first{rank, CallIndex{loop.firstCall}};
     return u"%1 iterations of %2 %3, from %4 at %5"_s.arg(loop.iterations)
-        .arg(loop.length)
+        .arg((loop.varies ? u"about %1"_s : u"%1"_s).arg(loop.length))
         .arg(loop.length == 1 ? u"call"_s : u"calls"_s, functionText(session.recording().timeline(), first),
              siteText(session, first));
 }

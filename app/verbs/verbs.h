@@ -30,6 +30,7 @@ void addStoplineVerbs(Registry& registry);
 void addRefreshVerbs(Registry& registry);
 void addTravelVerbs(Registry& registry);
 void addAlignmentVerbs(Registry& registry);
+void addTimeStepVerbs(Registry& registry);
 void addReverseVerbs(Registry& registry);
 void addPastValueVerbs(Registry& registry);
 void addDiffVerbs(Registry& registry);

@@ -35,13 +35,25 @@ Iterations::Iterations(const Timeline& timeline, RankId rank, const Loop& loop)
     }
 }
 
+Iterations::Iterations(const Timeline& timeline, RankId rank, std::span<const std::uint32_t> starts,
+                       std::uint32_t end)
+    : m_timeline(&timeline), m_rank(rank), m_loop{.firstCall = starts.front(),
+                                                  .lastCall = starts.back(),
+                                                  .iterations = std::uint32_t(starts.size()),
+                                                  .varies = true},
+      m_reader(timeline, rank), m_end(end), m_split(end) {
+    for (const std::uint32_t call : starts) {
+        m_starts.push_back(call);
+    }
+}
+
 bool Iterations::advance(Deadline deadline) {
     constexpr int kCallsPerCheck = 4096;
     do {
         for (int i = 0; i < kCallsPerCheck; ++i) {
             if (m_split <= m_loop.lastCall) {
                 split(m_split++);
-            } else if (m_compared < count()) {
+            } else if (m_compared < count() && !m_loop.varies) {
                 compareNext();
             } else {
                 return true;

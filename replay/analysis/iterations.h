@@ -4,7 +4,9 @@
 #include "replay/analysis/loop_finder.h"
 #include "replay/timeline/storage/packed_array.h"
 
+#include <cstdint>
 #include <deque>
+#include <span>
 
 namespace stopline::replay {
 
@@ -19,6 +21,10 @@ struct IterationDifference {
 class Iterations {
   public:
     Iterations(const Timeline& timeline, RankId rank, const Loop& loop);
+    /// Iterations that begin at these calls, of which there is at least one. They are complete, and none
+    /// differs.
+    Iterations(const Timeline& timeline, RankId rank, std::span<const std::uint32_t> starts,
+               std::uint32_t end);
 
     /// Must be complete before the other functions are used.
     bool advance(Deadline deadline);

@@ -114,7 +114,7 @@ void LoopFinder::Cutting::cut(std::uint32_t call, std::uint64_t prefixHash) {
             *std::ranges::min_element(shapes, {}, worth) = {hash, 1, call - lastCall, lastCall, cuts - 1};
         }
     }
-    ++cuts;
+    firstCall = cuts++ == 0 ? call : firstCall;
     lastPiece = call - std::exchange(lastCall, call);
     lastHash = prefixHash;
 }
@@ -145,6 +145,41 @@ std::optional<Loop> LoopFinder::loopOf(const Cutting& cutting, std::uint64_t sit
                 cutting.lastPiece};
 }
 
+std::optional<Loop> LoopFinder::varyingLoopAround(const Loop& inner) const {
+    constexpr std::uint32_t kFewestIterations = 4;
+    constexpr std::uint32_t kFewestInner = 3;
+    std::optional<Loop> best;
+    for (const auto& [key, site] : m_sites) {
+        const Cutting& cut = site.everyCall;
+        if (cut.cuts < kFewestIterations || cut.cuts > inner.iterations / kFewestInner) {
+            continue;
+        }
+        const std::uint32_t span = cut.lastCall - cut.firstCall;
+        const bool isRegular = std::ranges::any_of(cut.shapes, [&](const Shape& shape) {
+            return 4 * shape.count >= 3 * (cut.cuts - 1) || (shape.count > 1 && shape.length <= inner.length);
+        });
+        if (isRegular || span < m_calls / 2 ||
+            (best && std::pair(cut.cuts, best->firstCall) < std::pair(best->iterations, cut.firstCall))) {
+            continue;
+        }
+        best = Loop{.site = key,
+                    .firstCall = cut.firstCall,
+                    .lastCall = cut.lastCall,
+                    .iterations = cut.cuts,
+                    .typicalCall = cut.firstCall,
+                    .length = span / (cut.cuts - 1),
+                    .coverage = double(span) / m_calls,
+                    .lastPiece = cut.lastPiece,
+                    .varies = true};
+    }
+    if (best && best->firstCall > inner.firstCall + inner.length) { // the marker ends its iteration
+        best->tail = 1;
+        best->firstCall = best->typicalCall = inner.firstCall;
+        best->lastCall -= best->lastPiece - 1;
+    }
+    return best;
+}
+
 std::vector<Loop> LoopFinder::loops() const {
     constexpr std::size_t kMostLoops = 6;
     constexpr double kLeastCoverage = 0.05;
@@ -171,6 +206,11 @@ std::vector<Loop> LoopFinder::loops() const {
         }
         found.push_back(withSteadiestMarker(*top, candidates));
         std::erase_if(candidates, [&](const Loop& other) { return sameLoop(best, other); });
+    }
+    if (const auto outer = found.empty() ? std::nullopt : varyingLoopAround(found.front());
+        outer &&
+        std::ranges::none_of(found, [&](const Loop& one) { return one.iterations == outer->iterations; })) {
+        found.push_back(*outer);
     }
     return found;
 }

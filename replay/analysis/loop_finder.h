@@ -9,7 +9,9 @@
 #include "replay/analysis/deadline.h"
 
 #include <array>
+#include <cstdint>
 #include <map>
+#include <optional>
 
 namespace stopline::replay {
 
@@ -45,6 +47,7 @@ struct Loop {
     std::uint32_t lastPiece = 0;   ///< calls between the last two markers
     std::uint32_t tail =
         0; ///< calls from a marker to the next iteration; 0 if iterations begin with their markers
+    bool varies = false; ///< no sequence is typical, as around a solver; `length` is then the mean
 };
 
 class LoopFinder {
@@ -66,6 +69,7 @@ class LoopFinder {
     };
     struct Cutting {
         std::uint32_t cuts = 0;
+        std::uint32_t firstCall = 0;
         std::uint32_t lastCall = 0;
         std::uint32_t lastPiece = 0;
         std::uint64_t lastHash = 0;
@@ -84,6 +88,8 @@ class LoopFinder {
     [[nodiscard]] Site& siteOf(std::uint32_t call);
     void measurePause(std::uint32_t call);
     void cutAt(std::uint32_t call);
+    /// A loop whose iterations go through `inner` a varying number of times.
+    [[nodiscard]] std::optional<Loop> varyingLoopAround(const Loop& inner) const;
     [[nodiscard]] std::optional<Loop> loopOf(const Cutting& cutting, std::uint64_t site,
                                              std::uint32_t pause) const;
 

@@ -174,7 +174,8 @@ RecordedRun::RecordedRun(const std::string& path) : m_path(path) {
         const bool logCutOff = !damage().empty() && (!rank.present || !rank.command.empty());
         if (rank.data.version == 0 && !logCutOff) {
             throw CompareError(path + (m_file.finished ? "" : " was cut off, and") +
-                               " has no message contents. Record it with --data=all");
+                               " has no message contents. Record it with --data=all" +
+                               (m_file.places.empty() ? "" : ", or save it with `keep-good`"));
         }
         if (rank.data.version > trace::kDataLogVersion) {
             throw CompareError(path + " has a data log of version " + std::to_string(rank.data.version) +
@@ -205,7 +206,8 @@ RankEnding RecordedRun::ending(RankId rank) const {
                     sizeof recordingOff);
     }
     if (recordingOff != 0 || (!m_file.lost.empty() && !recorded.ended) ||
-        (!m_file.finished && (!recorded.ended || recorded.waitStatus == -1))) {
+        (!m_file.finished && !recorded.ended) ||
+        (recorded.waitStatus == -1 && (!m_file.finished || !m_file.places.empty()))) {
         return RankEnding::CutOff;
     }
     return m_file.firstFailed == rank.value() ? RankEnding::FailedFirst : RankEnding::Ended;

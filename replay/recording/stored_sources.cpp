@@ -1,7 +1,5 @@
 #include "replay/recording/stored_sources.h"
 
-#include "gdbmi/debuginfo/source_files.h"
-
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -28,20 +26,6 @@ std::vector<std::string> SourceTexts::chunks() const {
         all.push_back((path + '\0').append(text));
     }
     return all;
-}
-
-bool storeSources(RecordingWriter& writer, const SiteTable& sites) {
-    std::set<std::string> modules;
-    std::set<std::string> sources;
-    for (const auto& [key, site] : sites) {
-        if (site.line != 0 && modules.insert(key.path).second) {
-            sources.merge(debuginfo::unchangedSourcesOf(key.path));
-        }
-    }
-    SourceTexts texts;
-    texts.read(sources);
-    return std::ranges::all_of(
-        texts.chunks(), [&writer](const std::string& one) { return writer.add(ChunkType::Source, -1, one); });
 }
 
 } // namespace stopline::replay

@@ -19,7 +19,4 @@ class SourceTexts {
     std::uintmax_t m_room = 32 << 20;
 };
 
-/// Adds the files of the programs and libraries that have made MPI calls. False if one cannot be written.
-[[nodiscard]] bool storeSources(RecordingWriter& writer, const SiteTable& sites);
-
 } // namespace stopline::replay

@@ -73,7 +73,7 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(files|job|parting|report|reverse|rewind|session))(/|$)")
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(files|job|parting|report|reverse|rewind|session|steps))(/|$)")
         string(APPEND arg_QT _light)
     elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^(gdbmi/(agent/(host|protocol)|debuginfo)|replay/seeker/(bounds|debug_build|experiment|flow|path|peek|probe|search))")
         target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Capstone

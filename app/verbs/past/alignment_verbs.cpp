@@ -14,14 +14,14 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-namespace {
-
 QString whyNoMove(const Context& c) {
     const QString operation = c.session.control().operation();
     return c.session.ranks().isExternal() ? c.session.control().whyNot(Verb::Go)
            : !operation.isEmpty()         ? u"an operation is under way (%1)"_s.arg(operation)
                                           : whyNoHistory(c);
 }
+
+namespace {
 
 QString whyNotAlign(const Context& c) {
     const QString why = whyNoMove(c);

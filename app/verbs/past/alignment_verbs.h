@@ -5,6 +5,8 @@
 
 namespace stopline::app {
 
+[[nodiscard]] QString whyNoMove(const Context& c);
+
 /// The cut nearest to the same collective or iteration as the point.
 Task<replay::Line> findNearestCut(Context& c, replay::Point point);
 /// For a verb that compares these ranks: says which of them are in another iteration than the shown one.

@@ -5,10 +5,12 @@
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
+#include "replay/explanation/presentation.h"
 #include "replay/files/own_output.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/output/output_file.h"
 #include "replay/report/html_parts.h"
+#include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
 
@@ -43,7 +45,20 @@ QByteArray chainPage(UsesAll session) {
     return (html + u"</body></html>\n"_s).toUtf8();
 }
 
+QByteArray exportedExplanation(UsesAll session, const QString& file) {
+    const explain::Explanation& result = *session.explainer().explanation();
+    return file.endsWith(u".html") ? explain::htmlPage(result, publicCommandOf(session.job().launch()))
+                                   : explain::textLines(result).join(u'\n').toUtf8() + '\n';
+}
+
 QString whyNotExport(const Context& c) {
+    if (c.line.words.value(0) == u"explanation") {
+        return c.session.explainer().explanation() == nullptr
+                   ? u"there is no explanation; `explain` makes one"_s
+               : c.line.words.value(1).endsWith(u".sarif")
+                   ? u"an explanation is exported as text or as HTML"_s
+                   : QString();
+    }
     if (c.line.words.value(0) != u"chain") {
         return c.session.recording().hasEvents() ? QString() : u"there is no run yet"_s;
     }
@@ -55,10 +70,12 @@ QString whyNotExport(const Context& c) {
 Task<> exportVerb(Context& c) {
     const bool chain = c.line.words.first() == u"chain";
     const QString path = c.line.words.last();
-    if (!chain) {
+    const bool findings = c.line.words.first() == u"findings";
+    if (findings) {
         co_await updateFindings(c, c.session.findings());
     }
-    const QByteArray bytes = !chain                    ? exportedFindings(c.session, path)
+    const QByteArray bytes = findings                  ? exportedFindings(c.session, path)
+                             : !chain                  ? exportedExplanation(c.session, path)
                              : path.endsWith(u".html") ? chainPage(c.session)
                                                        : chainAsText(c.session).toUtf8();
     if (const Status written = writeOutput(path, bytes); !written) {
@@ -73,17 +90,18 @@ Task<> exportVerb(Context& c) {
 } // namespace
 
 void addExportVerb(Registry& registry) {
-    registry.add(
-        {.usage = u"export findings|chain FILE",
-         .help = u"write the findings or the origin chain as text; as a page if FILE ends in .html; "
-                 u"findings also as .sarif; waits",
-         .example = u"export findings findings.html",
-         .arguments = {arg::required(arg::Keyword, u"findings|chain", u"usage: export findings|chain FILE"),
-                       arg::required(arg::File)},
-         .spelling = Spelling::FirstKeyword,
-         .waits = true,
-         .whyNot = whyNotExport,
-         .handler = exportVerb});
+    registry.add({.usage = u"export findings|chain|explanation FILE",
+                  .help = u"write the findings, the origin chain or the explanation as text; as a page if "
+                          u"FILE ends in .html; "
+                          u"findings also as .sarif; waits",
+                  .example = u"export findings findings.html",
+                  .arguments = {arg::required(arg::Keyword, u"findings|chain|explanation",
+                                              u"usage: export findings|chain|explanation FILE"),
+                                arg::required(arg::File)},
+                  .spelling = Spelling::FirstKeyword,
+                  .waits = true,
+                  .whyNot = whyNotExport,
+                  .handler = exportVerb});
 }
 
 } // namespace stopline::app

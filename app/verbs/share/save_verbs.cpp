@@ -1,11 +1,17 @@
 // Bookmarks, and saving the run.
+#include "app/script/good_run.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
+#include "replay/session/api/comparison_api.h"
 #include "replay/session/api/saving_api.h"
 
+#include <QDir>
+#include <QFileInfo>
 #include <QScopeGuard>
+
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -47,7 +53,8 @@ Task<> bookmarksVerb(Context& c) {
 
 QString whyNoSuchBookmark(const Context& c) {
     const QString name = c.line.words.value(0);
-    return std::ranges::count(c.session.saving().bookmarks(), name, &UserBookmark::name) != 0
+    return std::ranges::count(c.session.saving().bookmarks(), name, &UserBookmark::name) != 0 ||
+                   std::ranges::count(c.session.saving().savedChain(), name, &UserBookmark::name) != 0
                ? QString()
                : u"there is no bookmark %1; `bookmarks` lists them"_s.arg(name);
 }
@@ -61,14 +68,7 @@ Task<> deleteBookmarkVerb(Context& c) {
     co_return Unit{};
 }
 
-Task<> saveVerb(Context& c) {
-    SavingApi::Request request;
-    request.file = c.line.words.first();
-    if (const QString ranks = c.line.words.value(1); ranks == u"none") {
-        request.imaged.emplace();
-    } else if (!ranks.isEmpty()) {
-        request.imaged = co_await readJobRanks(c.session, ranks);
-    }
+Task<> saveRun(Context& c, SavingApi::Request request) {
     const Pending<QString> answer(c.waiter);
     const auto stop = qScopeGuard([&c, answer] {
         if (!answer.ready()) {
@@ -84,6 +84,36 @@ Task<> saveVerb(Context& c) {
     const QString text = co_await result;
     c.print(text);
     c.reply.set(u"file", request.file);
+    co_return Unit{};
+}
+
+Task<> saveVerb(Context& c) {
+    SavingApi::Request request;
+    request.file = c.line.words.first();
+    request.chain = c.session.origin().chain().links;
+    if (const QString ranks = c.line.words.value(1); ranks.isEmpty()) {
+        request.data = SavingApi::Data::IfSmall;
+    } else if (ranks == u"none") {
+        request.imaged.emplace();
+    } else {
+        request.imaged = co_await readJobRanks(c.session, ranks);
+    }
+    co_return co_await saveRun(c, request);
+}
+
+Task<> keepGoodVerb(Context& c) {
+    SavingApi::Request request;
+    request.file = c.line.words.value(0, goodRunPath(c.session.job().launch()));
+    request.imaged.emplace();
+    request.data = SavingApi::Data::Needed;
+    if (c.line.words.isEmpty()) {
+        QDir().mkpath(QFileInfo(request.file).path());
+    }
+    co_await saveRun(c, request);
+    compare::Options options = c.session.comparison().options();
+    options.reference = request.file;
+    c.session.comparison().setOptions(options);
+    c.print(u"It is now the good run for `diff` and `explain`."_s);
     co_return Unit{};
 }
 
@@ -125,6 +155,14 @@ void addSaveVerbs(Registry& registry) {
          .waits = true,
          .whyNot = [](const Context& c) { return c.session.saving().whyNotSave(); },
          .handler = saveVerb});
+    registry.add(
+        {.usage = u"keep-good [FILE]",
+         .help = u"save the run with its messages and its program, and compare later runs with it; waits",
+         .example = u"keep-good",
+         .arguments = {arg::optional(arg::File)},
+         .waits = true,
+         .whyNot = [](const Context& c) { return c.session.saving().whyNotSave(); },
+         .handler = keepGoodVerb});
 }
 
 } // namespace stopline::app

@@ -150,6 +150,11 @@ Task<> printVerb(Context& c) {
             QJsonObject object =
                 printNamedValue(c, ranks[i], expression, answer.value(), {{u"rank"_s, toJson(ranks[i])}});
             const QString value = object.value(u"value").toString();
+            if (value.startsWith(u"{<text variable")) {
+                c.print(
+                    ranks[i],
+                    u"    This is a library's function. For a variable of a caller, select its frame with `up`."_s);
+            }
             const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, value);
             if (!comm.text.isEmpty()) {
                 c.print(ranks[i], u"    "_s + comm.text);
@@ -161,7 +166,10 @@ Task<> printVerb(Context& c) {
             list << object;
         } else {
             list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
-            status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text));
+            static const QRegularExpression macro(uR"(^No symbol "[A-Z][A-Z\d_]+")"_s);
+            const QString hint =
+                answer.error().text.contains(macro) ? u" If it is a macro, compile with -g3."_s : QString();
+            status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text + hint));
         }
     }
     if (c.options().interactive) {

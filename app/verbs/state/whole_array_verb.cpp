@@ -55,6 +55,12 @@ Task<> wholeArrayVerb(Context& c) {
     ArrayScan scan(whole, std::nullopt);
     co_await runAnalysis(c, scan);
     reportWholeArray(c, scan);
+    if (request.ghosts.isEmpty() && request.offsets.isEmpty() && whole->blocks.size() > 1 &&
+        whole->blocks.front().ghosts == ArrayPoint{} && whole->doubts.isEmpty() &&
+        c.session.ranks().rank(ranks.first()).past) {
+        c.print(
+            u"note: The values show no ghost cells. Before an exchange they cannot; give `ghost WIDTH` if there are some."_s);
+    }
     c.reply.text << reader.doubts();
     co_await noteIterations(c, ranks);
     c.showPanel(u"whole-array"_s, text, ranks);

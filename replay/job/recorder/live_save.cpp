@@ -4,6 +4,8 @@
 #include "gdbmi/agent/protocol/trace_piece.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/describe/words.h"
 #include "replay/files/journal_archive.h"
 #include "replay/job/launch/input_tee.h"
@@ -13,7 +15,11 @@
 
 #include <QDateTime>
 #include <QDir>
+#include <QDirIterator>
+#include <QPointer>
 #include <QSysInfo>
+
+#include <vector>
 
 namespace stopline::replay {
 
@@ -22,9 +28,23 @@ using namespace Qt::StringLiterals;
 namespace {
 
 constexpr int kFetchPatienceMs = 60'000;
+constexpr std::uint64_t kDataPieceBytes = 1 << 20;
+static_assert(kDataPieceBytes <= seek::kMostPayloadBytes, "a shorter answer means the end of the stream");
 
 std::int64_t nowSince1970() {
     return QDateTime::currentMSecsSinceEpoch() * 1'000'000;
+}
+
+/// A Source chunk for each file that has been edited since the launch, if the window has kept its text.
+std::vector<std::string> editedSourceChunks() {
+    std::vector<std::string> chunks;
+    const std::string folder = source::keptSources();
+    for (QDirIterator files(fromNative(folder), QDir::Files | QDir::Hidden, QDirIterator::Subdirectories);
+         !folder.empty() && files.hasNext();) {
+        const std::string path = toNative(files.next()).substr(folder.size());
+        chunks.push_back(path + '\0' + source::readText(path));
+    }
+    return chunks;
 }
 
 } // namespace
@@ -129,7 +149,10 @@ void LiveSave::onPulled() {
 void LiveSave::fetchBlocks() {
     const std::uint64_t have = m_image.blocksFrom + m_image.blocks.size();
     if (have >= m_blocksEnd) {
-        return writeRank();
+        m_data = {};
+        m_data.calls = link()->status().replay.calls;
+        m_stream = 0;
+        return m_run.ask ? fetchData() : writeRank();
     }
     m_patience.start(kFetchPatienceMs);
     link()->requestRewind({{"do", "blocks"}, {"from", std::to_string(have)}});
@@ -154,6 +177,44 @@ void LiveSave::onBlocks(const QByteArray& bytes) {
     fetchBlocks();
 }
 
+void LiveSave::fetchData() {
+    seek::Query query{seek::Query::Kind::ReadLog};
+    query.stream = int(m_stream);
+    query.range = {m_data.bytes[m_stream], kDataPieceBytes};
+    m_patience.start(kFetchPatienceMs);
+    m_run.ask(m_next->first, query, [this, fetch = QPointer(m_fetch.get())](const seek::Answer& answer) {
+        if (fetch) {
+            onData(answer);
+        }
+    });
+}
+
+void LiveSave::onData(const seek::Answer& answer) {
+    const int rank = m_next->first.value();
+    if (!answer.error.empty()) {
+        m_run.ask = {};
+        return m_run.needsData ? fail(tr("rank %1 %2").arg(rank).arg(QString::fromStdString(answer.error)))
+                               : writeRank();
+    }
+    const ChunkType type = m_stream == trace::kCallStream ? ChunkType::DataCalls : ChunkType::DataContents;
+    if (const QString why =
+            answer.data.empty() ? QString() : add(type, rank, answer.data, m_data.bytes[m_stream]);
+        !why.isEmpty()) {
+        return fail(why);
+    }
+    m_data.bytes[m_stream] += answer.data.size();
+    if (answer.data.size() == kDataPieceBytes || ++m_stream < trace::kDataStreams) {
+        return fetchData();
+    }
+    add(ChunkType::DataEnd, rank,
+        encodeFileFields({{"version", std::to_string(trace::kDataLogVersion)},
+                          {"calls", std::to_string(m_data.calls)},
+                          {"bytes0", std::to_string(m_data.bytes[0])},
+                          {"bytes1", std::to_string(m_data.bytes[1])},
+                          {"limit", std::to_string(int(link()->rewindState().limit))}}));
+    writeRank();
+}
+
 void LiveSave::writeRank() {
     const RankId rank = m_next->first;
     const agent::Hello& hello = link()->hello();
@@ -168,6 +229,8 @@ void LiveSave::writeRank() {
                           {"spawner", hello.spawner.toStdString()},
                           {"host", toNative(hello.host)},
                           {"program", toNative(hello.program)},
+                          {"command", m_run.ask ? hello.command : ""},
+                          {"threads", m_run.ask ? hello.threads : ""},
                           {"directory", toNative(hello.directory)}}));
     add(ChunkType::Modules, rank.value(), link()->modules());
     writer().addImage(rank.value(), m_image, true);
@@ -202,7 +265,7 @@ void LiveSave::writeJob() {
                input.open(QIODevice::ReadOnly)) {
         add(ChunkType::Input, -1, "e" + input.readAll().toStdString());
     }
-    const auto rest = [this, now, hasImages = !m_saved.isEmpty(), programs = m_programs,
+    const auto rest = [this, now, runsAlone = !m_saved.isEmpty() || m_run.ask, programs = m_programs,
                        keys = std::move(m_keys), outputs = std::move(m_run.outputs), places = m_run.places,
                        store = files::Settings::decode(m_run.files.toStdString())]() -> Result<FileFields> {
         constexpr qsizetype kMostOutput = 16 << 20;
@@ -219,7 +282,10 @@ void LiveSave::writeJob() {
         const auto addOfJob = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
             return add(type, -1, bytes, position);
         };
-        QStringList remarks = hasImages ? programs->storeCode(addOfJob) : QStringList();
+        for (const std::string& chunk : editedSourceChunks()) {
+            add(ChunkType::Source, -1, chunk);
+        }
+        QStringList remarks = runsAlone ? programs->storeCode(addOfJob) : QStringList();
         for (const QString& remark : remarks << programs->storeSources(addOfJob)) {
             QMetaObject::invokeMethod(
                 this, [this, remark] { emit said(remark); }, Qt::QueuedConnection);

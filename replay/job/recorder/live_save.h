@@ -1,10 +1,12 @@
 // Writes a job that runs under the debugger as a recording with images, as the flight recorder would.
 #pragma once
 
+#include "gdbmi/agent/protocol/seek_protocol.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/recorder/flight_save.h"
 #include "replay/job/recorder/session_save.h"
 
+#include <functional>
 #include <set>
 
 namespace stopline::replay {
@@ -23,6 +25,9 @@ struct RunToSave {
     bool inputEnded = false;
     std::string places; ///< see encodePlaces()
     QByteArray files;   ///< the ranks' STOPLINE_FILES; empty: files are not protected
+    /// Asks a rank's agent. If it is set, the file gets the data logs, and can serve as a good run.
+    std::function<void(RankId, const seek::Query&, const std::function<void(const seek::Answer&)>&)> ask = {};
+    bool needsData = false; ///< it fails without them
 };
 
 /// The ranks may run on meanwhile. Their traces are fetched after their images, and so cover them.
@@ -41,6 +46,8 @@ class LiveSave final : public SessionSave {
     void onPulled();
     void fetchBlocks();
     void onBlocks(const QByteArray& bytes);
+    void fetchData();
+    void onData(const seek::Answer& answer);
     void writeRank();
     void writeJob();
     [[nodiscard]] agent::AgentLink* link() const { return m_next->second; }
@@ -52,6 +59,8 @@ class LiveSave final : public SessionSave {
     std::unique_ptr<QObject> m_fetch;   ///< the receiver of its answers
     trace::RankImage m_image;
     std::uint64_t m_blocksEnd = 0;
+    trace::LogPosition m_data; ///< how much of its data log is written
+    std::size_t m_stream = 0;
     std::set<SiteKey> m_keys;
     std::shared_ptr<ProgramKeeper> m_programs;
     QTimer m_patience;

@@ -3,13 +3,14 @@
 #include "gdbmi/agent/host/background_processes.h"
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/files/store_setup.h"
-#include "replay/job/recorder/flight_recorder.h"
-#include "replay/job/launch/launch_plan.h"
-#include "replay/job/recorder/recording_job_rank.h"
-#include "replay/job/launch/replay_launch.h"
-#include "replay/recording/recording_sites.h"
 #include "replay/describe/words.h"
+#include "replay/files/store_setup.h"
+#include "replay/job/launch/launch_plan.h"
+#include "replay/job/launch/replay_launch.h"
+#include "replay/job/recorder/flight_recorder.h"
+#include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/recording_job_rank.h"
+#include "replay/recording/recording_sites.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -245,6 +246,10 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     connect(link, &agent::AgentLink::modulesTold, this, [this, &rank] {
         rank.modules = rank.link->modules();
         add(ChunkType::Modules, rank.number, rank.modules);
+        if (m_storeData) {
+            m_programs = m_programs ? m_programs : std::make_shared<ProgramKeeper>(kDefaultProgramBytes);
+            m_programs->add(parseModules(rank.modules));
+        }
     });
     connect(link, &agent::AgentLink::fault, this,
             [this, &rank](const QString& code, const QString& text, const QString& remedy) {

@@ -24,6 +24,7 @@ class StoreLease;
 namespace stopline::replay {
 
 class FlightRecorder;
+class ProgramKeeper;
 
 /// The launcher has our standard input, output and error. What the ranks record is fetched every second, so
 /// that little is left to be fetched when they end, and the rest at their end, however they end.
@@ -138,6 +139,7 @@ class RecordingJob : public QObject {
     bool m_findRaces = false;
     bool m_storeData = false;
     std::unique_ptr<FlightRecorder> m_flight;
+    std::shared_ptr<ProgramKeeper> m_programs; ///< with data logs
     Job::Configure m_configureReplay;
     bool m_fixedAddresses = false;
     bool m_unknownMpi = false;

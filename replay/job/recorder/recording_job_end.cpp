@@ -1,17 +1,17 @@
 // How a recorded job has gone, and the end of its file.
-#include "replay/recording/loaded_recording.h"
 #include "replay/describe/end_words.h"
+#include "replay/describe/words.h"
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/job/recorder/recording_seal.h"
-#include "replay/job/launch/replay_launch.h"
+#include "replay/recording/loaded_recording.h"
 #include "replay/recording/recording_sites.h"
-#include "replay/recording/stored_sources.h"
-#include "replay/describe/words.h"
 
 #include <QFile>
 
@@ -84,7 +84,9 @@ SiteTable RecordingJob::sites() const {
         addresses.insert(rank->sites.begin(), rank->sites.end());
         addSiteKeys(keys, parseModules(rank->modules), std::move(addresses), rank->link->values());
     }
-    return m_flight ? m_flight->programs().resolve(keys, m_started) : resolveSites(keys, m_started);
+    return m_flight     ? m_flight->programs().resolve(keys, m_started)
+           : m_programs ? m_programs->resolve(keys, m_started)
+                        : resolveSites(keys, m_started);
 }
 
 void RecordingJob::writeFile() {
@@ -140,7 +142,15 @@ void RecordingJob::writeFile() {
     const SiteTable calls = sites();
     whole = m_writer.add(ChunkType::Sites, -1, encodeSites(calls)) && whole;
     whole = writeFileJournal() && whole;
-    whole = whole && (!m_storeData || storeSources(m_writer, calls));
+    if (whole && m_programs) {
+        const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
+            return m_writer.add(type, -1, bytes, position) ? QString() : tr("it cannot be written");
+        };
+        QStringList remarks = m_programs->storeSources(add);
+        for (const QString& remark : remarks << m_programs->storeCode(add)) {
+            emit said(remark);
+        }
+    }
     const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
     RecordingFile written;
     if (readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty() && !m_storeData &&

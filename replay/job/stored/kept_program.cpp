@@ -8,6 +8,7 @@
 #include "replay/recording/file_bytes.h"
 
 #include <QDir>
+#include <QFileInfo>
 #include <QSaveFile>
 
 #include <filesystem>
@@ -46,9 +47,7 @@ QString firstNames(const QStringList& paths) {
 std::shared_ptr<const KeptProgram> KeptProgram::unpack(const QString& path, const RecordingFile& file,
                                                        QStringList& notes,
                                                        const std::atomic<bool>* cancelled) {
-    // The sources beside a data log are only for comparisons.
-    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) { return rank.data.version != 0; }) ||
-        (file.code.empty() && file.sources.empty())) {
+    if (file.code.empty() && file.sources.empty()) {
         return nullptr;
     }
     const auto kept = std::make_shared<KeptProgram>();
@@ -59,9 +58,8 @@ std::shared_ptr<const KeptProgram> KeptProgram::unpack(const QString& path, cons
             used << fromNative(source);
         }
     }
-    const bool hasSources = !used.isEmpty();
-    const bool restores =
-        std::ranges::any_of(file.ranks, [](const auto& rank) { return !rank.images.empty(); });
+    const bool restores = std::ranges::any_of(
+        file.ranks, [](const auto& rank) { return !rank.images.empty() || rank.data.version != 0; });
     for (const StoredCode& code : file.code) {
         if (!restores || !codeHasChanged(code)) {
             continue;
@@ -76,12 +74,15 @@ std::shared_ptr<const KeptProgram> KeptProgram::unpack(const QString& path, cons
     if (used.isEmpty()) {
         return nullptr;
     }
-    if (hasSources) {
-        source::setKeptSources(kept->sourceFolder());
-    }
     notes << u"Files have changed since the run, so the recording's copies are used: %1."_s.arg(
         firstNames(used));
     return kept;
+}
+
+void KeptProgram::showSources() const {
+    if (QFileInfo::exists(fromNative(sourceFolder()))) {
+        source::setKeptSources(sourceFolder());
+    }
 }
 
 KeptProgram::~KeptProgram() {

@@ -11,7 +11,6 @@
 
 namespace stopline::replay {
 
-/// While it exists, source::keptPathOf() leads to its sources.
 class KeptProgram {
   public:
     /// Null if nothing has changed. It can take seconds. `notes` gets sentences for the user.
@@ -26,6 +25,10 @@ class KeptProgram {
     /// For agent::ImagePlaces::program: a path to this program, beside the copies of the libraries. Empty if
     /// there are no copies.
     [[nodiscard]] std::string placeOf(const std::string& program) const;
+    /// From now on and while it exists, source::keptPathOf() leads to its sources.
+    void showSources() const;
+    /// Where the copy of a program or library is, if there is one.
+    [[nodiscard]] QString copyOf(const std::string& path) const;
     [[nodiscard]] bool hasCode() const { return m_hasCode; }
     [[nodiscard]] std::string sourceFolder() const;
 
@@ -34,7 +37,6 @@ class KeptProgram {
     [[nodiscard]] QString unpackCode(const QString& path, const StoredCode& code,
                                      const std::atomic<bool>* cancelled);
     [[nodiscard]] bool unpackSource(const std::string& path, const std::string& text) const;
-    [[nodiscard]] QString copyOf(const std::string& path) const;
 
     QTemporaryDir m_folder;
     bool m_hasCode = false;

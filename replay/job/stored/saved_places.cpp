@@ -5,6 +5,8 @@
 #pragma push_macro("slots") // Qt's keyword is a member of DataControl
 #undef slots
 #include "tracelib/format/control/checkpoint_control.h"
+
+#include <algorithm>
 #pragma pop_macro("slots")
 
 namespace stopline::replay {
@@ -12,7 +14,7 @@ namespace stopline::replay {
 namespace {
 
 // These structures are the stored format. They list their own members, so that those in memory may change.
-constexpr std::uint64_t kPlacesVersion = 2;
+constexpr std::uint64_t kPlacesVersion = 3;
 
 struct StoredValue {
     int frame = 0;
@@ -101,6 +103,19 @@ struct StoredPlacesWithLineages {
     auto fields() { return std::tie(places, lineages); }
 };
 
+struct StoredOutputRun {
+    OutputRun value;
+    auto fields() { return std::tie(value.rank, value.bytes); }
+};
+
+/// Version 3. The last `links` bookmarks are the chain.
+struct StoredPlacesWithChain {
+    StoredPlacesWithLineages base;
+    std::uint64_t links = 0;
+    std::vector<StoredOutputRun> outputOrder = {};
+    auto fields() { return std::tie(base, links, outputOrder); }
+};
+
 std::vector<seek::Hop*> hopsOf(StoredPlaces& places) {
     std::vector<seek::Hop*> hops;
     const auto add = [&hops](std::vector<StoredTarget>& targets) {
@@ -117,22 +132,24 @@ std::vector<seek::Hop*> hopsOf(StoredPlaces& places) {
     return hops;
 }
 
-std::optional<StoredPlaces> decodeAnyVersion(std::string_view bytes) {
+std::optional<StoredPlacesWithChain> decodeAnyVersion(std::string_view bytes) {
     if (auto first = wire::decode<StoredPlaces>(bytes); first && first->version == 1) {
-        return first;
+        return StoredPlacesWithChain{{*first, {}}};
     }
-    auto stored = wire::decode<StoredPlacesWithLineages>(bytes);
-    if (!stored || stored->places.version != kPlacesVersion) {
+    auto stored = wire::decode<StoredPlacesWithChain>(bytes);
+    if (auto second = wire::decode<StoredPlacesWithLineages>(bytes); second && second->places.version == 2) {
+        stored = StoredPlacesWithChain{*second};
+    } else if (!stored || stored->base.places.version != kPlacesVersion) {
         return std::nullopt;
     }
-    const std::vector<seek::Hop*> hops = hopsOf(stored->places);
-    if (hops.size() != stored->lineages.size()) {
+    const std::vector<seek::Hop*> hops = hopsOf(stored->base.places);
+    if (hops.size() != stored->base.lineages.size() || stored->links > stored->base.places.bookmarks.size()) {
         return std::nullopt;
     }
     for (std::size_t i = 0; i < hops.size(); ++i) {
-        hops[i]->trigger.lineage = stored->lineages[i];
+        hops[i]->trigger.lineage = stored->base.lineages[i];
     }
-    return std::move(stored->places);
+    return stored;
 }
 
 template <typename To, typename From>
@@ -224,7 +241,9 @@ std::vector<Target> loadedTargets(const std::vector<StoredTarget>& all,
 std::string encodePlaces(const SavedPlaces& places, int job) {
     StoredPlaces stored;
     stored.present = storedTargets(places.present, job);
-    for (const UserBookmark& one : places.bookmarks) {
+    std::vector<UserBookmark> all = places.bookmarks;
+    all.insert(all.end(), places.chain.begin(), places.chain.end());
+    for (const UserBookmark& one : all) {
         stored.bookmarks.push_back({one.name.toStdString(), one.note.toStdString(), one.shown.value(),
                                     one.where.toStdString(), storedTargets(one.targets, job)});
     }
@@ -232,15 +251,18 @@ std::string encodePlaces(const SavedPlaces& places, int job) {
     for (const seek::Hop* hop : hopsOf(stored)) {
         lineages.push_back(hop->trigger.lineage);
     }
-    return wire::encode(StoredPlacesWithLineages{std::move(stored), std::move(lineages)});
+    return wire::encode(StoredPlacesWithChain{{std::move(stored), std::move(lineages)},
+                                              places.chain.size(),
+                                              converted<StoredOutputRun>(places.outputOrder)});
 }
 
 std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {
-    const std::optional<StoredPlaces> stored = decodeAnyVersion(bytes);
+    const std::optional<StoredPlacesWithChain> whole = decodeAnyVersion(bytes);
+    const StoredPlaces* stored = whole ? &whole->base.places : nullptr;
     const auto fit = [ranks](const std::vector<StoredTarget>& targets) {
         return std::ssize(targets) <= ranks && std::ranges::all_of(targets, isSoundTarget);
     };
-    if (!stored || !fit(stored->present)) {
+    if (stored == nullptr || !fit(stored->present)) {
         return std::nullopt;
     }
     std::map<std::uint64_t, quint64> numbers;
@@ -249,10 +271,13 @@ std::optional<SavedPlaces> decodePlaces(std::string_view bytes, int ranks) {
         if (!fit(one.targets) || one.shown < 0 || one.shown >= std::ssize(one.targets)) {
             return std::nullopt;
         }
-        places.bookmarks.push_back({QString::fromStdString(one.name), QString::fromStdString(one.note),
-                                    RankId(one.shown), QString::fromStdString(one.where),
-                                    loadedTargets(one.targets, numbers)});
+        const bool isLink = places.bookmarks.size() + whole->links == stored->bookmarks.size();
+        (isLink ? places.chain : places.bookmarks)
+            .push_back({QString::fromStdString(one.name), QString::fromStdString(one.note), RankId(one.shown),
+                        QString::fromStdString(one.where), loadedTargets(one.targets, numbers)});
     }
+    std::ranges::transform(whole->outputOrder, std::back_inserter(places.outputOrder),
+                           &StoredOutputRun::value);
     return places;
 }
 

@@ -4,6 +4,7 @@
 #include "replay/job/rank_process.h"
 
 #include <optional>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -15,9 +16,18 @@ struct UserBookmark {
     std::vector<Target> targets; ///< by rank
 };
 
+/// Successive output of one rank.
+struct OutputRun {
+    int rank = 0; ///< -1: the launcher
+    std::uint64_t bytes = 0;
+};
+
 struct SavedPlaces {
     std::vector<Target> present;         ///< of the live processes, by rank; empty if that is not known
     std::vector<UserBookmark> bookmarks; ///< a recording opens at the last one
+    std::vector<UserBookmark> chain =
+        {}; ///< the links of the origin chain; a note has the value and its story
+    std::vector<OutputRun> outputOrder = {}; ///< of the latest output
 };
 
 /// Mark::job of a decoded mark whose hops hold in the ranks that are restored from the same recording.

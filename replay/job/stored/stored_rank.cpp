@@ -3,6 +3,7 @@
 #include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/launch/replay_launch.h"
+#include "replay/job/stored/recorded_build.h"
 #include "replay/job/stored/second_replay.h"
 #include "replay/recording/file_bytes.h"
 #include "tracelib/format/control/second_replay.h"
@@ -100,6 +101,10 @@ std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const 
             u"%1 ends early, because the rank %2."_s.arg(subject, agent::RewindState().explain(log.limit));
     }
     error = error.isEmpty() ? stored->prepareLaunch(file, rank) : error;
+    if (QStringList notes; error.isEmpty() && options.program.isEmpty()) {
+        stored->m_kept = KeptProgram::unpack(path, file, notes);
+        error = useRecordedBuild(stored->m_launch, rank, stored->m_kept.get());
+    }
     error = error.isEmpty() ? stored->unpackStreams(path, log) : error;
     if (!error.isEmpty()) {
         return nullptr;

@@ -6,9 +6,11 @@
 #include <QTemporaryFile>
 
 #include <array>
+#include <memory>
 
 namespace stopline::replay {
 
+class KeptProgram;
 class SecondReplay;
 
 /// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
@@ -42,6 +44,7 @@ class StoredRank final : public GuardedRanks, public std::enable_shared_from_thi
     LaunchSpec m_launch;
     std::shared_ptr<Streams> m_streams = std::make_shared<Streams>();
     std::shared_ptr<SecondReplay> m_second;
+    std::shared_ptr<const KeptProgram> m_kept;
     bool m_isSecond = false;
     quint64 m_calls = 0;
     QByteArray m_values;

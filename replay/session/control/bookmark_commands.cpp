@@ -11,12 +11,15 @@
 
 #include <QFileInfo>
 
+#include <algorithm>
+
 namespace stopline::replay {
 
 BookmarkCommands::BookmarkCommands(Core& core, RecordSystem& record, StopSystem& stops,
                                    const VerbRules& rules, RewindOperation& operation, TravelCommands& travel)
     : m_core(core), m_stops(stops), m_rules(rules), m_operation(operation), m_travel(travel),
-      m_bookmarks(record.recording.execution().places.bookmarks) {}
+      m_bookmarks(record.recording.execution().places.bookmarks),
+      m_chain(record.recording.execution().places.chain) {}
 
 QString BookmarkCommands::whyNotAdd() const {
     return m_core.ranks.isExternal()     ? tr("attached ranks and core files have no past to return to")
@@ -34,6 +37,7 @@ void BookmarkCommands::add(const QString& name, const QString& note, const Resul
         }
         remove(name);
         m_bookmarks.push_back(here(name, note));
+        emit m_core.events.historyChanged();
         done(Unit{});
     });
 }
@@ -49,13 +53,16 @@ UserBookmark BookmarkCommands::here(const QString& name, const QString& note) co
 
 void BookmarkCommands::remove(const QString& name) {
     std::erase_if(m_bookmarks, [&name](const UserBookmark& one) { return one.name == name; });
+    emit m_core.events.historyChanged();
 }
 
 void BookmarkCommands::goTo(const QString& name) {
-    const auto found = std::ranges::find(m_bookmarks, name, &UserBookmark::name);
-    if (found == m_bookmarks.end() || m_rules.blocked(Verb::Go)) {
-        m_core.notices.refuse(found == m_bookmarks.end() ? tr("there is no bookmark %1").arg(name)
-                                                         : m_rules.whyNot(Verb::Go));
+    const std::vector<UserBookmark>& known =
+        std::ranges::count(m_bookmarks, name, &UserBookmark::name) != 0 ? m_bookmarks : m_chain;
+    const auto found = std::ranges::find(known, name, &UserBookmark::name);
+    if (found == known.end() || m_rules.blocked(Verb::Go)) {
+        m_core.notices.refuse(found == known.end() ? tr("there is no bookmark %1").arg(name)
+                                                   : m_rules.whyNot(Verb::Go));
         return;
     }
     std::vector<Target> to = found->targets;

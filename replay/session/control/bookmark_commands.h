@@ -3,6 +3,8 @@
 #include "replay/job/stored/saved_places.h"
 #include "replay/session/api/session_types.h"
 
+#include <vector>
+
 namespace stopline::replay {
 
 struct Core;
@@ -19,6 +21,7 @@ class BookmarkCommands : public QObject {
                      RewindOperation& operation, TravelCommands& travel);
 
     [[nodiscard]] const std::vector<UserBookmark>& all() const { return m_bookmarks; }
+    [[nodiscard]] const std::vector<UserBookmark>& chain() const { return m_chain; }
     [[nodiscard]] QString whyNotAdd() const;
     void add(const QString& name, const QString& note, const ResultHandler<Unit>& done);
     /// The places at which the ranks are known to stand.
@@ -36,7 +39,8 @@ class BookmarkCommands : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     TravelCommands& m_travel;
-    std::vector<UserBookmark>& m_bookmarks; ///< of the execution on show
+    std::vector<UserBookmark>& m_bookmarks;   ///< of the execution on show
+    const std::vector<UserBookmark>& m_chain; ///< likewise
 };
 
 } // namespace stopline::replay

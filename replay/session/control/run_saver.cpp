@@ -4,11 +4,14 @@
 #include "replay/job/recorder/live_save.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/saved_ranks.h"
+#include "replay/reverse/seek_client.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
 #include "replay/session/jobs/job_files.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/stops/stop_system.h"
+
+#include <algorithm>
 
 namespace stopline::replay {
 
@@ -49,9 +52,37 @@ QString RunSaver::whyNoRun() const {
                : u"it needs the processes of all ranks; `replay` starts them again"_s;
 }
 
+bool RunSaver::hasWholeLogs() const {
+    if (showsFile()) {
+        return std::ranges::all_of(m_record.opener.file()->file.ranks,
+                                   [](const RecordedRank& rank) { return rank.data.version != 0; });
+    }
+    const RewindSettings& settings = m_core.pasts.settings();
+    return settings.mode != RewindMode::Rerun && !settings.domino &&
+           m_core.ranks.count() == m_core.ranks.firstCount();
+}
+
+std::pair<int, quint64> RunSaver::extent() const {
+    const Timeline& timeline = m_record.recording.timeline();
+    quint64 events = 0;
+    for (int rank = 0; rank < timeline.rankCount(); ++rank) {
+        events += timeline.lastEvent(RankId(rank)).value();
+    }
+    return {m_core.job.serial(), events};
+}
+
+bool RunSaver::isSaved() const {
+    return (!m_hasNewBookmark || bookmarks().empty()) && (showsFile() || m_savedExtent == extent());
+}
+
 void RunSaver::save(const Request& request) {
     if (const QString why = whyNotSave(); !why.isEmpty()) {
         request.done(Error{ErrorCode::Unavailable, why});
+        return;
+    }
+    if (request.data == Data::Needed && !hasWholeLogs()) {
+        request.done(Error{ErrorCode::Unavailable,
+                           u"this run has no whole data log; use `stopline record --data=all`"_s});
         return;
     }
     m_request = std::make_unique<QObject>();
@@ -71,8 +102,19 @@ void RunSaver::cancelSave() {
 }
 
 /// A run that is saved in its past opens there, unless it has a bookmark.
-SavedPlaces RunSaver::currentPlaces() const {
+SavedPlaces RunSaver::currentPlaces(const Request& request) const {
     SavedPlaces places = m_record.recording.execution().places;
+    if (!request.chain.isEmpty()) {
+        places.chain.clear();
+    }
+    for (const OriginLink& link : request.chain) {
+        UserBookmark one{u"link-%1"_s.arg(places.chain.size() + 1), u"%1: %2"_s.arg(link.value, link.what),
+                         link.rank, link.placeText(), m_stops.planner.present()};
+        if (link.target && link.rank.value() < std::ssize(one.targets)) {
+            one.targets[std::size_t(link.rank.value())] = *link.target;
+            places.chain.push_back(std::move(one));
+        }
+    }
     if (places.bookmarks.empty() && m_core.ranks.inPast()) {
         places.bookmarks.push_back(m_bookmarks.here(u"saved"_s, {}));
     }
@@ -120,7 +162,7 @@ std::vector<int> RunSaver::imagedRanks(const Request& request, const SavedPlaces
 
 RunToSave RunSaver::liveRun(const Request& request) const {
     const ExecutionState& execution = m_record.recording.execution();
-    const SavedPlaces places = currentPlaces();
+    const SavedPlaces places = currentPlaces(request);
     RunToSave run{execution.spec,
                   {},
                   imagedRanks(request, places),
@@ -131,13 +173,24 @@ RunToSave RunSaver::liveRun(const Request& request) const {
                   execution.io.inputEnded,
                   encodePlaces(places, m_core.job.serial()),
                   m_files.settings()};
+    quint64 logBytes = 0;
     for (const RankProcess* live : m_core.ranks.liveProcesses()) {
+        logBytes += live->link()->rewindState().logBytes;
         const auto index = std::size_t(live->rank().value());
         run.links[live->rank()] = live->link();
         run.values[live->rank()] = execution.values.of(live->rank());
         if (!places.bookmarks.empty() && index < places.bookmarks.back().targets.size()) {
             run.visited.emplace(live->rank(), places.bookmarks.back().targets[index].place.event);
         }
+    }
+    constexpr quint64 kSmallLogs = quint64{1} << 30;
+    run.needsData = request.data == Data::Needed;
+    if (run.needsData || (request.data == Data::IfSmall && hasWholeLogs() && logBytes <= kSmallLogs)) {
+        run.ask = [this](RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
+            if (RankProcess* live = m_core.ranks.live(rank)) {
+                SeekClient::of(*live).ask(query, handler);
+            }
+        };
     }
     return run;
 }
@@ -146,7 +199,7 @@ void RunSaver::begin(const Request& request) {
     if (const LoadedRecording* file = m_record.opener.file(); showsFile()) {
         m_save = std::make_unique<RecordingCopy>(
             file->path, file->file.seal, isOwnRecording(file->path, file->file),
-            encodePlaces(currentPlaces(), m_core.ranks.restored() ? m_core.job.serial() : 0));
+            encodePlaces(currentPlaces(request), m_core.ranks.restored() ? m_core.job.serial() : 0));
     } else {
         m_save = std::make_unique<LiveSave>(liveRun(request));
     }
@@ -154,7 +207,11 @@ void RunSaver::begin(const Request& request) {
                      [this](const QString& text) { m_core.notices.say(Severity::Warning, text); });
     QObject::connect(m_save.get(), &SessionSave::progressed, m_request.get(), request.progress);
     QObject::connect(m_save.get(), &SessionSave::finished, m_request.get(),
-                     [this, request](const Result<QString>& contents) {
+                     [this, request, saved = extent()](const Result<QString>& contents) {
+                         if (contents) {
+                             m_savedExtent = saved;
+                             m_hasNewBookmark = false;
+                         }
                          m_save->disconnect();
                          m_save.release()->deleteLater();
                          m_request.release()->deleteLater();

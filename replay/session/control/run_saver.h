@@ -3,6 +3,8 @@
 #include "replay/session/api/saving_api.h"
 #include "replay/session/control/bookmark_commands.h"
 
+#include <vector>
+
 namespace stopline::replay {
 
 class JobFiles;
@@ -17,21 +19,27 @@ class RunSaver final : public SavingApi {
     ~RunSaver() override;
 
     const std::vector<UserBookmark>& bookmarks() const override { return m_bookmarks.all(); }
+    const std::vector<UserBookmark>& savedChain() const override { return m_bookmarks.chain(); }
     QString whyNoBookmark() const override { return m_bookmarks.whyNotAdd(); }
     void addBookmark(const QString& name, const QString& note, const ResultHandler<Unit>& done) override {
+        m_hasNewBookmark = true;
         m_bookmarks.add(name, note, done);
     }
     void removeBookmark(const QString& name) override { m_bookmarks.remove(name); }
     void goToBookmark(const QString& name) override { m_bookmarks.goTo(name); }
 
     QString whyNotSave() const override;
+    bool isSaved() const override;
     void save(const Request& request) override;
     void cancelSave() override;
 
   private:
     [[nodiscard]] bool showsFile() const;
     [[nodiscard]] QString whyNoRun() const;
-    [[nodiscard]] SavedPlaces currentPlaces() const;
+    [[nodiscard]] SavedPlaces currentPlaces(const Request& request) const;
+    [[nodiscard]] bool hasWholeLogs() const;
+    /// The job's serial number and its events.
+    [[nodiscard]] std::pair<int, quint64> extent() const;
     [[nodiscard]] std::vector<int> imagedRanks(const Request& request, const SavedPlaces& places) const;
     [[nodiscard]] RunToSave liveRun(const Request& request) const;
     void begin(const Request& request);
@@ -44,6 +52,8 @@ class RunSaver final : public SavingApi {
     BookmarkCommands& m_bookmarks;
     std::unique_ptr<QObject> m_request; ///< the receiver of its signals; null: no save is under way
     std::unique_ptr<SessionSave> m_save;
+    std::pair<int, quint64> m_savedExtent;
+    bool m_hasNewBookmark = false;
 };
 
 } // namespace stopline::replay

@@ -5,6 +5,7 @@
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/facts.h"
 #include "replay/session/explain/rules.h"
+#include "replay/session/explain/step_names.h"
 
 namespace stopline::replay {
 
@@ -123,6 +124,7 @@ Task<> applyRules(Inquest& inquest) {
     }
     if (!inquest.request.onlyEndless) {
         co_await nameCallers(inquest);
+        co_await nameTimeSteps(inquest);
     }
     co_return Unit{};
 }

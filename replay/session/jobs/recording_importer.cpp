@@ -6,6 +6,7 @@
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/job/recorder/recording_seal.h"
+#include "replay/job/stored/kept_program.h"
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/job/stored/saved_stack.h"
 #include "replay/job/stored/stored_rank.h"
@@ -77,8 +78,20 @@ void RecordingImporter::open(const QString& file) {
 
 QString RecordingImporter::chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options) {
     QStringList problems;
-    m_stored = RestoredRanks::choose(loaded.path, loaded.file, options,
-                                     m_launch.installation().libraryDirectory, problems, m_opener.kept());
+    // A saved run has both. A comparison needs the whole log, and must not see the good run's sources as its
+    // own.
+    const RecordedRank* named = options.rank >= 0 && options.rank < loaded.file.rankCount()
+                                    ? &loaded.file.ranks[std::size_t(options.rank)]
+                                    : nullptr;
+    const bool usesLog =
+        named != nullptr && named->data.version != 0 && (options.ignoreSends || named->images.empty());
+    m_stored =
+        usesLog ? nullptr
+                : RestoredRanks::choose(loaded.path, loaded.file, options,
+                                        m_launch.installation().libraryDirectory, problems, m_opener.kept());
+    if (m_opener.kept() && (!usesLog || (!options.ignoreSends && options.program.isEmpty()))) {
+        m_opener.kept()->showSources();
+    }
     if (m_stored || options.rank < 0) {
         loaded.notes << problems;
         return {};
@@ -226,12 +239,12 @@ void RecordingImporter::takeUsersState(LoadedRecording& loaded) {
     for (const auto& [rank, text] : std::exchange(loaded.file.outputs, {})) {
         execution.io.outputs[rank < m_ranks.count() ? rank : -1] += QByteArray::fromStdString(text);
     }
-    m_io.announce();
     if (auto places = decodePlaces(loaded.file.places, m_ranks.count())) {
         execution.places = std::move(*places);
     } else if (!loaded.file.places.empty()) {
         loaded.problems << tr("The bookmarks of %1 are damaged, or of a later release.").arg(loaded.path);
     }
+    m_io.announce();
 }
 
 void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
@@ -276,7 +289,7 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
         m_notices.say(Severity::Warning, note);
     }
     m_ranks.setLoneRanks(m_stored ? m_stored->members() : std::vector<LoneRank>());
-    if (m_ranks.restored()) { // their files have been compared, and may be copies
+    if (m_stored) { // their files have been compared, and may be copies
         m_launchFiles.note({});
     }
     announceLoneRanks();

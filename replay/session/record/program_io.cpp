@@ -7,6 +7,8 @@
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 
+#include <QByteArrayView>
+
 #include <algorithm>
 #include <cstring>
 
@@ -21,7 +23,8 @@ constexpr qsizetype kComparedOutput = 1 << 20; ///< bytes from the start that a 
 
 ProgramIo::ProgramIo(Core& core, CurrentRecording& recording)
     : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices),
-      m_transcript(recording.execution().io), m_job(core.job) {
+      m_transcript(recording.execution().io), m_order(recording.execution().places.outputOrder),
+      m_job(core.job) {
     QObject::connect(&core.job, &JobScope::beginning, [this](const JobStart& how) {
         if (how.replay) {
             m_transcript.recorded = longestStreams();
@@ -34,7 +37,19 @@ QByteArray ProgramIo::output(RankId rank) const {
     return it == m_transcript.outputs.end() ? QByteArray() : it->second;
 }
 
+void ProgramIo::noteOrder(int rank, qsizetype bytes) {
+    constexpr std::ptrdiff_t kMostRuns = 200'000;
+    if (std::ssize(m_order) >= kMostRuns) {
+        m_order.erase(m_order.begin(), m_order.begin() + kMostRuns / 2);
+    }
+    if (m_order.empty() || m_order.back().rank != rank) {
+        m_order.push_back({rank, 0});
+    }
+    m_order.back().bytes += std::uint64_t(bytes);
+}
+
 void ProgramIo::addOutput(RankId rank, int stream, const QByteArray& bytes) {
+    noteOrder(rank.value(), bytes.size());
     QByteArray& text = m_transcript.outputs[rank.value()];
     text += bytes;
     if (text.size() > kKeptOutput) {
@@ -67,6 +82,7 @@ void ProgramIo::addOutput(RankId rank, int stream, const QByteArray& bytes) {
 }
 
 void ProgramIo::addLauncherOutput(int stream, const QByteArray& bytes) {
+    noteOrder(-1, bytes.size());
     m_transcript.outputs[-1] += bytes;
     emit m_events.outputAdded(RankId(-1), stream, bytes);
 }
@@ -76,6 +92,7 @@ void ProgramIo::clearOutput() {
         return;
     }
     m_transcript.outputs.clear();
+    m_order.clear();
     emit m_events.outputCleared();
 }
 
@@ -116,8 +133,18 @@ Transcript ProgramIo::save(bool departed) const {
 
 void ProgramIo::announce() {
     emit m_events.outputCleared();
-    for (const auto& [rank, bytes] : m_transcript.outputs) {
-        emit m_events.outputAdded(RankId(rank), 1, bytes);
+    // The texts and the order may both have lost their beginnings, so they are matched from the end.
+    std::map<int, QByteArrayView> rest(m_transcript.outputs.begin(), m_transcript.outputs.end());
+    QList<std::pair<int, QByteArrayView>> pieces;
+    for (auto run = m_order.rbegin(); run != m_order.rend(); ++run) {
+        QByteArrayView& text = rest[run->rank];
+        pieces.prepend({run->rank, text.last(qsizetype(std::min(run->bytes, std::uint64_t(text.size()))))});
+        text.chop(pieces.first().second.size());
+    }
+    for (const auto& [rank, bytes] : decltype(pieces)(rest.begin(), rest.end()) + pieces) {
+        if (!bytes.isEmpty()) {
+            emit m_events.outputAdded(RankId(rank), 1, bytes.toByteArray());
+        }
     }
 }
 

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -47,11 +48,13 @@ class ProgramIo {
 
     /// A replay that stopped early has printed only part of what is known.
     [[nodiscard]] Streams longestStreams() const;
+    void noteOrder(int rank, qsizetype bytes);
 
     SessionEvents& m_events;
     const RankTable& m_ranks;
     Notices& m_notices;
-    Transcript& m_transcript; ///< of the execution on show
+    Transcript& m_transcript;        ///< of the execution on show
+    std::vector<OutputRun>& m_order; ///< likewise
 
     struct JobState {
         Streams streams;                             ///< of this job

@@ -10,7 +10,10 @@
 #include "replay/session/core/core.h"
 #include "replay/session/core/launch_settings.h"
 #include "replay/session/core/notices.h"
+#include "replay/symbols/code_owner.h"
 
+#include <QDir>
+#include <QFileInfo>
 #include <QObject>
 #include <QPointer>
 
@@ -77,6 +80,18 @@ bool BreakpointTable::BreakpointState::stopped(const RankProcess* rank) const {
                        [rank](int number) { return rank->lastStop().breakpoints.contains(number); });
 }
 
+namespace {
+
+/// 0 unless it was set at FILE:LINE of a compiled language.
+int writtenLine(const BreakpointSpec& spec) {
+    const bool isAtLine = spec.kind == BreakpointKind::Line || spec.kind == BreakpointKind::Log;
+    return isAtLine && spec.location.contains(u':') && !spec.location.contains(u".py:")
+               ? spec.location.section(u':', -1).toInt()
+               : 0;
+}
+
+} // namespace
+
 BreakpointTable::BreakpointTable(Core& core)
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
       m_launch(core.launch), m_scope(core.job), m_job(core.job) {
@@ -117,6 +132,17 @@ int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, Fram
     UserBreakpoint& shown = m_breakpoints.emplace_back(m_scope).shown;
     static_cast<BreakpointSpec&>(shown) = spec;
     const int id = shown.id = m_nextBreakpoint++;
+    const LaunchSpec& launch = m_launch.next();
+    const QDir folder(launch.workingDirectory);
+    if (const QFileInfo file(folder, spec.location.section(u':', 0, -2));
+        writtenLine(spec) > 0 && file.isFile()) {
+        m_breakpoints.back().anchor.emplace(file.absoluteFilePath(), writtenLine(spec));
+    }
+    for (const QString& word : launch.command + QStringList(launch.program)) {
+        if (const QFileInfo file(folder, word); file.isFile() && file.isExecutable()) {
+            m_breakpoints.back().binaries << file.absoluteFilePath();
+        }
+    }
     for (const RankProcess* rank : m_ranks.processes()) {
         if (rank->view().build != 0 && shown.appliesTo(rank->rank())) {
             m_breakpoints.back().build = rank->view().build;
@@ -232,11 +258,36 @@ bool BreakpointTable::settled(int id) const {
     });
 }
 
+void BreakpointTable::followEdits() {
+    bool moved = false;
+    for (BreakpointState& state : m_breakpoints) {
+        const auto hasEdit = [&state](const QString& binary) {
+            return QFileInfo(binary).lastModified() >= QFileInfo(state.anchor->file()).lastModified();
+        };
+        if (!state.anchor || std::ranges::none_of(state.binaries, hasEdit)) {
+            continue;
+        }
+        UserBreakpoint& shown = state.shown;
+        if (const int line = state.anchor->follow(); line != writtenLine(shown)) {
+            shown.location = shown.location.section(u':', 0, -2) + u':' + QString::number(line);
+            shown.line = line;
+            moved = true;
+            m_notices.say(
+                Severity::Info,
+                QObject::tr("Breakpoint %1 has followed its statement to line %2.").arg(shown.id).arg(line));
+        }
+    }
+    if (moved) {
+        emit m_events.breakpointsChanged();
+    }
+}
+
 void BreakpointTable::beginJob() {
     dropSpent();
     if (m_rewind.moving()) {
         return;
     }
+    followEdits();
     for (BreakpointState& state : m_breakpoints) {
         state.watched.clear();
         state.watchedElsewhere.clear();
@@ -544,6 +595,13 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
     Copy& copy = state.job->copies[rank->rank()];
     copy.numbers = made.numbers;
     state.watched[rank->rank()] = made.memory;
+    if (first && writtenLine(shown) > 0) {
+        for (const mi::Library& library : rank->libraries()) {
+            if (ownerOfModule(library.path) == CodeOwner::User && !state.binaries.contains(library.path)) {
+                state.binaries << library.path;
+            }
+        }
+    }
     if (!rank->link()->status().atGate) {
         copy.since = std::max(rank->view().place.event, rank->link()->status().event);
     }
@@ -573,6 +631,9 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
         shown.pending = false;
         shown.file = made.first.fullName.isEmpty() ? made.first.file : made.first.fullName;
         shown.line = made.first.line;
+        if (!state.anchor && writtenLine(shown) > 0) {
+            state.anchor.emplace(shown.file, writtenLine(shown));
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/job_scope.h"
 #include "replay/session/stops/breakpoint_insertion.h"
+#include "replay/session/stops/line_anchor.h"
 
 #include <QString>
 #include <QVector>
@@ -86,6 +87,8 @@ class BreakpointTable final : public BreakpointApi {
 
   private:
     void beginJob();
+    /// Moves the breakpoints at lines to where their statements are in a rebuilt program.
+    void followEdits();
     /// A breakpoint in one rank's current process.
     struct Copy {
         QVector<int> numbers;            ///< gdb's; empty while it is not set
@@ -103,6 +106,8 @@ class BreakpointTable final : public BreakpointApi {
         explicit BreakpointState(JobScope& scope) : job(scope) {}
 
         UserBreakpoint shown;
+        std::optional<LineAnchor> anchor;
+        QStringList binaries; ///< the program and its own libraries
         PerJob<Placement> job;
         // These outlast a rewind:
         std::map<RankId, WatchedMemory> watched;

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/job/launch_spec.h"
+#include "replay/job/stored/kept_program.h"
+
+namespace stopline::replay {
+
+/// Changes the launch of a lone rank so that it runs the recording's copies of whatever has been rebuilt.
+/// `kept` may be null. Returns a sentence if the rank would still run another build.
+[[nodiscard]] QString useRecordedBuild(LaunchSpec& launch, const RecordedRank& rank, const KeptProgram* kept);
+
+} // namespace stopline::replay
