@@ -2,6 +2,7 @@
 
 #include "app/script/analysis_text.h"
 #include "app/script/text.h"
+#include "replay/steps/time_steps.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -55,6 +56,11 @@ IterationBar::IterationBar(Access session, Look* look, viewer::DiagramWidget* di
             restart();
         }
     });
+    connect(&TimeSteps::of(session), &TimeSteps::changed, this, [this] {
+        if (!isVisible()) {
+            restart();
+        }
+    });
     const auto reset = [this] {
         stopComparing();
         present(nullptr, {});
@@ -79,6 +85,11 @@ void IterationBar::noteGrowth() {
 }
 
 bool IterationBar::find(Deadline deadline) {
+    if (!isVisible()) {
+        const StepLoop* loop = TimeSteps::of(m_session).chosen(m_rank);
+        present(loop != nullptr ? loop->steps : nullptr, {});
+        return true;
+    }
     if (!m_search) {
         m_search.emplace(m_session.recording().timeline(), m_rank, m_loop);
         m_grown = false;
@@ -103,7 +114,7 @@ bool IterationBar::find(Deadline deadline) {
 
 void IterationBar::present(std::shared_ptr<const Iterations> iterations, const std::vector<Loop>& loops) {
     m_iterations = std::move(iterations);
-    m_diagram->setIterations(m_iterations);
+    m_diagram->setIterations(m_iterations, !isVisible());
     m_loops->clear();
     for (const Loop& loop : loops) {
         m_loops->addItem(tr("of %L1").arg(loop.iterations));

@@ -10,16 +10,20 @@
 
 #include <QComboBox>
 #include <QElapsedTimer>
+#include <QHideEvent>
+#include <QShowEvent>
 #include <QSpinBox>
 #include <QToolButton>
 
 namespace stopline::app {
 
-/// Keeps the iterations of the shown rank on the diagram's ruler, and jumps to them.
+/// Keeps the iterations of the shown rank on the diagram's ruler, and jumps to them. While it is hidden, the
+/// ruler has the time steps.
 class IterationBar : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::RecordingApi>;
+    using Access =
+        replay::Uses<replay::RankApi, replay::RecordingApi, replay::SearchApi, replay::CheckpointApi>;
 
     IterationBar(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
@@ -32,6 +36,13 @@ class IterationBar : public QWidget {
 
   signals:
     void told(const QString& text);
+
+  protected:
+    void showEvent(QShowEvent* /*event*/) override {
+        restart();
+        m_finding.runNow();
+    }
+    void hideEvent(QHideEvent* /*event*/) override { restart(); }
 
   private:
     void restart();

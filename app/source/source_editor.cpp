@@ -2,10 +2,13 @@
 
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/language/language.h"
 
-#include <Qsci/qscilexercpp.h>
+#include <QFrame>
 #include <QPainter>
+#include <Qsci/qscilexercpp.h>
 #include <Qsci/qscilexerfortran.h>
 #include <Qsci/qscilexerpython.h>
 #include <Qsci/qscistyle.h>
@@ -148,6 +151,7 @@ SourceEditor::SourceEditor(const QString& debugPath, QWidget* parent)
     : QsciScintilla(parent), m_debugPath(debugPath), m_rankMarginRoom(kUsualMark) {
     setReadOnly(true);
     setUtf8(true);
+    setFrameShape(QFrame::NoFrame);
     setTabWidth(8);
     setFolding(NoFoldStyle);
     setCaretLineVisible(false);
@@ -180,7 +184,7 @@ SourceEditor::SourceEditor(const QString& debugPath, QWidget* parent)
 }
 
 QString SourceEditor::load(const QString& path) {
-    QFile source(path);
+    QFile source(fromNative(source::keptPathOf(toNative(path))));
     if (source.size() > kLargestSource) {
         return tr("it has %1 MiB").arg(source.size() >> 20);
     }
@@ -188,6 +192,7 @@ QString SourceEditor::load(const QString& path) {
         return source.errorString();
     }
     m_file = path;
+    m_showsCopy = source.fileName() != path;
     setReadOnly(false);
     setText(QString::fromUtf8(source.readAll()));
     setReadOnly(true);

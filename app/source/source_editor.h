@@ -35,6 +35,8 @@ class SourceEditor : public QsciScintilla {
     QString load(const QString& file);
     /// Reads the file again; cursor, place in the window and all marks stay at their lines.
     void reload();
+    /// It shows the text from which the program was built, and the file has changed since.
+    [[nodiscard]] bool showsCopy() const { return m_showsCopy; }
     [[nodiscard]] QString debugPath() const { return m_debugPath; }
     [[nodiscard]] QString file() const { return m_file; }
 
@@ -78,6 +80,7 @@ class SourceEditor : public QsciScintilla {
     QSet<int> m_strong;
     qsizetype m_rankMarginRoom; ///< characters; never less than what has been needed once: the text would jump
     bool m_styling = false;
+    bool m_showsCopy = false;
 };
 
 } // namespace stopline::app

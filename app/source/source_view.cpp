@@ -1,10 +1,13 @@
 #include "app/source/source_view.h"
 
+#include "app/source/build_sources.h"
+#include "app/source/external_tools.h"
 #include "app/source/find_bar.h"
-#include "app/widgets/breakpoint_dialog.h"
-#include "app/widgets/look.h"
 #include "app/source/source_watch.h"
 #include "app/source/value_hover.h"
+#include "app/widgets/breakpoint_dialog.h"
+#include "app/widgets/look.h"
+#include "app/widgets/panel_group.h"
 #include "app/widgets/value_actions.h"
 #include "replay/symbols/function_label.h"
 
@@ -12,12 +15,13 @@
 #include <QFileInfo>
 #include <QInputDialog>
 #include <QLabel>
+#include <QMenu>
 #include <QPushButton>
 #include <QShortcut>
+#include <QSizePolicy>
 #include <QStackedWidget>
 #include <QTabWidget>
 #include <QVBoxLayout>
-#include <QMenu>
 
 namespace stopline::app {
 
@@ -40,8 +44,8 @@ QLabel* notePage(QWidget* parent) {
 
 SourceView::SourceView(Access session, Look* look, QWidget* parent)
     : QWidget(parent), m_look(look), m_session(session), m_stack(new QStackedWidget(this)),
-      m_tabs(new QTabWidget(this)), m_notice(notePage(this)),
-      m_find(new FindBar(this)), m_watch(new SourceWatch(m_session, this)) {
+      m_tabs(new QTabWidget(this)), m_notice(notePage(this)), m_find(new FindBar(this)),
+      m_watch(new SourceWatch(m_session, this)), m_build(new BuildSources(m_session, this)) {
     auto* layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
@@ -52,14 +56,9 @@ SourceView::SourceView(Access session, Look* look, QWidget* parent)
     m_tabs->setTabsClosable(true);
     m_tabs->setMovable(true);
     m_tabs->setDocumentMode(true);
-    connect(m_tabs, &QTabWidget::tabCloseRequested, this, [this](int index) {
-        m_watch->unwatch(qobject_cast<SourceEditor*>(m_tabs->widget(index))->file());
-        if (m_tabs->widget(index) == currentEditor()) {
-            m_find->setEditor(nullptr);
-        }
-        delete m_tabs->widget(index);
-        m_stack->setCurrentWidget(m_tabs->count() > 0 ? static_cast<QWidget*>(m_tabs) : m_notice);
-    });
+    connect(m_tabs, &QTabWidget::tabCloseRequested, this, &SourceView::closeTab);
+    m_tabs->setSizePolicy(QSizePolicy::Ignored,
+                          QSizePolicy::Ignored); // no page may take room from other areas
 
     auto* missingPage = new QWidget(this);
     missingPage->setAutoFillBackground(true);
@@ -137,7 +136,52 @@ QVector<SourceEditor*> SourceView::editors() const {
 }
 
 int SourceView::openCount() const {
-    return m_tabs->count();
+    return int(editors().size());
+}
+
+void SourceView::closeTab(int index) {
+    if (auto* editor = qobject_cast<SourceEditor*>(m_tabs->widget(index))) {
+        m_watch->unwatch(editor->file());
+        if (editor == currentEditor()) {
+            m_find->setEditor(nullptr);
+        }
+        delete editor;
+    } else {
+        m_tabs->removeTab(index);
+    }
+    m_stack->setCurrentWidget(m_tabs->count() > 0 ? static_cast<QWidget*>(m_tabs) : m_notice);
+}
+
+void SourceView::addPage(QDockWidget* page) {
+    page->setParent(this);
+    page->setFeatures(QDockWidget::NoDockWidgetFeatures);
+    setTitleBarHidden(page, true);
+    page->hide();
+}
+
+void SourceView::showPage(QDockWidget* page) {
+    if (m_tabs->indexOf(page) < 0) {
+        m_tabs->addTab(page, page->windowTitle());
+    }
+    m_tabs->setCurrentWidget(page);
+    m_stack->setCurrentWidget(m_tabs);
+    emit pageShown();
+}
+
+void SourceView::closePages() {
+    for (int index = m_tabs->count() - 1; index >= 0; --index) {
+        if (qobject_cast<QDockWidget*>(m_tabs->widget(index)) != nullptr) {
+            closeTab(index);
+        }
+    }
+}
+
+void SourceView::editCurrentFile() {
+    if (const SourceEditor* editor = currentEditor()) {
+        openInEditor(editor->file(), editor->cursorLine(), this);
+    } else {
+        emit problem(tr("No source file is in front."), {});
+    }
 }
 
 SourceEditor* SourceView::currentEditor() const {
@@ -169,6 +213,7 @@ void SourceView::setSearchDirectories(const QStringList& directories) {
 
 void SourceView::setProgram(const QString& path) {
     m_watch->setProgram(path);
+    m_build->setProgram(path);
 }
 
 void SourceView::setNotice(const QString& html) {
@@ -181,7 +226,8 @@ SourceEditor* SourceView::editorFor(const QString& debugPath, bool open) {
             return editor;
         }
     }
-    const QString file = m_finder.find(debugPath);
+    m_build->check(debugPath);
+    const QString file = BuildSources::originalOf(m_finder.find(debugPath));
     if (!open || file.isEmpty()) {
         return nullptr;
     }
@@ -239,6 +285,10 @@ void SourceView::connectEditor(SourceEditor* editor) {
         });
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
+        menu->addAction(tr("Open in editor"), this,
+                        [this, editor, line] { openInEditor(editor->file(), line, this); });
+        menu->addAction(tr("Use this loop for time steps"), this,
+                        [this, place] { emit m_look->commandWanted(QStringLiteral("time-steps"), {place}); });
         addValueActions(*menu, m_session, *m_look, expression);
         menu->addAction(expression.isEmpty() ? tr("Past values at this line…") : tr("Plot its past values at this line"), this,
                         [this, place, expression] { emit m_look->viewWanted(QStringLiteral("values"), expression + QStringLiteral(" at ") + place); });
@@ -256,12 +306,18 @@ void SourceView::connectEditor(SourceEditor* editor) {
 
 void SourceView::showLocation(const SourceLocation& location, SourceEditor::LineKind kind, bool moduleKnown) {
     SourceEditor* editor = editorFor(location.file, true);
+    const bool keepsPage = kind != SourceEditor::LineKind::Call &&
+                           qobject_cast<QDockWidget*>(m_tabs->currentWidget()) != nullptr;
     if (editor == nullptr) {
-        showMissing(location);
+        if (!keepsPage) {
+            showMissing(location);
+        }
         return;
     }
     m_stack->setCurrentWidget(m_tabs);
-    m_tabs->setCurrentWidget(editor);
+    if (!keepsPage) {
+        m_tabs->setCurrentWidget(editor);
+    }
     editor->showLine(location.line, kind);
     if (moduleKnown) {
         sayIfOutdated(editor);
@@ -270,7 +326,7 @@ void SourceView::showLocation(const SourceLocation& location, SourceEditor::Line
 
 QString SourceView::openFile(const QString& path, int line) {
     const QFileInfo info(path);
-    if (!info.isFile() || !info.isReadable()) {
+    if (m_finder.find(info.absoluteFilePath()).isEmpty()) {
         return tr("%1 cannot be read.").arg(path);
     }
     SourceEditor* editor = editorFor(info.absoluteFilePath(), true);

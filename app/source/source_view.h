@@ -5,6 +5,7 @@
 #include "app/source/source_editor.h"
 #include "app/script/source_finder.h"
 
+#include <QDockWidget>
 #include <QHash>
 #include <QPointer>
 #include <QWidget>
@@ -15,14 +16,14 @@ class QTabWidget;
 
 namespace stopline::app {
 
+class BuildSources;
 class FindBar;
 class Look;
 class SourceWatch;
 
 /// Keeps breakpoints, rank marks and the execution line of all open files up to date. A file that cannot be
 /// found gets a page that says which path was looked for and lets the user point at it. A file that changes
-/// on disk is read again; while ranks still execute a program built before that, its tab and a message say
-/// so.
+/// on disk keeps the text of the running build. If that is unknown, the file is read again, with a warning.
 class SourceView : public QWidget {
     Q_OBJECT
   public:
@@ -43,6 +44,12 @@ class SourceView : public QWidget {
     /// The file that is run, whose age tells whether the lines of a source are still the program's.
     void setProgram(const QString& path);
     void setNotice(const QString& html); ///< shown while no file is open
+    /// Takes a panel that opens as a tab beside the files. While it is in front, a stop does not cover it.
+    void addPage(QDockWidget* page);
+    void showPage(QDockWidget* page);
+    void closePages();
+    void editCurrentFile();
+
     [[nodiscard]] SourceEditor* currentEditor() const;
     [[nodiscard]] int openCount() const;
     bool find(); ///< opens the bar that searches the file on show; false: there is none
@@ -56,6 +63,7 @@ class SourceView : public QWidget {
   signals:
     void problem(const QString& text, const QString& remedy);
     void problemGone(const QString& text);
+    void pageShown();
     /// The start of a breakpoint command, for the user to complete.
     void breakpointDrafted(const QString& command);
 
@@ -63,6 +71,7 @@ class SourceView : public QWidget {
     SourceEditor* editorFor(const QString& debugPath, bool open);
     void showMissing(const replay::SourceLocation& location);
     void locate(const replay::SourceLocation& location);
+    void closeTab(int index);
     void connectEditor(SourceEditor* editor);
     [[nodiscard]] QVector<SourceEditor*> editors() const;
 
@@ -86,6 +95,7 @@ class SourceView : public QWidget {
     QLabel* m_missing;
     replay::SourceLocation m_missingLocation;
     SourceWatch* m_watch;
+    BuildSources* m_build;
     QHash<QString, QString> m_outdatedSaid; ///< what the user has been told in this run, by file
     bool m_marksDue = false;
 };

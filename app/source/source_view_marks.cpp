@@ -2,11 +2,12 @@
 // program's.
 #include "app/source/source_view.h"
 
+#include "app/script/text.h"
+#include "app/source/build_sources.h"
+#include "app/source/source_watch.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/widgets/look.h"
-#include "app/source/source_watch.h"
-#include "app/script/text.h"
 #include "replay/describe/words.h"
 
 #include <QFileInfo>
@@ -96,6 +97,7 @@ void SourceView::updateBreakpoints() {
 }
 
 void SourceView::reload(const QString& file) {
+    m_build->check(file);
     for (SourceEditor* editor : editors()) {
         if (editor->file() == file) {
             editor->reload();
@@ -112,8 +114,10 @@ void SourceView::markOutdated() {
     const RankId shown = m_session.ranks().shownRank();
     for (SourceEditor* editor : editors()) {
         const QString file = editor->file();
-        const bool outdated = m_watch->newerThanProgramOf(shown, file);
+        const bool outdated = !editor->showsCopy() && m_watch->newerThanProgramOf(shown, file);
         const int index = m_tabs->indexOf(editor);
+        m_tabs->setTabText(index, QFileInfo(file).fileName() +
+                                      (editor->showsCopy() ? tr(" (as built)") : QString()));
         m_tabs->setTabIcon(index, outdated ? icon(QStringLiteral("warning")) : QIcon());
         m_tabs->setTabToolTip(index,
                               outdated ? tr("%1\nhas changed since %2 of rank %3 was built: lines may be off")
@@ -127,7 +131,7 @@ void SourceView::markOutdated() {
 void SourceView::sayIfOutdated(const SourceEditor* editor) {
     const QString file = editor->file();
     const RankId shown = m_session.ranks().shownRank();
-    if (m_outdatedSaid.contains(file) || !m_watch->newerThanProgramOf(shown, file)) {
+    if (m_outdatedSaid.contains(file) || editor->showsCopy() || !m_watch->newerThanProgramOf(shown, file)) {
         return;
     }
     const QString text =
@@ -145,6 +149,12 @@ void SourceView::forgetOutdated() {
         emit problemGone(text);
     }
     m_outdatedSaid.clear();
+    for (SourceEditor* editor : editors()) {
+        if (editor->showsCopy()) {
+            editor->reload();
+        }
+    }
+    markOutdated();
 }
 
 QVector<UserBreakpoint> SourceView::breakpointsAt(const SourceEditor* editor, int line) const {

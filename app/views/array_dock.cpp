@@ -5,15 +5,22 @@
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
 #include "app/views/csv_export.h"
-#include "app/views/iteration_slider.h"
 #include "app/views/moment_notice.h"
+#include "app/widgets/short_numbers.h"
 #include "replay/inspect/message_data.h"
 #include "replay/inspect/rank_queries.h"
 
 #include <QBoxLayout>
+#include <QFormLayout>
+#include <QFrame>
+#include <QHBoxLayout>
 #include <QHeaderView>
+#include <QRegularExpression>
+#include <QScrollArea>
 #include <QScrollBar>
 #include <QStackedWidget>
+#include <QTextDocument>
+#include <QVBoxLayout>
 
 namespace stopline::app {
 
@@ -25,7 +32,6 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     m_entry->setPlaceholderText(tr("Array or slice"));
     m_rankEntry->setPlaceholderText(tr("shown rank"));
     m_rankEntry->setToolTip(tr("The ranks to show side by side: all, 0-3,7 or a group"));
-    m_rankEntry->setMaximumWidth(fontMetrics().averageCharWidth() * 16);
     m_page->addItems({tr("Table"), tr("Line plot"), tr("Heat map"), tr("Statistics"), tr("Whole array")});
     m_table->setModel(&m_model);
     m_table->verticalHeader()->setDefaultSectionSize(fontMetrics().height() + 4);
@@ -38,11 +44,11 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     m_status->setWordWrap(true);
     m_status->setMargin(3);
     auto* pages = new QStackedWidget(this);
-    for (QWidget* page : QList<QWidget*>{m_table, m_line, m_heat, m_statistics, buildWholePage()}) {
+    for (QWidget* page : QList<QWidget*>{m_table, m_line, m_heat, m_statistics, m_whole->picture()}) {
         pages->addWidget(page);
     }
-    setContent({m_entry, new QLabel(tr("Ranks"), this), m_rankEntry, m_page, m_button}, pages);
-    widget()->layout()->addWidget(m_status);
+    buildContent(pages);
+    connectWholePage();
     m_notice = new MomentNotice(session, look, this);
     followValues();
     connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
@@ -53,6 +59,7 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     connect(m_page, &QComboBox::currentIndexChanged, pages, &QStackedWidget::setCurrentIndex);
     connect(m_page, &QComboBox::currentIndexChanged, this, [this, wasWhole = false]() mutable {
         if (std::exchange(wasWhole, showsWhole()) != showsWhole()) {
+            m_whole->setVisible(showsWhole());
             m_rankEntry->setPlaceholderText(showsWhole() ? tr("all") : tr("shown rank"));
             setSlice(m_entry->text(), m_rankEntry->text());
         }
@@ -71,23 +78,52 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     }
 }
 
-QWidget* ArrayDock::buildWholePage() {
-    auto* page = new QWidget(this);
-    auto* slider = new IterationSlider(m_session, &look(), page);
-    auto* column = new QVBoxLayout(page);
+/// All controls and texts stand at the side, so the picture has the full height and keeps it.
+void ArrayDock::buildContent(QWidget* pages) {
+    setWidget(new QWidget(this));
+    auto* side = new QScrollArea(widget());
+    side->setFixedWidth(fontMetrics().height() * 18);
+    side->setFrameShape(QFrame::NoFrame);
+    side->setHorizontalScrollBarPolicy(Qt::ScrollBarAlwaysOff);
+    side->setWidgetResizable(true);
+    side->setWidget(new QWidget(side));
+    auto* form = new QFormLayout(side->widget());
+    form->setContentsMargins(8, 6, 8, 4);
+    form->setVerticalSpacing(3);
+    form->addRow(m_entry);
+    form->addRow(tr("Ranks"), m_rankEntry);
+    auto* choice = new QHBoxLayout;
+    choice->addWidget(m_page, 1);
+    choice->addWidget(m_button);
+    form->addRow(choice);
+    form->addRow(m_whole);
+    form->addRow(m_status);
+    m_whole->hide();
+    m_status->setAlignment(Qt::AlignTop);
+    auto* row = new QHBoxLayout;
+    row->addWidget(pages, 1);
+    row->addWidget(side);
+    auto* column = new QVBoxLayout(widget());
     column->setContentsMargins({});
-    column->setSpacing(2);
-    column->addWidget(m_whole, 1);
-    column->addWidget(slider);
+    column->setSpacing(0);
+    column->addLayout(row, 1);
+    setFocusProxy(m_entry);
+}
+
+void ArrayDock::setStatus(const QString& text) {
+    m_status->setText(withShortNumbers(text));
+    m_status->setToolTip(Qt::convertFromPlainText(text, Qt::WhiteSpaceNormal));
+}
+
+void ArrayDock::connectWholePage() {
     connect(m_whole, &WholeArrayView::requestChanged, this,
             [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
     connect(m_whole, &WholeArrayView::described, this, [this](const QString& text) {
         const QStringList notes = m_reader ? m_reader->problems() + m_reader->doubts() : QStringList();
-        m_status->setText((notes.mid(0, 1) + QStringList{text}).join(u'\n'));
+        setStatus((notes.mid(0, 1) + QStringList{text}).join(u'\n'));
     });
     connect(m_whole->picture(), &ArrayPicture::cellClicked, this,
             [this](const ArrayCell& cell) { trace(*cell.block->data, cell.element()); });
-    return page;
 }
 
 void ArrayDock::showWhole(QString text, const QString& ranks) {
@@ -129,9 +165,14 @@ void ArrayDock::reload() {
                               : tr("Ranks are all, a list like 0-3,7, or a group.")});
         return;
     }
+    if (m_session.ranks().rank(look().rank()).phase == RankPhase::Exited) {
+        showArrays({}, {tr("The program has exited. Choose a time step with the slider above, or "
+                           "double-click a call, to see the array as it was.")});
+        return;
+    }
     m_notice->setRanks(*ranks);
-    if (const QString selected = selectedFunction(m_session); !selected.isEmpty() || m_scopes.isEmpty()) {
-        read(*ranks, selected);
+    if (m_scopes.isEmpty()) {
+        read(*ranks, selectedFunction(m_session));
         return;
     }
     m_session.inspector().stack(
@@ -229,8 +270,8 @@ void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
         status +=
             nonFinite.isEmpty() ? QString() : tr(", NaN or infinity on %1").arg(rankListText(nonFinite));
     }
-    m_status->setText(
-        status + (m_model.truncated() ? tr(". The table ends after a million rows or columns.") : QString()));
+    setStatus(status +
+              (m_model.truncated() ? tr(". The table ends after a million rows or columns.") : QString()));
 }
 
 void ArrayDock::cancelOrExport() {
@@ -251,8 +292,12 @@ void ArrayDock::traceElement() {
 void ArrayDock::trace(const ArrayData& array, qint64 element) {
     if (m_session.control().operation().isEmpty()) { // else the addresses belong to an earlier stop
         const QString memory = array.layout().memoryOf(element);
+        static const QRegularExpression kSlice(uR"((\[[^\]]*\])+$|\([^()]*\)$)"_s);
+        const QString name =
+            (m_expression.contains(u':') ? QString(m_expression).remove(kSlice) : m_expression) +
+            array.layout().label(element);
         look().showRank(array.rank());
-        emit look().viewWanted(u"origin"_s, memory);
+        emit look().elementOriginWanted(memory, name);
     }
 }
 

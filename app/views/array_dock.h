@@ -34,7 +34,9 @@ class ArrayDock : public FollowingDock {
   private:
     void reload() override;
     void showArrays(const replay::Arrays& arrays, const QStringList& notes);
-    [[nodiscard]] QWidget* buildWholePage();
+    void buildContent(QWidget* pages);
+    void connectWholePage();
+    void setStatus(const QString& text);
     [[nodiscard]] bool showsWhole() const { return m_page->currentIndex() == m_page->count() - 1; }
     void read(const QVector<RankId>& ranks, const QString& function);
     void noteScopes();

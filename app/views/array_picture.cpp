@@ -181,8 +181,9 @@ void ArrayPicture::drawBorders(QPainter& painter, const QRectF& plot) const {
         painter.drawRect(box);
         const QString rank = rankText(block.data->rank());
         const QRectF tag(box.topLeft(), fontMetrics().size(0, rank) + QSize(4, 0));
-        if (box.width() > 2 * tag.width() && box.height() > 1.5 * tag.height()) {
-            painter.fillRect(tag, QColor(0, 0, 0, 110));
+        if (box.width() > 4 * tag.width() && box.height() > 3 * tag.height()) { // the cells show through
+            painter.setPen(Qt::black);
+            painter.drawText(tag.translated(1, 1), Qt::AlignCenter, rank);
             painter.setPen(Qt::white);
             painter.drawText(tag, Qt::AlignCenter, rank);
         }

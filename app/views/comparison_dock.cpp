@@ -36,8 +36,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     m_go->setObjectName(u"comparisonGo"_s);
     m_ignore->setObjectName(u"comparisonIgnore"_s);
     m_list->setObjectName(u"comparisonList"_s);
-    m_list->setHeaderLabels(
-        {tr("No."), tr("Rank"), tr("Line"), tr("Iteration"), tr("Call"), tr("Difference")});
+    m_list->setHeaderLabels({tr("No."), tr("Rank"), tr("Line"), tr("Visit"), tr("Call"), tr("Difference")});
     m_list->setRootIsDecorated(false);
     m_list->setUniformRowHeights(true);
     m_list->header()->setSectionResizeMode(QHeaderView::ResizeToContents);
@@ -107,9 +106,6 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
                 m_session.recording().timeline().callAt(difference->call.rank, difference->call.event), true);
         }
     });
-    if (!m_session.comparison().options().reference.isEmpty()) {
-        QTimer::singleShot(0, this, [this] { emit m_look->viewWanted(objectName(), {}); });
-    }
     reload();
 }
 
@@ -123,7 +119,7 @@ QLineEdit* ComparisonDock::addEntry(QLayout* row, const QString& option, const Q
     if (browses) {
         QAction* browse =
             entry->addAction(style()->standardIcon(QStyle::SP_DirOpenIcon), QLineEdit::TrailingPosition);
-        browse->setToolTip(tr("Choose a recording that was made with --data=all"));
+        browse->setToolTip(tr("Choose a saved run, or a recording that was made with --data=all"));
         connect(browse, &QAction::triggered, this, [this, entry, label] {
             auto* dialog = new QFileDialog(this, label, {}, tr("Recordings (*.stopline);;All files (*)"));
             dialog->setAttribute(Qt::WA_DeleteOnClose);

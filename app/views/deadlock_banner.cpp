@@ -1,8 +1,8 @@
 #include "app/views/deadlock_banner.h"
 
 #include "app/views/explanation_dock.h"
-#include "app/views/findings_dock.h"
 #include "app/widgets/look.h"
+#include "replay/session/api/explain_api.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -20,14 +20,10 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
     text->setTextFormat(Qt::PlainText);
     text->setWordWrap(true);
     text->setTextInteractionFlags(Qt::TextSelectableByMouse);
-    auto* details = new QPushButton(tr("Show findings"), this);
-    auto* back = new QPushButton(tr("Go to just before this"), this);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
     row->addWidget(newExplainButton(look, this));
-    row->addWidget(details);
-    row->addWidget(back);
     hide();
 
     const FindingApi* monitor = &m_session.findings();
@@ -40,13 +36,10 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
                 emit look->callSourceWanted({place.file, place.line, place.function, {}});
             }
         }
-        setVisible(deadlock != nullptr);
-    });
-    connect(details, &QPushButton::clicked, look, [look] { emit look->viewWanted(u"findings"_s, {}); });
-    connect(back, &QPushButton::clicked, this, [look, monitor] {
-        if (const Finding* deadlock = monitor->deadlock()) {
-            goBeforeFinding(look, *deadlock, std::size_t(deadlock - monitor->findings().data()));
+        if (deadlock != nullptr && isHidden() && !m_session.explainer().explaining()) {
+            emit look->viewWanted(u"findings"_s, u""_s);
         }
+        setVisible(deadlock != nullptr);
     });
 }
 

@@ -2,12 +2,24 @@
 
 #include "app/widgets/look.h"
 #include "replay/explanation/presentation.h"
+#include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
+#include "replay/session/api/saving_api.h"
 
 #include <QBoxLayout>
-#include <QLabel>
+#include <QColor>
+#include <QEvent>
+#include <QFrame>
 #include <QLineEdit>
 #include <QTextBrowser>
+#include <QTextCursor>
+#include <QTextDocument>
+#include <QTextEdit>
+#include <QVBoxLayout>
+
+#include <algorithm>
+#include <span>
+#include <utility>
 
 namespace stopline::app {
 
@@ -15,62 +27,142 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
-    : QDockWidget(tr("Explanation"), parent) {
+    : QDockWidget(tr("Summary"), parent), m_session(session), m_look(look) {
     setObjectName(u"explanation"_s);
     auto* number = new QLineEdit(this);
-    number->setPlaceholderText(tr("Optional: a wrong number in the output, or the text before it"));
-    auto* button = new QPushButton(tr("Explain"), this);
-    auto* view = new QTextBrowser(this);
-    view->setOpenLinks(false);
-    view->document()->setDefaultStyleSheet(u"p { margin: 4px 0 }"_s);
-    auto* row = new QHBoxLayout;
-    row->addWidget(number, 1);
-    row->addWidget(button);
+    number->setPlaceholderText(tr("To explain a wrong number in the output, type it or the text before it"));
+    m_view->setOpenLinks(false);
+    m_view->setFrameShape(QFrame::NoFrame);
+    m_view->document()->setDocumentMargin(8);
+    m_view->document()->setDefaultStyleSheet(u"p { margin: 6px 0 }"_s);
     setWidget(new QWidget(this));
     auto* layout = new QVBoxLayout(widget());
     layout->setContentsMargins({});
-    layout->addLayout(row);
-    layout->addWidget(view, 1);
-    auto* progress = new QLabel(this);
-    progress->setTextFormat(Qt::PlainText);
-    progress->setWordWrap(true);
-    progress->hide();
-    layout->addWidget(progress);
+    layout->setSpacing(0);
+    layout->addWidget(m_view, 1);
+    layout->addWidget(number);
 
-    connect(number, &QLineEdit::returnPressed, button, &QPushButton::click);
-    connect(button, &QPushButton::clicked, this, [session, look, number] {
-        if (session.explainer().explaining()) {
-            session.control().cancel();
-        } else {
-            emit look->commandWanted(u"explain"_s, number->text().isEmpty()
-                                                       ? QStringList()
-                                                       : QStringList{u"number"_s, number->text()});
+    connect(number, &QLineEdit::returnPressed, this, [look, number] {
+        emit look->commandWanted(u"explain"_s, number->text().isEmpty()
+                                                   ? QStringList()
+                                                   : QStringList{u"number"_s, number->text()});
+    });
+    connect(m_view, &QTextBrowser::anchorClicked, this, &ExplanationDock::follow);
+    for (const auto signal : {&SessionEvents::explanationChanged, &SessionEvents::findingsChanged,
+                              &SessionEvents::comparisonChanged, &SessionEvents::originChanged,
+                              &SessionEvents::timelineReplaced}) {
+        connect(session.events(), signal, this, &ExplanationDock::reload);
+    }
+    connect(session.events(), &SessionEvents::explanationChanged, this, [this] {
+        if (m_session.explainer().explanation() != nullptr || m_session.explainer().explaining()) {
+            emit m_look->viewWanted(objectName(), u""_s);
         }
     });
-    connect(session.events(), &SessionEvents::operationChanged, this,
-            [session, progress] { progress->setText(session.control().operation()); });
-    connect(session.events(), &SessionEvents::explanationChanged, this,
-            [this, session, view, button, progress] {
-                const explain::Explanation* result = session.explainer().explanation();
-                button->setText(session.explainer().explaining() ? tr("Cancel") : tr("Explain"));
-                progress->setVisible(session.explainer().explaining());
-                const explain::Explanation* facts = session.explainer().facts();
-                view->setHtml(result != nullptr  ? richText(*result)
-                              : facts != nullptr ? richText(*facts, explain::Part::Facts)
-                                                 : QString());
-                if (result != nullptr || session.explainer().explaining()) {
-                    show();
-                    raise();
-                }
-            });
-    connect(view, &QTextBrowser::anchorClicked, this, [session, look](const QUrl& link) {
-        const explain::Step step = session.explainer().explanation()->steps().at(link.fragment().toInt() - 1);
+    reload();
+}
+
+void ExplanationDock::changeEvent(QEvent* event) {
+    QDockWidget::changeEvent(event);
+    if (event->type() == QEvent::PaletteChange) { // the colour of links is part of the document
+        m_html.clear();
+        reload();
+    }
+}
+
+QString ExplanationDock::overview() const {
+    constexpr std::size_t kMostFindings = 5;
+    QString html;
+    const auto add = [&html](const QString& label, const QString& text, const QString& page) {
+        html +=
+            tr("<p><b>%1:</b> %2 <a href='page:%3'>Details</a></p>").arg(label, text.toHtmlEscaped(), page);
+    };
+    const std::span findings(m_session.findings().findings());
+    for (const Finding& one : findings.first(std::min(findings.size(), kMostFindings))) {
+        add(tr("Finding"), one.text, u"findings"_s);
+    }
+    if (const compare::Report* report = m_session.comparison().report()) {
+        add(tr("Good run"), report->totalsText(), u"comparison"_s);
+    }
+    if (const auto& links = m_session.origin().chain().links; !links.isEmpty()) {
+        add(tr("Origin"), tr("The chain leads to %1.").arg(links.last().placeText()), u"origin"_s);
+    } else if (const auto& saved = m_session.saving().savedChain(); !saved.empty()) {
+        add(tr("Origin"), tr("The saved chain leads to %1.").arg(saved.back().where), u"origin"_s);
+    }
+    return html +
+           tr("<p><b>Ways to a cause</b></p>"
+              "<p><a href='verb:explain'>Explain this run</a> if it hangs, crashes or prints a NaN.</p>"
+              "<p>Right-click a variable to see where its value came from.</p>"
+              "<p>Did it work before your edit? <a href='verb:keep-good'>Keep a run that is good</a>, or <a "
+              "href='page:comparison'>choose a saved one</a>.</p>"
+              "<p>Search the run for <a href='verb:check-memory'>memory errors</a> or <a "
+              "href='verb:check-threads'>data races</a>.</p>");
+}
+
+void ExplanationDock::reload() {
+    const ExplainApi& explainer = m_session.explainer();
+    const explain::Explanation* result = explainer.explanation();
+    QString html = result != nullptr              ? richText(*result) + u"<hr>"_s
+                   : explainer.facts() != nullptr ? richText(*explainer.facts(), explain::Part::Facts)
+                                                  : QString();
+    html += explainer.explaining() ? tr("<p><i>Searching the past for the cause…</i></p>") : overview();
+    if (std::exchange(m_html, html) == html) {
+        return;
+    }
+    m_view->setExtraSelections({});
+    m_view->setHtml(html);
+    // The good run's statement follows the cause, and has no place in this run.
+    if (const auto steps = result != nullptr ? result->steps() : QVector<explain::Step>();
+        steps.size() > 1 && steps[1].role == explain::Step::Role::Input && !steps[1].isReachable() &&
+        !m_session.comparison().options().reference.isEmpty()) {
+        markEdit(steps[0].source.simplified(), steps[1].source.simplified());
+    }
+}
+
+void ExplanationDock::markEdit(const QString& bad, const QString& good) {
+    const auto isInWord = [](QChar c) { return c.isLetterOrNumber() || c == u'_' || c == u'.'; };
+    qsizetype head = std::ranges::mismatch(bad, good).in1 - bad.begin();
+    qsizetype tail = std::mismatch(bad.rbegin(), bad.rend() - head, good.rbegin(), good.rend() - head).first -
+                     bad.rbegin();
+    while (head > 0 && isInWord(bad[head - 1])) {
+        --head;
+    }
+    while (tail > 0 && isInWord(bad[bad.size() - tail])) {
+        --tail;
+    }
+    QList<QTextEdit::ExtraSelection> marks;
+    QTextCursor cursor(m_view->document());
+    for (const auto& [text, tint] :
+         {std::pair(bad, QColor(230, 80, 40, 100)), std::pair(good, QColor(0, 158, 115, 100))}) {
+        cursor = m_view->document()->find(text.chopped(tail), cursor, QTextDocument::FindCaseSensitively);
+        if (!cursor.isNull()) {
+            QTextEdit::ExtraSelection mark{cursor, {}};
+            mark.cursor.setPosition(cursor.selectionStart() + int(head));
+            mark.cursor.setPosition(cursor.selectionEnd(), QTextCursor::KeepAnchor);
+            mark.format.setBackground(tint);
+            marks << mark;
+        }
+    }
+    m_view->setExtraSelections(marks);
+}
+
+void ExplanationDock::follow(const QUrl& link) {
+    if (link.scheme() == u"page") {
+        emit m_look->viewWanted(link.path(), {});
+    } else if (link.scheme() == u"verb") {
+        if (link.path().startsWith(u"check-")) {
+            emit m_look->viewWanted(u"findings"_s, {});
+        }
+        emit m_look->commandWanted(link.path());
+    } else {
+        const explain::Step step =
+            m_session.explainer().explanation()->steps().at(link.fragment().toInt() - 1);
+        if (step.location.known()) {
+            emit m_look->callSourceWanted(step.location);
+        }
         if (step.isReachable()) {
-            emit look->commandWanted(u"goto-step"_s, {link.fragment()});
-        } else if (step.location.known()) {
-            emit look->callSourceWanted(step.location);
+            emit m_look->commandWanted(u"goto-step"_s, {link.fragment()});
         }
-    });
+    }
 }
 
 QPushButton* newExplainButton(Look* look, QWidget* parent) {

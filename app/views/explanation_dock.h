@@ -1,19 +1,38 @@
 #pragma once
 
-#include "replay/session/api/uses.h"
+#include "app/widgets/look.h"
 
 #include <QDockWidget>
+#include <QEvent>
 #include <QPushButton>
+#include <QTextBrowser>
+#include <QUrl>
 
 namespace stopline::app {
 
-class Look;
-
-/// Shows the progress and the result of `explain`. A click on a step goes there.
+/// The first page of the Causes panel. It sums up what is known about the run, and shows the facts and steps
+/// of `explain`. A click on a step goes there.
 class ExplanationDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::ControlApi, replay::ExplainApi>;
+    using Access = replay::Uses<replay::ControlApi, replay::ExplainApi, replay::FindingApi,
+                                replay::ComparisonApi, replay::OriginApi, replay::SavingApi>;
+
     ExplanationDock(Access session, Look* look, QWidget* parent);
+
+  protected:
+    void changeEvent(QEvent* event) override;
+
+  private:
+    void reload();
+    [[nodiscard]] QString overview() const;
+    /// Marks where a statement differs from that of the good run.
+    void markEdit(const QString& bad, const QString& good);
+    void follow(const QUrl& link);
+
+    Access m_session;
+    Look* m_look;
+    QTextBrowser* m_view = new QTextBrowser(this);
+    QString m_html;
 };
 
 /// For the banner of a failure.

@@ -1,12 +1,17 @@
 #include "app/views/origin_dock.h"
 
 #include "app/script/source_finder.h"
+#include "app/widgets/short_numbers.h"
 #include "replay/describe/words.h"
+#include "replay/session/api/saving_api.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
 #include <QSplitter>
 #include <QTimer>
+#include <QTreeWidgetItem>
+
+#include <vector>
 
 namespace stopline::app {
 
@@ -65,7 +70,10 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     m_session.origin().setSourceFinder([](const QString& path) { return SourceFinder().find(path); });
     connect(m_session.events(), &SessionEvents::originChanged, this, &OriginDock::reload,
             Qt::QueuedConnection);
-    connect(m_entry, &QLineEdit::returnPressed, this, [this] { trace(m_entry->text()); });
+    connect(m_entry, &QLineEdit::returnPressed, this,
+            [this] { m_entry->text() == m_name ? trace(m_address, m_name) : trace(m_entry->text()); });
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, &OriginDock::reload,
+            Qt::QueuedConnection);
     connect(clear, &QPushButton::clicked, this, [this] { m_session.origin().clear(); });
     connect(m_follow, &QPushButton::clicked, this, [this] { start(u"operand"_s, u"auto"_s); });
     connect(m_term, &QSpinBox::editingFinished, this, [this] {
@@ -78,7 +86,9 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) {
         for (const auto& [list, verb] : {std::pair(m_nans, u"first-nan"_s), std::pair(m_links, u"visit"_s)}) {
             connect(list, signal, this, [this, verb = verb](const QModelIndex& index) {
-                start(verb, QString::number(index.row() + 1));
+                const QString saved = index.siblingAtColumn(0).data(Qt::UserRole).toString();
+                saved.isEmpty() ? start(verb, QString::number(index.row() + 1))
+                                : start(u"goto-bookmark"_s, saved);
             });
         }
         connect(m_operands, signal, this, [this](const QModelIndex& index) { follow(index.row() + 1); });
@@ -86,8 +96,10 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     reload();
 }
 
-void OriginDock::trace(const QString& expression) {
-    m_entry->setText(expression);
+void OriginDock::trace(const QString& expression, const QString& name) {
+    m_address = name.isEmpty() ? QString() : expression;
+    m_name = name;
+    m_entry->setText(name.isEmpty() ? expression : name);
     if (!expression.trimmed().isEmpty()) {
         emit m_look->commandWanted(u"origin"_s,
                                    {expression.simplified(), u"rank"_s, rankText(m_look->rank())});
@@ -140,10 +152,23 @@ void OriginDock::reload() {
     const OriginChain& chain = origin.chain();
     m_links->clear();
     m_operands->clear();
+    // Two runs may differ only in the last digits.
+    const auto shown = [&chain](const QString& value) {
+        return chain.compares ? value : withShortNumbers(value);
+    };
     for (const OriginLink& link : chain.links) {
-        const QStringList cells{QString::number(m_links->topLevelItemCount() + 1), rankText(link.rank),
-                                link.placeText(), link.value, link.what};
-        (new QTreeWidgetItem(m_links, cells))->setToolTip(4, u"<p>%1</p>"_s.arg(link.what.toHtmlEscaped()));
+        const QString what = m_name.isEmpty() ? link.what : QString(link.what).replace(m_address, m_name);
+        auto* item =
+            new QTreeWidgetItem(m_links, {QString::number(m_links->topLevelItemCount() + 1),
+                                          rankText(link.rank), link.placeText(), shown(link.value), what});
+        item->setToolTip(3, link.value);
+        item->setToolTip(4, u"<p>%1</p>"_s.arg(what.toHtmlEscaped()));
+    }
+    for (const UserBookmark& link :
+         chain.links.isEmpty() ? m_session.saving().savedChain() : std::vector<UserBookmark>()) {
+        auto* item = new QTreeWidgetItem(m_links, {QString::number(m_links->topLevelItemCount() + 1),
+                                                   rankText(link.shown), link.where, QString(), link.note});
+        item->setData(0, Qt::UserRole, link.name);
     }
     const qsizetype selected = selectedLink();
     const bool atEnd = selected + 1 == chain.links.size();
@@ -153,8 +178,9 @@ void OriginDock::reload() {
                                              ? tr("Link %1 only passes the value on").arg(selected + 1)
                                              : tr("Operands of link %1").arg(selected + 1));
     for (const OriginChoice& choice : operands) {
-        auto* item = new QTreeWidgetItem(m_operands,
-                                         {choice.scalar.expression, choice.scalar.text(), choice.comment()});
+        auto* item = new QTreeWidgetItem(
+            m_operands, {choice.scalar.expression, shown(choice.scalar.text()), choice.comment()});
+        item->setToolTip(1, choice.scalar.text());
         for (int column = 0; column < item->columnCount() && choice.isIndex; ++column) {
             item->setForeground(column, palette().placeholderText());
         }

@@ -16,11 +16,11 @@ namespace stopline::app {
 /// one on an operand follows it.
 class OriginDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::SearchApi, replay::OriginApi>;
+    using Access = replay::Uses<replay::SearchApi, replay::OriginApi, replay::SavingApi>;
 
     OriginDock(Access session, Look* look, QWidget* parent);
-    /// On the shown rank.
-    void trace(const QString& expression);
+    /// On the shown rank. `name` is shown in place of an expression that is only an address.
+    void trace(const QString& expression, const QString& name = {});
 
   private:
     void reload();
@@ -33,6 +33,8 @@ class OriginDock : public QDockWidget {
 
     Access m_session;
     Look* m_look;
+    QString m_address;
+    QString m_name; ///< of that address
     QLineEdit* m_entry = new QLineEdit(this);
     QPushButton* m_follow = new QPushButton(tr("Follow to the source"), this);
     QSpinBox* m_term = new QSpinBox(this);

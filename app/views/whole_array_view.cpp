@@ -3,6 +3,8 @@
 #include "app/widgets/theme.h"
 
 #include <QBoxLayout>
+#include <QFormLayout>
+#include <QHBoxLayout>
 #include <QMenu>
 #include <QToolButton>
 
@@ -12,30 +14,33 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 WholeArrayView::WholeArrayView(QWidget* parent) : QWidget(parent) {
+    auto* form = new QFormLayout(this);
+    form->setContentsMargins({});
+    form->setVerticalSpacing(3);
     auto* row = new QHBoxLayout;
-    row->setContentsMargins(4, 0, 4, 2);
-    row->setSpacing(4);
-    const auto addField = [this, row](QLineEdit* field, const QString& name, const QString& hint,
-                                      const QString& help, int width) {
+    const auto addField = [this, form](QLineEdit* field, const QString& name, const QString& label,
+                                       const QString& help, const QString& hint) {
         field->setObjectName(name);
         field->setPlaceholderText(hint);
         field->setToolTip(help);
-        row->addWidget(field, width);
+        form->addRow(label, field);
         connect(field, &QLineEdit::returnPressed, this, &WholeArrayView::requestChanged);
     };
     addField(m_grid, u"arrayGrid"_s, tr("Grid"),
              tr("The ranks along each subscript, such as 2x3. By default, the ghost cells and a "
                 "Cartesian communicator decide."),
-             2);
-    addField(m_offsets, u"arrayOffsets"_s, tr("or offsets"),
-             tr("The global subscripts of each rank's first cell that is no ghost, such as left, bottom"), 4);
+             tr("automatic"));
+    addField(m_offsets, u"arrayOffsets"_s, tr("Offsets"),
+             tr("The global subscripts of each rank's first cell that is no ghost, such as left, bottom"),
+             tr("from the grid"));
     addField(m_ghosts, u"arrayGhosts"_s, tr("Ghost width"),
              tr("The cells to leave out on each side: one number, or one for each subscript. By default, "
                 "the values decide."),
-             3);
+             tr("none found"));
     m_plane->setObjectName(u"arrayPlane"_s);
     m_plane->setToolTip(tr("The subscript that is fixed"));
     m_plane->setSizeAdjustPolicy(QComboBox::AdjustToContents);
+    m_depth->setRange(0, 0);
     m_depth->setObjectName(u"arrayDepth"_s);
     m_depth->setToolTip(tr("The value of the fixed subscript"));
     for (QWidget* control : QList<QWidget*>{m_plane, m_depth}) {
@@ -43,12 +48,9 @@ WholeArrayView::WholeArrayView(QWidget* parent) : QWidget(parent) {
         control->hide();
     }
     row->addWidget(buildOptions());
-    auto* column = new QVBoxLayout(this);
-    column->setContentsMargins({});
-    column->setSpacing(0);
-    column->addLayout(row);
-    column->addWidget(m_doubts);
-    column->addWidget(m_picture, 1);
+    row->addStretch();
+    form->addRow(row);
+    form->addRow(m_doubts);
     m_doubts->setObjectName(u"arrayDoubts"_s);
     m_doubts->setTextFormat(Qt::RichText);
     m_doubts->setWordWrap(true);
@@ -74,7 +76,7 @@ QWidget* WholeArrayView::buildOptions() {
         return action;
     };
     const QAction* logarithmic = add(u"arrayLogarithmic"_s, tr("Logarithmic scale"), false);
-    const QAction* keepsScale = add(u"arrayKeepsScale"_s, tr("One scale for all iterations"), false);
+    const QAction* keepsScale = add(u"arrayKeepsScale"_s, tr("One scale for all time steps"), false);
     const QAction* proportions = add(u"arrayProportions"_s, tr("True proportions"), true);
     const QAction* borders = add(u"arrayBorders"_s, tr("Borders of the ranks"), true);
     menu->addSeparator();
@@ -147,8 +149,12 @@ void WholeArrayView::limitDepth() {
     const auto bounded = [](qint64 subscript) {
         return int(std::clamp<qint64>(subscript, INT_MIN, INT_MAX));
     };
+    const std::pair before(m_depth->minimum(), m_depth->maximum());
     m_depth->setRange(bounded(m_array->origin.at(axis)),
                       bounded(m_array->origin.at(axis) + m_array->extent.at(axis) - 1));
+    if (before != std::pair(m_depth->minimum(), m_depth->maximum())) { // the outer planes are often ghosts
+        m_depth->setValue(bounded(m_array->origin.at(axis) + m_array->extent.at(axis) / 2));
+    }
 }
 
 void WholeArrayView::startScan() {

@@ -11,7 +11,8 @@
 
 namespace stopline::app {
 
-/// The picture of a distributed array, with the controls for its placement, its plane and its colours.
+/// The controls for the placement, the plane and the colours of a distributed array. The owner places
+/// picture().
 class WholeArrayView : public QWidget {
     Q_OBJECT
   public:

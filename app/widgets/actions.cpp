@@ -20,6 +20,12 @@ namespace {
 constexpr const char* kHelp = "stoplineHelp"; ///< property: what the action does, without key and reason
 constexpr const char* kWhyNot = "stoplineWhyNot";
 
+/// Explain is made of several such searches, whose names the user has never seen.
+QString historyName(Verb verb) {
+    return verb == Verb::Origin || verb == Verb::Values || verb == Verb::FirstNan ? Actions::tr("the search")
+                                                                                  : verbName(verb);
+}
+
 } // namespace
 
 Actions::Actions(replay::UsesAll session, QWidget* window)
@@ -72,7 +78,20 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
                   tr("Move the shown rank forward one recorded MPI call"));
     present = add(tr("&Return to the present"), QStringLiteral("present"), key("Alt+End"),
                   tr("Leave the past and show the live job where it waits"));
-    addReverse(Verb::ReverseContinue, "reverse-continue", "Ctrl+Shift+F6", tr("Go back to the previous breakpoint or watchpoint hit"));
+    stepBack = add(tr("One time step back"), QStringLiteral("time-step-back"), key("Alt+PgUp"),
+                   tr("Take all ranks to the previous time step, and show the frame of the time loop"));
+    stepForward = add(tr("One time step forward"), {}, key("Alt+PgDown"),
+                      tr("Take all ranks to the next recorded time step"));
+    keepGood = add(tr("Keep as the good run"), {}, {},
+                   tr("Save this run with its program, to compare with it after an edit"));
+    compareWithGood = add(tr("Compare with the good run"), {}, {},
+                          tr("Find the statement that makes this run differ from the kept one"));
+    openInEditor = add(tr("Open in editor"), {}, key("Ctrl+Alt+E"),
+                       tr("Open the source file in your editor, at the line of the cursor"));
+    build =
+        add(tr("Build…"), {}, key("Ctrl+B"), tr("Run your build command in the program's working directory"));
+    addReverse(Verb::ReverseContinue, "reverse-continue", "Ctrl+Shift+F6",
+               tr("Go back to the previous breakpoint or watchpoint hit"));
     addReverse(Verb::ReverseNext, "reverse-next", "Ctrl+Shift+F10", tr("Go back to the previous line of this function"));
     addReverse(Verb::ReverseStep, "reverse-step", "Ctrl+Shift+F11", tr("Go back to the previous line, also into a called function"));
     addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
@@ -88,20 +107,22 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
             tr("Set the point before the selected call and show its frontiers (B in the diagram)"));
     pointAfter = add(tr("Point &after selected call"), QStringLiteral("point-after"), {},
                      tr("Set the point after the selected call and show its frontiers (Shift+B in the diagram)"));
-    pastFrontier =
-        add(tr("&Past frontier"), QStringLiteral("past"), {},
-            tr("The earliest places that include every cause of the point (P in the diagram)"));
-    futureFrontier = add(tr("F&uture frontier"), QStringLiteral("future"), {},
-                         tr("The last places that do not depend on the point (N in the diagram)"));
+    pastFrontier = add(tr("&Past frontier"), QStringLiteral("past"), {},
+                       tr("Set the stopline to the earliest places that include every cause of the point (P "
+                          "in the diagram)"));
+    futureFrontier =
+        add(tr("F&uture frontier"), QStringLiteral("future"), {},
+            tr("Set the stopline to the last places that do not depend on the point (N in the diagram)"));
     nearestCut = add(tr("Stopline at the same mo&ment"), QStringLiteral("nearest"), {},
                      tr("Set the stopline to the consistent cut nearest to the point's collective or iteration"));
     align = add(tr("&Bring the other ranks here"), {}, key("Ctrl+Shift+H"),
                 tr("Bring the other ranks to the shown rank's collective or iteration"));
-    pastFrontier->setCheckable(true);
-    futureFrontier->setCheckable(true);
-    stoplineHere =
-        add(tr("&Set stopline"), QStringLiteral("set-stopline"), key("F4"),
-            tr("Set the stopline, one place per rank, to the shown frontier"));
+    auto* frontiers = new QActionGroup(this);
+    for (QAction* action : {pastFrontier, futureFrontier}) {
+        frontiers->addAction(action)->setCheckable(true);
+    }
+    stoplineHere = add(tr("&Set stopline"), QStringLiteral("set-stopline"), key("F4"),
+                       tr("Set the stopline, one place per rank, to the chosen frontier"));
     go = add(tr("&Go to stopline"), QStringLiteral("go"), key("Ctrl+F5"),
              tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
@@ -224,6 +245,9 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(goAlone, "go alone", Verb::Go);
     bind(align, "align", Verb::Go);
     bind(present, "present", Verb::Present);
+    bind(stepBack, "goto-time-step back", Verb::Values);
+    bind(stepForward, "goto-time-step next", Verb::Values);
+    bind(keepGood, "keep-good", Verb::Values);
     bind(firstNan, "first-nan", Verb::FirstNan);
     bind(crashOrigin, "origin", Verb::Origin);
     bind(explain, "explain", Verb::Values);
@@ -243,6 +267,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
         connect(session.events(), signal, this, &Actions::update);
     }
     connect(session.events(), &SessionEvents::operationFinished, this, &Actions::update);
+    connect(m_commands, &CommandLauncher::replied, this, &Actions::update, Qt::QueuedConnection);
     update();
 }
 
@@ -272,6 +297,12 @@ void Actions::addReverse(Verb verb, const char* name, const char* key, const QSt
 void Actions::nameAll() {
     const std::initializer_list<std::pair<QAction*, const char*>> names{
         {launch, "launch"},
+        {stepBack, "stepBack"},
+        {stepForward, "stepForward"},
+        {keepGood, "keepGood"},
+        {compareWithGood, "compareWithGood"},
+        {openInEditor, "openInEditor"},
+        {build, "build"},
         {firstNan, "firstNan"},
         {crashOrigin, "crashOrigin"},
         {explain, "explain"},
@@ -439,12 +470,12 @@ void Actions::update() {
             break;
         case Verb::Undo: {
             const auto entry = m_session.history().nextUndo();
-            text = entry ? tr("&Undo %1").arg(verbName(entry->verb)) : tr("&Undo");
+            text = entry ? tr("&Undo %1").arg(historyName(entry->verb)) : tr("&Undo");
             break;
         }
         case Verb::Redo: {
             const auto entry = m_session.history().nextRedo();
-            text = entry ? tr("Re&do %1").arg(verbName(entry->verb)) : tr("Re&do");
+            text = entry ? tr("Re&do %1").arg(historyName(entry->verb)) : tr("Re&do");
             break;
         }
         case Verb::Rollback:

@@ -53,6 +53,12 @@ class Actions : public QObject {
     QAction* rollback;
     QAction* forward;
     QAction* present;
+    QAction* stepBack; ///< by one time step, as the next one
+    QAction* stepForward;
+    QAction* keepGood;
+    QAction* compareWithGood; ///< owner: GoodRunOffer
+    QAction* openInEditor;    ///< owner: window, as the next one
+    QAction* build;
     QList<QAction*> reverse; ///< continue, next, step and finish
     QAction* firstNan;
     QAction* crashOrigin;

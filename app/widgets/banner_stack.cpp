@@ -4,6 +4,8 @@
 
 #include <QBoxLayout>
 #include <QEvent>
+#include <QPalette>
+#include <QSizePolicy>
 #include <QToolButton>
 
 namespace stopline::app {
@@ -15,7 +17,12 @@ BannerStack::BannerStack(QWidget* parent) : QWidget(parent), m_more(new QToolBut
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins({});
     row->setSpacing(0);
+    row->addWidget(m_hint, 1);
     row->addWidget(m_more);
+    m_hint->setIndent(12);
+    m_hint->setForegroundRole(QPalette::PlaceholderText);
+    m_hint->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
+    row->addStrut(2 * fontMetrics().height() + 6);
     connect(m_more, &QToolButton::clicked, this, [this] {
         m_wanted << m_wanted.takeFirst();
         present();
@@ -55,7 +62,7 @@ void BannerStack::present() {
     }
     m_more->setText(tr("%1 more").arg(m_wanted.size() - 1));
     m_more->setVisible(m_wanted.size() > 1);
-    setHidden(m_wanted.isEmpty());
+    m_hint->setVisible(m_wanted.isEmpty());
 }
 
 } // namespace stopline::app

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QLabel>
 #include <QWidget>
 
 class QToolButton;
@@ -11,6 +12,8 @@ namespace stopline::app {
 class BannerStack : public QWidget {
   public:
     explicit BannerStack(QWidget* parent);
+    /// Fills the strip while no banner does, so that the source never moves.
+    void setHint(const QString& text) { m_hint->setText(text); }
     /// Takes ownership.
     void add(QWidget* banner);
 
@@ -21,6 +24,7 @@ class BannerStack : public QWidget {
     void present();
 
     QToolButton* m_more;
+    QLabel* m_hint = new QLabel(this);
     QList<QWidget*> m_all;
     QList<QWidget*> m_wanted; ///< the first is on show
 };

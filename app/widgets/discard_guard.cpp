@@ -1,10 +1,12 @@
 #include "app/widgets/discard_guard.h"
 
 #include "app/widgets/question_box.h"
+#include "replay/session/api/saving_api.h"
 
 #include <QAction>
 #include <QCheckBox>
 #include <QMessageBox>
+#include <QPushButton>
 #include <QSettings>
 
 namespace stopline::app {
@@ -54,6 +56,9 @@ std::optional<Question> DiscardGuard::questionFor(const QString& verb) const {
     }
     const bool retired = m_session.ranks().retired();
     const bool lives = m_session.ranks().jobExists() && !retired;
+    if ((!lives || m_session.ranks().alone()) && m_session.saving().isSaved()) {
+        return std::nullopt;
+    }
     const QString title = tr("Discard the past?");
     const QString effect = lives ? tr("ends the job and discards") : tr("discards");
 
@@ -118,6 +123,10 @@ void DiscardGuard::confirm(const QString& verb, const Proceed& proceed) {
     };
     QMessageBox* box = newQuestionBox(*question, answer, m_window);
     box->setCheckBox(never);
+    if (m_session.saving().whyNotSave().isEmpty()) {
+        connect(box->addButton(tr("&Save run…"), QMessageBox::ActionRole), &QPushButton::clicked, this,
+                &DiscardGuard::saveWanted, Qt::QueuedConnection);
+    }
     m_dialog = box;
     box->open();
 }

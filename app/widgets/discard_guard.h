@@ -27,6 +27,10 @@ class DiscardGuard : public QObject {
     /// Calls `proceed` at once if there is no question, and otherwise when the user has agreed.
     void confirm(const QString& verb, const Proceed& proceed);
 
+  signals:
+    /// The user wants to save the run instead of going on.
+    void saveWanted();
+
   private:
     [[nodiscard]] std::optional<replay::Question> questionFor(const QString& verb) const;
     [[nodiscard]] bool hasUnsavedHistory() const;

@@ -51,6 +51,8 @@ class Look : public QObject {
     void callChanged();
     void valueEdited(); ///< the user has assigned to a variable
     void viewWanted(const QString& panel, const QString& expression);
+    /// The origin of an array's element, which the user knows by `name`.
+    void elementOriginWanted(const QString& memory, const QString& name);
     /// A panel asks the window to start a command of the registry.
     void commandWanted(const QString& verb, const QStringList& words = {});
     /// A panel asks for the job to be taken to just before the call.

@@ -4,6 +4,7 @@
 
 #include <QApplication>
 #include <QFontDatabase>
+#include <QIcon>
 #include <QPainter>
 #include <QProxyStyle>
 #include <QStyleFactory>
@@ -61,6 +62,16 @@ class FieldStyle : public QProxyStyle {
                        const QWidget* widget) const override {
         if (element == PE_FrameLineEdit) {
             drawEdge(*option, painter);
+        } else if (element == PE_IndicatorCheckBox) {
+            QProxyStyle::drawPrimitive(element, option, painter, widget);
+            drawEdge(*option, painter);
+        } else if (element == PE_IndicatorTabClose) {
+            icon(QStringLiteral("cancel"))
+                .paint(painter, option->rect.adjusted(3, 3, -3, -3), Qt::AlignCenter,
+                       option->state.testFlag(State_MouseOver) ? QIcon::Normal : QIcon::Disabled);
+        } else if (element == PE_FrameTabBarBase) {
+            painter->fillRect(option->rect.left(), option->rect.bottom(), option->rect.width(), 1,
+                              option->palette.mid());
         } else if (element == PE_PanelMenu) {
             painter->fillRect(option->rect, fieldEdge(option->palette));
             painter->fillRect(option->rect.adjusted(1, 1, -1, -1), option->palette.base());
@@ -69,7 +80,31 @@ class FieldStyle : public QProxyStyle {
         }
     }
 
-    QIcon standardIcon(StandardPixmap which, const QStyleOption* option, const QWidget* widget) const override {
+    void drawControl(ControlElement element, const QStyleOption* option, QPainter* painter,
+                     const QWidget* widget) const override {
+        if (element != CE_TabBarTabShape) {
+            QProxyStyle::drawControl(element, option, painter, widget);
+            return;
+        }
+        const bool selected = option->state.testFlag(State_Selected);
+        const bool isMinor = widget != nullptr && widget->property(kMinorTabs).toBool();
+        QColor tint = option->palette.color(QPalette::Active, QPalette::Highlight);
+        if (selected && !isMinor) {
+            painter->fillRect(option->rect, option->palette.base());
+            painter->fillRect(option->rect.adjusted(0, option->rect.height() - 2, 0, 0), tint);
+        } else if (selected || option->state.testFlag(State_MouseOver)) {
+            tint.setAlpha(selected ? 60 : 25);
+            painter->save();
+            painter->setRenderHint(QPainter::Antialiasing);
+            painter->setPen(Qt::NoPen);
+            painter->setBrush(tint);
+            painter->drawRoundedRect(option->rect.adjusted(1, 3, -1, -3), 4, 4);
+            painter->restore();
+        }
+    }
+
+    QIcon standardIcon(StandardPixmap which, const QStyleOption* option,
+                       const QWidget* widget) const override {
         // Fusion's is black, also on a dark tool bar.
         return which == SP_ToolBarHorizontalExtensionButton ? icon(QStringLiteral("more"))
                                                             : QProxyStyle::standardIcon(which, option, widget);
@@ -77,7 +112,7 @@ class FieldStyle : public QProxyStyle {
 
     int pixelMetric(PixelMetric metric, const QStyleOption* option, const QWidget* widget) const override {
         if (metric == PM_TabBarTabHSpace) {
-            return 12; // Fusion's 24 leave too little room for the tabs of the panels
+            return 16; // Fusion's 24 leave too little room for the tabs of the panels
         }
         return metric == PM_MenuHMargin || metric == PM_MenuVMargin ? 1 : QProxyStyle::pixelMetric(metric, option, widget);
     }

@@ -10,6 +10,9 @@
 
 namespace stopline::app {
 
+/// A property of a tab bar that lies below another one.
+inline constexpr const char* kMinorTabs = "minorTabs";
+
 /// Sets style and palette of the application. System keeps the platform's colours unless they cannot be told.
 void applyStyle(ColourStyle style);
 /// What applyStyle() was last called with; System before that.

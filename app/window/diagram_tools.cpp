@@ -6,12 +6,16 @@
 #include "app/analysis/profile_docks.h"
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/panels/status/message_bar.h"
+#include "app/source/source_view.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/panel_group.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
 #include "app/window/panel_layout.h"
 #include "replay/files/own_output.h"
+#include "replay/steps/time_steps.h"
 
+#include <QAction>
 #include <QFileDialog>
 #include <QStatusBar>
 #include <QToolBar>
@@ -29,9 +33,9 @@ DiagramTools::DiagramTools(MainWindow* window, PanelLayout* layout)
     auto* sites = new CallSitesDock(window->session(), window->look(), m_diagram, window);
     auto* matrix = new MatrixDock(window->session(), window->look(), m_diagram, window);
     m_docks = {events, sites, matrix};
-    layout->addTab(events, PanelLayout::Tab::Hidden);
-    layout->addTab(sites, PanelLayout::Tab::Hidden);
-    layout->setUpperTab(matrix);
+    layout->addTab(new PanelGroup(tr("Statistics"), u"statistics"_s, {events, sites}, window),
+                   PanelLayout::Tab::Hidden);
+    window->sourceView()->addPage(matrix);
     buildBar();
 }
 
@@ -41,12 +45,9 @@ void DiagramTools::buildBar() {
     m_bar->addWidget(m_iterations);
     m_bar->addSeparator();
     m_bar->addWidget(filter);
-    m_bar->addSeparator();
     for (QAction* action : actions.rangeViews) {
-        m_bar->addAction(action);
         connect(action, &QAction::triggered, this, [this, action] { showPanel(action->objectName()); });
     }
-    m_bar->addAction(actions.exportPicture);
     m_bar->hide();
     m_window->diagramPane()->addBar(m_bar);
 
@@ -118,7 +119,9 @@ RunRange DiagramTools::range() const {
 }
 
 bool DiagramTools::busy() const {
-    return m_diagram->busy() || m_iterations->busy() || std::ranges::any_of(m_docks, &RangeDock::busy);
+    return m_diagram->busy() || m_iterations->busy() ||
+           TimeSteps::of(m_window->session()).busy(m_window->look()->rank()) ||
+           std::ranges::any_of(m_docks, &RangeDock::busy);
 }
 
 QString DiagramTools::zoom(const QString& how) {

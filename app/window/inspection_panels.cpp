@@ -1,10 +1,10 @@
 #include "app/window/inspection_panels.h"
 
+#include "app/source/source_view.h"
 #include "app/views/across_dock.h"
 #include "app/views/array_dock.h"
 #include "app/views/block_dialog.h"
 #include "app/views/comparison_dock.h"
-#include "app/views/console_dock.h"
 #include "app/views/explanation_dock.h"
 #include "app/views/findings_dock.h"
 #include "app/views/groups_menu.h"
@@ -12,6 +12,7 @@
 #include "app/views/past_values_dock.h"
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
+#include "app/widgets/panel_group.h"
 #include "app/window/panel_layout.h"
 
 #include <QDockWidget>
@@ -21,19 +22,27 @@ namespace stopline::app {
 using namespace replay;
 
 InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window,
-                                   PanelLayout* layout)
-    : QObject(window), m_window(window), m_stacks(new StacksDock(session, look, window)),
+                                   PanelLayout* layout, SourceView* source)
+    : QObject(window), m_window(window), m_source(source), m_stacks(new StacksDock(session, look, window)),
       m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
       m_groups(new GroupsMenu(session, look, window)) {
-    layout->addTab(new FindingsDock(session, look, window), PanelLayout::Tab::Shown);
-    layout->addTab(m_stacks, PanelLayout::Tab::Shown);
-    for (QDockWidget* dock : QList<QDockWidget*>{
-             m_across, m_array, new OriginDock(session, look, window),
-             new ExplanationDock(session, look, window), new PastValuesDock(session, window),
-             new ComparisonDock(session, look, window), new ConsoleDock(session, look, window),
-             new ThreadsDock(session, look, window)}) {
-        layout->addTab(dock, PanelLayout::Tab::Hidden);
-    }
+    auto* origin = new OriginDock(session, look, window);
+    layout->addTab(
+        new PanelGroup(tr("Causes"), QStringLiteral("causes"),
+                       {new ExplanationDock(session, look, window), new FindingsDock(session, look, window),
+                        origin, new ComparisonDock(session, look, window)},
+                       window),
+        PanelLayout::Tab::Shown);
+    layout->addTab(new PanelGroup(tr("Ranks"), QStringLiteral("ranks"),
+                                  {m_stacks, m_across, new ThreadsDock(session, look, window)}, window),
+                   PanelLayout::Tab::Shown);
+    source->addPage(m_array);
+    source->addPage(new PastValuesDock(session, window));
+    connect(look, &Look::elementOriginWanted, this,
+            [this, origin](const QString& memory, const QString& name) {
+                origin->trace(memory, name);
+                bringToFront(origin);
+            });
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
     auto* block = new BlockDialog(session, look, window);
     connect(look, &Look::viewWanted, this, [this, block](const QString& name, const QString& text) {
@@ -59,9 +68,23 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
             m_array->setSlice(text, ranksText(ranks));
         }
     }
+    bringToFront(dock);
+    if (text.isNull()) {
+        dock->setFocus();
+    }
+}
+
+void InspectionPanels::bringToFront(QDockWidget* dock) {
+    if (m_source->isAncestorOf(dock)) {
+        m_source->showPage(dock);
+        return;
+    }
+    if (PanelGroup* group = PanelGroup::of(dock)) {
+        group->turnTo(dock);
+        dock = group;
+    }
     dock->show();
     dock->raise();
-    dock->setFocus();
 }
 
 QMenu* InspectionPanels::groupsMenu() const {

@@ -16,18 +16,24 @@ class Look;
 class PanelLayout;
 class StacksDock;
 
-/// The panels that look at many ranks, threads or elements. Only the merged stacks and the findings have a
-/// tab by default.
+class SourceView;
+
+/// Makes the panels for causes, ranks and arrays, and opens any panel by its name.
 class InspectionPanels : public QObject {
   public:
-    InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window, PanelLayout* layout);
-    /// Brings a panel to the front. A null `text` keeps its expression or option.
+    InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window, PanelLayout* layout,
+                     SourceView* source);
+    /// Brings a panel to the front. A null `text` keeps its expression or option. With a text, the
+    /// keyboard stays where it is.
     void open(const QString& name, const QString& text = {}, const QVector<RankId>& ranks = {});
+    /// Leaves the keyboard and the panel's contents alone.
+    void bringToFront(QDockWidget* dock);
     [[nodiscard]] QMenu* groupsMenu() const;
     [[nodiscard]] bool busy() const;
 
   private:
     QMainWindow* m_window;
+    SourceView* m_source;
     StacksDock* m_stacks;
     AcrossDock* m_across;
     ArrayDock* m_array;

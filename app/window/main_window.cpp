@@ -1,56 +1,64 @@
 #include "app/window/main_window.h"
 
-#include "app/source/files_dock.h"
-#include "app/views/deadlock_banner.h"
-#include "app/views/memory_banner.h"
-#include "app/widgets/actions.h"
 #include "app/panels/breakpoints/breakpoints_dock.h"
-#include "app/panels/messages/call_dock.h"
 #include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/frames/stack_dock.h"
+#include "app/panels/frames/variables_dock.h"
 #include "app/panels/history/executions_dock.h"
 #include "app/panels/history/history_dock.h"
+#include "app/panels/messages/call_dock.h"
+#include "app/panels/messages/open_messages_dock.h"
+#include "app/panels/messages/races_dock.h"
+#include "app/panels/output/log_dock.h"
+#include "app/panels/output/log_model.h"
+#include "app/panels/output/output_dock.h"
+#include "app/panels/status/message_bar.h"
+#include "app/panels/status/rank_strip.h"
+#include "app/panels/status/status_line.h"
+#include "app/script/good_run.h"
+#include "app/script/text.h"
+#include "app/source/files_dock.h"
+#include "app/source/program_source.h"
+#include "app/source/source_view.h"
+#include "app/views/console_dock.h"
+#include "app/views/deadlock_banner.h"
+#include "app/views/failure_banner.h"
+#include "app/widgets/actions.h"
 #include "app/widgets/banner_stack.h"
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
 #include "app/widgets/icons.h"
-#include "app/window/diagram_tools.h"
-#include "app/window/journey_words.h"
 #include "app/widgets/key_bindings.h"
+#include "app/widgets/look.h"
+#include "app/widgets/panel_group.h"
+#include "app/widgets/theme.h"
+#include "app/window/diagram_tools.h"
+#include "app/window/good_run_offer.h"
+#include "app/window/journey_words.h"
 #include "app/window/launch_dialog.h"
 #include "app/window/launch_memory.h"
 #include "app/window/live_ranks.h"
 #include "app/window/sharing_actions.h"
-#include "app/panels/output/log_dock.h"
-#include "app/panels/output/log_model.h"
-#include "app/widgets/look.h"
-#include "app/panels/status/message_bar.h"
-#include "app/panels/messages/open_messages_dock.h"
-#include "app/panels/output/output_dock.h"
-#include "app/source/program_source.h"
-#include "app/panels/messages/races_dock.h"
-#include "app/panels/status/rank_strip.h"
-#include "app/source/source_view.h"
-#include "app/panels/frames/stack_dock.h"
-#include "app/panels/status/status_line.h"
-#include "app/script/text.h"
-#include "app/widgets/command_launcher.h"
-#include "app/widgets/discard_guard.h"
-#include "app/widgets/theme.h"
-#include "app/panels/frames/variables_dock.h"
 
-#include "viewer/widget/diagram_widget.h"
-#include "replay/describe/words.h"
-#include "app/panels/history/past_banner.h"
 #include "app/cli/program_memory.h"
+#include "app/panels/history/past_banner.h"
 #include "app/script/program_path.h"
+#include "app/script/rank_icon.h"
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/panel_layout.h"
-#include "app/script/rank_icon.h"
+#include "replay/describe/words.h"
+#include "replay/session/api/comparison_api.h"
+#include "viewer/widget/diagram_widget.h"
 
 #include <QApplication>
 #include <QCloseEvent>
 #include <QDir>
 #include <QFileInfo>
 #include <QInputDialog>
+#include <QKeyEvent>
+#include <QKeySequence>
+#include <QLineEdit>
 #include <QSplitter>
 #include <QStatusBar>
 #include <QTimer>
@@ -68,7 +76,7 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     : QMainWindow(parent), m_session(session), m_look(new Look(session, this)),
       m_actions(new Actions(session, this)), m_programSource(new ProgramSource(this)), m_memory(memory) {
     setWindowIcon(programIcon());
-    setDockOptions(AnimatedDocks | AllowTabbedDocks | AllowNestedDocks);
+    setDockOptions(AllowTabbedDocks | AllowNestedDocks);
     setCorner(Qt::BottomRightCorner, Qt::RightDockWidgetArea);
     buildCentre();
     buildDocks();
@@ -84,6 +92,10 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
         restoreLayout();
     }
     followPanelContents();
+    for (auto* field : findChildren<QLineEdit*>()) {
+        field->installEventFilter(this);
+        connect(field, &QLineEdit::returnPressed, field, [field] { field->setModified(false); });
+    }
     updateStrip();
     updateTitle();
 }
@@ -107,13 +119,16 @@ void MainWindow::buildCentre() {
     splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
-    auto* banners = new BannerStack(centre);
-    for (QWidget* banner : QList<QWidget*>{m_bar, new DeadlockBanner(m_session, m_look, centre), new MemoryBanner(m_session, m_look, centre),
-                                           new PastBanner(m_session, m_actions, centre)}) {
-        banners->add(banner);
+    m_banners = new BannerStack(centre);
+    for (QWidget* banner :
+         QList<QWidget*>{m_bar, new DeadlockBanner(m_session, m_look, centre),
+                         new FailureBanner(m_session, m_look, centre),
+                         new PastBanner(m_session, m_look, m_actions, centre),
+                         new GoodRunOffer(m_session, m_actions, m_memory == Memory::Keep, centre),
+                         newBookmarkBanner(m_session, m_actions, centre)}) {
+        m_banners->add(banner);
     }
-    banners->add(newBookmarkBanner(m_session, m_actions, centre));
-    layout->addWidget(banners);
+    layout->addWidget(m_banners);
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);
     connect(m_diagram, &DiagramPane::hovered, this,
@@ -137,13 +152,17 @@ void MainWindow::buildDocks() {
     m_racesDock = new RacesDock(m_session, m_look, m_actions, this);
     m_executionsDock = new ExecutionsDock(m_session, m_look, this);
     using Tab = PanelLayout::Tab;
-    m_panels = new PanelLayout(this, {m_variablesDock, m_callDock, m_stackDock, m_outputDock});
+    m_panels = new PanelLayout(this, {m_variablesDock, m_stackDock, m_outputDock});
+    m_inspection = new InspectionPanels(m_session, m_look, this, m_panels, m_source);
+    m_panels->addTab(m_callDock, Tab::Shown);
+    m_panels->addTab(new PanelGroup(tr("Messages"), QStringLiteral("messages"),
+                                    {m_openMessagesDock, m_racesDock, m_executionsDock}, this),
+                     Tab::Shown);
     m_panels->addTab(m_breakpointsDock, Tab::Shown);
-    m_inspection = new InspectionPanels(m_session, m_look, this, m_panels);
-    for (QDockWidget* dock : QList<QDockWidget*>{m_openMessagesDock, m_racesDock, m_executionsDock, m_logDock}) {
-        m_panels->addTab(dock, Tab::WhenCounted);
-    }
-    m_panels->addTab(m_historyDock, Tab::Hidden);
+    m_panels->addTab(new PanelGroup(tr("Console"), QStringLiteral("consoles"),
+                                    {m_logDock, m_historyDock, new ConsoleDock(m_session, m_look, this)},
+                                    this),
+                     Tab::Hidden);
     auto* files = new FilesDock([this] { return sourceIndex(); }, this);
     m_panels->addTab(files, Tab::Hidden);
     connect(files, &FilesDock::chosen, m_source, &SourceView::goTo);
@@ -207,10 +226,16 @@ void MainWindow::connectSession() {
             QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
         }
     });
-    connect(m_executionsDock, &ExecutionsDock::oneMore, this, [this] {
-        m_executionsDock->show();
-        m_executionsDock->raise();
-    });
+    connect(m_executionsDock, &ExecutionsDock::oneMore, this,
+            [this] { m_inspection->bringToFront(m_executionsDock); });
+    // These can fail after a wait, and without an operation that would report it.
+    connect(m_actions->commands(), &CommandLauncher::replied, this,
+            [this](const QString& verb, const Reply& reply) {
+                if (reply.error &&
+                    (verb == u"keep-good" || verb == u"time-steps" || verb == u"goto-time-step")) {
+                    m_bar->show(Severity::Warning, tr("%1: %2.").arg(verb, reply.error->text), {});
+                }
+            });
     connect(m_session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {
         const ReplayComparison now = m_session.executions().comparison();
         const bool identical = now.again && now.equal && now.live.isEmpty();
@@ -241,6 +266,12 @@ void MainWindow::connectSession() {
 
 void MainWindow::setLaunch(const LaunchSpec& spec) {
     m_bar->clear(); // what was wrong with another launch
+    if (compare::Options options = m_session.comparison().options();
+        options.reference == goodRunPath(m_session.job().launch()) &&
+        options.reference != goodRunPath(spec)) {
+        options.reference.clear(); // it is of another program
+        m_session.comparison().setOptions(options);
+    }
     m_session.job().setLaunch(spec);
     const QString program =
         spec.command.isEmpty() ? spec.program : programOfCommand(spec.command, spec.workingDirectory);
@@ -268,6 +299,30 @@ QString MainWindow::emptyNotice() const {
             .arg(keyNote(QStringLiteral("launch")));
     }
     return tr("Ready: %1\nRun%2 starts it.").arg(launchText(spec), keyNote(QStringLiteral("runOrContinue")));
+}
+
+QString MainWindow::hint() const {
+    const RankApi& ranks = m_session.ranks();
+    if (ranks.isExternal()) {
+        return tr("These ranks were started without Stopline, so they have no past.");
+    }
+    if (ranks.rankCount() == 0) {
+        return tr("Click left of a line to set a breakpoint. Or just run: you can go back afterwards.");
+    }
+    return ranks.jobExists() && !ranks.allStopped()
+               ? tr("The job runs, and its past is recorded.")
+               : tr("Double-click a call in the diagram to go back to it. Right-click a value to see where "
+                    "it came from.");
+}
+
+/// Undo and Redo belong to a text field only while the user is editing it.
+bool MainWindow::eventFilter(QObject* watched, QEvent* event) {
+    if (const auto* field = qobject_cast<QLineEdit*>(watched);
+        field != nullptr && event->type() == QEvent::ShortcutOverride && !field->isModified()) {
+        const auto* key = static_cast<QKeyEvent*>(event);
+        return key->matches(QKeySequence::Undo) || key->matches(QKeySequence::Redo);
+    }
+    return QMainWindow::eventFilter(watched, event);
 }
 
 void MainWindow::showMessage(Severity severity, const QString& text, const QString& remedy) {
@@ -311,9 +366,18 @@ void MainWindow::updateStrip() {
     content.shown = m_session.ranks().shownRank();
     content.focus = m_session.ranks().focus();
     if (!content.ranks.isEmpty()) {
-        content.place = placeText(m_session.recording().timeline(), m_session.ranks().live(content.shown));
+        const RankView view = m_session.ranks().live(content.shown);
+        const Timeline& timeline = m_session.recording().timeline();
+        const bool hasCall =
+            view.rank.value() < timeline.rankCount() && view.place.event <= timeline.lastEvent(view.rank);
+        if (hasCall || view.place.event.value() == 0) {
+            content.place =
+                placeText(timeline, view)
+                    .replace(QStringLiteral(" %1 ").arg(view.place.event.value()), QStringLiteral(" "));
+        }
     }
     content.notice = emptyNotice();
+    m_banners->setHint(hint());
     m_strip->setContent(std::move(content));
     const bool program = !m_session.job().launch().program.isEmpty() || !m_session.job().launch().command.isEmpty();
     m_source->setNotice(

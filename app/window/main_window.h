@@ -5,8 +5,10 @@
 #include "app/cli/command_line.h"
 #include "replay/inspect/source_index.h"
 
+#include <QEvent>
 #include <QHash>
 #include <QMainWindow>
+#include <QMenu>
 
 class QActionGroup;
 class QSplitter;
@@ -15,6 +17,7 @@ namespace stopline::app {
 
 class Actions;
 class BreakpointsDock;
+class BannerStack;
 class CallDock;
 class CommandPalette;
 class DiagramPane;
@@ -78,12 +81,14 @@ class MainWindow : public QMainWindow {
 
   protected:
     void closeEvent(QCloseEvent* event) override;
+    bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
     void buildCentre();
     void buildDocks();
     void buildToolBars();
     void buildMenus();
+    void fillPanelsMenu(QMenu* menu);
     void buildHelpMenu();
     void showGuide();
     void findInView();
@@ -108,12 +113,14 @@ class MainWindow : public QMainWindow {
     void splitForRecording();
     void endJobThenClose();
     [[nodiscard]] QString emptyNotice() const;
+    [[nodiscard]] QString hint() const;
 
     replay::UsesAll m_session;
     Look* m_look;
     Actions* m_actions;
     RankStrip* m_strip;
     MessageBar* m_bar;
+    BannerStack* m_banners;
     SourceView* m_source;
     DiagramPane* m_diagram;
     DiagramTools* m_diagramTools;

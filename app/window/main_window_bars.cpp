@@ -1,34 +1,43 @@
 // Tool bars and menus of the window.
 #include "app/window/main_window.h"
 
-#include "viewer/widget/diagram_widget.h"
+#include "app/analysis/step_bar.h"
+#include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/history/go_back_group.h"
+#include "app/panels/status/focus_selector.h"
+#include "app/panels/status/message_bar.h"
+#include "app/panels/status/rank_strip.h"
+#include "app/source/external_tools.h"
+#include "app/source/source_view.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
-#include "app/widgets/steady_width.h"
-#include "app/panels/diagram/diagram_pane.h"
-#include "app/panels/status/focus_selector.h"
-#include "app/panels/history/go_back_group.h"
-#include "app/window/command_palette.h"
-#include "app/window/keys_dialog.h"
 #include "app/widgets/look.h"
-#include "app/panels/status/message_bar.h"
-#include "app/panels/status/rank_strip.h"
-#include "app/source/source_view.h"
+#include "app/widgets/panel_group.h"
+#include "app/widgets/steady_width.h"
 #include "app/widgets/theme.h"
+#include "app/window/command_palette.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/keys_dialog.h"
+#include "app/window/panel_layout.h"
 #include "app/window/sharing_actions.h"
+#include "viewer/widget/diagram_widget.h"
 
 #include <QAction>
 #include <QActionGroup>
+#include <QDialog>
+#include <QDir>
 #include <QDockWidget>
 #include <QFileDialog>
 #include <QLayout>
+#include <QMenu>
 #include <QMenuBar>
 #include <QSplitter>
 #include <QStatusBar>
 #include <QToolBar>
 #include <QToolButton>
+
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -49,14 +58,22 @@ void MainWindow::buildToolBars() {
     add(m_actions->stepOver, tr("Over"));
     add(m_actions->stepInto, tr("Into"));
     add(m_actions->stepOut, tr("Out"));
-    add(m_actions->runToCursor, tr("To cursor"));
-    run->addWidget(new GoBackGroup(*m_actions, m_diagram, run));
-    add(m_actions->kill, tr("Kill"));
     add(m_actions->restart, tr("Restart"));
-    add(m_actions->replay, tr("Replay"));
+    run->addWidget(new GoBackGroup(*m_actions, m_diagram, run));
+    run->addWidget(new StepBar(m_session, m_look, run));
     const auto button = [run](QAction* action) { return qobject_cast<QToolButton*>(run->widgetForAction(action)); };
     fixWidthFor(*button(m_actions->runOrContinue), {tr("Run"), tr("Continue")});
-    fixWidthFor(*button(m_actions->kill), {tr("Kill"), tr("Detach"), tr("Close")});
+    QToolButton* again = button(m_actions->restart);
+    again->setMenu(new QMenu(again));
+    again->menu()->addActions({m_actions->build, m_actions->replay, m_actions->kill});
+    again->setPopupMode(QToolButton::MenuButtonPopup);
+    m_actions->replay->setIconText(tr("Replay"));
+    fixWidthFor(*again, {tr("Restart"), tr("Replay"), tr("Detach")});
+    connect(m_session.events(), &SessionEvents::verbsChanged, this, [this, again] {
+        again->setDefaultAction(m_session.ranks().isExternal()                      ? m_actions->kill
+                                : m_session.recording().openedRecording().isEmpty() ? m_actions->restart
+                                                                                    : m_actions->replay);
+    });
 
     addToolBarBreak();
     auto* ranks = addToolBar(tr("Ranks"));
@@ -65,7 +82,7 @@ void MainWindow::buildToolBars() {
     ranks->toggleViewAction()->setEnabled(false); // never hidden
     ranks->setContextMenuPolicy(Qt::PreventContextMenu);
     ranks->layout()->setContentsMargins(0, 0, 0, 0);
-    ranks->addWidget(new FocusSelector(m_session, m_look, m_actions, ranks));
+    ranks->addWidget(new FocusSelector(m_session, m_actions, ranks));
     m_strip = new RankStrip(ranks);
     ranks->addWidget(m_strip);
     connect(m_strip, &RankStrip::rankChosen, m_look, &Look::showRank);
@@ -101,6 +118,24 @@ void MainWindow::showPalette() {
     m_palette->open();
 }
 
+void MainWindow::fillPanelsMenu(QMenu* menu) {
+    const auto add = [this](QMenu* to, const QDockWidget* dock) {
+        to->addAction(dock->windowTitle(), this, [this, dock] { m_inspection->open(dock->objectName()); });
+    };
+    QList<QDockWidget*> docks = findChildren<QDockWidget*>();
+    std::ranges::sort(docks, {}, &QWidget::windowTitle);
+    for (const QDockWidget* dock : std::as_const(docks)) {
+        if (dynamic_cast<const PanelGroup*>(dock) != nullptr) {
+            QMenu* pages = menu->addMenu(dock->windowTitle());
+            for (const auto* page : dock->findChildren<QDockWidget*>()) {
+                add(pages, page);
+            }
+        } else if (PanelGroup::of(dock) == nullptr) {
+            add(menu, dock);
+        }
+    }
+}
+
 void MainWindow::buildMenus() {
     const auto fill = [this](const QString& title, const QList<QAction*>& actions) {
         QMenu* menu = menuBar()->addMenu(title);
@@ -115,17 +150,23 @@ void MainWindow::buildMenus() {
         return menu;
     };
     Actions& a = *m_actions;
-    fill(tr("&Session"),
-         {a.launch, a.openRecording, a.attach, a.openCores, a.openSource, a.quickOpen, a.files, nullptr, a.stopAtStart, a.restart, a.replay, a.kill,
-          a.commands()->guard()->toggle(), nullptr, a.quit});
+    fill(
+        tr("&Session"),
+        {a.launch, a.openRecording, a.attach,   a.openCores,    a.openSource, a.quickOpen,
+         a.files,  nullptr,         a.keepGood, a.openInEditor, a.build,      a.compareWithGood,
+         nullptr,  a.stopAtStart,   a.restart,  a.replay,       a.kill,       a.commands()->guard()->toggle(),
+         nullptr,  a.quit});
     new SharingActions(m_session, a.commands(), this, a.stopAtStart);
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
                       nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.explain, a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
     for (QAction* check : {a.checkMemory, a.checkThreads}) {
         connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     }
-    fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, a.debugBuild, nullptr, a.pointBefore, a.pointAfter,
-                         a.pastFrontier, a.futureFrontier, a.nearestCut, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
+    fill(tr("Re&play"),
+         {a.undo,         a.redo,           nullptr,      a.stepBack,    a.stepForward,  a.rollback,
+          a.forward,      a.present,        a.debugBuild, nullptr,       a.pointBefore,  a.pointAfter,
+          a.pastFrontier, a.futureFrontier, a.nearestCut, nullptr,       a.stoplineHere, a.go,
+          a.goAlone,      nullptr,          a.nextRace,   a.takeInstead, nullptr,        a.cancel});
     QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank, a.align});
     ranks->addMenu(m_inspection->groupsMenu());
     ranks->addSeparator();
@@ -136,17 +177,11 @@ void MainWindow::buildMenus() {
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
     QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, a.goToLine, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
                                      a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
-    QMenu* panels = view->addMenu(tr("&Panels"));
-    for (auto* dock : findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
-        QAction* toggle = dock->toggleViewAction();
-        toggle->setText(dock->windowTitle());
-        panels->addAction(toggle);
-        connect(toggle, &QAction::triggered, dock, &QWidget::raise);
-    }
+    fillPanelsMenu(view->addMenu(tr("&Panels")));
+    view->addAction(m_panels->arranging());
     auto* corner = new QToolBar(menuBar());
     corner->layout()->setContentsMargins(0, 0, 0, 0);
-    corner->addActions({a.palette, panels->menuAction()});
-    corner->findChildren<QToolButton*>().last()->setPopupMode(QToolButton::InstantPopup);
+    corner->addAction(a.palette);
     menuBar()->setCornerWidget(corner);
     connect(a.palette, &QAction::triggered, this, &MainWindow::showPalette);
     QMenu* style = view->addMenu(tr("&Colours"));
@@ -180,6 +215,19 @@ void MainWindow::buildMenus() {
         if (!m_source->askForLine()) {
             statusBar()->showMessage(tr("No source file is open."));
         }
+    });
+    connect(a.openInEditor, &QAction::triggered, m_source, &SourceView::editCurrentFile);
+    connect(a.build, &QAction::triggered, this, [this] {
+        auto* dialog = new BuildDialog(QDir(m_session.job().launch().workingDirectory).absolutePath(), this);
+        connect(
+            dialog, &QDialog::accepted, this,
+            [this] {
+                (m_actions->restart->isEnabled() || m_session.ranks().jobExists() ? m_actions->restart
+                                                                                  : m_actions->runOrContinue)
+                    ->trigger();
+            },
+            Qt::QueuedConnection);
+        dialog->show();
     });
     connect(a.quit, &QAction::triggered, this, &QWidget::close);
     connect(a.openSource, &QAction::triggered, this, [this] {

@@ -1,20 +1,23 @@
 // Sizes, places and colours of the window, and what is remembered of them.
 #include "app/window/main_window.h"
 
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/panels/messages/call_dock.h"
+#include "app/panels/output/output_dock.h"
 #include "app/panels/status/message_bar.h"
-#include "app/panels/frames/stack_dock.h"
-#include "app/panels/frames/variables_dock.h"
 #include "app/source/source_view.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
 #include "app/widgets/theme.h"
+#include "app/window/inspection_panels.h"
 #include "app/window/panel_layout.h"
 
 #include <QActionGroup>
 #include <QSettings>
 #include <QSplitter>
 #include <QTimer>
+
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -34,7 +37,6 @@ void MainWindow::splitForRecording() {
     if (reading && m_debugSplit.isEmpty()) {
         m_debugSplit = m_splitter->saveState();
         m_splitter->setSizes({0, 1});
-        m_actions->analysisBar->setChecked(true);
     } else if (m_withoutSource && m_debugSplit.isEmpty()) {
         m_debugSplit = m_splitter->saveState();
         m_splitter->setSizes({2000, 8000});
@@ -62,40 +64,35 @@ void MainWindow::tickStyle() {
 }
 
 void MainWindow::splitAsDefault() {
-    m_splitter->setSizes({5800, 4200});
+    m_splitter->setSizes({6000, 4000});
 }
 
-/// The panels of the shown rank stay while it runs or goes back, or the column would jump at every step.
 void MainWindow::followPanelContents() {
-    const auto followCall = [this] { m_panels->setEmpty(m_callDock, !m_look->call()); };
-    const auto followJob = [this] {
-        if (!m_session.ranks().jobExists() && m_session.control().operation().isEmpty() && m_look->frames().isEmpty()) {
-            m_panels->setEmpty(m_variablesDock, true);
-            m_panels->setEmpty(m_stackDock, true);
-        }
-    };
-    connect(m_look, &Look::callChanged, this, followCall);
-    connect(m_session.events(), &replay::SessionEvents::verbsChanged, this, followJob);
-    connect(m_session.events(), &replay::SessionEvents::jobEnded, this, followJob);
-    connect(m_look, &Look::stackChanged, this, [this, followJob] {
-        followJob();
-        if (!m_look->frames().isEmpty() || !m_look->problem().isEmpty()) {
-            m_panels->growStack(m_stackDock->fullHeight());
-            m_panels->setEmpty(m_stackDock, false);
-        }
+    connect(m_look, &Look::stackChanged, this, [this] {
         if (!m_look->frames().isEmpty()) {
-            m_withoutSource = m_source->openCount() == 0 &&
-                              std::ranges::none_of(m_look->frames(), [](const mi::Frame& frame) { return frame.line > 0; });
+            m_withoutSource =
+                m_source->openCount() == 0 &&
+                std::ranges::none_of(m_look->frames(), [](const mi::Frame& frame) { return frame.line > 0; });
             splitForRecording();
         }
     });
-    connect(m_look, &Look::frameChanged, this, [this] {
-        if (m_look->frames().value(m_look->frame()).line > 0) {
-            m_panels->setEmpty(m_variablesDock, false);
+    // Other panels lead to calls themselves, and stay in front.
+    connect(m_diagram, &DiagramPane::callPicked, this, [this] {
+        if (!m_outputDock->visibleRegion().isEmpty()) {
+            m_callDock->raise();
         }
     });
-    followCall();
-    followJob();
+    connect(m_source, &SourceView::pageShown, this, [this] {
+        if (m_splitter->sizes().value(0) < m_splitter->height() / 4) {
+            splitAsDefault();
+        }
+    });
+    connect(m_session.events(), &replay::SessionEvents::timelineReplaced, this, [this] {
+        m_source->closePages();
+        if (m_session.executions().executions().size() < 2) {
+            m_outputDock->raise();
+        }
+    });
 }
 
 void MainWindow::fitInto(const QRect& available) {
@@ -118,7 +115,8 @@ void MainWindow::restoreLayout() {
     m_splitter->restoreState(settings.value(QStringLiteral("window/splitter")).toByteArray());
     if (m_panels->restore(settings) == PanelLayout::Saved::ByEarlierVersion) {
         QTimer::singleShot(0, this, [this] { // after setLaunch(), which clears the bar
-            m_bar->offer(tr("This layout was saved by an earlier version. The new default has more room for the source and the diagram."),
+            m_bar->offer(tr("This layout was saved by an earlier version. The new default has fewer panels, "
+                            "and more room for each."),
                          tr("Use the new layout"), [this] { resetLayout(); });
         });
     }

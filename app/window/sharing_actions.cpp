@@ -4,9 +4,12 @@
 #include "app/verbs/share/shared_text.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
 #include "replay/describe/words.h"
+#include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 
+#include <QAction>
 #include <QClipboard>
 #include <QDialogButtonBox>
 #include <QFileDialog>
@@ -60,6 +63,16 @@ SharingActions::SharingActions(Access session, CommandLauncher* commands, QMainW
              whyNoChain, [this, text, page] {
                  askForFile(tr("Export chain"), {u"export"_s, u"chain"_s}, {page, text}, u"chain.html"_s);
              })});
+    share->addAction(add(
+        u"exportExplanation"_s, tr("Export ex&planation…"), tr("Write the explanation as a page or as text"),
+        [this] {
+            return m_session.explainer().explanation() == nullptr ? tr("there is no explanation") : QString();
+        },
+        [this, text, page] {
+            askForFile(tr("Export explanation"), {u"export"_s, u"explanation"_s}, {page, text},
+                       u"explanation.html"_s);
+        }));
+    connect(commands->guard(), &DiscardGuard::saveWanted, save, &QAction::trigger);
     for (QObject* owner : before->associatedObjects()) {
         if (auto* menu = qobject_cast<QMenu*>(owner)) {
             menu->insertActions(before, {save, m_bookmarks->menuAction(), share->menuAction()});

@@ -14,7 +14,8 @@ class Reply;
 class SharingActions : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::SavingApi, replay::FindingApi, replay::OriginApi, replay::NoticeApi>;
+    using Access = replay::Uses<replay::SavingApi, replay::FindingApi, replay::OriginApi, replay::NoticeApi,
+                                replay::ExplainApi>;
 
     /// Inserts its entries into the menu that has `before`.
     SharingActions(Access session, CommandLauncher* commands, QMainWindow* window, QAction* before);

@@ -93,8 +93,7 @@ Task<> dockVerb(Context& c) {
         }
         co_return failure(u"there is no panel %1; there are %2"_s.arg(c.line.rest, names.join(u", "_s)));
     }
-    dock->show();
-    dock->raise();
+    window.inspection()->bringToFront(dock);
     co_return Unit{};
 }
 

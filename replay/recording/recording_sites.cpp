@@ -163,7 +163,7 @@ CallSites::CallSites(RecordingFile& file) : m_notAfter(file.started), m_sites(st
                 add(libraries[{module.path, module.build}], number);
             }
         }
-        m_modules.push_back(std::move(rank.modules));
+        m_modules.push_back(rank.data.version != 0 ? rank.modules : std::move(rank.modules));
     }
     for (const auto& [which, use] : callers) {
         m_callers.push_back({which.first, which.second, use.ranks});

@@ -72,6 +72,8 @@ struct ChainLink {
     RankId rank;
     EventIndex event;
     QString label;
+    QString badge = {};       ///< in place of its number
+    bool standsAlone = false; ///< no arrow leads to it or from it
 };
 
 /// The place from which a rank is affected by a difference.

@@ -16,6 +16,7 @@ struct IterationRuler {
     std::vector<RulerTick> ticks; ///< where numbered iterations begin
     Span loop;
     std::vector<Span> differing;
+    bool showsTimeSteps = false;
 };
 
 [[nodiscard]] IterationRuler iterationRuler(const DiagramModel& model, const replay::Iterations& iterations,

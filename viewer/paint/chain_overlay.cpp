@@ -39,8 +39,8 @@ void ChainOverlay::place(const DiagramModel& model, const Geometry& geometry) {
             continue;
         }
         // The badges of a long chain would push each other far from their events.
-        const bool inner = i > 0 && i + 1 < m_links.size() && m_links[i - 1].rank.value() == rank &&
-                           m_links[i + 1].rank.value() == rank;
+        const bool inner = !m_links[i].standsAlone && i > 0 && i + 1 < m_links.size() &&
+                           m_links[i - 1].rank.value() == rank && m_links[i + 1].rank.value() == rank;
         if (inner && m_links.size() > kMostBadges && int(i) != m_current) {
             continue;
         }
@@ -70,7 +70,8 @@ std::optional<int> ChainOverlay::linkAt(QPointF plotPoint) const {
 void ChainOverlay::paintArrows(QPainter& painter, const Palette& palette) const {
     for (std::size_t i = 1; i < m_badges.size(); ++i) {
         QLineF line(m_badges[i].centre, m_badges[i - 1].centre);
-        if (line.length() < 3 * kBadgeRadius) {
+        if (line.length() < 3 * kBadgeRadius || link(m_badges[i].index)->standsAlone ||
+            link(m_badges[i - 1].index)->standsAlone) {
             continue;
         }
         line.setLength(line.length() - kBadgeRadius);
@@ -129,7 +130,9 @@ void ChainOverlay::paint(QPainter& painter, const Palette& palette) const {
             painter.setBrush(fill);
             painter.drawEllipse(area);
             painter.setPen(Palette::textOn(fill));
-            painter.drawText(area, Qt::AlignCenter | Qt::TextDontClip, QString::number(badge.index + 1));
+            const QString& text = link(badge.index)->badge;
+            painter.drawText(area, Qt::AlignCenter | Qt::TextDontClip,
+                             text.isEmpty() ? QString::number(badge.index + 1) : text);
         }
     }
     painter.restore();

@@ -272,8 +272,11 @@ void FramePainter::paintIterations(QPainter& painter, const FrameLayout& frame, 
     }
     const QRect name(8, area.top(), frame.labels.width() - 14, area.height());
     painter.setPen(m_palette.weakText);
-    painter.drawText(name, Qt::AlignLeft | Qt::AlignVCenter,
-                     metrics.elidedText(u"iteration (rank %1)"_s.arg(rankText(ruler.rank)), Qt::ElideRight, name.width()));
+    painter.drawText(
+        name, Qt::AlignLeft | Qt::AlignVCenter,
+        metrics.elidedText((ruler.showsTimeSteps ? u"time step (rank %1)"_s : u"iteration (rank %1)"_s)
+                               .arg(rankText(ruler.rank)),
+                           Qt::ElideRight, name.width()));
 }
 
 void FramePainter::paintStateKey(QPainter& painter, const QRect& area) const {

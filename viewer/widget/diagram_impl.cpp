@@ -300,6 +300,7 @@ void DiagramWidget::Impl::ensureGeometry() {
     content.iterations.reset();
     if (iterations && iterations->rank().value() < model.ranks()) {
         content.iterations = iterationRuler(model, *iterations, view, axis, q.fontMetrics().horizontalAdvance(u'0'));
+        content.iterations->showsTimeSteps = showsTimeSteps;
     }
     chain.place(model, geometry);
     content.axis = axis;

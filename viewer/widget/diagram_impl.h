@@ -66,6 +66,7 @@ struct DiagramWidget::Impl {
     std::function<std::vector<replay::CallRef>(const replay::CallRef&)> alternatives;
     std::optional<std::vector<replay::CallRef>> selectedAlternatives; ///< of the selected call, once asked for
     std::shared_ptr<const replay::Iterations> iterations;
+    bool showsTimeSteps = false;
 
     // --- view
     Axis wantedAxis = Axis::Time; ///< differs from `axis` while its coordinates are computed

@@ -150,7 +150,8 @@ const replay::CallFilter& DiagramWidget::filter() const {
     return m_impl->model.filter();
 }
 
-void DiagramWidget::setIterations(std::shared_ptr<const replay::Iterations> iterations) {
+void DiagramWidget::setIterations(std::shared_ptr<const replay::Iterations> iterations, bool areTimeSteps) {
+    m_impl->showsTimeSteps = areTimeSteps;
     m_impl->iterations = std::move(iterations);
     m_impl->invalidate();
 }

@@ -49,7 +49,7 @@ class DiagramWidget : public QWidget {
     void setFilter(const replay::CallFilter& filter);
     [[nodiscard]] const replay::CallFilter& filter() const;
     /// Numbers them on the ruler. setTimeline() drops them.
-    void setIterations(std::shared_ptr<const replay::Iterations> iterations);
+    void setIterations(std::shared_ptr<const replay::Iterations> iterations, bool areTimeSteps = false);
 
     /// Selects the span between two coordinates of `axis` on all ranks, in nanoseconds, events or steps.
     void selectRange(Axis axis, std::int64_t from, std::int64_t to);

@@ -9,8 +9,11 @@
 #include "app/script/diagram_marks.h"
 #include "app/script/text.h"
 
+#include <QAction>
 #include <QEvent>
 #include <QLabel>
+#include <QMenu>
+#include <QSizePolicy>
 #include <QTimer>
 #include <QToolBar>
 #include <QToolButton>
@@ -30,19 +33,22 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     layout->addWidget(m_diagram, 1);
     buildToolBar();
     followTimeline();
-    showOriginOn(m_diagram, m_session);
+    showOriginOn(m_diagram, m_session, look);
     showDifferencesOn(m_diagram, m_session);
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
-            [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });
+            [this](const std::optional<CallRef>& call) {
+                if (call && call != m_look->call()) {
+                    emit callPicked();
+                }
+                m_look->selectCall(call, call.has_value());
+            });
     connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
     connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
-        // The key shows a frontier and chooses it for the stopline; only the button hides it again.
         if (!m_session.stoplines().point()) {
             setPoint(false);
         }
-        (future ? m_actions->futureFrontier : m_actions->pastFrontier)->setChecked(true);
-        chooseFrontier(future ? Frontier::Future : Frontier::Past, true);
+        chooseFrontier(future ? Frontier::Future : Frontier::Past);
         emit hovered(future ? tr("The future frontier is chosen: L makes it the stopline.")
                             : tr("The past frontier is chosen: L makes it the stopline."));
     });
@@ -146,47 +152,41 @@ void DiagramPane::buildToolBar() {
     m_bar->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     const auto add = [this](QAction* action, const QString& shortText) {
         m_bar->addAction(action);
-        auto* button = qobject_cast<QToolButton*>(m_bar->widgetForAction(action));
-        if (button == nullptr) {
-            return;
-        }
-        if (shortText.isEmpty()) {
-            button->setToolButtonStyle(Qt::ToolButtonIconOnly);
-        } else {
-            action->setIconText(shortText);
-        }
+        action->setIconText(shortText);
     };
-    add(m_actions->pointBefore, {});
-    add(m_actions->pointAfter, {});
+    auto* label = new QLabel(tr("Stopline:"), this);
+    label->setContentsMargins(6, 0, 4, 0);
+    m_bar->addWidget(label);
     add(m_actions->pastFrontier, tr("Past"));
     add(m_actions->futureFrontier, tr("Future"));
-    add(m_actions->nearestCut, {});
-    m_bar->addSeparator();
-    add(m_actions->stoplineHere, tr("Stopline"));
-    m_bar->addSeparator();
-    add(m_actions->axisTime, tr("Time"));
-    add(m_actions->axisLogical, tr("Logical"));
-    add(m_actions->axisEvents, tr("Events"));
-    for (QAction* axis : {m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents}) {
-        qobject_cast<QToolButton*>(m_bar->widgetForAction(axis))->setToolButtonStyle(Qt::ToolButtonTextOnly);
+    add(m_actions->go, tr("Go there"));
+    auto* gap = new QWidget(this);
+    gap->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
+    m_bar->addWidget(gap);
+    auto* view = new QToolButton(this);
+    view->setDefaultAction(m_actions->fitAll);
+    view->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    view->setMenu(new QMenu(view));
+    view->setPopupMode(QToolButton::MenuButtonPopup);
+    for (const QList<QAction*>& group :
+         {QList{m_actions->recentCalls, m_actions->lastStop, m_actions->zoomIn, m_actions->zoomOut},
+          QList{m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents},
+          QList{m_actions->refresh, m_actions->follow, m_actions->analysisBar}}) {
+        view->menu()->addActions(group);
+        view->menu()->addSeparator();
     }
-    m_bar->addSeparator();
-    add(m_actions->zoomOut, {});
-    add(m_actions->zoomIn, {});
-    add(m_actions->fitAll, {});
-    add(m_actions->lastStop, {});
-    m_bar->addSeparator();
-    add(m_actions->refresh, {});
-    add(m_actions->follow, {});
-    m_bar->addSeparator();
-    add(m_actions->analysisBar, tr("Analyse"));
+    m_bar->addWidget(view);
 
     connect(m_actions->pointBefore, &QAction::triggered, this, [this] { setPoint(false); });
     connect(m_actions->pointAfter, &QAction::triggered, this, [this] { setPoint(true); });
-    connect(m_actions->pastFrontier, &QAction::triggered, this,
-            [this](bool on) { chooseFrontier(Frontier::Past, on); });
-    connect(m_actions->futureFrontier, &QAction::triggered, this,
-            [this](bool on) { chooseFrontier(Frontier::Future, on); });
+    connect(m_actions->pastFrontier, &QAction::triggered, this, [this] {
+        chooseFrontier(Frontier::Past);
+        setStopline();
+    });
+    connect(m_actions->futureFrontier, &QAction::triggered, this, [this] {
+        chooseFrontier(Frontier::Future);
+        setStopline();
+    });
     connect(m_actions->stoplineHere, &QAction::triggered, this, &DiagramPane::setStopline);
     connect(m_actions->nearestCut, &QAction::triggered, this, [this] {
         if (takeSelectedPoint()) {
@@ -205,7 +205,6 @@ void DiagramPane::buildToolBar() {
     connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(1.25); });
     connect(m_actions->zoomOut, &QAction::triggered, this, [this] { m_diagram->zoomBy(0.8); });
     m_actions->pastFrontier->setChecked(true);
-    m_actions->futureFrontier->setChecked(true);
 }
 
 void DiagramPane::perform(Verb verb, const QString& command) {
@@ -241,15 +240,9 @@ void DiagramPane::setPoint(bool after) {
     pickPoint(Point{*call, after});
 }
 
-void DiagramPane::chooseFrontier(Frontier which, bool shown) {
-    if (!m_session.stoplines().point() && m_look->call()) {
-        setPoint(false);
-    }
-    const bool otherShown = which == Frontier::Past ? m_actions->futureFrontier->isChecked()
-                                                    : m_actions->pastFrontier->isChecked();
-    if (shown || otherShown) {
-        m_chosen = shown ? which : (which == Frontier::Past ? Frontier::Future : Frontier::Past);
-    }
+void DiagramPane::chooseFrontier(Frontier which) {
+    m_chosen = which;
+    (which == Frontier::Past ? m_actions->pastFrontier : m_actions->futureFrontier)->setChecked(true);
     updateLines();
 }
 
@@ -291,6 +284,10 @@ void DiagramPane::preview(const std::optional<Cut>& places) {
 
 void DiagramPane::previewOnHover(QToolButton* button) {
     button->installEventFilter(this);
+    connect(button->menu(), &QMenu::hovered, this, [this](const QAction* action) {
+        preview(action == m_actions->rollback ? m_session.travel().rollbackTarget() : std::nullopt);
+    });
+    connect(button->menu(), &QMenu::aboutToHide, this, [this] { preview(std::nullopt); });
 }
 
 bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
@@ -300,8 +297,6 @@ bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
         const bool enter = event->type() == QEvent::Enter;
         if (action == m_actions->undo) {
             preview(enter ? m_session.travel().undoTarget() : std::nullopt);
-        } else if (action == m_actions->rollback) {
-            preview(enter ? m_session.travel().rollbackTarget() : std::nullopt);
         }
     }
     return QWidget::eventFilter(watched, event);
@@ -309,16 +304,12 @@ bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
 
 void DiagramPane::updateLines() {
     m_diagram->setPoint(m_session.stoplines().point());
-    const auto shown = [this](QAction* action, Frontier which) {
-        return action->isChecked() ? m_session.stoplines().frontier(which) : std::nullopt;
-    };
-    m_diagram->setPastFrontier(shown(m_actions->pastFrontier, Frontier::Past));
-    m_diagram->setFutureFrontier(shown(m_actions->futureFrontier, Frontier::Future));
+    m_diagram->setPastFrontier(m_session.stoplines().frontier(Frontier::Past));
+    m_diagram->setFutureFrontier(m_session.stoplines().frontier(Frontier::Future));
     m_diagram->setChosenFrontier(m_chosen == Frontier::Future);
     m_diagram->setStopline(m_session.stoplines().stopline());
     m_actions->stoplineHere->setText(m_chosen == Frontier::Past ? tr("&Set stopline (past frontier)")
                                                                 : tr("&Set stopline (future frontier)"));
-    m_actions->stoplineHere->setIconText(tr("Stopline"));
 }
 
 void DiagramPane::updateRaces() {

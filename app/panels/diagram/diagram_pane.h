@@ -20,7 +20,10 @@ class Look;
 class DiagramPane : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi, replay::RaceApi, replay::FindingApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi,
+                                replay::HistoryApi, replay::RecordingApi, replay::StoplineApi,
+                                replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi,
+                                replay::RaceApi, replay::FindingApi, replay::ExplainApi, replay::SavingApi>;
 
     DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 
@@ -34,6 +37,7 @@ class DiagramPane : public QWidget {
 
   signals:
     void hovered(const QString& text);
+    void callPicked(); ///< in the diagram itself
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
@@ -44,7 +48,7 @@ class DiagramPane : public QWidget {
     /// Takes the job to just before the call, with all ranks at the same moment, and shows its rank.
     void visit(const replay::CallRef& call);
     void setPoint(bool after);
-    void chooseFrontier(replay::Frontier which, bool shown);
+    void chooseFrontier(replay::Frontier which);
     /// False if there is no point.
     bool takeSelectedPoint();
     void setStopline();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "app/widgets/look.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::replay {}
@@ -9,7 +10,10 @@ class DiagramWidget;
 
 namespace stopline::app {
 
-/// Keeps the chain of a value drawn on the diagram, where a click on a link visits it.
-void showOriginOn(viewer::DiagramWidget* diagram, replay::Uses<replay::NoticeApi, replay::OriginApi> session);
+using BadgeAccess = replay::Uses<replay::OriginApi, replay::ExplainApi, replay::SavingApi>;
+
+/// Keeps the bookmarks drawn on the diagram, with the steps of an explanation or the chain of a value,
+/// whichever is newer. The badges have the numbers of the panel, and a click on one goes there.
+void showOriginOn(viewer::DiagramWidget* diagram, BadgeAccess session, Look* look);
 
 } // namespace stopline::app

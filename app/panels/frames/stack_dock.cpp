@@ -59,8 +59,6 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
 
 void StackDock::reload() {
     const RankId rank = m_look->rank();
-    setWindowTitle(m_session.ranks().rankCount() > 0 ? tr("Stack — rank %1").arg(rankText(rank))
-                                                      : tr("Stack"));
     m_model->setFrames(m_look->frames(), m_look->frame(), m_look->stale());
     const replay::RankView view = m_session.ranks().rank(rank);
     if (!m_look->problem().isEmpty()) {
@@ -76,13 +74,6 @@ void StackDock::reload() {
             tr("Rank %1: %2.").arg(rankText(rank)).arg(fullStateText(view)) +
             (runs ? tr("\nPause%1 shows its stack.").arg(keyNote(QStringLiteral("pause"))) : QString()));
     }
-}
-
-int StackDock::fullHeight() const {
-    constexpr int kFewestRows = 3;
-    constexpr int kTitleRows = 2;
-    const int row = std::max(m_view->sizeHintForRow(0), fontMetrics().height());
-    return (std::max(m_model->rowCount({}), kFewestRows) + kTitleRows) * row + m_view->header()->sizeHint().height();
 }
 
 void StackDock::markSelected() {

@@ -19,8 +19,6 @@ class StackDock : public QDockWidget {
 
     StackDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] StackModel* model() const { return m_model; }
-    /// The height of the panel that shows all its rows.
-    [[nodiscard]] int fullHeight() const;
 
   private:
     void reload();

@@ -105,8 +105,13 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
     switch (role) {
     case Qt::DisplayRole:
         switch (index.column()) {
-        case Level:
-            return row.frame;
+        case Level: { // as `frame N` counts
+            const replay::LibraryFrames isLibrary(m_frames);
+            return isLibrary(frame)
+                       ? QVariant()
+                       : row.frame -
+                             int(std::count_if(m_frames.begin(), m_frames.begin() + row.frame, isLibrary));
+        }
         case Function:
             return frame.function.isEmpty() ? QStringLiteral("??") : replay::functionLabel(frame.function);
         case Location:

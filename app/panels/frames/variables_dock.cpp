@@ -19,6 +19,8 @@
 #include <QLineEdit>
 #include <QPointer>
 
+#include <algorithm>
+
 namespace stopline::app {
 
 namespace {
@@ -109,6 +111,7 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
 
     connect(m_model, &VariablesModel::watchesEdited, this, [this] {
         rememberWatches(m_program, m_model->watches());
+        m_watchHomes.removeIf([this](const auto& home) { return !m_model->watches().contains(home.key()); });
         evaluateWatches();
     });
     connect(m_model, &VariablesModel::openWanted, this, &VariablesDock::open);
@@ -343,22 +346,48 @@ void VariablesDock::evaluateWatches() {
         return;
     }
     const replay::FrameId frame = m_look->frames().at(level);
-    const quint64 request = m_request;
     for (const QString& expression : m_model->watches()) {
         if (replay::languageOf(frame).assigns(expression)) {
             m_model->setWatchValue(expression, tr("This would change the program at every stop."), true);
             continue;
         }
-        m_session.inspector().evaluate(m_look->rank(), frame, expression,
-                                    [self = QPointer(this), request, expression](Result<QString> answer) {
-                                        if (!self || self->m_request != request) {
-                                            return;
-                                        }
-                                        self->m_model->setWatchValue(
-                                            expression, answer ? answer.value() : answer.error().text,
-                                            !answer);
-                                    });
+        const QVector<mi::Frame>& frames = m_look->frames();
+        const QString function = m_watchHomes.value(expression, frames[level].function);
+        const auto home = std::ranges::find(frames, function, &mi::Frame::function);
+        evaluateWatch(expression, home == frames.end() || frames[level].function == function
+                                      ? level
+                                      : int(home - frames.begin()));
     }
+}
+
+void VariablesDock::evaluateWatch(const QString& expression, int level) {
+    const mi::Frame frame = m_look->frames().at(level);
+    const auto show = [this, self = QPointer(this), request = m_request, expression, level,
+                       frame](const Result<QString>& answer) {
+        constexpr int kMostCallers = 16;
+        if (!self || m_request != request) {
+            return;
+        }
+        // gdb finds a function of libc for names such as `step` and `time`.
+        const bool isFunction = answer && answer.value().startsWith(u"{<text ");
+        const bool isUnknown = isFunction || (!answer && answer.error().text.startsWith(u"No symbol"));
+        if (isUnknown && level + 1 < m_look->frames().size() && level < m_look->frame() + kMostCallers) {
+            evaluateWatch(expression, level + 1);
+            return;
+        }
+        const bool hasValue = answer && !isFunction;
+        if (hasValue && !m_watchHomes.contains(expression)) {
+            m_watchHomes.insert(expression, frame.function);
+        }
+        m_model->setWatchValue(expression,
+                               hasValue     ? answer.value()
+                               : isFunction ? tr("No such variable here.")
+                                            : answer.error().text,
+                               !hasValue,
+                               hasValue && level != m_look->frame() ? replay::functionLabel(frame.function)
+                                                                    : QString());
+    };
+    m_session.inspector().evaluate(m_look->rank(), frame, expression, show);
 }
 
 } // namespace stopline::app

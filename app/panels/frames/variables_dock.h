@@ -47,6 +47,8 @@ class VariablesDock : public QDockWidget {
     void await();
     void answered(const QString& note = {});
     void evaluateWatches();
+    /// Goes on in the callers while the expression means nothing in the frame.
+    void evaluateWatch(const QString& expression, int level);
     void update(RankId rank);
     void open(quint64 row, const QString& expression);
     void list(quint64 row, const QString& handle, int from, int to);
@@ -62,6 +64,7 @@ class VariablesDock : public QDockWidget {
     QLineEdit* m_filter;
     LineNames m_lineNames;
     QString m_program;
+    QHash<QString, QString> m_watchHomes;      ///< by expression: the function in which it first had a value
     QTimer m_patience;                         ///< runs while values are awaited; then the panel says so
     QString m_scope;                           ///< rank and frame whose values are on show; empty: none are
     RankId m_rank{-1};                         ///< whose values the model holds

@@ -1,8 +1,9 @@
 #include "app/panels/frames/variables_model.h"
 
+#include "app/widgets/short_numbers.h"
 #include "app/widgets/theme.h"
-#include "replay/session/api/last_value_api.h"
 #include "replay/language/value_doubt.h"
+#include "replay/session/api/last_value_api.h"
 
 #include <QRegularExpression>
 #include <QFont>
@@ -203,7 +204,9 @@ QStringList VariablesModel::watches() const {
     return all;
 }
 
-void VariablesModel::setWatchValue(const QString& expression, const QString& value, bool error) {
+void VariablesModel::setWatchValue(const QString& expression, const QString& value, bool error,
+                                   const QString& caller) {
+    m_watchCallers[expression] = caller;
     for (int i = 0; i < watchCount(); ++i) {
         Node& node = *m_root->children[static_cast<std::size_t>(i)];
         if (node.name != expression) {
@@ -212,7 +215,7 @@ void VariablesModel::setWatchValue(const QString& expression, const QString& val
         node.changed = !node.value.isEmpty() && node.value != value;
         node.value = value;
         node.error = error;
-        node.expandable = !error && mayHaveParts(value);
+        node.expandable = !error && caller.isEmpty() && mayHaveParts(value);
         if (!node.expandable) {
             dropParts(node, true);
         }
@@ -354,10 +357,12 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     case Qt::EditRole:
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
-        return index.column() == Name        ? node.name
-               : index.column() == Value     ? withoutReference(node.value)
-               : node.kind == Kind::Watch    ? tr("watched")
-                                             : shortType(node.type);
+        return index.column() == Name     ? node.name
+               : index.column() == Value  ? withShortNumbers(withoutReference(node.value))
+               : node.kind == Kind::Watch ? (m_watchCallers.value(node.name).isEmpty()
+                                                 ? tr("watched")
+                                                 : tr("in %1").arg(m_watchCallers.value(node.name)))
+                                          : shortType(node.type);
     case Qt::ToolTipRole:
         return node.kind == Kind::Variable || node.kind == Kind::Part
                    ? QStringLiteral("%1%2 %3 = %4")
@@ -394,7 +399,8 @@ Qt::ItemFlags VariablesModel::flags(const QModelIndex& index) const {
     if (index.column() == Value) {
         const Node& node = *nodeOf(index);
         const bool scalar = !node.value.isEmpty() && !node.error && (!node.expandable || node.type.endsWith(u'*'));
-        return scalar && !m_stale ? result | Qt::ItemIsEditable : result;
+        const bool inOtherFrame = node.kind == Kind::Watch && !m_watchCallers.value(node.name).isEmpty();
+        return scalar && !m_stale && !inOtherFrame ? result | Qt::ItemIsEditable : result;
     }
     if (!index.isValid() || index.column() != Name) {
         return result;

@@ -44,7 +44,9 @@ class VariablesModel : public QAbstractItemModel {
     void setLastValues(const replay::OptimisedVariables& found);
     void setWatches(const QStringList& expressions);
     [[nodiscard]] QStringList watches() const;
-    void setWatchValue(const QString& expression, const QString& value, bool error);
+    /// `caller` names the function in which it was evaluated, unless that is the selected frame's.
+    void setWatchValue(const QString& expression, const QString& value, bool error,
+                       const QString& caller = {});
     void clearWatchValues();
     void removeWatch(const QModelIndex& index);
     [[nodiscard]] bool isWatch(const QModelIndex& index) const;
@@ -106,6 +108,7 @@ class VariablesModel : public QAbstractItemModel {
     int m_watchCount = 0;
     QString m_scope;
     QSet<QString> m_lineNames;
+    QHash<QString, QString> m_watchCallers; ///< by expression
     QHash<QString, QString> m_last; ///< values of m_scope by name, also while no rows are shown
     qint64 m_process = 0;
     DifferenceFinder m_difference;

@@ -3,8 +3,9 @@
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/widgets/actions.h"
 
+#include <QAction>
 #include <QHBoxLayout>
-#include <QLabel>
+#include <QMenu>
 #include <QToolButton>
 
 namespace stopline::app {
@@ -16,29 +17,23 @@ GoBackGroup::GoBackGroup(const Actions& actions, DiagramPane* diagram, QWidget* 
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(10, 0, 2, 0);
     row->setSpacing(0);
-    row->addWidget(new QLabel(tr("<b>Back</b>"), this));
-    row->addSpacing(4);
-    const auto add = [&](QAction* action, const QString& label) {
+    const auto add = [&](QAction* action, const QString& label, const QList<QAction*>& related) {
         action->setIconText(label);
         auto* button = new QToolButton(this);
         button->setDefaultAction(action);
         button->setAutoRaise(true);
         button->setFocusPolicy(Qt::NoFocus);
         button->setIconSize(QSize(18, 18));
-        button->setToolButtonStyle(label.isEmpty() ? Qt::ToolButtonIconOnly : Qt::ToolButtonTextBesideIcon);
+        button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+        button->setMenu(new QMenu(button));
+        button->menu()->addActions(related);
+        button->setPopupMode(QToolButton::MenuButtonPopup);
         diagram->previewOnHover(button);
         row->addWidget(button);
     };
-    const QStringList labels{tr("Continue"), tr("Over"), tr("Into"),
-                             tr("Out")}; // as in the forward direction
-    for (qsizetype i = 0; i < labels.size(); ++i) {
-        add(actions.reverse.at(i), labels.at(i));
-    }
-    add(actions.rollback, tr("One call"));
-    add(actions.forward, {});
-    add(actions.go, tr("To stopline"));
-    add(actions.undo, tr("Undo"));
-    add(actions.redo, {});
+    add(actions.undo, tr("Undo"), {actions.redo});
+    add(actions.reverse.at(1), tr("Line back"), actions.reverse);
+    add(actions.stepBack, tr("Step back"), {actions.stepForward, actions.rollback, actions.forward});
 }
 
 } // namespace stopline::app

@@ -6,16 +6,28 @@
 #include "replay/job/verdicts.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/session/api/saving_api.h"
 #include "replay/session/api/uses.h"
+#include "replay/steps/time_steps.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
+#include <QSizePolicy>
 #include <QTimer>
 #include <QToolButton>
+
+#include <algorithm>
+#include <array>
 
 namespace stopline::app {
 
 namespace {
+
+bool holdsAllocation() {
+    return std::ranges::any_of(
+        std::array{"SLURM_JOB_ID", "PBS_JOBID", "LSB_JOBID", "FLUX_JOB_ID", "PE_HOSTFILE"},
+        qEnvironmentVariableIsSet);
+}
 
 /// The verdict on the shown rank, or on the first one in the past, and the ranks with each other verdict.
 QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past) {
@@ -63,10 +75,15 @@ QString debugBuildText(PastBanner::Access session, QVector<RankId> ranks) {
 
 } // namespace
 
-PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
+PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidget* parent)
     : Banner(QColor::fromRgb(kPastTint), parent), m_session(session), m_text(new QLabel(this)),
       m_jobsBuild(new QToolButton(this)), m_exact(new QToolButton(this)), m_present(new QToolButton(this)),
-      m_release(new QToolButton(this)) {
+      m_release(new QToolButton(this)), m_look(look) {
+    m_keep->setDefaultAction(actions->keepGood);
+    // A second click on "Return to the present" must not hit another button.
+    QSizePolicy keepsRoom = m_present->sizePolicy();
+    keepsRoom.setRetainSizeWhenHidden(true);
+    m_present->setSizePolicy(keepsRoom);
     setObjectName(QStringLiteral("pastBanner"));
     m_present->setDefaultAction(actions->present);
     m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
@@ -87,17 +104,34 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);
     row->addWidget(m_text, 1);
-    for (QToolButton* button : {m_jobsBuild, m_exact, m_release, m_present}) {
+    for (QToolButton* button : {m_jobsBuild, m_exact, m_release, m_keep, m_present}) {
         row->addWidget(button);
     }
 
     auto* due = new QTimer(this); // many ranks change at once
     due->setSingleShot(true);
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
+    connect(&replay::TimeSteps::of(session), &replay::TimeSteps::changed, due, qOverload<>(&QTimer::start));
+    connect(look, &Look::stackChanged, due, qOverload<>(&QTimer::start));
+    connect(session.events(), &replay::SessionEvents::historyChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::findingsChanged, due, qOverload<>(&QTimer::start));
     refresh();
+}
+
+QString PastBanner::momentText() const {
+    const replay::RankView view = m_session.ranks().rank(m_look->rank());
+    const replay::TimeSteps& steps = replay::TimeSteps::of(m_session);
+    const QString step = steps.text(view.rank, steps.stepOf(view, m_look->frames()));
+    QString text = step.isEmpty() || !view.past ? QString() : tr(", %1").arg(step);
+    for (const replay::UserBookmark& one : m_session.saving().bookmarks()) {
+        if (one.shown == view.rank && one.where == replay::lineText(view.location) &&
+            one.targets.at(std::size_t(view.rank.value())).place == view.place) {
+            text += tr(", bookmark %1").arg(one.name.toHtmlEscaped());
+        }
+    }
+    return text;
 }
 
 void PastBanner::refresh() {
@@ -120,15 +154,24 @@ void PastBanner::refresh() {
     m_exact->setVisible(inexact);
     m_jobsBuild->setVisible(!past.isEmpty() &&
                             m_session.ranks().rank(m_session.ranks().shownRank()).build != 0);
-    // Release must never appear where another button has just been clicked.
-    m_release->setVisible(retired);
-    m_release->setEnabled(past.isEmpty());
-    QString text = past.isEmpty() ? tr("<b>The program has exited, and you can still go back.</b> ")
-                                  : tr("<b>In the past: %1.</b> ").arg(replay::rankListText(past));
-    text += retired                     ? tr("The checkpoints hold the job's allocation.")
-            : m_session.ranks().alone() ? QString()
-                                        : tr("The live job waits, and keeps its output and files.");
-    text += debugBuildText(m_session, past) + verdictsText(m_session, past);
+    m_release->setVisible(retired && past.isEmpty() && holdsAllocation());
+    m_keep->setVisible(past.isEmpty());
+    m_present->setVisible(!past.isEmpty());
+    QString text = past.isEmpty()
+                       ? tr("<b>The program has exited.</b> You can still go back. ")
+                       : tr("<b>In the past: %1%2.</b> ").arg(replay::rankListText(past), momentText());
+    if (retired && holdsAllocation()) {
+        text += tr("The checkpoints hold the job's allocation.");
+    } else if (!retired && !m_session.ranks().alone()) {
+        text += tr("The live job waits.");
+    }
+    text += debugBuildText(m_session, past);
+    m_text->setToolTip(text + verdictsText(m_session, past));
+    past.removeIf([this](RankId rank) {
+        const auto verdict = m_session.ranks().rank(rank).verdict;
+        return !verdict || verdict->state != replay::Verdict::State::Differs;
+    });
+    text += verdictsText(m_session, past);
     if (!differing.isEmpty()) {
         const RankId rank =
             differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session.ranks().shownRank()), 0));

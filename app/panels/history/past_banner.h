@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/banner.h"
+#include "app/widgets/look.h"
 #include "replay/session/api/uses.h"
 
 class QLabel;
@@ -14,12 +15,15 @@ class Actions;
 /// job keeps its allocation.
 class PastBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::MemoryApi>;
+    using Access = replay::Uses<replay::RankApi, replay::MemoryApi, replay::RecordingApi, replay::SearchApi,
+                                replay::CheckpointApi, replay::SavingApi>;
 
-    PastBanner(Access session, Actions* actions, QWidget* parent);
+    PastBanner(Access session, const Look* look, Actions* actions, QWidget* parent);
 
   private:
     void refresh();
+    /// The time step and the bookmark at which the shown rank stands.
+    [[nodiscard]] QString momentText() const;
 
     Access m_session;
     QLabel* m_text;
@@ -27,6 +31,8 @@ class PastBanner : public Banner {
     QToolButton* m_exact;
     QToolButton* m_present;
     QToolButton* m_release;
+    QToolButton* m_keep = new QToolButton(this);
+    const Look* m_look;
 };
 
 } // namespace stopline::app

@@ -1,7 +1,10 @@
 #include "app/panels/messages/payload_preview.h"
 
+#include "app/widgets/short_numbers.h"
 #include "replay/describe/words.h"
 #include "replay/inspect/message_data.h"
+
+#include <QTextDocument>
 
 namespace stopline::app {
 
@@ -59,11 +62,14 @@ void PayloadPreview::reload() {
                          return;
                      }
                      QString html;
+                     QStringList exact;
                      for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {
                          const QStringList lines = payload.lines(kShownValues);
-                         html += u"%1<br><b>%2</b><br>"_s.arg(lines.first().toHtmlEscaped(),
-                                                              lines.value(1).toHtmlEscaped());
+                         html += u"%1<br><code>%2</code><br>"_s.arg(
+                             lines.first().toHtmlEscaped(), withShortNumbers(lines.value(1)).toHtmlEscaped());
+                         exact << lines.value(1);
                      }
+                     self->setToolTip(Qt::convertFromPlainText(exact.join(u'\n')));
                      self->setText(html + tr("<a href='array'>Show all data in the array viewer</a>"));
                  });
 }

@@ -1,20 +1,22 @@
 #include "app/panels/output/output_dock.h"
 
+#include "app/panels/output/future_output.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
 
-#include <QCheckBox>
 #include <QEvent>
 #include <QHBoxLayout>
-#include <QLabel>
 #include <QLineEdit>
 #include <QMenu>
 #include <QMouseEvent>
 #include <QPlainTextEdit>
 #include <QScrollBar>
 #include <QTextBlock>
+#include <QTextCharFormat>
 #include <QTextCursor>
+#include <QTextEdit>
+#include <QTimer>
 #include <QToolTip>
 #include <QVBoxLayout>
 
@@ -23,7 +25,7 @@ namespace stopline::app {
 OutputDock::OutputDock(Access session, QWidget* parent)
     : QDockWidget(tr("Output"), parent), m_session(session), m_log(new OutputLog(this)),
       m_view(new QPlainTextEdit(this)), m_ranks(new QLineEdit(this)), m_text(new QLineEdit(this)),
-      m_stdout(new QCheckBox(tr("stdout"), this)), m_stderr(new QCheckBox(tr("stderr"), this)),
+      m_stdout(new QAction(tr("Show stdout"), this)), m_stderr(new QAction(tr("Show stderr"), this)),
       m_input(new QLineEdit(this)) {
     setObjectName(QStringLiteral("output"));
     m_view->setReadOnly(true);
@@ -40,6 +42,8 @@ OutputDock::OutputDock(Access session, QWidget* parent)
         menu->setAttribute(Qt::WA_DeleteOnClose);
         const int number = m_view->cursorForPosition(point).block().userState();
         menu->addAction(tr("Go to where this was printed"), this, [this, number] { goToLine(number); })->setEnabled(number >= 0);
+        menu->addSeparator();
+        menu->addActions({m_stdout, m_stderr});
         menu->popup(m_view->viewport()->mapToGlobal(point));
     });
     m_ranks->setPlaceholderText(tr("all ranks, or 0-3,7"));
@@ -48,31 +52,30 @@ OutputDock::OutputDock(Access session, QWidget* parent)
     m_text->setPlaceholderText(tr("only lines with…"));
     m_text->setClearButtonEnabled(true);
     m_text->setObjectName(QStringLiteral("outputText"));
-    m_stdout->setChecked(true);
-    m_stderr->setChecked(true);
-    m_input->setPlaceholderText(tr("Standard input of rank 0. Press Enter to send the line."));
+    for (QAction* stream : {m_stdout, m_stderr}) {
+        stream->setCheckable(true);
+        stream->setChecked(true);
+        connect(stream, &QAction::toggled, this, &OutputDock::rebuild);
+    }
+    m_input->setPlaceholderText(tr("input for rank 0"));
 
     auto* bar = new QHBoxLayout;
     bar->setContentsMargins(6, 2, 6, 2);
     bar->setSpacing(6);
-    bar->addWidget(new QLabel(tr("Ranks"), this));
     bar->addWidget(m_ranks);
     bar->addWidget(m_text, 1);
-    bar->addWidget(m_stdout);
-    bar->addWidget(m_stderr);
+    bar->addWidget(m_input, 1);
     auto* body = new QWidget(this);
     auto* layout = new QVBoxLayout(body);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
-    layout->addLayout(bar);
     layout->addWidget(m_view, 1);
-    layout->addWidget(m_input);
+    layout->addLayout(bar);
     setWidget(body);
 
     connect(m_ranks, &QLineEdit::textChanged, this, &OutputDock::readFilter);
     connect(m_text, &QLineEdit::textChanged, this, &OutputDock::rebuild);
-    connect(m_stdout, &QCheckBox::toggled, this, &OutputDock::rebuild);
-    connect(m_stderr, &QCheckBox::toggled, this, &OutputDock::rebuild);
+    followPlaces();
     connect(m_input, &QLineEdit::returnPressed, this, [this] {
         m_session.job().writeInput(m_input->text().toUtf8() + '\n');
         m_input->clear();
@@ -88,6 +91,69 @@ OutputDock::OutputDock(Access session, QWidget* parent)
             }
         }
     });
+}
+
+void OutputDock::followPlaces() {
+    m_future = std::make_shared<FutureOutput>(m_session, *m_log, [this] { showBorder(); });
+    connect(m_log, &OutputLog::linesAdded, this, [this] { m_future->noteArrivals(); });
+    connect(m_log, &OutputLog::cleared, this, [this] { m_future->clear(); });
+    auto* due = new QTimer(this);
+    due->setSingleShot(true);
+    due->callOnTimeout(this, [this] {
+        if (!visibleRegion().isEmpty()) {
+            m_future->update();
+        }
+    });
+    connect(this, &QDockWidget::visibilityChanged, due, qOverload<>(&QTimer::start));
+    for (const auto signal : {&replay::SessionEvents::stopped, &replay::SessionEvents::operationChanged}) {
+        connect(m_session.events(), signal, due, qOverload<>(&QTimer::start));
+    }
+    // The range also changes without new lines, as when the horizontal scroll bar appears.
+    QScrollBar* bar = m_view->verticalScrollBar();
+    connect(
+        bar, &QScrollBar::rangeChanged, this,
+        [this, bar] {
+            if (m_follows) {
+                bar->setValue(bar->maximum());
+            }
+            dim();
+        },
+        Qt::QueuedConnection);
+    connect(bar, &QScrollBar::valueChanged, this, [this, bar](int value) {
+        m_follows = value == bar->maximum();
+        dim();
+    });
+}
+
+void OutputDock::dim() {
+    QList<QTextEdit::ExtraSelection> dimmed;
+    QTextCharFormat faint;
+    faint.setForeground(accent(Accent::Muted, isDark(palette())));
+    QTextBlock block = m_view->document()->findBlockByNumber(m_view->verticalScrollBar()->value());
+    for (int rows = m_view->height() / m_view->fontMetrics().height() + 2; block.isValid() && rows > 0;
+         --rows, block = block.next()) {
+        if (m_future->isAhead(block.userState() - m_log->dropped())) {
+            QTextCursor line(block);
+            line.movePosition(QTextCursor::EndOfBlock, QTextCursor::KeepAnchor);
+            dimmed.append({line, faint});
+        }
+    }
+    m_view->setExtraSelections(dimmed);
+}
+
+void OutputDock::showBorder() {
+    QTextBlock block = m_view->document()->begin();
+    while (block.isValid() && !m_future->isAhead(block.userState() - m_log->dropped())) {
+        block = block.next();
+    }
+    QScrollBar* bar = m_view->verticalScrollBar();
+    if (!block.isValid() && !m_view->extraSelections().isEmpty()) { // back in the present
+        bar->setValue(bar->maximum());
+    } else if (const int row = block.blockNumber() - bar->value();
+               block.isValid() && (row < 1 || row >= bar->pageStep())) {
+        bar->setValue(block.blockNumber() - bar->pageStep() / 2);
+    }
+    dim();
 }
 
 QString OutputDock::shownText() const {
@@ -140,7 +206,7 @@ void OutputDock::appendLine(const OutputLine& line, int number) {
 
 void OutputDock::append(int from) {
     QScrollBar* bar = m_view->verticalScrollBar();
-    const bool follow = bar->value() == bar->maximum();
+    const bool follow = m_follows;
     m_view->setUpdatesEnabled(false);
     const auto& lines = m_log->lines();
     for (qsizetype i = from; i < lines.size(); ++i) {
@@ -158,6 +224,7 @@ void OutputDock::rebuild() {
     m_view->clear();
     append(0);
     m_view->verticalScrollBar()->setValue(m_view->verticalScrollBar()->maximum());
+    dim();
 }
 
 /// A stray click must not pause or re-execute a job. The context menu does that.

@@ -4,21 +4,25 @@
 #include "app/panels/output/output_log.h"
 #include "replay/session/api/uses.h"
 
+#include <QAction>
 #include <QDockWidget>
 #include <QSet>
 
+#include <memory>
 #include <optional>
 
 class QLineEdit;
 class QPlainTextEdit;
-class QCheckBox;
 
 namespace stopline::app {
+
+class FutureOutput;
 
 class OutputDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::JobApi, replay::SearchApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::JobApi, replay::SearchApi,
+                                replay::ControlApi, replay::RecordingApi>;
 
     OutputDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] OutputLog* log() const { return m_log; }
@@ -38,16 +42,22 @@ class OutputDock : public QDockWidget {
     /// `number` counts the completed lines since the output was cleared.
     void appendLine(const OutputLine& line, int number = -1);
     void goToLine(int number);
+    void followPlaces();
+    /// Dims those of the visible lines that lie in the future.
+    void dim();
+    void showBorder();
 
     Access m_session;
     OutputLog* m_log;
     QPlainTextEdit* m_view;
     QLineEdit* m_ranks;
     QLineEdit* m_text;
-    QCheckBox* m_stdout;
-    QCheckBox* m_stderr;
+    QAction* m_stdout;
+    QAction* m_stderr;
     QLineEdit* m_input;
     std::optional<QSet<int>> m_wanted; ///< nullopt: all ranks
+    std::shared_ptr<FutureOutput> m_future;
+    bool m_follows = true; ///< the view stays at the last line
 };
 
 } // namespace stopline::app

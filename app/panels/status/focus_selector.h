@@ -1,40 +1,22 @@
-// Beside the run buttons: whom they act on.
+// Beside the rank strip: the ranks on which the run buttons act.
 #pragma once
 
+#include "app/widgets/actions.h"
 #include "replay/session/api/uses.h"
 
-#include <QWidget>
-
-class QToolButton;
+#include <QToolButton>
 
 namespace stopline::app {
 
-class Actions;
-class Look;
-
-/// "Focus: [All ranks] [2 ranks: 0,3] [Rank 3 ▾]". The arrow lists the ranks; the middle one is there once ranks
-/// have been chosen.
-class FocusSelector : public QWidget {
+/// One button that names the focus, with a menu that changes it. It stands out unless all ranks have the
+/// focus.
+class FocusSelector : public QToolButton {
     Q_OBJECT
+
   public:
     using Access = replay::Uses<replay::RankApi>;
 
-    FocusSelector(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
-
-  protected:
-    void changeEvent(QEvent* event) override;
-
-  private:
-    void restyle();
-    void update();
-    void fillMenu();
-
-    Access m_session;
-    Look* m_look;
-    Actions* m_actions;
-    QToolButton* m_all;
-    QToolButton* m_group;
-    QToolButton* m_one;
+    FocusSelector(Access session, const Actions* actions, QWidget* parent = nullptr);
 };
 
 } // namespace stopline::app

@@ -26,7 +26,7 @@ MessageBar::MessageBar(QWidget* parent)
     m_close->setAutoRaise(true);
     m_close->setToolTip(tr("Close; the message stays in the log"));
     auto* layout = new QHBoxLayout(this);
-    layout->setContentsMargins(10, 5, 6, 5);
+    layout->setContentsMargins(10, 2, 6, 2);
     layout->addWidget(m_icon);
     layout->addWidget(m_text, 1);
     layout->addWidget(m_action);

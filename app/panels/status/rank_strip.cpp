@@ -10,6 +10,9 @@
 #include <QMap>
 #include <QMouseEvent>
 #include <QPainter>
+#include <QPalette>
+#include <QPen>
+#include <QRect>
 #include <QToolTip>
 
 #include <algorithm>
@@ -49,6 +52,27 @@ void RankStrip::setContent(Content content) {
     const QString state = summary();
     setAccessibleDescription(state);
     update();
+}
+
+QString RankStrip::shortState(const RankView& view) {
+    if (view.phase != RankPhase::Stopped || view.silent) {
+        return liveStateText(view);
+    }
+    switch (view.why) {
+    case StopWhy::MpiError:
+        return tr("stopped by an MPI error");
+    case StopWhy::Abort:
+        return tr("aborts the job");
+    case StopWhy::ExitNoFinalize:
+        return tr("exits without MPI_Finalize");
+    case StopWhy::Step:
+    case StopWhy::Stopline:
+    case StopWhy::RolledBack:
+    case StopWhy::Forwarded:
+        return view.past ? tr("in the past") : tr("stopped");
+    default:
+        return liveStateText(view);
+    }
 }
 
 QString RankStrip::summary() const {
@@ -178,8 +202,12 @@ void RankStrip::paintShownRank(QPainter& painter, const QRect& area) const {
                          QFontMetrics(f).elidedText(words, Qt::ElideRight, room.width()), &used);
         return used.width();
     };
-    const int state = text(bold, p.color(QPalette::Text), tr("Rank %1  %2").arg(view.host.isEmpty() ? number : tr("%1 on %2").arg(number, view.host.section(u'.', 0, 0)), liveStateText(view)),
-                           QRect(x, y, width, line));
+    const int state = text(
+        bold, p.color(QPalette::Text),
+        tr("Rank %1  %2")
+            .arg(view.host.isEmpty() ? number : tr("%1 on %2").arg(number, view.host.section(u'.', 0, 0)),
+                 shortState(view)),
+        QRect(x, y, width, line));
     QString where = locationText(view.location);
     if (const QString function = shortFunction(view.location.function); !function.isEmpty()) {
         where = where.isEmpty() ? function : tr("%1  in %2").arg(where, function);
@@ -215,6 +243,9 @@ void RankStrip::paintTiles(QPainter& painter) const {
         if (!inFocus) {
             fill.setAlphaF(0.38F); // outside the focus: Continue and Step leave it alone
         }
+        if (detailed) {
+            fill.setAlphaF(inFocus ? 0.3F : 0.08F);
+        }
         painter.setBrush(fill);
         if (detailed) {
             painter.drawRoundedRect(tile, 5, 5);
@@ -234,7 +265,7 @@ void RankStrip::paintTiles(QPainter& painter) const {
         if (shown) {
             painter.setRenderHint(QPainter::Antialiasing);
             painter.setBrush(Qt::NoBrush);
-            painter.setPen(QPen(p.color(QPalette::Text), 2));
+            painter.setPen(QPen(detailed ? colour : p.color(QPalette::Text), 2));
             painter.drawRoundedRect(QRectF(tile).adjusted(-1.5, -1.5, 1.5, 1.5), detailed ? 6 : 2,
                                     detailed ? 6 : 2);
         }
@@ -247,7 +278,7 @@ void RankStrip::paintTile(QPainter& painter, int rank) const {
     const QRect tile = tileRect(rank);
     const bool inFocus = m_content.focus.contains(RankId{rank});
     const QPalette& p = palette();
-    painter.setPen(inFocus ? textOn(stateColour(view, isDark(p))) : p.color(QPalette::Text));
+    painter.setPen(p.color(inFocus ? QPalette::Text : QPalette::PlaceholderText));
     const QRect inner = tile.adjusted(5, 1, -5, -1);
     const int line = fontMetrics().height();
     const bool twoLines = inner.height() >= 2 * line;
@@ -276,7 +307,9 @@ void RankStrip::paintTile(QPainter& painter, int rank) const {
     for (int digits = 3; digits > 0 && fontMetrics().horizontalAdvance(count) > middle.width(); --digits) {
         count = shortCountText(view.place.event.value(), digits);
     }
-    if (view.place.event.value() > 0 && fontMetrics().horizontalAdvance(count) <= middle.width()) {
+    // The count shows that a rank gets on.
+    if (view.phase == RankPhase::Running && view.place.event.value() > 0 &&
+        fontMetrics().horizontalAdvance(count) <= middle.width()) {
         painter.drawText(middle, Qt::AlignRight, count);
     }
 }

@@ -20,7 +20,7 @@ class RankStrip : public QWidget {
         QVector<replay::RankView> ranks; ///< as Session::live() has them
         RankId shown{0};
         replay::Focus focus;
-        QString place;        ///< of the shown rank: "inside 12 MPI_Recv"
+        QString place;        ///< of the shown rank: "inside MPI_Recv"
         QString notice;       ///< what to say when there are no ranks yet
         bool pending = false; ///< an operation is under way
     };
@@ -31,6 +31,9 @@ class RankStrip : public QWidget {
     [[nodiscard]] QRect tileRect(int index) const;
     /// "41 stopped  20 running  3 waiting in MPI": states in the order of how many there are.
     [[nodiscard]] QString summary() const;
+    /// The state in the heading. The tooltip and the banner have the details.
+    [[nodiscard]] static QString shortState(const replay::RankView& view);
+
     static constexpr int kDetailedRanks = 32;
 
     [[nodiscard]] QSize sizeHint() const override;

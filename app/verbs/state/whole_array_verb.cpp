@@ -56,7 +56,7 @@ Task<> wholeArrayVerb(Context& c) {
     co_await runAnalysis(c, scan);
     reportWholeArray(c, scan);
     if (request.ghosts.isEmpty() && request.offsets.isEmpty() && whole->blocks.size() > 1 &&
-        whole->blocks.front().ghosts == ArrayPoint{} && whole->doubts.isEmpty() &&
+        whole->blocks.front().ghosts == ArrayPoint{} && !whole->fortran &&
         c.session.ranks().rank(ranks.first()).past) {
         c.print(
             u"note: The values show no ghost cells. Before an exchange they cannot; give `ghost WIDTH` if there are some."_s);

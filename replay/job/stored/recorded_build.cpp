@@ -4,6 +4,7 @@
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/debuginfo/link_facts.h"
 #include "gdbmi/source/kept_sources.h"
+#include "replay/job/launch/replay_launch.h"
 #include "replay/recording/recording_sites.h"
 #include "replay/symbols/code_owner.h"
 
@@ -99,6 +100,23 @@ QString useRecordedBuild(LaunchSpec& launch, const RecordedRank& rank, const Kep
             {QString::fromLatin1(source::kKeptSourcesVariable), fromNative(kept->sourceFolder())});
     }
     return {};
+}
+
+QString whyNotRecordedBuild(const QString& path) {
+    RecordingFile file;
+    if (!readRecordingFile(QFile::encodeName(path).toStdString(), file, BlocksIn::Skipped).empty() ||
+        file.ranks.empty() || file.ranks.front().command.empty()) {
+        return {};
+    }
+    const RecordedRank& rank = file.ranks.front();
+    LaunchSpec launch;
+    launch.workingDirectory = fromNative(rank.directory);
+    launch.environment = recordedVariables(file);
+    for (const std::string& word : rank.command) {
+        launch.command << fromNative(word);
+    }
+    QStringList notes;
+    return useRecordedBuild(launch, rank, KeptProgram::unpack(path, file, notes).get());
 }
 
 } // namespace stopline::replay

@@ -4,6 +4,7 @@
 #include "replay/session/core/core.h"
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/facts.h"
+#include "replay/session/explain/good_build.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/step_names.h"
 
@@ -108,6 +109,7 @@ Task<> applyRules(Inquest& inquest) {
     co_await gatherFacts(inquest);
     inquest.hasFacts = true;
     emit inquest.session.events.explanationChanged();
+    co_await requireGoodBuild(inquest);
     co_await attempt(noteLostHistory(inquest));
 
     const std::vector<Rule> rules = rulesFor(inquest);

@@ -79,7 +79,7 @@ class FindingsWindowTest : public QObject {
             u"Deadlock: rank 1 waits in MPI_Recv (tag_wraps.c:17)"));
         QCOMPARE(rowIcon(), viewer::StateIcon::Deadlocked);
         SOON(labelsHave(0xffd55e00) && !labelsHave(0xff009e73));
-        click(banner, u"Show findings"_s);
+        QVERIFY(m_dock->isVisible());
         SOON(m_dock->windowTitle() == u"Findings (2)");
 
         auto* graph = m_dock->findChild<WaitGraphView*>();
@@ -100,12 +100,13 @@ class FindingsWindowTest : public QObject {
 
     void crashOffersTheMemorySearch() {
         open(u"../memory_check/O0/c_errors"_s, {u"crash"_s});
-        auto* banner = m_window->findChild<QFrame*>(u"memoryBanner"_s);
+        auto* banner = m_window->findChild<QFrame*>(u"failureBanner"_s);
         m_session->run();
         SOON(banner->isVisible() && m_session->allStopped());
-        click(banner, u"Check memory"_s);
+        SOON(banner->findChild<QLabel*>()->text().contains(u"href='memory'"));
+        emit banner->findChild<QLabel*>()->linkActivated(u"memory"_s);
         SOON(m_dock->windowTitle() == u"Findings (3)" && m_session->operation().isEmpty());
-        QVERIFY(!banner->isVisible());
+        QVERIFY(banner->isVisible() && !banner->findChild<QLabel*>()->text().contains(u"href='memory'"));
         QCOMPARE(m_dock->findChild<QLabel*>(u"memoryCoverage"_s)->text(),
                  u"The memory search has covered the whole history of ranks 0,1 (but its checks of rank 1 "
                  u"are incomplete, as noted).");

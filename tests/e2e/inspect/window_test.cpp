@@ -139,14 +139,15 @@ class InspectWindowTest : public QObject {
         open(u"cells"_s, 2);
         QVERIFY(dock(u"call"_s)->isHidden()); // closed in the sample
         QVERIFY(dock(u"variables"_s)->isVisible());
-        QVERIFY(m_window->tabifiedDockWidgets(dock(u"output"_s)).contains(dock(u"stacks"_s)));
+        QVERIFY(m_window->tabifiedDockWidgets(dock(u"output"_s)).contains(dock(u"ranks"_s)));
         for (const QString& name : {u"across"_s, u"array"_s, u"console"_s, u"threads"_s}) {
             QVERIFY(dock(name)->isHidden());
         }
-        QVERIFY(m_window->tabifiedDockWidgets(choose(u"array"_s)).contains(dock(u"output"_s)));
+        QVERIFY(choose(u"array"_s)->isVisible());
+        QVERIFY(m_window->tabifiedDockWidgets(choose(u"files"_s)).contains(dock(u"output"_s)));
         m_window->close();
         open(u"cells"_s, 2);
-        QVERIFY(!dock(u"array"_s)->isHidden());
+        QVERIFY(!dock(u"files"_s)->isHidden() && dock(u"array"_s)->isHidden());
     }
 
     void cxx() {
@@ -246,7 +247,7 @@ class InspectWindowTest : public QObject {
         perform(u"break exchange\nreverse-continue\ndelete all"_s);
         SOON(picture->scan() != nullptr && picture->scan()->range().low == 5000);
 
-        auto* slider = array->findChild<QSlider*>(u"arrayIteration"_s);
+        auto* slider = m_window->findChild<QSlider*>(u"timeStep"_s);
         SOON(slider->maximum() == 6);
         slider->setValue(4);
         SOON(picture->scan() != nullptr && picture->scan()->range().low == 3000 &&
@@ -292,7 +293,7 @@ class InspectWindowTest : public QObject {
 
     void crashBannerReturnsFromADebugBuild() {
         open(u"beyond"_s, 1);
-        const auto* crash = m_window->findChild<QWidget*>(u"memoryBanner"_s);
+        const auto* crash = m_window->findChild<QWidget*>(u"failureBanner"_s);
         const auto* past = m_window->findChild<QWidget*>(u"pastBanner"_s);
         perform(u"run\nwait"_s);
         SOON(crash->isVisible());

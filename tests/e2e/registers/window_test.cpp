@@ -94,7 +94,7 @@ class RegistersWindowTest : public QObject {
         SOON(!m_session->jobExists());
         m_session->restart();
         auto* button =
-            m_window->findChild<QWidget*>(u"memoryBanner"_s)->findChild<QPushButton*>(u"explainButton"_s);
+            m_window->findChild<QWidget*>(u"failureBanner"_s)->findChild<QPushButton*>(u"explainButton"_s);
         SOON(button->isVisible() && m_session->api().control.operation().isEmpty());
         QTest::mouseClick(button, Qt::LeftButton);
         const auto* view = m_window->findChild<QDockWidget*>(u"explanation"_s)->findChild<QTextBrowser*>();

@@ -1,17 +1,22 @@
 // A slip of the mouse or a key must not discard the past of a real job.
 #include "app/widgets/actions.h"
 #include "app/window/main_window.h"
+#include "replay/session/api/saving_api.h"
 #include "replay/session/session.h"
 
+#include <QAbstractButton>
 #include <QCheckBox>
 #include <QFileDialog>
 #include <QMessageBox>
+#include <QPoint>
 #include <QPushButton>
 #include <QSettings>
 #include <QTemporaryDir>
 #include <QTest>
 #include <QToolBar>
 #include <QToolButton>
+
+#include <algorithm>
 
 using namespace stopline;
 using namespace stopline::app;
@@ -75,7 +80,9 @@ class DiscardWindowTest : public QObject {
     static void agree() {
         QVERIFY(question() != nullptr);
         const auto buttons = question()->buttons();
-        buttons.at(buttons.first() == question()->defaultButton() ? 1 : 0)->click();
+        (*std::ranges::find(buttons, QMessageBox::AcceptRole, [](QAbstractButton* one) {
+            return question()->buttonRole(one);
+        }))->click();
     }
 
   private slots:
@@ -104,7 +111,7 @@ class DiscardWindowTest : public QObject {
     }
 
     void enterKeepsTheLiveJob() {
-        click(centreOf(actions().kill));
+        actions().kill->trigger();
         pressEnterAt(u"This ends the job and discards the checkpoints"_s);
         click(centreOf(actions().restart));
         pressEnterAt(u"A restart ends the job and discards the history"_s);
@@ -119,7 +126,7 @@ class DiscardWindowTest : public QObject {
         QCOMPARE(buttonPlaces(), m_placesBeforeRun);
         press(Qt::Key_F5);
         pressEnterAt(u"The program has ended. A new run discards the history"_s);
-        click(centreOf(actions().replay));
+        actions().replay->trigger();
         pressEnterAt(u"A replay discards the checkpoints"_s);
         actions().openRecording->trigger();
         auto* files = m_window->findChild<QFileDialog*>();
@@ -139,10 +146,15 @@ class DiscardWindowTest : public QObject {
                 click(centreOf(actions().undo));
                 pressEnterAt(u"Undoing the launch discards the checkpoints"_s);
             }
-            const QPoint pointer = centreOf(toTheExit);
-            click(pointer);
+            const QPoint pointer = centreOf(actions().present);
+            const auto act = [&] {
+                toTheExit == actions().redo ? press(Qt::Key_Z, Qt::ControlModifier | Qt::ShiftModifier)
+                                            : click(pointer);
+            };
+            act();
             SOON(exitedWithCheckpoints());
-            click(pointer);
+            act();
+            QCOMPARE(m_session->api().saving.whyNotSave(), QString()); // no save has begun
             QVERIFY(question() == nullptr && exitedWithCheckpoints());
         }
         QCOMPARE(m_session->api().job.launches(), 1U);

@@ -1,12 +1,13 @@
 // What the window says of itself: the Help menu, the ticked style, lasting names of commands.
-#include "tests/gui/suite.h"
 #include "app/batch/script.h"
-#include "app/window/window_script.h"
 #include "app/panels/diagram/diagram_pane.h"
+#include "app/widgets/panel_group.h"
 #include "app/window/guide.h"
+#include "app/window/window_script.h"
+#include "tests/gui/app/window_fixture.h"
+#include "tests/gui/suite.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/help_overlay.h"
-#include "tests/gui/app/window_fixture.h"
 
 #include <QDockWidget>
 #include <QDir>
@@ -144,7 +145,9 @@ class HelpTest : public WindowFixture {
         open();
         QStringList names;
         for (const auto* dock : m_window->findChildren<QDockWidget*>()) {
-            names << dock->objectName();
+            if (dynamic_cast<const PanelGroup*>(dock) == nullptr) {
+                names << dock->objectName();
+            }
         }
         QCOMPARE(names.size(), 24);
         const QString help = scriptHelp(commandsWithWindow());

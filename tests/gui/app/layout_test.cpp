@@ -1,15 +1,37 @@
 // The room that source, diagram and panels get, and the group of buttons for going back.
+#include "app/dispatch/dispatcher.h"
 #include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/frames/stack_model.h"
+#include "app/source/external_tools.h"
 #include "app/source/source_view.h"
+#include "app/widgets/panel_group.h"
+#include "app/widgets/short_numbers.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/palette_entries.h"
+#include "app/window/window_script.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
 #include "viewer/geometry/geometry.h"
 #include "viewer/widget/diagram_widget.h"
 
+#include <QAbstractButton>
+#include <QAction>
 #include <QDockWidget>
+#include <QFile>
+#include <QImage>
+#include <QKeySequence>
+#include <QLabel>
 #include <QMenu>
+#include <QMenuBar>
+#include <QPlainTextEdit>
+#include <QPoint>
+#include <QRect>
+#include <QScrollBar>
+#include <QSettings>
 #include <QToolButton>
+#include <QTreeView>
+
+#include <algorithm>
 
 using namespace Qt::StringLiterals;
 
@@ -24,7 +46,7 @@ class LayoutTest : public WindowFixture {
         recordMessages(*m_session, 8);
         stop(std::vector<int>(8, 100));
         emit m_session->timelineChanged();
-        QTRY_VERIFY(dock(u"variables"_s)->isVisible());
+        QTRY_VERIFY(!m_window->look()->frames().isEmpty());
         settle();
     }
 
@@ -35,7 +57,7 @@ class LayoutTest : public WindowFixture {
 
     [[nodiscard]] QString openPanels() const {
         QStringList names;
-        for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
+        for (const auto* panel : m_window->findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
             if (!panel->isHidden()) {
                 names << panel->objectName();
             }
@@ -71,11 +93,16 @@ class LayoutTest : public WindowFixture {
                  lines);
         const QRect source = m_window->sourceView()->geometry();
         const QSize before = diagram()->size();
+        const QRect state = dock(u"variables"_s)->geometry();
+        const auto* variables = dock(u"variables"_s)->findChild<QTreeView*>();
+        QVERIFY(variables->viewport()->height() >= 12 * variables->sizeHintForRow(0));
         m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
         for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
             m_window->inspection()->open(panel->objectName());
             settle();
             QVERIFY2(diagram()->size() == before, qPrintable(panel->objectName()));
+            QVERIFY2(dock(u"variables"_s)->geometry() == state && !panel->visibleRegion().isEmpty(),
+                     qPrintable(panel->objectName()));
             QVERIFY2(m_window->rect().contains(panel->geometry()), qPrintable(panel->objectName()));
         }
         QCOMPARE(m_window->size(), size);
@@ -88,21 +115,111 @@ class LayoutTest : public WindowFixture {
         }
     }
 
-    void emptyPanelsTakeNoRoom() {
-        open();
-        QCOMPARE(openPanels(), u"breakpoints findings output stacks"_s);
-        m_window.reset();
-        stopEightRanks({1440, 920});
-        QCOMPARE(openPanels(), u"breakpoints findings openMessages output stack stacks variables"_s);
-        QVERIFY(!dock(u"output"_s)->visibleRegion().isEmpty()); // a new tab does not come to the front
-        QCOMPARE(dock(u"variables"_s)->width(), 590);
-        QCOMPARE(dock(u"stack"_s)->height(), 87);
-        m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
-        QVERIFY(dock(u"call"_s)->isVisible());
-        m_window->look()->selectCall(std::nullopt);
+    void theDefaultIsCalm() {
+        stopEightRanks({1366, 768});
+        const QRect source(m_window->sourceView()->mapTo(m_window.get(), QPoint()),
+                           m_window->sourceView()->size());
+        scriptOf(*m_session).ranks[0].past = true;
+        emit m_session->verbsChanged();
         settle();
-        QVERIFY(dock(u"call"_s)->isHidden());
-        QCOMPARE(dock(u"variables"_s)->width(), 590);
+        QCOMPARE(
+            QRect(m_window->sourceView()->mapTo(m_window.get(), QPoint()), m_window->sourceView()->size()),
+            source);
+        QStringList labels;
+        for (const auto* button : m_window->findChildren<QAbstractButton*>()) {
+            if (!button->visibleRegion().isEmpty()) {
+                labels << button->text();
+            }
+        }
+        QCOMPARE(labels.size(), 18);
+        QCOMPARE(labels.removeDuplicates(), 0);
+        QCOMPARE(std::ranges::count(m_window->findChildren<QDockWidget*>(), nullptr, &PanelGroup::of), 14);
+        QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
+    }
+
+    void everyActionIsInThePalette() {
+        open();
+        Dispatcher dispatcher(m_window->session(), commandsWithWindow());
+        const QList<PaletteEntry> entries = paletteEntries({}, m_window->menuBar()->actions(), dispatcher);
+        for (const QAction* action : m_window->actions()->all()) {
+            const auto entry = std::ranges::find_if(
+                entries, [action](const PaletteEntry& one) { return one.action == action; });
+            QVERIFY2(entry != entries.end(), qPrintable(action->objectName()));
+            QCOMPARE(entry->key, action->shortcut().toString(QKeySequence::NativeText));
+        }
+    }
+
+    void aNewRunBeginsWithSourceAndOutput() {
+        stopEightRanks({1366, 768});
+        m_window->inspection()->open(u"array"_s);
+        m_window->inspection()->open(u"explanation"_s);
+        emit m_session->timelineReplaced();
+        settle();
+        QVERIFY(m_window->sourceView()->currentEditor() != nullptr &&
+                !dock(u"output"_s)->visibleRegion().isEmpty());
+        QVERIFY(!dock(u"explanation"_s)->isVisible());
+    }
+
+    void theOutputFollowsPastAWideLine() {
+        open();
+        for (const QByteArray& text : {QByteArray("line\n").repeated(90), QByteArray(400, 'x').append('\n'),
+                                       QByteArray("more\n").repeated(9)}) {
+            emit m_session->outputAdded(RankId{0}, 1, text);
+            settle();
+        }
+        const QScrollBar* bar = dock(u"output"_s)->findChild<QPlainTextEdit*>()->verticalScrollBar();
+        QCOMPARE(bar->value(), bar->maximum());
+    }
+
+    void aPrintedNanGetsABanner() {
+        open();
+        const auto* banner = m_window->findChild<QWidget*>(u"failureBanner"_s);
+        emit m_session->outputAdded(RankId{1}, 1, "3 nanoseconds of resonance\n<e> = -n");
+        settle();
+        QVERIFY(!banner->isVisible());
+        emit m_session->outputAdded(RankId{1}, 1, "an\n");
+        QTRY_VERIFY(banner->findChild<QWidget*>(u"explainButton"_s)->isVisible());
+        QCOMPARE(banner->findChild<QLabel*>()->text(),
+                 u"Rank 1 has printed a NaN: &quot;&lt;e&gt; = -nan&quot;"_s);
+        emit m_session->outputCleared();
+        QTRY_VERIFY(!banner->isVisible());
+    }
+
+    void numbersHaveSixDigits() {
+        QCOMPARE(withShortNumbers(
+                     u"{0.10000000000000001, -1.2345678e-09, 0.99999999, 123456789, \"3.14159265\"}"_s),
+                 u"{0.1, -1.23457e-09, 1.00000, 123456789, \"3.14159265\"}"_s);
+    }
+
+    void theStackCountsTheProgramsFrames() {
+        QVector<mi::Frame> frames(2);
+        frames[0].function = u"stopline_hold"_s;
+        frames[1].function = u"main"_s;
+        frames[1].line = 7;
+        StackModel model;
+        model.setFrames(frames, 1, false);
+        QCOMPARE(model.index(1, StackModel::Level).data(), QVariant(0));
+    }
+
+    void anEditorGetsFileAndLine() {
+        QCOMPARE(editorCommand(u"code"_s, u"/a %l.c"_s, 7).join(u'|'), u"code|-g|/a %l.c:7"_s);
+        QCOMPARE(editorCommand(u"xterm -e vim"_s, u"/a.c"_s, 7).join(u'|'), u"xterm|-e|vim|+7|/a.c"_s);
+        stopEightRanks({1366, 768});
+        QSettings().setValue("window/editor", u"touch %f.%l"_s);
+        m_window->actions()->openInEditor->trigger();
+        QTRY_VERIFY(QFile::exists(m_source + u".100"_s));
+    }
+
+    void aDarkCheckBoxHasABorder() {
+        applyStyle(ColourStyle::Dark);
+        QMenu menu;
+        menu.addAction(u" "_s)->setCheckable(true);
+        const QImage picture = menu.grab().toImage();
+        int edges = 0;
+        for (int x = 2; x < picture.width() - 2; ++x) {
+            edges += picture.pixelColor(x, picture.height() / 2) == fieldEdge(darkPalette()) ? 1 : 0;
+        }
+        QCOMPARE(edges, 2);
     }
 
     void withoutLinesTheDiagramGetsTheRoom() {
@@ -116,7 +233,7 @@ class LayoutTest : public WindowFixture {
         emit m_session->stopped();
         settle();
         QCOMPARE(m_window->sourceView()->height(), 159);
-        QVERIFY(dock(u"stack"_s)->isVisible() && dock(u"variables"_s)->isHidden());
+        QVERIFY(dock(u"stack"_s)->isVisible() && dock(u"variables"_s)->isVisible());
         stop({10, 10});
         settle();
         QCOMPARE(m_window->sourceView()->height(), usual);
@@ -131,7 +248,7 @@ class LayoutTest : public WindowFixture {
         m_session = std::make_unique<ScriptedSession>();
         stopEightRanks({1440, 920});
         m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
-        QCOMPARE(openPanels(), u"breakpoints call findings openMessages output stacks variables"_s);
+        QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks variables"_s);
     }
 
     void aDraggedSeparatorStays() {
@@ -153,9 +270,7 @@ class LayoutTest : public WindowFixture {
         loadReleasedSettings();
         open();
         settle();
-        QCOMPARE(
-            openPanels(),
-            u"breakpoints executions findings history log openMessages output races stack stacks variables"_s);
+        QCOMPARE(openPanels(), u"breakpoints causes messages output ranks stack variables"_s);
         QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
         QCOMPARE(dock(u"variables"_s)->width(), 360);
         QVERIFY(m_window->findChild<QWidget*>(u"goBack"_s)->isVisible());
@@ -167,7 +282,7 @@ class LayoutTest : public WindowFixture {
         QVERIFY(m_window->messageBar()->isHidden()); // the offer is made once
         m_window->resetLayout();
         QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::RightDockWidgetArea);
-        QCOMPARE(openPanels(), u"breakpoints findings output stacks"_s);
+        QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
     }
 
     void goingBackHasOneGroup() {
@@ -182,8 +297,7 @@ class LayoutTest : public WindowFixture {
                 labels << action->objectName() + u'=' + button->text();
             }
         }
-        QCOMPARE(labels.join(u", "), u"reverse-continue=Continue, reverse-next=Over, reverse-step=Into, "
-                                     u"reverse-finish=Out, rollback=One call, go=To stopline, undo=Undo"_s);
+        QCOMPARE(labels.join(u", "), u"undo=Undo, reverse-next=Line back, stepBack=Step back"_s);
     }
 
     void aDoubleClickGoesToTheCall() {

@@ -179,13 +179,9 @@ class RanksTest : public WindowFixture {
         QCOMPARE(m_session->shownRank(), RankId{0});
         QVERIFY(m_window->actions()->runOrContinue->text().contains(QStringLiteral("ranks 0,3")));
         QVERIFY(m_window->actions()->scopeGroup->isChecked());
-        const auto buttons = m_window->findChild<FocusSelector*>()->findChildren<QToolButton*>();
-        const auto named = [&buttons](const QString& text) {
-            return std::any_of(buttons.begin(), buttons.end(), [&text](const QToolButton* b) {
-                return b->isVisible() && b->isChecked() && b->text() == text;
-            });
-        };
-        QVERIFY(named(QStringLiteral("0,3")));
+        const auto* selector = m_window->findChild<FocusSelector*>();
+        QVERIFY(selector->isVisible() && selector->isChecked());
+        QCOMPARE(selector->text(), QStringLiteral("Focus: ranks 0,3"));
         scriptOf(*m_session).calls.clear();
         m_window->actions()->stepOver->trigger();
         QCOMPARE(calls(), QStringList{QStringLiteral("stepOver 0+3")});

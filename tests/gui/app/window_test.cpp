@@ -1,21 +1,22 @@
 // The window with no job, with 4 and with 64 ranks; keys, reasons, margins, memory.
-#include "tests/gui/suite.h"
-#include "app/widgets/actions.h"
 #include "app/panels/breakpoints/breakpoints_dock.h"
-#include "app/panels/messages/call_dock.h"
 #include "app/panels/diagram/diagram_pane.h"
-#include "app/widgets/look.h"
-#include "app/window/main_window.h"
-#include "app/panels/status/message_bar.h"
-#include "app/panels/messages/open_messages_dock.h"
-#include "app/panels/output/output_dock.h"
-#include "app/source/source_view.h"
 #include "app/panels/frames/stack_dock.h"
 #include "app/panels/frames/stack_model.h"
+#include "app/panels/messages/call_dock.h"
+#include "app/panels/messages/open_messages_dock.h"
+#include "app/panels/output/output_dock.h"
+#include "app/panels/status/message_bar.h"
 #include "app/panels/status/status_line.h"
+#include "app/source/source_view.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/look.h"
+#include "app/window/inspection_panels.h"
+#include "app/window/main_window.h"
+#include "tests/gui/app/window_fixture.h"
+#include "tests/gui/suite.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/help_overlay.h"
-#include "tests/gui/app/window_fixture.h"
 
 #include <QFile>
 #include <QLabel>
@@ -211,8 +212,8 @@ class WindowTest : public WindowFixture {
         QCOMPARE(m_session->point()->call, call);
         QVERIFY(m_session->stopline());
         QVERIFY(calls().contains(QStringLiteral("stopline past")));
-        m_window->actions()->pastFrontier->trigger(); // hide it: the other is meant from now on
-        m_window->actions()->stoplineHere->trigger();
+        m_window->actions()->futureFrontier->trigger();
+        QVERIFY(!m_window->actions()->pastFrontier->isChecked());
         QVERIFY(calls().contains(QStringLiteral("stopline future")));
     }
 
@@ -312,8 +313,7 @@ class WindowTest : public WindowFixture {
         bool seen = false;
         const QObject here; // what is listened to ends with the variable
         connect(dock, &QDockWidget::visibilityChanged, &here, [&seen](bool visible) { seen = visible; });
-        dock->show();
-        dock->raise();
+        m_window->inspection()->bringToFront(dock);
         QTRY_VERIFY(seen);
         scriptOf(*m_session).deadlocks = {QStringLiteral("rank 0 waits in MPI_Send (a.c:1) for itself: a deadlock"),
                                           QStringLiteral("rank 1 waits")};
@@ -330,7 +330,7 @@ class WindowTest : public WindowFixture {
         emit m_session->timelineChanged();
         QVERIFY(stopline::test::becomesIdle(*m_window));
         QVERIFY(named->isHidden());
-        dock->raise();
+        m_window->inspection()->bringToFront(dock);
         QTRY_COMPARE(named->text(), QStringLiteral("Rank 1 waits."));
     }
 
@@ -357,8 +357,7 @@ class WindowTest : public WindowFixture {
         m_window->activateWindow();
         QTRY_VERIFY(m_window->isActiveWindow());
         auto* dock = m_window->findChild<OpenMessagesDock*>();
-        dock->show();
-        dock->raise();
+        m_window->inspection()->bringToFront(dock);
         auto* view = dock->findChild<QTreeView*>();
         QCOMPARE(view->model()->rowCount(), 1);
         QTRY_VERIFY(view->isVisible());

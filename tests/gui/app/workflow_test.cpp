@@ -16,6 +16,7 @@
 #include <QMenu>
 #include <QProcess>
 #include <QSignalSpy>
+#include <QSpinBox>
 #include <QTimer>
 #include <QToolButton>
 #include <QTreeView>
@@ -155,6 +156,10 @@ class WorkflowTest : public WindowFixture {
         QVERIFY(doubts->isVisibleTo(&view) && doubts->text().contains(u"It may be misplaced."));
         view.forgetFound();
         QVERIFY(view.request() == typed);
+        whole.dimensions = 3;
+        whole.extent = {1, 1, 10};
+        view.setArray(std::make_shared<WholeArray>(whole));
+        QCOMPARE(view.findChild<QSpinBox*>(u"arrayDepth"_s)->value(), 5); // plane 0 may hold ghosts
         view.setArray(nullptr);
         QVERIFY(!doubts->isVisibleTo(&view));
     }
@@ -233,7 +238,7 @@ class WorkflowTest : public WindowFixture {
 
     void showsOneBannerAtATime() {
         open();
-        auto* crash = m_window->findChild<QWidget*>(u"memoryBanner"_s);
+        auto* crash = m_window->findChild<QWidget*>(u"failureBanner"_s);
         auto* more = m_window->findChild<QToolButton*>(u"moreBanners"_s);
         crash->show();
         QVERIFY(crash->isVisible() && !more->isVisible());

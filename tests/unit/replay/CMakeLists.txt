@@ -5,7 +5,7 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
 stopline_unit_tests(replay_tests
-    FOLDERS symbols timeline analysis races order describe findings recording export job language rewind session inspect
+    FOLDERS symbols timeline analysis races order describe findings recording export job language rewind session inspect steps
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing
     ALONE order/order_marks_test.cpp races/found_races_test.cpp races/races_random_test.cpp recording/recording_test.cpp

@@ -69,6 +69,17 @@ TEST(Iterations, AnUnfinishedLastOneDiffersOnlyByItsCalls) {
     EXPECT_EQ(loopSummary(repeated("abcd", 20) + "ax"), "21x4@0 21:81");
 }
 
+TEST(Iterations, ListTheLoopAroundASolver) {
+    std::string first = "i";
+    std::string last = "i";
+    for (std::size_t sweeps = 5; sweeps < 10; ++sweeps) {
+        first += "x" + repeated("ab", sweeps);
+        last += repeated("ab", sweeps) + "x";
+    }
+    EXPECT_EQ(loopSummary(first, 1), "5x14@1");
+    EXPECT_EQ(loopSummary(last, 1), "5x16@1");
+}
+
 TEST(Iterations, FindExtraAndMissingCalls) {
     const std::string some = repeated("abcd", 10);
     EXPECT_EQ(loopSummary(some + "abcdx" + some + "abc" + some), "32x4@0 11:44 22:88");

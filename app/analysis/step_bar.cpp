@@ -1,0 +1,127 @@
+#include "app/analysis/step_bar.h"
+
+#include "app/widgets/steady_width.h"
+#include "replay/steps/time_steps.h"
+
+#include <QAction>
+#include <QHBoxLayout>
+#include <QLabel>
+#include <QMenu>
+#include <QSizePolicy>
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+StepBar::StepBar(Access session, Look* look, QWidget* parent)
+    : QWidget(parent), m_session(session), m_look(look) {
+    setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
+    m_slider->setObjectName(u"timeStep"_s);
+    m_slider->setAccessibleName(tr("Time step"));
+    m_slider->setToolTip(tr("Take all ranks to a time step"));
+    m_slider->setTracking(false);
+    m_slider->setFocusPolicy(Qt::TabFocus);
+    m_number->setKeyboardTracking(false);
+    m_number->setSpecialValueText(u"–"_s);
+    m_number->setAlignment(Qt::AlignRight);
+    m_number->setFocusPolicy(Qt::ClickFocus);
+    m_number->setFixedWidth(fontMetrics().horizontalAdvance(u"000000000"_s));
+    m_loops->setObjectName(u"timeLoop"_s);
+    m_loops->setAutoRaise(true);
+    m_loops->setFocusPolicy(Qt::NoFocus);
+    m_loops->setMenu(new QMenu(this));
+    m_loops->setPopupMode(QToolButton::InstantPopup);
+    fixWidthFor(*m_loops, {tr("of 000,000")});
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(14, 0, 4, 0);
+    row->addWidget(new QLabel(tr("Time step"), this));
+    row->addWidget(m_slider, 1);
+    row->addWidget(m_number);
+    row->addWidget(m_loops);
+
+    m_due.setSingleShot(true);
+    connect(&m_due, &QTimer::timeout, this, &StepBar::refresh);
+    connect(m_slider, &QSlider::valueChanged, this, &StepBar::moveTo);
+    connect(m_number, &QSpinBox::valueChanged, this, &StepBar::moveTo);
+    connect(m_slider, &QSlider::sliderMoved, this, [this](int number) {
+        const QSignalBlocker quiet(m_number);
+        m_number->setValue(number);
+    });
+    connect(m_loops->menu(), &QMenu::aboutToShow, this, &StepBar::fillMenu);
+    connect(&TimeSteps::of(session), &TimeSteps::changed, this, &StepBar::present);
+    connect(look, &Look::stackChanged, this, &StepBar::present);
+    for (const auto signal :
+         {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::operationChanged,
+          &SessionEvents::timelineChanged, &SessionEvents::verbsChanged}) {
+        connect(session.events(), signal, this, [this] {
+            constexpr int kGatherMs = 100;
+            if (!m_due.isActive()) {
+                m_due.start(kGatherMs);
+            }
+        });
+    }
+    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] { moveTo(0); });
+    refresh();
+}
+
+void StepBar::moveTo(int number) {
+    m_wanted = number;
+    m_due.start(0);
+}
+
+void StepBar::refresh() {
+    if (!m_session.control().operation().isEmpty()) {
+        return;
+    }
+    if (const int number = std::exchange(m_wanted, 0); number > 0) {
+        emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number)});
+        return;
+    }
+    TimeSteps::of(m_session).update(m_look->rank());
+    present();
+}
+
+void StepBar::present() {
+    const TimeSteps& steps = TimeSteps::of(m_session);
+    const StepLoop* loop = steps.chosen(m_look->rank());
+    if (m_slider->isSliderDown() || m_wanted != 0 || !m_session.control().operation().isEmpty()) {
+        return;
+    }
+    const int count = loop != nullptr ? int(loop->steps->count()) : 0;
+    const int step = int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
+    const QSignalBlocker quietSlider(m_slider);
+    const QSignalBlocker quietNumber(m_number);
+    setEnabled(loop != nullptr);
+    m_loops->setText(loop != nullptr              ? tr("of %L1").arg(count)
+                     : steps.busy(m_look->rank()) ? tr("of …")
+                                                  : tr("no loop"));
+    m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
+    m_number->setMaximum(count);
+    m_number->setValue(step <= count ? step : 0);
+    m_slider->setRange(1, std::max(1, count));
+    m_slider->setPageStep(std::max(1, count / 10));
+    m_slider->setValue(step);
+}
+
+void StepBar::fillMenu() {
+    const TimeSteps& steps = TimeSteps::of(m_session);
+    QMenu* menu = m_loops->menu();
+    const auto add = [&](QString text, const QString& word) {
+        return menu->addAction(text.replace(u'&', u"&&"_s), this,
+                               [this, word] { emit m_look->commandWanted(u"time-steps"_s, {word}); });
+    };
+    menu->clear();
+    for (const StepLoop& loop : steps.loops(m_look->rank())) {
+        QAction* action = add(loop.text(), QString::number(menu->actions().size() + 1));
+        action->setCheckable(true);
+        action->setChecked(&loop == steps.chosen(m_look->rank()));
+    }
+    menu->addSeparator();
+    add(tr("Replay the run to find its loops"), u"search"_s);
+}
+
+} // namespace stopline::app

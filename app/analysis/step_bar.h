@@ -1,0 +1,36 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QSlider>
+#include <QSpinBox>
+#include <QTimer>
+#include <QToolButton>
+
+namespace stopline::app {
+
+/// Shows the time step of the shown rank, takes all ranks to another one, and lets the user choose the time
+/// loop. It also keeps the time steps of that rank up to date.
+class StepBar : public QWidget {
+  public:
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::RecordingApi, replay::SearchApi,
+                                replay::CheckpointApi>;
+
+    StepBar(Access session, Look* look, QWidget* parent);
+
+  private:
+    void refresh();
+    void present();
+    void fillMenu();
+    void moveTo(int number);
+
+    Access m_session;
+    Look* m_look;
+    QSlider* m_slider = new QSlider(Qt::Horizontal, this);
+    QSpinBox* m_number = new QSpinBox(this);
+    QToolButton* m_loops = new QToolButton(this);
+    QTimer m_due{this};
+    int m_wanted = 0; ///< the step that was chosen during a move
+};
+
+} // namespace stopline::app

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "replay/session/api/uses.h"
+
+#include <QDateTime>
+#include <QHash>
+#include <QObject>
+#include <QSet>
+#include <QTemporaryDir>
+#include <QThreadPool>
+
+#include <optional>
+
+namespace stopline::app {
+
+/// Remembers the sources of the program that runs. After an edit, source::keptPathOf() leads to the text as
+/// it was built, until the next run begins.
+class BuildSources : public QObject {
+  public:
+    using Access = replay::Uses<replay::RankApi, replay::InspectorApi>;
+
+    BuildSources(Access session, QObject* parent);
+    ~BuildSources() override;
+
+    void setProgram(const QString& path) { m_program = path; }
+    /// Puts the copy in place if the file has changed.
+    void check(const QString& file);
+    /// The path of the user's file, also if `path` is a copy.
+    [[nodiscard]] static QString originalOf(const QString& path);
+
+  private:
+    struct Text {
+        QByteArray bytes;
+        QDateTime modified;
+    };
+
+    void read(const QStringList& binaries);
+    void checkAll();
+    void forget();
+
+    QString m_program;
+    QSet<QString> m_binaries;     ///< whose sources have been asked for in this run
+    QHash<QString, Text> m_texts; ///< of the files that are unchanged so far
+    std::optional<QTemporaryDir> m_folder;
+    int m_run = 0;
+    QThreadPool m_readers; ///< last, so that they end first
+};
+
+} // namespace stopline::app

@@ -1,0 +1,108 @@
+#include "app/source/external_tools.h"
+
+#include "app/widgets/theme.h"
+
+#include <QFileInfo>
+#include <QGridLayout>
+#include <QInputDialog>
+#include <QLineEdit>
+#include <QPlainTextEdit>
+#include <QPushButton>
+#include <QSettings>
+#include <QTextCursor>
+
+#include <csignal>
+#include <unistd.h>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+QStringList editorCommand(const QString& editor, const QString& file, int line) {
+    QStringList words = QProcess::splitCommand(editor);
+    if (!words.isEmpty() && !editor.contains(u"%f")) {
+        const QString name = QFileInfo(words.first()).fileName();
+        words += name == u"code" || name == u"codium"  ? QStringList{u"-g"_s, u"%f:%l"_s}
+                 : name == u"kate" || name == u"clion" ? QStringList{u"--line"_s, u"%l"_s, u"%f"_s}
+                 : name == u"xdg-open"                 ? QStringList{u"%f"_s}
+                                                       : QStringList{u"+%l"_s, u"%f"_s};
+    }
+    return words.replaceInStrings(u"%l"_s, QString::number(line)).replaceInStrings(u"%f"_s, file);
+}
+
+void openInEditor(const QString& file, int line, QWidget* parent) {
+    static constexpr auto kKey = "window/editor";
+    const auto starts = [file, line](const QString& editor) {
+        const QStringList words = editorCommand(editor, file, line);
+        return !words.isEmpty() && QProcess::startDetached(words.first(), words.mid(1));
+    };
+    const QString stored = QSettings().value(kKey).toString();
+    if (starts(qEnvironmentVariable("STOPLINE_EDITOR")) || starts(stored)) {
+        return;
+    }
+    auto* dialog = new QInputDialog(parent);
+    dialog->setAttribute(Qt::WA_DeleteOnClose);
+    dialog->setWindowTitle(QObject::tr("Open in editor"));
+    dialog->setLabelText((stored.isEmpty() ? QString() : QObject::tr("That command cannot be started.\n")) +
+                         QObject::tr("Your editor, such as code, emacs or xterm -e vim:"));
+    dialog->setTextValue(stored.isEmpty() ? u"xdg-open"_s : stored);
+    QObject::connect(
+        dialog, &QInputDialog::textValueSelected, parent,
+        [file, line, parent](const QString& editor) {
+            QSettings().setValue(kKey, editor);
+            openInEditor(file, line, parent);
+        },
+        Qt::QueuedConnection);
+    dialog->open();
+}
+
+BuildDialog::BuildDialog(const QString& directory, QWidget* parent) : QDialog(parent) {
+    setObjectName(u"buildDialog"_s);
+    setAttribute(Qt::WA_DeleteOnClose);
+    setWindowTitle(tr("Build in %1").arg(directory));
+    resize(720, 360);
+    const QString key = u"build"_s + directory;
+    auto* command = new QLineEdit(QSettings().value(key, u"make"_s).toString(), this);
+    auto* start = new QPushButton(tr("Build and restart"), this);
+    auto* output = new QPlainTextEdit(this);
+    output->setReadOnly(true);
+    output->setFont(fixedFont());
+    output->setMaximumBlockCount(10'000);
+    auto* grid = new QGridLayout(this);
+    grid->addWidget(command, 0, 0);
+    grid->addWidget(start, 0, 1);
+    grid->addWidget(output, 1, 0, 1, 2);
+
+    m_process.setWorkingDirectory(directory);
+    m_process.setProcessChannelMode(QProcess::MergedChannels);
+    m_process.setStandardInputFile(QProcess::nullDevice());
+    m_process.setChildProcessModifier([] { ::setpgid(0, 0); });
+    connect(start, &QPushButton::clicked, this, [this, key, command, output] {
+        QSettings().setValue(key, command->text());
+        output->clear();
+        m_process.start(u"/bin/sh"_s, {u"-c"_s, command->text()});
+    });
+    connect(&m_process, &QProcess::stateChanged, this,
+            [start](QProcess::ProcessState state) { start->setEnabled(state == QProcess::NotRunning); });
+    connect(&m_process, &QProcess::readyRead, this, [this, output] {
+        output->moveCursor(QTextCursor::End);
+        output->insertPlainText(QString::fromLocal8Bit(m_process.readAll()));
+    });
+    connect(&m_process, &QProcess::errorOccurred, this,
+            [this, output] { output->appendPlainText(m_process.errorString()); });
+    connect(&m_process, &QProcess::finished, this, [this, output](int code, QProcess::ExitStatus status) {
+        code == 0 && status == QProcess::NormalExit
+            ? accept()
+            : output->appendPlainText(tr("The build has failed with code %1.").arg(code));
+    });
+}
+
+BuildDialog::~BuildDialog() {
+    m_process.disconnect(this);
+    if (const auto group = pid_t(m_process.processId()); group > 0) {
+        ::kill(-group, SIGTERM);
+        m_process.waitForFinished(200);
+    }
+}
+
+} // namespace stopline::app

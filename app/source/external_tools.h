@@ -1,0 +1,27 @@
+// The user's editor and build command.
+#pragma once
+
+#include <QDialog>
+#include <QProcess>
+#include <QWidget>
+
+namespace stopline::app {
+
+/// The words that open a file at a line. In `editor`, %f and %l stand for those. Without them, the usual form
+/// for that editor is added.
+[[nodiscard]] QStringList editorCommand(const QString& editor, const QString& file, int line);
+/// Uses STOPLINE_EDITOR, or the command that it has asked for once.
+void openInEditor(const QString& file, int line, QWidget* parent);
+
+/// Runs a shell command, which is remembered for the directory, and shows its output.
+class BuildDialog : public QDialog {
+  public:
+    /// It is accepted when the command succeeds. Closing it ends the command.
+    BuildDialog(const QString& directory, QWidget* parent);
+    ~BuildDialog() override;
+
+  private:
+    QProcess m_process;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "app/widgets/banner.h"
+#include "replay/session/api/uses.h"
+
+#include <QLabel>
+#include <QTimer>
+
+#include <map>
+
+namespace stopline::app {
+
+class Look;
+
+/// Offers to explain a failed rank or a printed NaN. After a crash it also offers the search for memory
+/// errors, and the origin of a bad address.
+class FailureBanner : public Banner {
+  public:
+    using Access = replay::Uses<replay::RankApi, replay::MemoryApi, replay::FindingApi>;
+
+    FailureBanner(Access session, Look* look, QWidget* parent);
+
+  private:
+    void refresh();
+    [[nodiscard]] QString failureText() const;
+    void scanOutput(RankId rank, int stream, const QByteArray& bytes);
+    void follow(const QString& link);
+
+    Access m_session;
+    Look* m_look;
+    QLabel* m_text = new QLabel(this);
+    QTimer m_due{this};
+    std::map<std::pair<RankId, int>, QByteArray> m_unfinished; ///< the last line of each stream
+    QString m_nan;            ///< a sentence about the first one that was printed
+    bool m_announced = false; ///< the Causes panel has been opened for this run
+};
+
+} // namespace stopline::app

@@ -1,0 +1,276 @@
+// Time steps, edits and good runs in a window of a laptop's size. STOPLINE_SCREENSHOTS names a directory for
+// pictures.
+#include "app/window/main_window.h"
+
+#include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/frames/variables_dock.h"
+#include "app/panels/frames/variables_model.h"
+#include "app/panels/status/rank_strip.h"
+#include "app/source/source_view.h"
+#include "app/views/array_picture.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/discard_guard.h"
+#include "app/widgets/look.h"
+#include "app/widgets/theme.h"
+#include "app/window/window_script.h"
+#include "replay/session/api/explain_api.h"
+#include "replay/session/api/saving_api.h"
+#include "replay/session/session.h"
+#include "viewer/widget/diagram_widget.h"
+
+#include <QAbstractButton>
+#include <QFile>
+#include <QIODevice>
+#include <QLabel>
+#include <QLineEdit>
+#include <QPlainTextEdit>
+#include <QPoint>
+#include <QProcess>
+#include <QRect>
+#include <QSettings>
+#include <QSlider>
+#include <QTemporaryDir>
+#include <QTest>
+#include <QTextBrowser>
+#include <QTreeWidget>
+
+#include <memory>
+#include <optional>
+
+using namespace stopline;
+using namespace stopline::app;
+using namespace stopline::replay;
+using namespace Qt::StringLiterals;
+
+#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 60000), #condition)
+
+class DailyWindowTest : public QObject {
+    Q_OBJECT
+
+    std::optional<QTemporaryDir> m_folder;
+    QTemporaryDir m_home;
+    QString m_source;
+    QString m_build;
+    std::unique_ptr<Session> m_session;
+    std::unique_ptr<MainWindow> m_window;
+
+    template <typename Widget = QWidget>
+    Widget* named(const QString& name) {
+        return m_window->findChild<Widget*>(name);
+    }
+    template <typename Widget>
+    Widget* in(const QString& name) {
+        return named(name)->findChild<Widget*>();
+    }
+    [[nodiscard]] UsesAll api() const { return UsesAll(m_session->api()); }
+    SourceEditor* editor() { return m_window->sourceView()->currentEditor(); }
+    QString currentLine() {
+        return editor() != nullptr ? editor()->text(editor()->cursorLine() - 1) : QString();
+    }
+    void start(const QString& command) { m_window->actions()->commands()->start(command); }
+    bool idle() {
+        return m_session->operation().isEmpty() && !m_window->look()->stale() && !api().origin().reading();
+    }
+    bool says(const QString& banner, const QString& text) {
+        return named(banner)->isVisible() && in<QLabel>(banner)->text().contains(text);
+    }
+    bool isInStep(int step) { return idle() && says(u"pastBanner"_s, u"time step %1 of"_s.arg(step)); }
+
+    QAbstractButton* button(const QString& text) {
+        for (auto* one : m_window->findChildren<QAbstractButton*>()) {
+            if (one->text() == text && one->isEnabled() && !one->visibleRegion().isEmpty()) {
+                return one;
+            }
+        }
+        return nullptr;
+    }
+    void click(const QString& text) {
+        SOON(button(text) != nullptr);
+        QTest::mouseClick(button(text), Qt::LeftButton);
+    }
+    void shoot(const QString& name) {
+        if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS"); !folder.isEmpty()) {
+            settleWindow(m_window.get());
+            m_window->grab().save(
+                u"%1/%2%3.png"_s.arg(folder, name, QString::fromLatin1(QTest::currentDataTag())));
+        }
+    }
+
+    void openWindow() {
+        m_window.reset();
+        m_session = std::make_unique<Session>();
+        m_window = std::make_unique<MainWindow>(api(), MainWindow::Memory::None);
+        m_window->resize(1366, 768);
+        m_window->show();
+        m_window->activateWindow();
+        QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
+    }
+    void build() {
+        QCOMPARE(QProcess::execute(u"sh"_s, {u"-c"_s, u"cd \"$0\" && "_s + m_build, m_folder->path()}), 0);
+    }
+    void run(const QString& file, const QString& compiler = u"mpicc"_s) {
+        m_source = m_folder.emplace().filePath(file);
+        m_build = u"%1 -g %2 -o program"_s.arg(compiler, file);
+        QVERIFY(QFile::copy(QStringLiteral(SOURCES "/") + file, m_source));
+        build();
+        openWindow();
+        LaunchSpec launch;
+        launch.program = m_folder->filePath(u"program"_s);
+        launch.workingDirectory = m_folder->path();
+        launch.ranks = 2;
+        m_window->setLaunch(launch);
+        click(u"Run"_s);
+    }
+    void runToStep(int step) {
+        run(u"nested_steps.c"_s);
+        SOON(api().ranks().retired() && button(u"of 12"_s) != nullptr);
+        named<QSlider>(u"timeStep"_s)->setValue(step);
+        SOON(isInStep(step));
+    }
+    /// It also moves all lines down.
+    void edit(const QString& good, const QString& bad) {
+        QFile file(m_source);
+        QVERIFY(file.open(QIODevice::ReadWrite));
+        const QByteArray text = "\n\n\n\n" + file.readAll().replace(good.toUtf8(), bad.toUtf8());
+        QVERIFY(file.resize(0) && file.write(text) == text.size());
+    }
+
+  private slots:
+    void initTestCase() {
+        QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_home.path());
+        qputenv("XDG_STATE_HOME", m_home.path().toUtf8());
+    }
+    void init() { applyStyle(ColourStyle::Light); }
+    void cleanup() {
+        shoot(QString::fromLatin1(QTest::currentTestFunction()));
+        m_window.reset();
+        m_session.reset();
+    }
+
+    void stepsThroughTime() {
+        runToStep(6);
+        VariablesModel* variables = m_window->findChild<VariablesDock*>()->model();
+        const auto watch = [variables](int column) { return variables->index(0, column).data().toString(); };
+        variables->setData(variables->index(variables->rowCount() - 1, 0), u"step"_s, Qt::EditRole);
+        click(u"Step back"_s);
+        SOON(isInStep(5) && watch(1) == u"5");
+        QCOMPARE(in<QLabel>(u"pastBanner"_s)->text().count(u"verified"_s), 0);
+        QCOMPARE(m_window->rankStrip()->content().place, u"before MPI_Bcast"_s);
+        const auto* output = in<QPlainTextEdit>(u"output"_s);
+        SOON(output->extraSelections().value(0).cursor.selectedText().startsWith(u"[0] step 5 row 1:"));
+        shoot(u"step"_s);
+
+        start(u"goto-iteration 100"_s);
+        SOON(isInStep(2) && watch(1) == u"2" && watch(2) == u"in main");
+        emit m_window->look()->viewWanted(u"whole-array"_s, u"field[0:10][0:16] ghost 1,0"_s);
+        auto* picture = m_window->findChild<ArrayPicture*>();
+        SOON(picture->scan() != nullptr);
+        const QRect slider = named(u"timeStep"_s)->geometry();
+        const double before = picture->scan()->range().high;
+        named<QSlider>(u"timeStep"_s)->setValue(9);
+        SOON(isInStep(9) && picture->scan() != nullptr && picture->scan()->range().high > before);
+        QCOMPARE(picture->scan()->count(), 256);
+        QVERIFY(picture->plotRect().height() >= 300);
+        QCOMPARE(named(u"timeStep"_s)->geometry(), slider);
+        shoot(u"array"_s);
+
+        QTest::mouseClick(picture, Qt::LeftButton, {}, picture->plotRect().center().toPoint() + QPoint(4, 4));
+        SOON(!api().origin().chain().links.isEmpty() && idle());
+        QVERIFY(picture->isVisible() && named(u"origin"_s)->isVisible());
+        QCOMPARE(in<QLineEdit>(u"origin"_s)->text(), u"field[8][8]"_s);
+        shoot(u"cell"_s);
+        QCOMPARE(m_window->actions()->undo->text(), u"&Undo the search"_s);
+        in<QLineEdit>(u"origin"_s)->setFocus();
+        QTest::keyClick(m_window->windowHandle(), Qt::Key_Z, Qt::ControlModifier);
+        SOON(m_session->nextRedo().has_value() && isInStep(9));
+    }
+
+    void anMpiErrorHasABanner() {
+        run(u"invalid_peer.c"_s);
+        SOON(says(u"failureBanner"_s, u"invalid_peer.c"_s) && named(u"explanation"_s)->isVisible());
+        shoot(u"error"_s);
+        click(u"Explain"_s);
+        SOON(api().explainer().explanation() != nullptr);
+        QVERIFY(api().explainer().explanation()->hasSymptom());
+    }
+
+    void showsTheRunningBuild() {
+        runToStep(3);
+        m_window->sourceView()->toggleBreakpointAtCursor();
+        const int line = editor()->cursorLine();
+        edit(u"1.0 *"_s, u"1.1 *"_s);
+        build();
+        SOON(editor()->showsCopy());
+        QVERIFY(currentLine().contains(u"MPI_Bcast") && isInStep(3));
+        shoot(u"as-built"_s);
+        click(u"Restart"_s);
+        SOON(button(u"&Save run…"_s) != nullptr);
+        click(u"&Restart"_s);
+        SOON(editor()->cursorLine() == line + 4 && idle());
+        QVERIFY(currentLine().contains(u"MPI_Bcast") && !editor()->showsCopy());
+    }
+
+    void aSavedRunKeepsItsStory() {
+        runToStep(3);
+        emit m_window->look()->viewWanted(u"origin"_s, u"load"_s);
+        SOON(api().origin().chain().links.size() == 2 && idle());
+        click(u"Undo"_s);
+        SOON(idle() && currentLine().contains(u"MPI_Bcast"));
+        start(u"bookmark here"_s);
+        SOON(says(u"pastBanner"_s, u"bookmark here"_s));
+        const QString output = in<QPlainTextEdit>(u"output"_s)->toPlainText();
+        const QString file = m_home.filePath(u"saved.stopline"_s);
+        start(u"save "_s + file);
+        SOON(api().saving().isSaved());
+
+        openWindow();
+        m_session->openRecording(file);
+        SOON(says(u"pastBanner"_s, u"bookmark here"_s) && idle());
+        QCOMPARE(in<QPlainTextEdit>(u"output"_s)->toPlainText(), output);
+        QVERIFY(!m_window->actions()->commands()->guard()->asksBefore(u"quit"_s));
+        emit m_window->look()->viewWanted(u"origin"_s, {});
+        QCOMPARE(named<QTreeWidget>(u"originLinks"_s)->topLevelItemCount(), 2);
+        emit m_window->diagramPane()->diagram()->chainLinkActivated(1);
+        SOON(idle() && currentLine().contains(u"double load"));
+        emit m_window->diagramPane()->diagram()->chainLinkActivated(2); // the bookmark's badge
+        SOON(idle() && currentLine().contains(u"MPI_Bcast"));
+    }
+
+    void reachesTheBrokenLine_data() {
+        QTest::addColumn<bool>("fortran");
+        QTest::addColumn<bool>("dark");
+        QTest::newRow("fortran-light") << true << false;
+        QTest::newRow("fortran-dark") << true << true;
+        QTest::newRow("cxx-light") << false << false;
+        QTest::newRow("cxx-dark") << false << true;
+    }
+    void reachesTheBrokenLine() {
+        QFETCH(bool, fortran);
+        QFETCH(bool, dark);
+        applyStyle(dark ? ColourStyle::Dark : ColourStyle::Light);
+        fortran ? run(u"seepage.f90"_s, u"mpif90"_s) : run(u"springs.cpp"_s, u"mpicxx"_s);
+        SOON(api().ranks().retired() && button(fortran ? u"of 9"_s : u"of 7"_s) != nullptr);
+        shoot(u"exited"_s);
+        click(u"Keep as the good run"_s);
+        SOON(named(u"goodRunOffer"_s)->isVisible());
+        const QString bad = fortran ? u"0.52d0 * rain"_s : u"3 * m_x[i]"_s;
+        edit(fortran ? u"0.25d0 * rain"_s : u"2 * m_x[i]"_s, bad);
+        QSettings().setValue(u"build"_s + m_folder->path(), m_build);
+        m_window->actions()->build->trigger();
+        click(u"Build and restart"_s);
+        SOON(button(u"Compare with the good run"_s) != nullptr);
+        shoot(u"offer"_s);
+        click(u"Compare with the good run"_s);
+        SOON(api().explainer().explanation() != nullptr && idle());
+        auto* summary = in<QTextBrowser>(u"explanation"_s);
+        QVERIFY(summary->isVisible());
+        QCOMPARE(summary->extraSelections().value(0).cursor.selectedText(), bad.section(u' ', 0, 0));
+        const QPoint link = summary->cursorRect(summary->document()->find(u"1. cause ["_s)).center();
+        QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, link);
+        SOON(isInStep(fortran ? 4 : 1) && currentLine().contains(bad));
+    }
+};
+
+QTEST_MAIN(DailyWindowTest)
+#include "window_test.moc"

@@ -1,0 +1,83 @@
+#include "replay/steps/loop_nest.h"
+
+#include <array>
+#include <cstdint>
+#include <gtest/gtest.h>
+#include <random>
+#include <vector>
+
+namespace stopline::replay::test {
+
+namespace {
+
+std::string loopLines(std::string_view path, std::string_view text) {
+    std::string all;
+    for (const SourceLoop& loop : sourceLoops(path, text)) {
+        all += std::to_string(loop.first) + '-' + std::to_string(loop.last) + ' ';
+    }
+    return all;
+}
+
+/// Each digit is a call at that line. The result has "HEADxCOUNT" for each loop.
+std::string nestOf(const std::vector<SourceLoop>& loops, std::string_view lines, std::uint64_t site = 1) {
+    LoopNest nest([&loops](const std::string& /*file*/) { return loops; });
+    for (std::uint32_t call = 0; call < lines.size(); ++call) {
+        nest.add(call, {{"a.c", 50, "main"}, {"a.c", lines[call] - '0', "advance"}}, site);
+    }
+    std::string all;
+    for (const NestedLoop& loop : nest.loops()) {
+        all += std::to_string(loop.head.line) + 'x' + std::to_string(loop.starts.size()) + ' ';
+    }
+    return all;
+}
+
+TEST(SourceLoops, OfC) {
+    EXPECT_EQ(loopLines("a.c", "for (;;) {\n while (a)\n if (b) c();\n else d(\"}\");\n e();\n}"),
+              "1-6 2-4 ");
+    EXPECT_EQ(loopLines("a.c", "do {\n a();\n} while (b);\ndo { c(); } while (0);"), "1-3 ");
+    EXPECT_EQ(loopLines("a.c", "while (a) {\n#if X\nif (b) {\n#else\nif (c) {\n#endif\n}\n}\nd();"), "1-8 ");
+}
+
+TEST(SourceLoops, OfFortran) {
+    EXPECT_EQ(loopLines("a.f90", "time: DO\n done = 1\n do while (a)\n enddo\nEND DO time\n"), "1-5 3-4 ");
+    EXPECT_EQ(loopLines("a.f", "      do 10 i=1,n\n      do 10, j=1,n\n      x=1\n   10 continue\n"),
+              "1-4 2-4 ");
+}
+
+TEST(SourceLoops, SurviveRandomText) {
+    constexpr std::array kWords{"for", "do", "while", "if",  "else", "(",     ")",  "{", "}",
+                                ";",   "\n", "\n#",   "end", "10",   "endif", "\"", "&"};
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed)
+    for (int round = 0; round < 5000; ++round) {
+        std::string text;
+        for (auto left = random() % 40; left > 0; --left) {
+            text.append(kWords.at(random() % kWords.size())) += ' ';
+        }
+        for (const char* path : {"a.c", "a.f", "a.f90"}) {
+            for (const SourceLoop& loop : sourceLoops(path, text)) {
+                ASSERT_TRUE(loop.first >= 1 && loop.first <= loop.last) << text;
+            }
+        }
+    }
+}
+
+TEST(LoopNest, TellsAnInnerLoopFromARareCall) {
+    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "245454524545245"), "1x3 3x6 ");
+    EXPECT_EQ(nestOf({{1, 9}}, "245454524545245"), "1x6 ");
+}
+
+TEST(LoopNest, FindsTheLoopInACaller) {
+    EXPECT_EQ(nestOf({{3, 6}, {40, 60}}, "44484848"), "40x3 3x5 ");
+}
+
+TEST(LoopNest, DoesNotCountTheCallsOfALibrary) {
+    EXPECT_EQ(nestOf({{1, 9}}, "4448844484488", 0), "1x3 ");
+}
+
+TEST(LoopNest, PutsALoopOverCommandsLast) {
+    EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "222" + std::string(50, '4') + "2"), "3x50 1x4 ");
+}
+
+} // namespace
+
+} // namespace stopline::replay::test
