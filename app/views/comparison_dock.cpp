@@ -1,6 +1,7 @@
 #include "app/views/comparison_dock.h"
 
 #include "app/views/section_view.h"
+#include "app/widgets/theme.h"
 #include "replay/session/api/section_api.h"
 
 #include <QBoxLayout>
@@ -9,6 +10,7 @@
 #include <QScrollArea>
 #include <QSplitter>
 #include <QStyle>
+#include <QTabBar>
 
 namespace stopline::app {
 
@@ -75,6 +77,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     auto* sections = new SectionView(
         session, look, [this] { return applyOptions(); }, this);
     m_pages->setDocumentMode(true);
+    m_pages->tabBar()->setProperty(kMinorTabs, true);
     m_pages->addTab(calls->parentWidget(), tr("MPI calls"));
     m_pages->addTab(sections, tr("Array section"));
     connect(m_session.events(), &SessionEvents::comparisonChanged, this,

@@ -1,6 +1,7 @@
 #include "app/views/explanation_dock.h"
 
 #include "app/widgets/look.h"
+#include "app/widgets/short_numbers.h"
 #include "replay/explanation/presentation.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
@@ -11,6 +12,7 @@
 #include <QEvent>
 #include <QFrame>
 #include <QLineEdit>
+#include <QPalette>
 #include <QTextBrowser>
 #include <QTextCursor>
 #include <QTextDocument>
@@ -26,6 +28,21 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+
+/// A step's tooltip has all digits, and the Stack panel its callers.
+QString briefText(explain::Explanation result) {
+    for (explain::Verdict& verdict : result.verdicts) {
+        for (explain::Step& step : verdict.steps) {
+            step.text = withShortNumbers(step.text);
+            step.callers.reset();
+        }
+    }
+    return richText(result);
+}
+
+} // namespace
+
 ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Summary"), parent), m_session(session), m_look(look) {
     setObjectName(u"explanation"_s);
@@ -34,7 +51,6 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
     m_view->setOpenLinks(false);
     m_view->setFrameShape(QFrame::NoFrame);
     m_view->document()->setDocumentMargin(8);
-    m_view->document()->setDefaultStyleSheet(u"p { margin: 6px 0 }"_s);
     setWidget(new QWidget(this));
     auto* layout = new QVBoxLayout(widget());
     layout->setContentsMargins({});
@@ -46,6 +62,13 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
         emit look->commandWanted(u"explain"_s, number->text().isEmpty()
                                                    ? QStringList()
                                                    : QStringList{u"number"_s, number->text()});
+    });
+    connect(m_view, &QTextBrowser::highlighted, this, [this](const QUrl& link) {
+        const explain::Explanation* result = m_session.explainer().explanation();
+        m_view->setToolTip(
+            result != nullptr && link.hasFragment()
+                ? Qt::convertFromPlainText(result->steps().value(link.fragment().toInt() - 1).text)
+                : QString());
     });
     connect(m_view, &QTextBrowser::anchorClicked, this, &ExplanationDock::follow);
     for (const auto signal : {&SessionEvents::explanationChanged, &SessionEvents::findingsChanged,
@@ -101,7 +124,7 @@ QString ExplanationDock::overview() const {
 void ExplanationDock::reload() {
     const ExplainApi& explainer = m_session.explainer();
     const explain::Explanation* result = explainer.explanation();
-    QString html = result != nullptr              ? richText(*result) + u"<hr>"_s
+    QString html = result != nullptr              ? briefText(*result) + u"<hr>"_s
                    : explainer.facts() != nullptr ? richText(*explainer.facts(), explain::Part::Facts)
                                                   : QString();
     html += explainer.explaining() ? tr("<p><i>Searching the past for the cause…</i></p>") : overview();
@@ -109,13 +132,21 @@ void ExplanationDock::reload() {
         return;
     }
     m_view->setExtraSelections({});
+    m_view->document()->setDefaultStyleSheet(
+        u"p { margin: 7px 0 } div { margin-top: 3px } i { color: %1 } a { text-decoration: none }"_s.arg(
+            palette().color(QPalette::PlaceholderText).name()));
     m_view->setHtml(html);
-    // The good run's statement follows the cause, and has no place in this run.
-    if (const auto steps = result != nullptr ? result->steps() : QVector<explain::Step>();
-        steps.size() > 1 && steps[1].role == explain::Step::Role::Input && !steps[1].isReachable() &&
-        !m_session.comparison().options().reference.isEmpty()) {
+    if (result != nullptr && showsEdit()) {
+        const QVector<explain::Step> steps = result->steps();
         markEdit(steps[0].source.simplified(), steps[1].source.simplified());
     }
+}
+
+bool ExplanationDock::showsEdit() const {
+    const explain::Explanation* result = m_session.explainer().explanation();
+    const QVector<explain::Step> steps = result != nullptr ? result->steps() : QVector<explain::Step>();
+    return steps.size() > 1 && steps[1].role == explain::Step::Role::Input && !steps[1].isReachable() &&
+           !m_session.comparison().options().reference.isEmpty();
 }
 
 void ExplanationDock::markEdit(const QString& bad, const QString& good) {
@@ -154,13 +185,13 @@ void ExplanationDock::follow(const QUrl& link) {
         }
         emit m_look->commandWanted(link.path());
     } else {
-        const explain::Step step =
-            m_session.explainer().explanation()->steps().at(link.fragment().toInt() - 1);
+        const int number = link.fragment() == u"2" && showsEdit() ? 1 : link.fragment().toInt();
+        const explain::Step step = m_session.explainer().explanation()->steps().at(number - 1);
         if (step.location.known()) {
             emit m_look->callSourceWanted(step.location);
         }
         if (step.isReachable()) {
-            emit m_look->commandWanted(u"goto-step"_s, {link.fragment()});
+            emit m_look->commandWanted(u"goto-step"_s, {QString::number(number)});
         }
     }
 }

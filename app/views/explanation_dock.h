@@ -25,6 +25,8 @@ class ExplanationDock : public QDockWidget {
   private:
     void reload();
     [[nodiscard]] QString overview() const;
+    /// The good run's statement follows the cause, and has no place in this run.
+    [[nodiscard]] bool showsEdit() const;
     /// Marks where a statement differs from that of the good run.
     void markEdit(const QString& bad, const QString& good);
     void follow(const QUrl& link);

@@ -108,8 +108,11 @@ QString FailureBanner::failureText() const {
             const auto own = std::ranges::find_if(all, [&view](const Finding& one) {
                 return one.level == FindingLevel::Error && one.ranks.contains(view.rank);
             });
-            return own != all.end() ? own->text
-                                    : tr("Rank %1 has %2.").arg(rankText(view.rank), stateText(view));
+            return own != all.end() && !own->sides.empty()
+                       ? tr("%1 Rank %2 at %3: %4")
+                             .arg(own->text, rankText(own->sides.front().ranks.value(0, view.rank)),
+                                  own->sides.front().source.shortText(), own->sides.front().action)
+                       : tr("Rank %1 has %2.").arg(rankText(view.rank), stateText(view));
         }
     }
     return {};

@@ -122,8 +122,8 @@ void WholeArrayView::setArray(WholeArrayPtr array) {
         setRequest(m_found = *m_array->found);
     }
     const QString doubts = m_array ? m_array->doubts.join(u' ') : QString();
-    m_doubts->setText(u"<b style='color: %1'>%2</b>"_s.arg(accent(Accent::Orange, isDark(palette())).name(),
-                                                           doubts.toHtmlEscaped()));
+    m_doubts->setText(u"<span style='color: %1'>%2</span>"_s.arg(
+        accent(Accent::Orange, isDark(palette())).name(), doubts.toHtmlEscaped()));
     m_doubts->setVisible(!doubts.isEmpty());
     const bool solid = m_array && m_array->dimensions == 3;
     m_plane->setVisible(solid);

@@ -1,10 +1,12 @@
 #include "app/widgets/discard_guard.h"
 
+#include "app/script/good_run.h"
 #include "app/widgets/question_box.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QAction>
 #include <QCheckBox>
+#include <QFileInfo>
 #include <QMessageBox>
 #include <QPushButton>
 #include <QSettings>
@@ -53,6 +55,13 @@ bool DiscardGuard::undoLeavesJob() const {
 std::optional<Question> DiscardGuard::questionFor(const QString& verb) const {
     if (!m_attended || !m_toggle->isChecked() || m_session.ranks().isExternal()) {
         return std::nullopt;
+    }
+    if (const QFileInfo good(verb == u"keep-good" ? goodRunPath(m_session.job().launch()) : QString());
+        good.exists()) {
+        return Question{
+            tr("Replace the good run?"),
+            tr("This run replaces the good run from %1.").arg(good.lastModified().toString(u"d MMMM, HH:mm")),
+            tr("&Replace")};
     }
     const bool retired = m_session.ranks().retired();
     const bool lives = m_session.ranks().jobExists() && !retired;
@@ -123,7 +132,7 @@ void DiscardGuard::confirm(const QString& verb, const Proceed& proceed) {
     };
     QMessageBox* box = newQuestionBox(*question, answer, m_window);
     box->setCheckBox(never);
-    if (m_session.saving().whyNotSave().isEmpty()) {
+    if (verb != u"keep-good" && m_session.saving().whyNotSave().isEmpty()) {
         connect(box->addButton(tr("&Save run…"), QMessageBox::ActionRole), &QPushButton::clicked, this,
                 &DiscardGuard::saveWanted, Qt::QueuedConnection);
     }

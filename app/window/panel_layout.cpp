@@ -88,7 +88,13 @@ PanelLayout::Saved PanelLayout::restore(const QSettings& settings) {
     const QByteArray state = settings.value(kStateKey).toByteArray();
     const auto mode = Mode(std::clamp(settings.value(kModeKey).toInt(), 0, int(Mode::Automatic)));
     const bool isEarlier = !settings.contains(kArrangingKey);
-    if ((isEarlier && mode == Mode::Automatic) || !m_window->restoreState(state, kStateVersion)) {
+    if (state.isEmpty() || (isEarlier && mode == Mode::Automatic)) {
+        return Saved::Never;
+    }
+    m_arranging->setChecked(
+        settings.value(kArrangingKey, true).toBool()); // first, because title bars change the sizes
+    if (!m_window->restoreState(state, kStateVersion)) {
+        m_arranging->setChecked(false);
         return Saved::Never;
     }
     m_mode = mode;
@@ -99,9 +105,13 @@ PanelLayout::Saved PanelLayout::restore(const QSettings& settings) {
             dock->setVisible(tab != Tab::Hidden && !m_column.firstTab->isHidden());
         }
     }
-    m_arranging->setChecked(settings.value(kArrangingKey, true).toBool());
     updateTitleBars();
-    QTimer::singleShot(0, m_column.firstTab, [first = m_column.firstTab] { first->raise(); });
+    // Qt falls back to the size hints if it lays out the window before it has shown the panels.
+    QTimer::singleShot(0, this, [this, complete = m_window->saveState(kStateVersion)] {
+        m_window->restoreState(complete, kStateVersion);
+        m_column.firstTab->raise();
+        m_fitDue.start();
+    });
     return isEarlier ? Saved::ByEarlierVersion : Saved::ByThisVersion;
 }
 

@@ -1,6 +1,7 @@
 #include "app/window/window_script.h"
 
 #include "app/batch/script_runner.h"
+#include "app/panels/frames/variables_dock.h"
 #include "app/source/source_view.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
@@ -31,6 +32,7 @@ Task<> awaitSettled(Context& c, MainWindow& window) {
     co_await c.sleep(150ms);
     co_await c.untilAtMost([&] { return !window.look()->stale() && !window.inspection()->busy(); }, 5s);
     co_await c.sleep(250ms); // variables come after the stack
+    co_await c.untilAtMost([&] { return !window.findChild<VariablesDock*>()->reading(); }, 5s);
     co_await c.untilAtMost([&] { return !window.diagramTools()->busy(); }, 60s);
     co_return Unit{};
 }

@@ -1,6 +1,7 @@
 #include "replay/steps/loop_nest.h"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
 namespace stopline::replay {
@@ -15,6 +16,39 @@ bool isDriver(const NestedLoop& loop) {
         longest = std::max(longest, loop.starts[i] - loop.starts[i - 1]);
     }
     return loop.starts.size() > 2 && longest > kNearlyAll * (loop.end - loop.starts.front());
+}
+
+/// The length of a round, if the peers come in at least three equal rounds. Otherwise 0.
+std::size_t roundOf(std::span<const std::uint64_t> peers) {
+    constexpr std::size_t kMostNeighbours = 64;
+    for (std::size_t length = 1; length <= std::min(kMostNeighbours, peers.size() / 3); ++length) {
+        if (std::ranges::equal(peers.subspan(length), peers.first(peers.size() - length))) {
+            return length > 1 ? length : 0;
+        }
+    }
+    return 0;
+}
+
+/// The stacks do not show that a loop over the neighbours has begun anew, if no other call lies between. Its
+/// peers do.
+void addHiddenIterations(NestedLoop& outer, const NestedLoop& inner) {
+    const auto endOf = [&inner](std::size_t entry) {
+        return entry + 1 < inner.entries.size() ? inner.entries[entry + 1] : inner.peers.size();
+    };
+    std::size_t round = 0;
+    for (std::size_t entry = 0; entry < inner.entries.size() && round == 0; ++entry) {
+        round = roundOf(std::span(inner.peers).first(endOf(entry)).subspan(inner.entries[entry]));
+    }
+    if (round == 0 ||
+        std::ranges::any_of(inner.entries, [round](std::size_t first) { return first % round != 0; })) {
+        return;
+    }
+    for (std::size_t entry = 0; entry < inner.entries.size(); ++entry) {
+        for (std::size_t i = inner.entries[entry] + round; i < endOf(entry); i += round) {
+            outer.starts.push_back(inner.starts[i]);
+        }
+    }
+    std::ranges::sort(outer.starts);
 }
 
 } // namespace
@@ -57,20 +91,24 @@ bool LoopNest::goesBack(const Places::value_type& from, const Places::value_type
     return inOneFunction ? now->line < before->line : to.second.order < from.second.order;
 }
 
-void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint64_t site) {
+void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint64_t site,
+                   std::uint64_t peers) {
     const auto [place, isNew] = m_places.try_emplace({stack, site});
     if (isNew) {
         place->second = {m_places.size(), loopsAround(stack)};
     }
     const std::vector<std::size_t>& around = place->second.loops;
-    std::size_t continued = 0; // so many loops stay in their iteration
-    if (m_last != nullptr) {
-        continued = std::size_t(std::ranges::mismatch(around, m_last->second.loops).in1 - around.begin());
-        continued -= continued > 0 && goesBack(*m_last, *place) ? 1 : 0;
-    }
+    const auto shared = std::size_t(
+        m_last != nullptr ? std::ranges::mismatch(around, m_last->second.loops).in1 - around.begin() : 0);
+    const std::size_t continued = shared > 0 && goesBack(*m_last, *place) ? shared - 1 : shared;
     for (std::size_t i = 0; i < around.size(); ++i) {
         NestedLoop& loop = m_loops[around[i]];
+        if (i >= shared) {
+            loop.parent = i > 0 ? around[i - 1] : 0;
+            loop.entries.push_back(loop.starts.size());
+        }
         if (i >= continued) {
+            loop.peers.push_back(peers);
             loop.starts.push_back(call);
         }
         loop.end = call + 1;
@@ -84,11 +122,18 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
 std::vector<NestedLoop> LoopNest::loops() const {
     constexpr double kLeastShare = 0.05;
     constexpr std::size_t kMostLoops = 12;
+    std::vector<NestedLoop> all = m_loops;
+    for (const NestedLoop& inner : m_loops) {
+        if (inner.depth > 0 && inner.calls > m_loops[inner.parent].calls / 2) {
+            addHiddenIterations(all[inner.parent], inner);
+        }
+    }
     std::vector<NestedLoop> found;
     for (std::size_t i = 0; i < m_loops.size(); ++i) {
-        const NestedLoop& loop = m_loops[i];
+        const NestedLoop& loop = all[i];
         const bool hasJustBegun = loop.hasOwnCalls && std::ranges::count(m_last->second.loops, i) != 0;
-        if (loop.calls >= kLeastShare * m_calls && (loop.starts.size() > 1 || hasJustBegun)) {
+        if (loop.calls >= kLeastShare * m_calls &&
+            (loop.starts.size() > loop.entries.size() || hasJustBegun)) {
             found.push_back(loop);
         }
     }

@@ -26,6 +26,9 @@ struct NestedLoop {
     std::uint32_t calls = 0;
     bool hasOwnCalls = false; ///< outside its inner loops
     bool hasInner = false;
+    std::size_t parent = 0;                ///< unless its depth is 0
+    std::vector<std::size_t> entries = {}; ///< the iterations with which it was entered
+    std::vector<std::uint64_t> peers = {}; ///< of each iteration's first call
 };
 
 class LoopNest {
@@ -36,7 +39,7 @@ class LoopNest {
 
     /// Takes the calls in their order. `site` tells calls on one line apart. It is 0 if a library makes the
     /// call.
-    void add(std::uint32_t call, const seek::SourceStack& stack, std::uint64_t site);
+    void add(std::uint32_t call, const seek::SourceStack& stack, std::uint64_t site, std::uint64_t peers = 0);
     /// Those that hold a fair share of the calls. The likely time loop comes first.
     [[nodiscard]] std::vector<NestedLoop> loops() const;
 

@@ -68,7 +68,7 @@ bool StepSearch::canReadStacks() const {
 
 bool StepSearch::isCheap() const {
     constexpr std::uint32_t kMostCalls = 50'000;
-    constexpr TimeNs kLongest = 20'000'000'000;
+    constexpr TimeNs kLongest = 10'000'000'000;
     const std::uint32_t end = endOfCalls();
     const auto timeOf = [this](std::uint32_t call) {
         return timeline().call({m_rank, CallIndex{call}}).beginTime;
@@ -134,7 +134,9 @@ void StepSearch::addStacks(const seek::CallList& list) {
         const seek::SourceStack& stack = list.stacks.at(list.stackNumbers.at(i));
         if (call >= m_read && call < timeline().callCount(m_rank) && !stack.empty()) {
             const bool isOwn = m_session.recording().sourceOf({m_rank, CallIndex{call}}).known();
-            m_nest.add(call, stack, isOwn ? std::uint64_t(reader.details(call).function) + 1 : 0);
+            const trace::EventDetails& details = reader.details(call);
+            m_nest.add(call, stack, isOwn ? std::uint64_t(details.function) + 1 : 0,
+                       mixHash(std::uint32_t(details.sendPeer), std::uint32_t(details.recvPeer)));
             m_read = call + 1;
         }
     }
@@ -191,7 +193,10 @@ Task<std::vector<StepLoop>> StepSearch::run(bool readsStacks) {
         knowsStacks = read.ok();
     }
     std::vector<StepLoop> loops = knowsStacks ? loopsOfSource() : std::vector<StepLoop>();
-    const std::vector<StepLoop> repeating = co_await loopsOfSequence();
+    std::vector<StepLoop> repeating = co_await loopsOfSequence();
+    if (!loops.empty() && !repeating.empty()) {
+        repeating.resize(1); // it may be a loop inside a library
+    }
     for (const StepLoop& other : repeating) {
         const auto same = std::ranges::find(loops, other.steps->count(),
                                             [](const StepLoop& one) { return one.steps->count(); });

@@ -17,6 +17,12 @@ TimeSteps::TimeSteps(StepSearch::Access session) : QObject(session.events()), m_
         m_ranks.clear();
         emit changed();
     });
+    // A search cancels the replays for stacks, so those that are missing get another try.
+    connect(session.events(), &SessionEvents::operationFinished, this, [this] {
+        for (auto& [rank, state] : m_ranks) {
+            state.triedStacks = false;
+        }
+    });
 }
 
 const TimeSteps::OfRank* TimeSteps::find(RankId rank) const {
@@ -43,14 +49,21 @@ void TimeSteps::update(RankId rank, Effort effort) {
     if ((isCurrent && effort == Effort::Little) || runsOn) {
         return;
     }
+    if (state.busy && state.triedStacks) { // its replay would go on anyway, so they must not pile up
+        state.next = std::max(effort, state.next.value_or(effort));
+        return;
+    }
     state.tasks.cancel();
     state.calls = timeline.callCount(rank);
     state.triedStacks = readsStacks;
     state.busy = true;
     state.tasks.start(state.search.run(readsStacks),
-                      [this, &state](const Result<std::vector<StepLoop>>& loops) {
+                      [this, &state, rank](const Result<std::vector<StepLoop>>& loops) {
                           state.loops = loops ? loops.value() : state.loops;
                           state.busy = false;
+                          if (const std::optional<Effort> next = std::exchange(state.next, std::nullopt)) {
+                              update(rank, *next);
+                          }
                           emit changed();
                       });
 }

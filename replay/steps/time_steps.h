@@ -60,6 +60,7 @@ class TimeSteps : public QObject {
         std::uint32_t calls = 0;  ///< at the last update
         bool triedStacks = false; ///< in that update
         bool busy = false;
+        std::optional<Effort> next; ///< an update that has to wait
         TaskGroup tasks;
     };
     struct Choice {

@@ -1,6 +1,7 @@
 #include "app/panels/diagram/origin_overlay.h"
 
 #include "app/script/diagram_marks.h"
+#include "app/widgets/short_numbers.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 #include "viewer/widget/diagram_widget.h"
@@ -67,7 +68,8 @@ class DiagramBadges : public QObject {
             addSteps(result->verdicts.empty() ? QVector<explain::Step>() : result->verdicts.front().steps);
         } else {
             m_links = diagramChain(m_session);
-            while (m_commands.size() < std::ssize(m_links)) {
+            for (viewer::ChainLink& link : m_links) {
+                link.label = withShortNumbers(link.label);
                 m_commands << QStringList{u"visit"_s, QString::number(m_commands.size() + 1)};
             }
         }

@@ -23,7 +23,8 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
     m_view->header()->setSectionResizeMode(StackModel::Level, QHeaderView::ResizeToContents);
     m_view->header()->setStretchLastSection(false);
     m_view->header()->setSectionResizeMode(StackModel::Function, QHeaderView::Stretch);
-    m_view->header()->setSectionResizeMode(StackModel::Location, QHeaderView::ResizeToContents);
+    m_view->header()->setSectionResizeMode(StackModel::Location, QHeaderView::Stretch);
+    m_view->setTextElideMode(Qt::ElideMiddle); // keeps the line number
     m_showInternal->setCheckable(true);
     m_showInternal->setChecked(QSettings().value(QStringLiteral("stack/showInternal"), false).toBool());
     m_model->setShowInternal(m_showInternal->isChecked());

@@ -89,8 +89,10 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
     if (row.frame < 0) {
         if (role == Qt::DisplayRole && index.column() == Function) {
             // The profiling name is what the debug information has; the user called the other one.
-            const QString name = row.innermost.startsWith(u"PMPI_") ? row.innermost.mid(1) : row.innermost;
-            return row.hidden > 1 ? tr("%1  (and %2 below)").arg(name).arg(row.hidden - 1) : name;
+            return row.innermost.startsWith(u"PMPI_") ? row.innermost.mid(1) : row.innermost;
+        }
+        if (role == Qt::DisplayRole && index.column() == Location && row.hidden > 1) {
+            return tr("and %1 below").arg(row.hidden - 1);
         }
         if (role == Qt::ForegroundRole) {
             return palette.brush(QPalette::PlaceholderText);

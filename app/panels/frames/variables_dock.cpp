@@ -236,6 +236,7 @@ void VariablesDock::clearValues() {
 
 /// Values have been asked for, or the stack that says which.
 void VariablesDock::await() {
+    m_reading = true;
     if (!m_patience.isActive()) {
         m_patience.start();
     }
@@ -243,6 +244,7 @@ void VariablesDock::await() {
 
 /// They are there, or none are awaited any more; `note`: why there are none.
 void VariablesDock::answered(const QString& note) {
+    m_reading = false;
     m_patience.stop();
     m_model->setNote(note);
 }

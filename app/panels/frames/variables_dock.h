@@ -37,6 +37,7 @@ class VariablesDock : public QDockWidget {
     void setProgram(const QString& path);
     [[nodiscard]] VariablesModel* model() const { return m_model; }
     [[nodiscard]] QTreeView* view() const;
+    [[nodiscard]] bool reading() const { return m_reading; }
 
   private:
     void reload();
@@ -64,6 +65,7 @@ class VariablesDock : public QDockWidget {
     QLineEdit* m_filter;
     LineNames m_lineNames;
     QString m_program;
+    bool m_reading = false;
     QHash<QString, QString> m_watchHomes;      ///< by expression: the function in which it first had a value
     QTimer m_patience;                         ///< runs while values are awaited; then the panel says so
     QString m_scope;                           ///< rank and frame whose values are on show; empty: none are

@@ -16,7 +16,7 @@ GoBackGroup::GoBackGroup(const Actions& actions, DiagramPane* diagram, QWidget* 
     setAccessibleName(tr("Go back"));
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(10, 0, 2, 0);
-    row->setSpacing(0);
+    row->setSpacing(10);
     const auto add = [&](QAction* action, const QString& label, const QList<QAction*>& related) {
         action->setIconText(label);
         auto* button = new QToolButton(this);

@@ -59,6 +59,9 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
         Future<seek::Answer> answered;
         m_session.searches().askSeeker(line.rank, query, answered.handler());
         const seek::Answer answer = co_await answered;
+        if (!m_session.control().operation().isEmpty()) {
+            co_return failure(QStringLiteral("a search has taken over"));
+        }
         m_printed[index] = answer.spot;
     }
     const auto known = m_printed.find(index);

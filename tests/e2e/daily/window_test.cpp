@@ -188,7 +188,8 @@ class DailyWindowTest : public QObject {
 
     void anMpiErrorHasABanner() {
         run(u"invalid_peer.c"_s);
-        SOON(says(u"failureBanner"_s, u"invalid_peer.c"_s) && named(u"explanation"_s)->isVisible());
+        SOON(says(u"failureBanner"_s, u"invalid_peer.c:9: MPI_Send to 2"_s) &&
+             named(u"explanation"_s)->isVisible());
         shoot(u"error"_s);
         click(u"Explain"_s);
         SOON(api().explainer().explanation() != nullptr);
@@ -261,6 +262,7 @@ class DailyWindowTest : public QObject {
         click(u"Build and restart"_s);
         SOON(button(u"Compare with the good run"_s) != nullptr);
         shoot(u"offer"_s);
+        QVERIFY(m_window->actions()->commands()->guard()->asksBefore(u"keep-good"_s));
         click(u"Compare with the good run"_s);
         SOON(api().explainer().explanation() != nullptr && idle());
         auto* summary = in<QTextBrowser>(u"explanation"_s);

@@ -80,7 +80,7 @@ class LayoutTest : public WindowFixture {
         QTest::addColumn<int>("lines");
         QTest::addColumn<int>("rowHeight");
         QTest::newRow("default") << QSize(1440, 920) << 30 << 27;
-        QTest::newRow("laptop") << QSize(1366, 768) << 24 << 19;
+        QTest::newRow("laptop") << QSize(1366, 768) << 23 << 19;
     }
 
     void everythingHasRoom() {
@@ -101,9 +101,10 @@ class LayoutTest : public WindowFixture {
             m_window->inspection()->open(panel->objectName());
             settle();
             QVERIFY2(diagram()->size() == before, qPrintable(panel->objectName()));
-            QVERIFY2(dock(u"variables"_s)->geometry() == state && !panel->visibleRegion().isEmpty(),
+            QCOMPARE(dock(u"variables"_s)->geometry(), state);
+            QVERIFY2(panel->isVisible(), qPrintable(panel->objectName()));
+            QVERIFY2(m_window->rect().contains(QRect(panel->mapTo(m_window.get(), QPoint()), panel->size())),
                      qPrintable(panel->objectName()));
-            QVERIFY2(m_window->rect().contains(panel->geometry()), qPrintable(panel->objectName()));
         }
         QCOMPARE(m_window->size(), size);
         QCOMPARE(m_window->sourceView()->geometry(), source);
@@ -232,7 +233,7 @@ class LayoutTest : public WindowFixture {
         emit m_session->ranksChanged();
         emit m_session->stopped();
         settle();
-        QCOMPARE(m_window->sourceView()->height(), 159);
+        QCOMPARE(m_window->sourceView()->height(), 152);
         QVERIFY(dock(u"stack"_s)->isVisible() && dock(u"variables"_s)->isVisible());
         stop({10, 10});
         settle();
@@ -260,10 +261,18 @@ class LayoutTest : public WindowFixture {
         QTest::mouseRelease(m_window->windowHandle(), Qt::LeftButton, {}, grip + QPoint(-100, 0));
         m_window->resize(1440, 900);
         settle();
-        QCOMPARE(dock(u"output"_s)->width(), 690);
+        QCOMPARE(dock(u"output"_s)->width(), 704);
+        m_window->inspection()->open(u"explanation"_s);
+        m_window->close();
+        QTRY_VERIFY(!m_window->isVisible());
+        open();
+        m_window->resize(1440, 900);
+        settle();
+        QCOMPARE(dock(u"output"_s)->width(), 704);
+        QVERIFY(!dock(u"explanation"_s)->isVisible());
         m_window->resetLayout();
         settle();
-        QCOMPARE(dock(u"output"_s)->width(), 590);
+        QCOMPARE(dock(u"output"_s)->width(), 604);
     }
 
     void theReleasedLayoutLoads() {

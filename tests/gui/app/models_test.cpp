@@ -65,7 +65,7 @@ class ModelsTest : public QObject {
         model.setFrames(someFrames(), 2, false);
         QCOMPARE(model.rowCount(), 2);
         QVERIFY(cell(model, 0, StackModel::Function).startsWith(QStringLiteral("MPI_Recv")));
-        QVERIFY(cell(model, 0, StackModel::Function).contains(u'1'));
+        QVERIFY(cell(model, 0, StackModel::Location).contains(u'1'));
         QCOMPARE(model.levelAt(0), -1);
         QCOMPARE(cell(model, 1, StackModel::Location), QStringLiteral("solver.c:118"));
         QCOMPARE(model.rowOf(2), 1);

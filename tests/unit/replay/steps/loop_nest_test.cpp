@@ -74,6 +74,20 @@ TEST(LoopNest, DoesNotCountTheCallsOfALibrary) {
     EXPECT_EQ(nestOf({{1, 9}}, "4448844484488", 0), "1x3 ");
 }
 
+TEST(LoopNest, CountsRoundsOverTheNeighbours) {
+    LoopNest nest([](const std::string& /*file*/) { return std::vector<SourceLoop>{{1, 9}, {3, 6}}; });
+    std::uint32_t call = 0;
+    for (int step = 0; step < 22; ++step) {
+        for (const std::uint64_t peer : {7U, 7U, 2U, 5U}) {
+            nest.add(call++, {{"a.c", 4}}, 1, peer);
+        }
+        if (step % 10 == 0) {
+            nest.add(call++, {{"a.c", 8}}, 1);
+        }
+    }
+    EXPECT_EQ(nest.loops().front().starts.size(), 22U);
+}
+
 TEST(LoopNest, PutsALoopOverCommandsLast) {
     EXPECT_EQ(nestOf({{1, 9}, {3, 6}}, "222" + std::string(50, '4') + "2"), "3x50 1x4 ");
 }
