@@ -4,6 +4,7 @@
 
 #include <QDataStream>
 #include <QEvent>
+#include <QLayout>
 #include <QSettings>
 #include <QTabBar>
 #include <QTabWidget>
@@ -88,27 +89,29 @@ PanelLayout::Saved PanelLayout::restore(const QSettings& settings) {
     const QByteArray state = settings.value(kStateKey).toByteArray();
     const auto mode = Mode(std::clamp(settings.value(kModeKey).toInt(), 0, int(Mode::Automatic)));
     const bool isEarlier = !settings.contains(kArrangingKey);
-    if (state.isEmpty() || (isEarlier && mode == Mode::Automatic)) {
-        return Saved::Never;
-    }
-    m_arranging->setChecked(
-        settings.value(kArrangingKey, true).toBool()); // first, because title bars change the sizes
-    if (!m_window->restoreState(state, kStateVersion)) {
-        m_arranging->setChecked(false);
+    const auto apply = [this, state] {
+        if (!m_window->restoreState(state, kStateVersion)) {
+            return false;
+        }
+        for (const auto& [dock, tab] : std::as_const(m_tabs)) {
+            if (!stateHasPanel(state, dock)) {
+                m_window->addDockWidget(Qt::BottomDockWidgetArea, dock);
+                m_window->tabifyDockWidget(m_column.firstTab, dock);
+                dock->setVisible(tab != Tab::Hidden && !m_column.firstTab->isHidden());
+            }
+        }
+        return true;
+    };
+    if ((isEarlier && mode == Mode::Automatic) || !apply()) {
         return Saved::Never;
     }
     m_mode = mode;
-    for (const auto& [dock, tab] : std::as_const(m_tabs)) {
-        if (!stateHasPanel(state, dock)) {
-            m_window->addDockWidget(Qt::BottomDockWidgetArea, dock);
-            m_window->tabifyDockWidget(m_column.firstTab, dock);
-            dock->setVisible(tab != Tab::Hidden && !m_column.firstTab->isHidden());
-        }
-    }
+    m_arranging->setChecked(settings.value(kArrangingKey, true).toBool());
     updateTitleBars();
-    // Qt falls back to the size hints if it lays out the window before it has shown the panels.
-    QTimer::singleShot(0, this, [this, complete = m_window->saveState(kStateVersion)] {
-        m_window->restoreState(complete, kStateVersion);
+    // Qt 6.4 loses the stored sizes of a window that is not shown yet.
+    QTimer::singleShot(0, this, [this, apply] {
+        apply();
+        m_window->layout()->activate();
         m_column.firstTab->raise();
         m_fitDue.start();
     });

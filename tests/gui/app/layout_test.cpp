@@ -79,8 +79,8 @@ class LayoutTest : public WindowFixture {
         QTest::addColumn<QSize>("size");
         QTest::addColumn<int>("lines");
         QTest::addColumn<int>("rowHeight");
-        QTest::newRow("default") << QSize(1440, 920) << 30 << 27;
-        QTest::newRow("laptop") << QSize(1366, 768) << 23 << 19;
+        QTest::newRow("default") << QSize(1440, 920) << 30 << 23;
+        QTest::newRow("laptop") << QSize(1366, 768) << 23 << 16;
     }
 
     void everythingHasRoom() {
