@@ -70,10 +70,15 @@ bool StepSearch::isCheap() const {
     constexpr std::uint32_t kMostCalls = 50'000;
     constexpr TimeNs kLongest = 10'000'000'000;
     const std::uint32_t end = endOfCalls();
-    const auto timeOf = [this](std::uint32_t call) {
-        return timeline().call({m_rank, CallIndex{call}}).beginTime;
-    };
-    return end < 2 || (end - m_read <= kMostCalls && timeOf(end - 1) - timeOf(1) <= kLongest);
+    if (end > m_read + kMostCalls) {
+        return false;
+    }
+    TimeNs computing = 0; // a replay does not wait in the calls
+    for (std::uint32_t call = 2; call < end && computing <= kLongest; ++call) {
+        const TimeNs begin = timeline().call({m_rank, CallIndex{call}}).beginTime;
+        computing += begin - std::min(begin, timeline().call({m_rank, CallIndex{call - 1}}).endTime);
+    }
+    return computing <= kLongest;
 }
 
 template <typename Data>

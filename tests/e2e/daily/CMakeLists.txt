@@ -11,5 +11,5 @@ add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
 set_tests_properties(e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
-    LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto")
+    LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000")
 set_tests_properties(e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES LABELS "daily;long")

@@ -63,9 +63,9 @@ class RegistersWindowTest : public QObject {
     }
 
     void bannerOffersTheOriginOfTheCrash() {
-        const QString offer = u"Where did the address come from?"_s;
-        SOON(visibleButton(offer) != nullptr);
-        QTest::mouseClick(visibleButton(offer), Qt::LeftButton);
+        auto* label = m_window->findChild<QWidget*>(u"failureBanner"_s)->findChild<QLabel*>();
+        SOON(label->isVisible() && label->text().contains(u"href='origin'"));
+        emit label->linkActivated(u"origin"_s);
         const auto* operands = m_window->findChild<QTreeWidget*>(u"originOperands"_s);
         SOON(operands->topLevelItemCount() == 1 && operands->isVisible());
         QCOMPARE(operands->topLevelItem(0)->text(0), u"offset"_s);
@@ -90,9 +90,11 @@ class RegistersWindowTest : public QObject {
     }
 
     void bannerExplainsTheCrash() {
-        m_session->kill(); // the debug build has explained this crash, so its banner is gone
+        m_session->kill();
         SOON(!m_session->jobExists());
         m_session->restart();
+        SOON(m_session->jobExists() && shownValue(u"factor"_s) == u"<optimized out>" &&
+             m_session->api().searches.whyNotSearch().isEmpty());
         auto* button =
             m_window->findChild<QWidget*>(u"failureBanner"_s)->findChild<QPushButton*>(u"explainButton"_s);
         SOON(button->isVisible() && m_session->api().control.operation().isEmpty());

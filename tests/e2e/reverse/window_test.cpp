@@ -129,7 +129,7 @@ class ReverseWindowTest : public QObject {
         auto* preview = m_window->findChild<QLabel*>(u"payload"_s);
         m_window->findChild<QDockWidget*>(u"call"_s)->raise();
         m_window->look()->selectCall(m_session->timeline().callAt(RankId(0), EventIndex(3)));
-        SOON(preview->text().contains(u"rank 1 to rank 0, tag 0: 1 x double<br><b>  1</b>"));
+        SOON(preview->text().contains(u"rank 1 to rank 0, tag 0: 1 x double<br><code>  1</code>"));
         emit preview->linkActivated(u"array"_s);
         const QAbstractItemModel* table = inDock<QTableView>(u"array"_s)->model();
         SOON(table->rowCount() == 1 && table->index(0, 0).data().toString() == u"1");
