@@ -1,11 +1,7 @@
 # stopline-seeker searches the past of one rank. It runs on the rank's host, so nothing here uses Qt.
 # The agent starts the seeker at the first reverse command.
-pkg_check_modules(CAPSTONE REQUIRED capstone>=4.0.2)
-# With the static library, the ranks' hosts need no Capstone.
-find_library(STOPLINE_CAPSTONE_LIBRARY NAMES libcapstone.a capstone HINTS ${CAPSTONE_LIBRARY_DIRS} REQUIRED)
-find_path(STOPLINE_CAPSTONE_HEADERS capstone.h PATH_SUFFIXES capstone HINTS ${CAPSTONE_INCLUDE_DIRS} REQUIRED)
-stopline_component(stopline_flow flow USES stopline_processor PRIVATE ${STOPLINE_CAPSTONE_LIBRARY})
-target_include_directories(stopline_flow SYSTEM PRIVATE ${STOPLINE_CAPSTONE_HEADERS})
+include(${PROJECT_SOURCE_DIR}/resources/cmake/zydis.cmake)
+stopline_component(stopline_flow flow USES stopline_processor PRIVATE stopline_zydis)
 stopline_component(stopline_names names USES stopline_debuginfo stopline_scanner PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_expression expression USES stopline_flow stopline_names PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_description description USES stopline_expression PRIVATE PkgConfig::LIBDW)

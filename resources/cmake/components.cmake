@@ -76,7 +76,7 @@ function(stopline_component target folder)
     if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(files|job|parting|report|reverse|rewind|session))(/|$)")
         string(APPEND arg_QT _light)
     elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^(gdbmi/(agent/(host|protocol)|debuginfo)|replay/seeker/(bounds|debug_build|experiment|flow|path|peek|probe|search))")
-        target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Capstone
+        target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Zydis
     endif()
     if(arg_QT)
         list(FILTER sources INCLUDE REGEX "\\.h$")

@@ -14,8 +14,8 @@ SPECIFIC = re.compile(r"""
     \b(?:[re][abcd]x|[re][sd]i|[re][sb]p|rip|r(?:8|9|1[0-5])|eflags|orig_rax|[fg]s_base|[xyz]mm\d+|mxcsr)\b
   | \b(?:R[ABCD]X|R[SD]I|R[SB]P|RIP|EFLAGS|ORIG_RAX|FS_BASE|REG_[A-Z]+|kR(?:[abcd]x|[sd]i|[sb]p))\b
   | user_(?:fp)?regs_struct | u_debugreg | PTRACE_[GS]ET(?:FP)?REGS\b | NT_X86_ | \bX86_[A-Z]
-  | \bDW_OP_b?reg(?:[1-9]|[12]\d)\b | \bcs_(?:open|disasm|insn)\b | \basm\s*\( | asm_*\s+_*volatile | __x86_64__
-  | <(?:capstone|cpuid|\w*intrin|sys/user|sys/reg)\.h> | /x86_64/
+  | \bDW_OP_b?reg(?:[1-9]|[12]\d)\b | \bZYDIS_ | \basm\s*\( | asm_*\s+_*volatile | __x86_64__
+  | <(?:Zydis/\w+|cpuid|\w*intrin|sys/user|sys/reg)\.h> | /x86_64/
   | \bint3\b | (?:0x|\\x)(?:cc|e8)\b | "(?:jmp|ret|endbr64)"
   | (?i:red_?zone|sys_tgkill|longest_?instruction|debug_?registers)\s*=\s*\d | \bsp(?:\(\))?\s*-\s*128\b
   | \bsyscall\(\s*\d

@@ -11,7 +11,7 @@ AddressFlow::AddressFlow(const std::map<Address, std::string>& code, const Reade
     for (const auto& [begin, bytes] : code) {
         for (Address at = begin; at < begin + bytes.size(); at = m_instructions.back().next) {
             std::optional<flow::Instruction> one =
-                decodeAny(decoder, std::string_view(bytes).substr(at - begin), at);
+                decoder.decode(std::string_view(bytes).substr(at - begin), at);
             if (!one) {
                 return;
             }

@@ -117,8 +117,4 @@ class ValueState {
     std::vector<std::pair<Slot, Value>> m_slots; ///< ascending
 };
 
-/// Also has a result for an instruction that Capstone lacks. Nothing if the bytes are invalid.
-[[nodiscard]] std::optional<flow::Instruction> decodeAny(const flow::Decoder& decoder, std::string_view code,
-                                                         Address address);
-
 } // namespace stopline::bounds

@@ -19,11 +19,22 @@ struct Argument {
     Location index = 0;
     std::uint64_t scale = 1;
     bool threadLocal = false;
-    bool broadcast = false; ///< one element of memory serves all lanes
-    // Neither is set for an address that is only computed or prefetched. Both are unreliable for vector
-    // registers.
+    bool broadcast = false;      ///< one element of memory serves all lanes
+    std::uint16_t usedBytes = 0; ///< a scalar instruction uses only a part of a vector register
+    std::uint16_t elementBytes = 0;
+    // Neither is set for an address that is only computed or prefetched.
     bool reads = false;
     bool writes = false;
+};
+
+/// A memory operand whose elements are accessed one by one, as far as a mask selects them.
+struct Lanes {
+    Location mask = 0; ///< it has a bit for each lane; a vector register has a sign for each
+    std::uint64_t count = 0;
+    std::uint64_t bytes = 0; ///< of an element
+    std::uint64_t stride = 0;
+    std::uint64_t indexBytes = 0; ///< of an element of Argument::index, if that is a vector
+    bool isPacked = false;        ///< the selected elements lie in a row
 };
 
 struct Instruction {
@@ -43,33 +54,24 @@ struct Instruction {
     bool repeated = false;    ///< it is a loop by itself
     Location mask = 0;        ///< the register that selects lanes
     bool zeroesMasked = false;
+    std::uint64_t vectorBytes = 0; ///< of its widest vector
+    std::optional<Lanes> lanes;    ///< of access()
 
     /// Of a direct jump or call; otherwise 0.
     [[nodiscard]] std::uint64_t target() const;
+    /// The first argument in memory. Null unless it is read or written.
+    [[nodiscard]] const Argument* access() const;
 };
 
-/// What the encoding alone tells of an instruction that the decoder does not know.
-struct Outline {
-    std::uint64_t length = 0; ///< 0: unknown
-    /// The first location and the bytes of each range of registers.
-    std::vector<std::pair<Location, std::uint64_t>> mayWrite;
-};
-[[nodiscard]] Outline outlineOf(std::string_view code);
+struct Encoding;
 
 class Decoder {
   public:
-    Decoder();
-    ~Decoder();
-    Decoder(const Decoder&) = delete;
-    Decoder& operator=(const Decoder&) = delete;
-
-    /// The first instruction of `code`. Nothing if it is unknown.
-    [[nodiscard]] std::optional<Instruction> decode(std::string_view code, std::uint64_t address) const;
+    /// The first instruction of `code`. Nothing if it is invalid.
+    [[nodiscard]] std::optional<Instruction> decode(std::string_view code, std::uint64_t address,
+                                                    Encoding* encoding = nullptr) const;
     /// `code` ends at address `end`. The address of its last instruction if that is a call, or else 0.
     [[nodiscard]] std::uint64_t callBefore(std::string_view code, std::uint64_t end) const;
-
-  private:
-    std::size_t m_handle = 0;
 };
 
 } // namespace stopline::flow

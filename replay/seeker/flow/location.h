@@ -45,4 +45,13 @@ class Machine {
     }
 };
 
+/// Everything is zero.
+class BlankMachine : public Machine {
+  public:
+    [[nodiscard]] std::string read(Location /*at*/, std::uint64_t size) const override {
+        std::string zeros(size, '\0');
+        return zeros;
+    }
+};
+
 } // namespace stopline::flow

@@ -66,6 +66,11 @@ void AccessSearch::reportGaps() {
     if (const std::uint64_t count = m_replay.cache().uncheckedInstructions(); count != 0) {
         gaps.push_back("has " + std::to_string(count) + " instructions whose accesses could not be decoded");
     }
+    if (std::ranges::any_of(m_replay.stretch().layout.image().files().files(), [](const std::string& path) {
+            return path.find("/libmkl_core") != std::string::npos;
+        })) {
+        gaps.emplace_back("uses MKL; the ends of blocks from mkl_malloc were not checked");
+    }
     if (const std::set<Address>& unfilled = m_replay.cache().unfilledFunctions(); !unfilled.empty()) {
         gaps.push_back(
             "was searched for unset values in at most 1 MiB of the stack frame of " +

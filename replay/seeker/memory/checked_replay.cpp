@@ -4,6 +4,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/flow/instruction.h"
+#include "replay/seeker/memory/discarded_loads.h"
 
 #include <algorithm>
 #include <cstring>
@@ -39,16 +40,8 @@ std::string_view rawBytes(const auto* values, std::size_t count = 1) {
 Address accessedAddress(const seek::ProcessMemory& memory, const seek::Registers& registers) {
     const auto instruction =
         flow::Decoder().decode(memory.read(registers.pc(), processor::kLongestInstruction), registers.pc());
-    const auto valueAt = [all = registers.inDwarfOrder()](flow::Location at) {
-        const std::uint64_t number = (at - flow::generalRegister(0)) / flow::kRegisterBytes;
-        return flow::isGeneral(at) && number < all.size() ? all[number] : 0;
-    };
-    for (const flow::Argument& one : instruction ? instruction->arguments : std::vector<flow::Argument>()) {
-        if (one.kind == flow::Argument::Kind::Memory) {
-            return valueAt(one.base) + valueAt(one.index) * one.scale + one.constant;
-        }
-    }
-    return 0;
+    const flow::Argument* access = instruction ? instruction->access() : nullptr;
+    return access != nullptr ? flow::addressOf(*access, seek::ThreadMachine(0, registers, memory)) : 0;
 }
 
 } // namespace
@@ -102,7 +95,8 @@ void CheckedReplay::start() {
     auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
     if (m_setup.plan.checks == translation::Checks::Threads) {
         m_threads = std::make_unique<races::ObservedThreads>(
-            races::SiteTable(m_stretch.layout.program(), m_setup.flags, m_setup.skipsOwnStacks),
+            races::SiteTable(m_stretch.layout.program(), m_setup.flags, m_setup.skipsOwnStacks,
+                             m_setup.discardedLoads),
             m_setup.watches);
         m_threads->start(m_probe.tracee().pid(), facts);
         cache.reset(); // each of these replays logs other things
@@ -299,6 +293,11 @@ std::optional<Pause> CheckedReplay::onTrap() {
     case Served::Kind::Untranslatable:
         return end(Ending::Kind::Failed, "executes an instruction that cannot be translated");
     case Served::Kind::Alarm:
+        if (served.alarm.sampled != translation::kNoSite) {
+            m_threads->sites().narrow(served.alarm.sampled, usableBytes(*this));
+            m_cache->silence(served.alarm);
+            break;
+        }
         if (served.alarm.array != 0) {
             return onArrayAlarm(served.alarm);
         }

@@ -80,6 +80,7 @@ struct Setup {
     std::vector<races::Watch> watches = {};
     bool skipsOwnStacks = false; ///< see SiteTable
     bool guardsArrays = false;   ///< with Checks::Bounds; only the first such replay of a stretch can
+    std::set<Address> discardedLoads = {}; ///< see SiteTable
 };
 
 /// The part of a rank's history that begins at one checkpoint, and what its replays share.

@@ -1,6 +1,7 @@
 #include "replay/seeker/memory/code_layout.h"
 
 #include "replay/seeker/probe/detour_view.h"
+#include "replay/seeker/probe/lost_frames.h"
 
 #include <algorithm>
 #include <utility>
@@ -115,6 +116,10 @@ seek::Stack CodeLayout::unwind(const seek::Tracee& tracee, const seek::Registers
     seek::Stack stack = m_unwinder.unwind(tracee, registers, kMostFrames);
     for (seek::StackFrame& frame : stack) {
         frame.function = m_image.functionAt(liveAddress(frame.code));
+    }
+    if (stack.size() < kMostFrames) {
+        seek::addLostFrames(stack, m_unwinder, tracee.memory(), registers,
+                            [this](Address one) { return m_image.functionAt(liveAddress(one)); });
     }
     return stack;
 }

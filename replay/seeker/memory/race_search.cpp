@@ -1,6 +1,7 @@
 #include "replay/seeker/memory/race_search.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/memory/discarded_loads.h"
 #include "replay/seeker/memory/race_report.h"
 
 #include <cstring>
@@ -15,6 +16,7 @@ struct Detection {
     StretchResult result;
     races::Verdicts verdicts;
     std::set<std::string> gaps;
+    std::vector<races::Watch> doubtfulLoads = {};
 };
 
 constexpr std::size_t kMostRaces = 100;
@@ -96,6 +98,7 @@ std::optional<Detection> tryToDetect(Stretch& stretch, const Setup& setup, RaceD
     Detection found{{ending, !detector.omissions().empty()},
                     races::judgeConflicts(detector.conflicts(), replay.threads().sites()),
                     detector.caveats()};
+    found.doubtfulLoads = doubtfulLoads(replay, found.verdicts.races);
     found.gaps.merge(detector.omissions());
     if (const trace::ReplayControl& control = replay.probe().replay();
         control.differs.load() != 0 && ending.kind != Ending::Kind::Failed) {
@@ -111,9 +114,39 @@ std::optional<Detection> tryToDetect(Stretch& stretch, const Setup& setup, RaceD
     return found;
 }
 
+/// Finds the races whose loads are discarded. Each load takes a replay.
+class LoadSieve {
+  public:
+    /// True if the setup has changed.
+    bool sift(Stretch& stretch, Setup& setup, Detection& found) {
+        constexpr std::size_t kMostLoads = 24;
+        const std::size_t known = setup.discardedLoads.size();
+        for (const races::Watch& load : found.doubtfulLoads) {
+            if (m_tried.size() == kMostLoads) {
+                found.gaps.emplace("may discard the loaded values of some of these races; check it at -O1");
+            } else if (m_tried.insert(load.instruction).second && discardsLoad(stretch, load)) {
+                setup.discardedLoads.insert(load.instruction);
+            }
+        }
+        for (const Address load : setup.discardedLoads) {
+            const debuginfo::CodeLine line = stretch.layout.program().lineAt(load);
+            found.gaps.insert("loads a value at " +
+                              seek::Spot{.moment = {}, .file = line.file, .line = line.line}.place() +
+                              " that it then discards; that load was not checked further");
+        }
+        return setup.discardedLoads.size() != known;
+    }
+
+  private:
+    std::set<Address> m_tried;
+};
+
 Detection detectRaces(Stretch& stretch, Setup& setup, RaceDrafts& drafts) {
-    while (true) {
+    for (LoadSieve sieve;;) {
         if (std::optional<Detection> found = tryToDetect(stretch, setup, drafts)) {
+            if (sieve.sift(stretch, setup, *found)) {
+                continue;
+            }
             return *std::move(found);
         }
         STOPLINE_ASSERT(setup.skipsOwnStacks, "a replay that logs all accesses lacks none");

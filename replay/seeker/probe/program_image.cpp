@@ -5,6 +5,7 @@
 #include "gdbmi/debuginfo/statements.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
+#include "replay/seeker/probe/lost_frames.h"
 #include "replay/seeker/probe/program_lines.h"
 
 #include <algorithm>
@@ -156,6 +157,10 @@ Stack ProgramImage::unwind(const Tracee& tracee, const Registers& stopped, std::
     }
     if (stack.empty()) {
         throw SearchError("has a stack that cannot be read: " + debuginfo::ProcessImage::lastError());
+    }
+    if (stack.size() < most && programFrame(stack) == nullptr && hasLines()) {
+        addLostFrames(stack, *this, tracee.memory(), registers,
+                      [this](Address code) { return functionAt(code); });
     }
     return stack;
 }

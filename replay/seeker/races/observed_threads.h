@@ -33,7 +33,7 @@ class ObservedThreads {
     const RaceDetector& finish();
 
     [[nodiscard]] const RaceDetector& detector() const { return *m_detector; }
-    [[nodiscard]] const SiteTable& sites() const { return m_sites; }
+    [[nodiscard]] SiteTable& sites() { return m_sites; }
     [[nodiscard]] std::uint64_t bytes() const { return m_detector ? m_detector->bytes() : 0; }
 
   private:

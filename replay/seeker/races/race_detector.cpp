@@ -4,6 +4,7 @@
 #include "replay/seeker/races/team_order.h"
 #include "tracelib/machine/machine.h"
 
+#include <bit>
 #include <utility>
 
 namespace stopline::races {
@@ -84,13 +85,22 @@ void RaceDetector::addRun(Thread& thread, const translation::RunRecord& run) {
     m_isScalar = stride == 0;
     if (bytes == 0) {
         m_undecoded.insert(run.site);
-    } else if (stride == 0) {
-        access(thread, run.site, {low, bytes});
-    } else if (high - low == stride) { // any two addresses form a run, also on and off the stack
-        access(thread, run.site, {run.first, bytes});
-        access(thread, run.site, {run.last, bytes});
-    } else {
-        access(thread, run.site, {low, bytes, (high - low) / stride + 1, stride});
+    }
+    const std::uint64_t used = m_sites[run.site].usedBytes;
+    for (std::uint64_t at = 0; at < bytes; ++at) {
+        const std::uint64_t size = std::min<std::uint64_t>(std::countr_one(used >> at), bytes - at);
+        if (size == 0) {
+            continue;
+        }
+        if (stride == 0) {
+            access(thread, run.site, {low + at, size});
+        } else if (high - low == stride) { // any two addresses form a run, also on and off the stack
+            access(thread, run.site, {run.first + at, size});
+            access(thread, run.site, {run.last + at, size});
+        } else {
+            access(thread, run.site, {low + at, size, (high - low) / stride + 1, stride});
+        }
+        at += size;
     }
 }
 
@@ -321,7 +331,7 @@ std::set<std::string> RaceDetector::caveats() const {
     }
     if (!m_undecoded.empty()) {
         all.insert("has " + std::to_string(m_undecoded.size()) +
-                   " masked, gathering or unknown instructions, whose accesses were not checked");
+                   " unusual instructions, whose accesses were not checked");
     }
     return all;
 }

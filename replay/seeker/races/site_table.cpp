@@ -104,7 +104,8 @@ Logging SiteTable::logging(const InstructionFacts& facts) {
     if (orders && facts.reads && (isFlag || !onlyCounts)) {
         result.after = add({Site::Kind::Acquire});
     }
-    if (isOwn) {
+    if (isOwn && !m_discardedLoads.contains(facts.address)) {
+        result.isSampled = !facts.writes && facts.bytes > sizeof(Address) && !facts.isInFrame;
         result.access = add(std::move(site));
     }
     return result;

@@ -26,6 +26,7 @@ struct Site {
     translation::Logging::Watch range = {};
     std::pair<std::shared_ptr<const std::string>, int> line = {};
     LineMark mark = LineMark::Plain;
+    std::uint64_t usedBytes = UINT64_MAX; ///< of a vector load, with a bit for each
 };
 
 /// Decides what each instruction of one replay logs.
@@ -39,9 +40,11 @@ class SiteTable {
         std::function<bool(Address)> isPreloadedData;
     };
     /// `flags` are ordinary loads and stores that count as synchronisation. `skipsOwnStacks` leaves out the
-    /// accesses of each task to its own frames.
-    SiteTable(Program program, std::set<Address> flags, bool skipsOwnStacks)
-        : m_program(std::move(program)), m_flags(std::move(flags)), m_skipsOwnStacks(skipsOwnStacks) {}
+    /// accesses of each task to its own frames. `discardedLoads` are left out too.
+    SiteTable(Program program, std::set<Address> flags, bool skipsOwnStacks,
+              std::set<Address> discardedLoads = {})
+        : m_program(std::move(program)), m_flags(std::move(flags)), m_skipsOwnStacks(skipsOwnStacks),
+          m_discardedLoads(std::move(discardedLoads)) {}
 
     /// For each probe, before it runs.
     void start(int pid, const trace::MemoryControl& control) {
@@ -53,6 +56,8 @@ class SiteTable {
     /// The access of the function or block instruction `call` through one argument. `named` is the function
     /// that the program has called.
     [[nodiscard]] SiteId accessIn(SiteId call, std::uint8_t argument, SiteId named, Address caller);
+
+    void narrow(SiteId load, std::uint64_t usedBytes) { m_sites[load]->usedBytes = usedBytes; }
 
     [[nodiscard]] const Site& operator[](SiteId id) const { return *m_sites[id]; }
     [[nodiscard]] bool has(SiteId id) const { return id < m_sites.size(); }
@@ -74,6 +79,7 @@ class SiteTable {
     Program m_program;
     std::set<Address> m_flags;
     bool m_skipsOwnStacks;
+    std::set<Address> m_discardedLoads;
     std::unique_ptr<LoadedCode> m_code;
     SourceMarks m_marks;
     std::map<std::string, std::shared_ptr<const std::string>> m_files;

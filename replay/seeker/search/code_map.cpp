@@ -6,14 +6,6 @@
 
 namespace stopline::seek {
 
-namespace {
-
-flow::Outline outlineAt(const ProcessMemory& memory, Address address) {
-    return flow::outlineOf(DetourView(memory).code(address, processor::kLongestInstruction));
-}
-
-} // namespace
-
 const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
     auto known = m_instructions.find(address);
     if (known == m_instructions.end()) {
@@ -43,9 +35,6 @@ Address CodeMap::after(const ProcessMemory& memory, const Function& function, Ad
     if (const flow::Instruction* instruction = at(memory, address)) {
         return instruction->next;
     }
-    if (const std::uint64_t length = outlineAt(memory, address).length; length != 0) {
-        return address + length;
-    }
     const auto row = std::ranges::upper_bound(function.rows, address, {}, &Row::address); // starts at one
     return row != function.rows.end() ? row->address : function.end;
 }
@@ -73,10 +62,7 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
     for (Address address = function.begin; address < function.end;
          address = after(memory, function, address)) {
         const flow::Instruction* one = at(memory, address);
-        if (one != nullptr ? std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)
-                           : std::ranges::any_of(outlineAt(memory, address).mayWrite, [&](const auto& range) {
-                                 return isWanted({range.first, range.second});
-                             })) {
+        if (one == nullptr || std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)) {
             writers.push_back(address);
         }
     }

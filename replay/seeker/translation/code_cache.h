@@ -77,9 +77,10 @@ struct Alarm {
     bool mayOverread = false; ///< a wide load, which correct code lets reach into the rest of an aligned word
     CodeKind code = CodeKind::Own;
     Address site = 0;
-    std::uint32_t watch = 0; ///< of Checks::Threads
-    std::uint32_t array = 0; ///< ArrayCheck::id
-    Address bypass = 0;      ///< the byte that turns that check off
+    std::uint32_t watch = 0;  ///< of Checks::Threads
+    std::uint32_t array = 0;  ///< ArrayCheck::id
+    Address bypass = 0;       ///< the byte that turns that check off
+    SiteId sampled = kNoSite; ///< see Logging
 };
 
 struct Served {

@@ -130,6 +130,7 @@ struct Logging {
     SiteId before = kNoSite;    ///< events with the accessed address
     SiteId after = kNoSite;
     std::vector<Watch> watches = {};
+    bool isSampled = false; ///< it raises an alarm before its access
 };
 
 } // namespace stopline::translation

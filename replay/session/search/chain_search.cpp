@@ -131,6 +131,17 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
     if (links.empty()) {
         links.push_back({LinkKind::Unknown, {}, draft.scalar.cell.bytes, answer.error});
     }
+    const auto isSame = [&, last = links.back()](const OriginLink& one) {
+        return one.rank == rank && one.kind == last.kind && one.moment == last.spot.moment &&
+               one.cell.address == answer.address && one.cell.bytes == last.value;
+    };
+    if (links.back().kind >= LinkKind::Assigned && std::ranges::count_if(draft.chain.links, isSame) > 1) {
+        links = {{LinkKind::Unknown,
+                  {},
+                  links.back().value,
+                  "comes back to an earlier link, so the chain ends here"}};
+        draft.chain.answer.computation = {};
+    }
     draft.addDoubts(rank, answer.doubts);
     if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
         draft.addNote(

@@ -458,8 +458,17 @@ Task<bool> OriginCommands::completeLastLink() {
 Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
-    const QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
-                               cellsToName(answer)};
+    QJsonArray rivals;
+    if (!m_chain.compares && link.kind == seek::Link::Kind::Assigned) {
+        for (const seek::Spot& one : answer.computation.statements) {
+            rivals << one.line;
+        }
+    }
+    QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
+                         cellsToName(answer)};
+    if (!rivals.isEmpty()) {
+        arguments << rivals;
+    }
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     Future<Result<QJsonValue>> explanation;
     m_inspector.callHelper(link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(), "origin.explain",
@@ -477,7 +486,12 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
         end.what += QStringLiteral(": ") + statement;
     }
-    addOperands(m_chain, answer, reply[u"names"].toArray(), m_chain.kind);
+    seek::Answer named = answer;
+    if (const int taken = reply[u"taken"].toInt(); taken != 0) {
+        end.location.line = taken;
+        named.computation.statements.clear();
+    }
+    addOperands(m_chain, named, reply[u"names"].toArray(), m_chain.kind);
     co_return Unit{};
 }
 

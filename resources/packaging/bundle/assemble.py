@@ -23,7 +23,7 @@ UNUSED_PYTHON = shutil.ignore_patterns(
     "__pycache__", "site-packages", "config-*", "_sysconfig*", "build-details.json", "test", "_test*", "*_test.*",
     "xx*", "_xx*", "ensurepip", "venv", "idlelib", "tkinter", "_tkinter*", "turtle*", "pydoc_data", "sqlite3",
     "_sqlite3*")
-STATICALLY_LINKED = ["zlib", "xxhash", "libcapstone"]
+STATICALLY_LINKED = ["zlib", "xxhash"]
 # Packages whose licence texts are in another package of the same source.
 LICENSED_ELSEWHERE = {"libfreetype6": "freetype", "gxx_impl_linux-64": "gcc_impl_linux-64"}
 # conda writes the environment's path into its binaries. The bundle must not read from the builder's directory.
@@ -92,6 +92,8 @@ class Bundle:
 
     def add_libraries(self) -> None:
         folder = self.runtime / "lib"
+        for library in list(self.private.glob("libZydis.so*")):
+            library.rename(folder / library.name)
         pending = binaries(self.root)
         while pending:
             binary = pending.pop()
@@ -127,7 +129,8 @@ class Bundle:
             shutil.copytree(unpacked / "info/recipe", folder / name / "recipe")
             rows.append(f"| {name} | {package['version']} | {package['license']} | {package['fn']} |\n")
         (folder / "README.md").write_text(
-            "# Other software in this bundle\n\nThese packages come from conda-forge. Each folder holds a package's "
+            "# Other software in this bundle\n\nZydis (MIT) comes from the host that built the bundle.\n"
+            "These packages come from conda-forge. Each folder holds a package's "
             "licence and its recipe, which names the\nsource archive and the patches. "
             "The text of the GPL is in ../LICENSE.\n\n| Package | Version | Licence | File |\n|---|---|---|---|\n"
             + "".join(rows))

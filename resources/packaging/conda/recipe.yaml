@@ -12,6 +12,7 @@ build:
     file: build.sh
     env:
       mpi: ${{ mpi }}
+      Zydis_ROOT: ${{ env.get("Zydis_ROOT", default="") }}
       STOPLINE_CMAKE_OPTIONS: ${{ env.get("STOPLINE_CMAKE_OPTIONS", default="") }}
   dynamic_linking:
     # A search path in a preloaded library would also apply to the program's calls of dlopen.
@@ -35,7 +36,6 @@ requirements:
     - ${{ mpi }} * h*
     - bzip2
     - elfutils >=0.188
-    - libcapstone
     - liblzma-devel
     - ncurses
     - openssl

@@ -51,7 +51,7 @@ class Tests(Case):
             self.assertNotIn("RPATH", headers[name])
         self.assertNotRegex(" ".join(headers), "Widgets|scintilla")
         licences = prefix / "share/doc/stopline/third-party"
-        for package in ("gdb", "python", "qt6-main", "openssl", "readline", "elfutils", "libcapstone", "xxhash"):
+        for package in ("gdb", "python", "qt6-main", "openssl", "readline", "elfutils", "xxhash"):
             self.assertIn(f"| {package} |", (licences / "README.md").read_text())
             self.assertNotEqual({path.name for path in (licences / package).iterdir()}, {"recipe"}, package)
         self.check_interposed_functions(prefix / "lib/stopline/libstopline-mpi-openmpi.so")

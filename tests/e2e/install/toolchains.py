@@ -22,7 +22,7 @@ PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpic
             "python_mpich34": ["python=3.11", "mpi4py=4.1", "mpich=3.4.3=h*"],
             "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",
                       "qt6-main", "elfutils", "openssl", "readline", "ncurses",
-                      "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}
+                      "zlib", "xxhash", "gdb", "mpich=5.*=h*"]}
 
 
 def skip(reason):

@@ -72,9 +72,10 @@ class LengthDecoder {
         switch (opcode) {
         case 0x0f:
             opcode = take();
-            return opcode == 0x38   ? formInMap(2, 0)
-                   : opcode == 0x3a ? formInMap(3, 0)
-                                    : kAfterTwoBytes[opcode];
+            return opcode == 0x78 && (m_shortOperand || m_code.front() == 0xf2) ? 'W'
+                   : opcode == 0x38                                             ? formInMap(2, 0)
+                   : opcode == 0x3a                                             ? formInMap(3, 0)
+                                                                                : kAfterTwoBytes[opcode];
         case 0xc5: // VEX
             return formInMap(1, 1);
         case 0xc4:
@@ -109,7 +110,7 @@ class LengthDecoder {
 
     bool takeOperands(char form) {
         const std::size_t sized = m_shortOperand && !m_wideOperand ? 2 : 4;
-        const bool hasModRm = std::string_view("mBZtT").find(form) != std::string_view::npos;
+        const bool hasModRm = std::string_view("mBWZtT").find(form) != std::string_view::npos;
         const bool isTest = hasModRm && takeModRm() < 2;
         switch (form) {
         case 'b':
@@ -117,6 +118,7 @@ class LengthDecoder {
             m_used += 1;
             break;
         case 'w':
+        case 'W': // extrq and insertq
             m_used += 2;
             break;
         case 'e':

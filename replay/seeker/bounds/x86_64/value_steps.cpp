@@ -1,5 +1,4 @@
 #include "replay/seeker/bounds/value_state.h"
-#include "replay/seeker/translation/x86_64/source_instruction.h"
 
 #include <algorithm>
 
@@ -35,15 +34,16 @@ Value scaled(const Value& value, std::uint64_t factor) {
                        value.isIndexed || value.base != kNumber};
 }
 
-Value addressOf(const Argument& operand, const ValueState& state, const FlowContext& context) {
-    if (operand.threadLocal || flow::isVector(operand.index)) {
+Value addressIn(const Argument& operand, const ValueState& state, const FlowContext& context) {
+    if (operand.threadLocal) {
         return {};
     }
     if (operand.base == 0 && operand.index == 0) {
         return {kStatic, std::int64_t(operand.constant)};
     }
     const auto part = [&](flow::Location at, std::uint64_t factor) {
-        return numberOf(at) != NoNumber ? scaled(state.inRegister(numberOf(at)), factor) : Value{kNumber};
+        return numberOf(at) != NoNumber ? scaled(state.inRegister(numberOf(at)), factor)
+                                        : Value{kNumber, 0, flow::isVector(at)};
     };
     return context.sum(operand.base == operand.index
                            ? part(operand.base, operand.scale + 1)
@@ -117,7 +117,7 @@ class ValueState::Step {
             return constantValue(operand.constant, m_context);
         }
         return operand.size != 8                        ? Value::index()
-               : operand.kind == Argument::Kind::Memory ? load(addressOf(operand, m_state, m_context))
+               : operand.kind == Argument::Kind::Memory ? load(addressIn(operand, m_state, m_context))
                : numberOf(operand.base) != NoNumber     ? m_registers[numberOf(operand.base)]
                                                         : Value();
     }
@@ -135,7 +135,7 @@ class ValueState::Step {
     void write(const Argument& operand, Value value) {
         const unsigned number = numberOf(operand.base);
         if (operand.kind == Argument::Kind::Memory) {
-            store(addressOf(operand, m_state, m_context), std::int64_t(operand.size), value);
+            store(addressIn(operand, m_state, m_context), std::int64_t(operand.size), value);
         } else if (number == Sp) {
             m_registers[Sp] = value.isExact() ? value : Value();
         } else if (number != NoNumber) {
@@ -212,7 +212,7 @@ class ValueState::Step {
         if (m_arguments.size() < 2) {
             return std::nullopt;
         }
-        if (isAnyOf(m_name, {"mov", "movabs"})) {
+        if (m_name == "mov") {
             return read(m_arguments[1]);
         }
         if (m_arguments[0].size != 8) {
@@ -221,23 +221,22 @@ class ValueState::Step {
         if (const std::optional<Value> stack = destination() != NoNumber ? stackResult() : std::nullopt) {
             return stack;
         }
-        return m_name == "lea" ? addressOf(m_arguments[1], m_state, m_context) : arithmetic();
+        return m_name == "lea" ? addressIn(m_arguments[1], m_state, m_context) : arithmetic();
     }
 
     void forgetOutputs() {
-        const bool writesBoth = isAnyOf(m_name, {"xchg", "xadd", "mulx"});
         for (const Argument& operand : m_arguments) {
             if (operand.kind == Argument::Kind::Memory && operand.writes) {
-                store(addressOf(operand, m_state, m_context), std::int64_t(operand.size), std::nullopt);
-            } else if (operand.kind == Argument::Kind::Register && (operand.writes || writesBoth)) {
+                store(addressIn(operand, m_state, m_context), std::int64_t(operand.size), std::nullopt);
+            } else if (operand.kind == Argument::Kind::Register && operand.writes) {
                 write(operand, {});
             }
         }
         for (const Argument& operand : m_instruction.implicitWrites) {
             write(operand, {});
         }
-        if (m_name.starts_with("cmpxchg") || m_name == "syscall") {
-            m_registers[Ax] = m_registers[Cx] = m_registers[Eleventh] = {};
+        if (m_name == "syscall") {
+            m_registers[Ax] = {};
         }
     }
 
@@ -283,35 +282,12 @@ std::vector<Access> ValueState::accessesOf(const flow::Instruction& instruction,
         if (name.starts_with("movs") || name.starts_with("stos")) {
             addBlocks(name.starts_with("movs"), Cx, instruction.arguments.at(0).size);
         }
-    } else if (const auto operand =
-                   std::ranges::find(instruction.arguments, Argument::Kind::Memory, &Argument::kind);
-               operand != instruction.arguments.end() && (operand->reads || operand->writes)) {
-        accesses.push_back({.address = addressOf(*operand, *this, context),
+    } else if (const Argument* operand = instruction.access()) {
+        accesses.push_back({.address = addressIn(*operand, *this, context),
                             .writes = operand->writes,
-                            .bytes = operand->size});
+                            .bytes = instruction.lanes ? instruction.lanes->bytes : operand->size});
     }
     return accesses;
-}
-
-std::optional<flow::Instruction> decodeAny(const flow::Decoder& decoder, std::string_view code,
-                                           Address address) {
-    std::optional<flow::Instruction> decoded = decoder.decode(code, address);
-    if (decoded) {
-        return decoded;
-    }
-    const auto encoded = translation::SourceInstruction::decode(decoder, code, address);
-    if (encoded.flow != translation::SourceInstruction::Flow::Plain) {
-        return std::nullopt;
-    }
-    decoded.emplace().address = address;
-    decoded->next = encoded.next();
-    for (unsigned number = 0; number < NoNumber; ++number) {
-        const translation::Register reg = translation::fromDwarf(number);
-        if (number != Sp && (reg == encoded.reg || reg == encoded.direct)) {
-            decoded->implicitWrites.push_back({Argument::Kind::Register, flow::generalRegister(number), 8});
-        }
-    }
-    return decoded;
 }
 
 } // namespace stopline::bounds

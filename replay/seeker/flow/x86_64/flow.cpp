@@ -4,33 +4,57 @@
 
 namespace stopline::flow {
 
-namespace {
-
-class BlankMachine : public Machine {
-  public:
-    [[nodiscard]] std::string read(Location /*at*/, std::uint64_t size) const override {
-        std::string zeros(size, '\0');
-        return zeros;
-    }
-};
-
-} // namespace
-
 std::vector<Flow> flowsOf(const Instruction& instruction, const Machine& machine) {
     FlowBuilder builder(instruction, machine);
-    const bool usesVectors = std::ranges::any_of(instruction.arguments, [](const Argument& one) {
-        return one.kind == Argument::Kind::Register && isVector(one.base);
-    });
-    if (!usesVectors) {
+    const auto hasRegister = [&instruction](bool (*test)(Location)) {
+        return std::ranges::any_of(instruction.arguments, [test](const Argument& one) {
+            return one.kind == Argument::Kind::Register && test(one.base);
+        });
+    };
+    // The registers of the x87 unit are not modelled, nor are results that come from outside the program.
+    if (instruction.name.starts_with('f') || hasRegister([](Location at) { return at == 0; }) ||
+        builder.startsWith({"syscall", "rd", "cpuid", "xgetbv", "stmxcsr", "lods"})) {
+        builder.addToAllResults(Operation::Unknown, {});
+        builder.add({{kRax, builder.is({"syscall"}) ? 8U : 0U}, Operation::Unknown});
+    } else if (!hasRegister(isVector)) {
         addIntegerFlows(builder);
     } else if (!addLaneMoves(builder) && !addLaneOperations(builder)) {
-        builder.add({builder.part(0), Operation::Unknown});
+        builder.addToAllResults(Operation::Unknown, builder.inputs());
     }
     return builder.finish();
 }
 
 std::vector<Flow> flowsOf(const Instruction& instruction) {
     return flowsOf(instruction, BlankMachine());
+}
+
+Location addressOf(const Argument& argument, const Machine& machine) {
+    const auto valueOf = [&machine](Location at) { return isGeneral(at) ? machine.number(at) : 0; };
+    return argument.constant + valueOf(argument.base) + valueOf(argument.index) * argument.scale +
+           (argument.threadLocal ? machine.number(kThreadPointer) : 0);
+}
+
+std::vector<Part> laneAccesses(const Instruction& instruction, const Machine& machine) {
+    const Lanes lanes = instruction.lanes.value_or(Lanes());
+    std::vector<Part> parts;
+    for (std::uint64_t i = 0, selected = 0; i < lanes.count; ++i) {
+        const Argument& memory = *instruction.access();
+        Part one{addressOf(memory, machine) + (lanes.isPacked ? selected : i) * lanes.stride, lanes.bytes,
+                 memory.base, memory.index};
+        if (lanes.indexBytes != 0) {
+            one.index += i * lanes.indexBytes;
+            one.indexBytes = lanes.indexBytes;
+            const std::uint64_t index = machine.number(one.index, one.indexBytes);
+            one.at += (one.indexBytes == 4 ? std::uint64_t(std::int32_t(index)) : index) * memory.scale;
+        }
+        one.at &= ~kRegisters;
+        const std::uint64_t bit = isVector(lanes.mask)
+                                      ? machine.number(lanes.mask + (i + 1) * lanes.bytes - 1, 1) >> 7
+                                      : machine.number(lanes.mask) >> i & 1;
+        parts.push_back(bit != 0 ? one : Part());
+        selected += bit;
+    }
+    return parts;
 }
 
 std::vector<Part> registersWrittenBy(const Instruction& instruction) {

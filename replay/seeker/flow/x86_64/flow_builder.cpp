@@ -7,17 +7,14 @@ namespace stopline::flow {
 FlowBuilder::FlowBuilder(const Instruction& instruction, const Machine& machine)
     : m_instruction(instruction), m_machine(machine), m_name(instruction.name) {
     m_name.remove_prefix(m_name.starts_with('v') ? 1 : 0);
-    const auto valueOf = [&machine](Location at) { return isGeneral(at) ? machine.number(at) : 0; };
     for (const Argument& one : instruction.arguments) {
         if (one.kind == Argument::Kind::Immediate) {
             m_immediate = one.constant;
         } else if (one.kind == Argument::Kind::Register) {
             m_parts.push_back({one.base, one.size});
         } else {
-            const Location address = one.constant + valueOf(one.base) + valueOf(one.index) * one.scale +
-                                     (one.threadLocal ? machine.number(kThreadPointer) : 0);
             m_broadcast = one.broadcast ? std::optional(m_parts.size()) : std::nullopt;
-            m_parts.push_back({address & ~kRegisters, one.size, one.base, one.index});
+            m_parts.push_back({addressOf(one, machine) & ~kRegisters, one.size, one.base, one.index});
         }
     }
 }
@@ -43,6 +40,39 @@ bool FlowBuilder::hasEqualInputs() const {
     return isRegister(part(first()).at) && part(first()).at == part(second()).at;
 }
 
+std::vector<Part> FlowBuilder::inputs() const {
+    std::vector<Part> all;
+    for (std::size_t i = 0; i < count(); ++i) {
+        if (const Argument& one = m_instruction.arguments[i]; one.reads) {
+            all.push_back(isVector(part(i).at)
+                              ? part(i).piece(0, std::min<std::uint64_t>(one.usedBytes, one.size))
+                              : part(i));
+        }
+    }
+    for (const Argument& one : m_instruction.implicitReads) {
+        all.push_back({one.base, one.size});
+    }
+    if (m_instruction.mask != 0) {
+        all.push_back({m_instruction.mask, 8});
+    }
+    return all;
+}
+
+bool FlowBuilder::isSelected(std::uint64_t lane) const {
+    return m_instruction.mask == 0 || lane >= 64 || (m_machine.number(m_instruction.mask) >> lane & 1) != 0;
+}
+
+void FlowBuilder::addToAllResults(Operation operation, const std::vector<Part>& sources) {
+    for (std::size_t i = 0; i < count(); ++i) {
+        if (m_instruction.arguments[i].writes) {
+            add({part(i), operation, sources});
+        }
+    }
+    for (const Argument& one : m_instruction.implicitWrites) {
+        add({{one.base, one.size}, operation, sources});
+    }
+}
+
 void FlowBuilder::add(Flow flow) {
     if (flow.to.size == 0) {
         return;
@@ -58,8 +88,7 @@ void FlowBuilder::add(Flow flow) {
 }
 
 void FlowBuilder::addLane(std::uint64_t number, Flow flow) {
-    if (m_instruction.mask == 0 || number >= 64 ||
-        (m_machine.number(m_instruction.mask) >> number & 1) != 0) {
+    if (isSelected(number)) {
         add(std::move(flow));
     } else if (m_instruction.zeroesMasked) {
         setConstant(flow.to);

@@ -36,6 +36,13 @@ class FlowBuilder {
     /// Both inputs are one register, as in `xor eax, eax`.
     [[nodiscard]] bool hasEqualInputs() const;
 
+    /// All that the instruction reads.
+    [[nodiscard]] std::vector<Part> inputs() const;
+    /// Of the destination's elements, for which a mask has one bit each.
+    [[nodiscard]] std::uint64_t maskedBytes() const { return m_instruction.arguments.front().elementBytes; }
+    [[nodiscard]] bool isSelected(std::uint64_t lane) const;
+
+    void addToAllResults(Operation operation, const std::vector<Part>& sources);
     /// Empty sources are left out.
     void add(Flow flow);
     void copy(const Part& to, const Part& from) { add({to, Operation::Copy, {from}}); }
@@ -51,7 +58,7 @@ class FlowBuilder {
     const Instruction& m_instruction;
     const Machine& m_machine;
     std::string_view m_name;
-    std::vector<Part> m_parts;
+    std::vector<Part> m_parts; ///< as Instruction::arguments, in which immediates come last
     std::optional<std::size_t> m_broadcast;
     std::optional<std::uint64_t> m_immediate;
     std::vector<Flow> m_flows;

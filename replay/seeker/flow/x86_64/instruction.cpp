@@ -1,77 +1,181 @@
-#include "replay/seeker/flow/x86_64/evex_forms.h"
+#include "replay/seeker/flow/x86_64/encoding.h"
 #include "replay/seeker/flow/x86_64/flow_builder.h"
-#include "replay/seeker/flow/x86_64/table_errata.h"
-#include "tracelib/machine/cycle_detour.h"
 
-#include <capstone.h>
+#include <Zydis/Zydis.h>
 
 #include <algorithm>
-#include <array>
-#include <memory>
-#include <stdexcept>
+#include <span>
 
 namespace stopline::flow {
 
 namespace {
 
-Argument registerArgument(unsigned id) {
-    constexpr std::array<std::uint64_t, 4> kSizes{8, 4, 2, 1};
-    constexpr std::array<std::array<unsigned, 5>, 8> kLegacy{{
-        {X86_REG_RAX, X86_REG_EAX, X86_REG_AX, X86_REG_AL, X86_REG_AH},
-        {X86_REG_RDX, X86_REG_EDX, X86_REG_DX, X86_REG_DL, X86_REG_DH},
-        {X86_REG_RCX, X86_REG_ECX, X86_REG_CX, X86_REG_CL, X86_REG_CH},
-        {X86_REG_RBX, X86_REG_EBX, X86_REG_BX, X86_REG_BL, X86_REG_BH},
-        {X86_REG_RSI, X86_REG_ESI, X86_REG_SI, X86_REG_SIL},
-        {X86_REG_RDI, X86_REG_EDI, X86_REG_DI, X86_REG_DIL},
-        {X86_REG_RBP, X86_REG_EBP, X86_REG_BP, X86_REG_BPL},
-        {X86_REG_RSP, X86_REG_ESP, X86_REG_SP, X86_REG_SPL},
-    }};
-    struct Family {
-        unsigned first;
-        unsigned count;
-        Location at;
-        std::uint64_t size;
-    };
-    constexpr Family kFamilies[] = {{X86_REG_R8, 8, generalRegister(8), 8},
-                                    {X86_REG_R8D, 8, generalRegister(8), 4},
-                                    {X86_REG_R8W, 8, generalRegister(8), 2},
-                                    {X86_REG_R8B, 8, generalRegister(8), 1},
-                                    {X86_REG_XMM0, 32, vectorRegister(0), 16},
-                                    {X86_REG_YMM0, 32, vectorRegister(0), 32},
-                                    {X86_REG_ZMM0, 32, vectorRegister(0), 64},
-                                    {X86_REG_K0, 8, kFirstMask, 8},
-                                    {X86_REG_EFLAGS, 1, kFlags, 8}};
-    for (const Family& family : kFamilies) {
-        if (id - family.first < family.count) {
-            return {Argument::Kind::Register, family.at + (id - family.first) * kRegisterBytes, family.size};
-        }
-    }
-    for (unsigned number = 0; number < kLegacy.size() && id != X86_REG_INVALID; ++number) {
-        const auto form = std::size_t(std::ranges::find(kLegacy[number], id) - kLegacy[number].begin());
-        if (form < kSizes.size()) {
-            return {Argument::Kind::Register, generalRegister(number), kSizes[form]};
-        }
-        if (form == kSizes.size()) {
-            return {Argument::Kind::Register, generalRegister(number) + 1, 1};
-        }
-    }
-    return {};
+constexpr ZydisMachineMode kLongMode = ZYDIS_MACHINE_MODE_LONG_64;
+constexpr ZydisAccessedFlagsMask kConditionFlags = ZYDIS_CPUFLAG_CF | ZYDIS_CPUFLAG_PF | ZYDIS_CPUFLAG_AF |
+                                                   ZYDIS_CPUFLAG_ZF | ZYDIS_CPUFLAG_SF | ZYDIS_CPUFLAG_OF;
+
+template <typename Value>
+bool isAmong(Value value, std::initializer_list<Value> all) {
+    return std::ranges::find(all, value) != all.end();
 }
 
-Argument argumentOf(const cs_x86_op& operand, std::uint64_t next) {
-    if (operand.type == X86_OP_REG) {
-        return registerArgument(operand.reg);
+Location locationOf(ZydisRegister reg) {
+    constexpr unsigned kDwarfNumbers[] = {0, 2, 1, 3, 7, 6, 4, 5, 8, 9, 10, 11, 12, 13, 14, 15};
+    const auto numberOf = [](ZydisRegister one) { return unsigned(std::uint8_t(ZydisRegisterGetId(one))); };
+    switch (ZydisRegisterGetClass(reg)) {
+    case ZYDIS_REGCLASS_GPR8:
+    case ZYDIS_REGCLASS_GPR16:
+    case ZYDIS_REGCLASS_GPR32:
+    case ZYDIS_REGCLASS_GPR64:
+        return generalRegister(kDwarfNumbers[numberOf(ZydisRegisterGetLargestEnclosing(kLongMode, reg))]) +
+               (reg >= ZYDIS_REGISTER_AH && reg <= ZYDIS_REGISTER_BH ? 1 : 0);
+    case ZYDIS_REGCLASS_XMM:
+    case ZYDIS_REGCLASS_YMM:
+    case ZYDIS_REGCLASS_ZMM:
+        return vectorRegister(numberOf(reg));
+    case ZYDIS_REGCLASS_MASK:
+        return kFirstMask + numberOf(reg) * kRegisterBytes;
+    default:
+        return 0;
     }
-    if (operand.type == X86_OP_IMM) {
-        return {Argument::Kind::Immediate, 0, operand.size, std::uint64_t(operand.imm)};
+}
+
+bool onlyNamesMemory(const ZydisDecodedInstruction& decoded) {
+    return decoded.mnemonic == ZYDIS_MNEMONIC_CLFLUSH ||
+           isAmong(decoded.meta.category,
+                   {ZYDIS_CATEGORY_NOP, ZYDIS_CATEGORY_WIDENOP, ZYDIS_CATEGORY_PREFETCH,
+                    ZYDIS_CATEGORY_PREFETCHWT1, ZYDIS_CATEGORY_CLFLUSHOPT, ZYDIS_CATEGORY_CLWB,
+                    ZYDIS_CATEGORY_CLDEMOTE, ZYDIS_CATEGORY_MPX});
+}
+
+/// Permutations and the like read their whole operand, whatever the mask is.
+bool ignoresMaskWhenReading(const ZydisDecodedInstruction& decoded) {
+    return isAmong(decoded.meta.exception_class,
+                   {ZYDIS_EXCEPTION_CLASS_E1NF, ZYDIS_EXCEPTION_CLASS_E2NF, ZYDIS_EXCEPTION_CLASS_E3NF,
+                    ZYDIS_EXCEPTION_CLASS_E4NF, ZYDIS_EXCEPTION_CLASS_E5NF, ZYDIS_EXCEPTION_CLASS_E6NF,
+                    ZYDIS_EXCEPTION_CLASS_E9NF, ZYDIS_EXCEPTION_CLASS_E10NF, ZYDIS_EXCEPTION_CLASS_E11NF});
+}
+
+Argument argumentOf(const ZydisDecodedInstruction& decoded, const ZydisDecodedOperand& operand,
+                    std::uint64_t next) {
+    const bool isUsed = !onlyNamesMemory(decoded);
+    Argument one{.size = operand.size / 8U,
+                 .usedBytes = std::uint16_t(operand.size / 8),
+                 .elementBytes = std::uint16_t(operand.element_size / 8),
+                 .reads = isUsed && (operand.actions & ZYDIS_OPERAND_ACTION_MASK_READ) != 0,
+                 .writes = isUsed && (operand.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) != 0};
+    if (operand.type == ZYDIS_OPERAND_TYPE_REGISTER) {
+        one.base = locationOf(operand.reg.value);
+        one.size = one.base != 0 ? ZydisRegisterGetWidth(kLongMode, operand.reg.value) / 8U : 0;
+    } else if (operand.type == ZYDIS_OPERAND_TYPE_MEMORY) {
+        const ZydisDecodedOperandMem& memory = operand.mem;
+        const auto displacement = std::uint64_t(memory.disp.value);
+        one.kind = Argument::Kind::Memory;
+        one.base = locationOf(memory.base);
+        one.constant = memory.base == ZYDIS_REGISTER_RIP   ? displacement + next
+                       : memory.base == ZYDIS_REGISTER_EIP ? std::uint32_t(displacement + next)
+                                                           : displacement;
+        one.index = locationOf(memory.index);
+        one.scale = std::max<std::uint64_t>(memory.scale, 1);
+        one.threadLocal = memory.segment == ZYDIS_REGISTER_FS;
+        one.broadcast = decoded.avx.broadcast.mode != ZYDIS_BROADCAST_MODE_INVALID &&
+                        decoded.avx.broadcast.is_static == 0;
+    } else {
+        const bool fillsHalf = decoded.mnemonic == ZYDIS_MNEMONIC_MOV && decoded.operand_width == 32;
+        one.kind = Argument::Kind::Immediate;
+        one.constant = operand.imm.is_relative != 0 ? next + operand.imm.value.u
+                       : fillsHalf                  ? std::uint32_t(operand.imm.value.u)
+                                                    : operand.imm.value.u;
     }
-    return {Argument::Kind::Memory,
-            registerArgument(operand.mem.base).base,
-            operand.size,
-            std::uint64_t(operand.mem.disp) + (operand.mem.base == X86_REG_RIP ? next : 0),
-            registerArgument(operand.mem.index).base,
-            std::uint64_t(operand.mem.scale),
-            operand.mem.segment == X86_REG_FS};
+    return one;
+}
+
+void addArguments(const ZydisDecodedInstruction& decoded, std::span<const ZydisDecodedOperand> operands,
+                  Instruction& result) {
+    for (const ZydisDecodedOperand& operand : operands) {
+        const Argument one = argumentOf(decoded, operand, result.next);
+        if (operand.encoding == ZYDIS_OPERAND_ENCODING_MASK) {
+            result.mask = one.base != kFirstMask ? one.base : 0;
+        } else if (operand.visibility != ZYDIS_OPERAND_VISIBILITY_HIDDEN ||
+                   (decoded.meta.category == ZYDIS_CATEGORY_STRINGOP && operand.id < 2)) {
+            result.arguments.push_back(one);
+        } else if (one.kind == Argument::Kind::Register && one.base != 0) {
+            result.implicitReads.insert(result.implicitReads.end(), one.reads ? 1 : 0, one);
+            result.implicitWrites.insert(result.implicitWrites.end(), one.writes ? 1 : 0, one);
+        }
+    }
+}
+
+void addFlags(const ZydisDecodedInstruction& decoded, Instruction& result) {
+    using enum Instruction::Flags;
+    const ZydisAccessedFlags& flags = *decoded.cpu_flags;
+    const auto changed = (flags.modified | flags.set_0 | flags.set_1 | flags.undefined) & kConditionFlags;
+    const bool reads = (flags.tested & kConditionFlags) != 0 ||
+                       isAmong(decoded.meta.category, {ZYDIS_CATEGORY_SYSCALL, ZYDIS_CATEGORY_INTERRUPT});
+    const bool hasCount = result.repeated || decoded.meta.category == ZYDIS_CATEGORY_SHIFT; // it can be 0
+    result.flags = reads ? Read : changed == kConditionFlags && !hasCount ? Replaced : Kept;
+    if (reads) {
+        result.implicitReads.push_back({.base = kFlags, .size = 8, .reads = true});
+    }
+    if (changed != 0) {
+        result.implicitWrites.push_back({.base = kFlags, .size = 8, .writes = true});
+    }
+}
+
+std::optional<Lanes> lanesOf(const ZydisDecodedInstruction& decoded, const Instruction& instruction) {
+    const Argument* memory = instruction.access();
+    if (memory == nullptr || memory->elementBytes == 0) {
+        return std::nullopt;
+    }
+    const std::vector<Argument>& arguments = instruction.arguments;
+    Lanes lanes{instruction.mask, memory->size / memory->elementBytes, memory->elementBytes,
+                memory->elementBytes};
+    if (isVector(memory->index)) {
+        lanes.indexBytes = decoded.opcode % 2 == 0 ? 4 : 8;
+        lanes.count = instruction.vectorBytes / std::max(lanes.bytes, lanes.indexBytes);
+        lanes.mask = lanes.mask != 0 ? lanes.mask : arguments.back().base;
+        lanes.stride = 0;
+    } else if (instruction.name.find("maskmov") != std::string::npos) {
+        lanes.mask = arguments.at(1).base;
+        lanes.stride = lanes.bytes =
+            instruction.name.ends_with("pd") || instruction.name.ends_with('q') ? 8 : 4;
+        lanes.count = memory->size / lanes.bytes;
+    } else if (instruction.mask == 0 || (!memory->writes && ignoresMaskWhenReading(decoded))) {
+        return std::nullopt;
+    } else if (decoded.avx.broadcast.mode != ZYDIS_BROADCAST_MODE_INVALID) {
+        const std::uint64_t result = isVector(arguments.front().base) ? arguments.front().elementBytes : 0;
+        lanes = {lanes.mask, instruction.vectorBytes / std::max(lanes.bytes, result), memory->size};
+    }
+    lanes.isPacked = isAmong(decoded.meta.category, {ZYDIS_CATEGORY_COMPRESS, ZYDIS_CATEGORY_EXPAND});
+    return lanes;
+}
+
+Encoding encodingOf(const ZydisDecodedInstruction& decoded) {
+    const auto has = [&decoded](ZydisInstructionAttributes attribute) {
+        return (decoded.attributes & attribute) != 0;
+    };
+    const ZydisDecodedInstructionRaw& raw = decoded.raw;
+    const bool isLegacy = decoded.encoding == ZYDIS_INSTRUCTION_ENCODING_LEGACY;
+    const auto rex = isLegacy && has(ZYDIS_ATTRIB_HAS_REX) ? raw.rex : ZydisDecodedInstructionRawRex{};
+    const bool rmIsMemory = has(ZYDIS_ATTRIB_HAS_MODRM) && raw.modrm.mod != 3;
+    return {.opcodeOffset = raw.prefix_count,
+            .modRmOffset = has(ZYDIS_ATTRIB_HAS_MODRM) ? raw.modrm.offset : 0U,
+            .opcode = !isLegacy || decoded.opcode_map > ZYDIS_OPCODE_MAP_0F
+                          ? -1
+                          : decoded.opcode |
+                                (decoded.opcode_map == ZYDIS_OPCODE_MAP_0F ? Encoding::kTwoByteMap : 0),
+            .regField = std::uint8_t(raw.modrm.reg | rex.R << 3),
+            .rmField = std::uint8_t(raw.modrm.rm | rex.B << 3),
+            .segment = std::uint8_t(has(ZYDIS_ATTRIB_HAS_SEGMENT_FS)   ? 0x64
+                                    : has(ZYDIS_ATTRIB_HAS_SEGMENT_GS) ? 0x65
+                                                                       : 0),
+            .rmIsMemory = rmIsMemory,
+            .isRelative = rmIsMemory && raw.modrm.mod == 0 && raw.modrm.rm == 5,
+            .wide = rex.W != 0,
+            .repeats = has(ZYDIS_ATTRIB_HAS_REP | ZYDIS_ATTRIB_HAS_REPE),
+            .isLocked = has(ZYDIS_ATTRIB_HAS_LOCK) || (rmIsMemory && decoded.mnemonic == ZYDIS_MNEMONIC_XCHG),
+            .shortOperand = decoded.operand_width == 16,
+            .shortAddress = decoded.address_width != 64};
 }
 
 Instruction::Branch branchOf(const std::string& name) {
@@ -82,28 +186,6 @@ Instruction::Branch branchOf(const std::string& name) {
                                                                : None;
 }
 
-Instruction::Flags flagsOf(csh handle, const cs_insn& decoded) {
-    using enum Instruction::Flags;
-    constexpr std::uint64_t kTests = X86_EFLAGS_TEST_CF | X86_EFLAGS_TEST_PF | X86_EFLAGS_TEST_ZF |
-                                     X86_EFLAGS_TEST_SF | X86_EFLAGS_TEST_OF;
-    constexpr std::uint64_t kChanges[] = {
-        X86_EFLAGS_MODIFY_CF | X86_EFLAGS_RESET_CF | X86_EFLAGS_UNDEFINED_CF,
-        X86_EFLAGS_MODIFY_PF | X86_EFLAGS_RESET_PF | X86_EFLAGS_UNDEFINED_PF,
-        X86_EFLAGS_MODIFY_AF | X86_EFLAGS_RESET_AF | X86_EFLAGS_UNDEFINED_AF,
-        X86_EFLAGS_MODIFY_ZF | X86_EFLAGS_RESET_ZF | X86_EFLAGS_UNDEFINED_ZF,
-        X86_EFLAGS_MODIFY_SF | X86_EFLAGS_RESET_SF | X86_EFLAGS_UNDEFINED_SF,
-        X86_EFLAGS_MODIFY_OF | X86_EFLAGS_RESET_OF | X86_EFLAGS_UNDEFINED_OF,
-    };
-    const std::uint64_t effects =
-        decoded.mnemonic[0] != 'f' ? decoded.detail->x86.eflags : 0; // or those of the x87 unit
-    if (cs_reg_read(handle, &decoded, X86_REG_EFLAGS) || (effects & kTests) != 0) {
-        return Read;
-    }
-    const bool changesAll =
-        std::ranges::all_of(kChanges, [effects](std::uint64_t one) { return (effects & one) != 0; });
-    return changesAll && cs_reg_write(handle, &decoded, X86_REG_EFLAGS) ? Replaced : Kept;
-}
-
 } // namespace
 
 std::uint64_t Instruction::target() const {
@@ -112,95 +194,42 @@ std::uint64_t Instruction::target() const {
     return direct ? arguments.front().constant : 0;
 }
 
-Decoder::Decoder() {
-    if (cs_open(CS_ARCH_X86, CS_MODE_64, &m_handle) != CS_ERR_OK) {
-        throw std::runtime_error("Capstone was built without x86");
-    }
-    cs_option(m_handle, CS_OPT_DETAIL, CS_OPT_ON);
+const Argument* Instruction::access() const {
+    const auto found = std::ranges::find(arguments, Argument::Kind::Memory, &Argument::kind);
+    return found != arguments.end() && (found->reads || found->writes) ? &*found : nullptr;
 }
 
-Decoder::~Decoder() {
-    cs_close(&m_handle);
-}
-
-std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t address) const {
-    cs_insn* decoded = nullptr;
-    if (code.empty() || cs_disasm(m_handle, reinterpret_cast<const std::uint8_t*>(code.data()), code.size(),
-                                  address, 1, &decoded) != 1) {
-        const std::string wide = widened(code);
-        auto instruction = wide.empty() ? std::nullopt : decode(wide, address);
-        return instruction && narrow(*instruction, code) ? instruction : std::nullopt;
+std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t address,
+                                           Encoding* encoding) const {
+    ZydisDecoder decoder;
+    ZydisDecodedInstruction decoded;
+    ZydisDecodedOperand operands[ZYDIS_MAX_OPERAND_COUNT];
+    if (!ZYAN_SUCCESS(ZydisDecoderInit(&decoder, kLongMode, ZYDIS_STACK_WIDTH_64)) ||
+        !ZYAN_SUCCESS(ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &decoded, operands)) ||
+        isAmong(decoded.meta.isa_ext, {ZYDIS_ISA_EXT_KNC, ZYDIS_ISA_EXT_KNCE, ZYDIS_ISA_EXT_KNCV})) {
+        return std::nullopt;
     }
-    const std::unique_ptr<cs_insn, void (*)(cs_insn*)> owner(decoded, [](cs_insn* one) { cs_free(one, 1); });
-    const std::string_view mnemonic = decoded->mnemonic;
-    const std::string_view operands = decoded->op_str;
-    const cs_detail& detail = *decoded->detail;
     Instruction result;
     result.address = address;
-    result.next = address + decoded->size;
-    result.name = mnemonic.substr(mnemonic.rfind(' ') + 1);
+    result.next = address + decoded.length;
+    result.name = ZydisMnemonicGetString(decoded.mnemonic);
     result.branch = branchOf(result.name);
     result.fallsThrough = result.name != "jmp" && result.branch != Instruction::Branch::Return;
-    result.repeated = mnemonic.starts_with("rep") && result.branch == Instruction::Branch::None;
-    result.zeroesMasked = operands.find("{z}") != std::string_view::npos;
-    const bool masked = operands.find("{k") != std::string_view::npos;
-    for (std::size_t i = 0; i < detail.x86.op_count; ++i) {
-        Argument argument = argumentOf(detail.x86.operands[i], result.next);
-        argument.reads = (detail.x86.operands[i].access & CS_AC_READ) != 0;
-        argument.writes = (detail.x86.operands[i].access & CS_AC_WRITE) != 0;
-        argument.broadcast =
-            operands.find("{1to") != std::string_view::npos; // Capstone 5 leaves avx_bcast unset
-        if (masked && i == 1) {
-            result.mask = argument.base;
-        } else {
-            result.arguments.push_back(argument);
-        }
+    result.repeated =
+        (decoded.attributes & (ZYDIS_ATTRIB_HAS_REP | ZYDIS_ATTRIB_HAS_REPE | ZYDIS_ATTRIB_HAS_REPNE)) != 0;
+    // Zydis 4.0 has the wrong mask mode for vpcompressd.
+    result.zeroesMasked =
+        decoded.encoding == ZYDIS_INSTRUCTION_ENCODING_EVEX &&
+        (decoded.raw.evex.z != 0 || (operands[0].type == ZYDIS_OPERAND_TYPE_REGISTER &&
+                                     ZydisRegisterGetClass(operands[0].reg.value) == ZYDIS_REGCLASS_MASK));
+    result.vectorBytes = std::max(decoded.avx.vector_length / 8U, 16U);
+    addArguments(decoded, {operands, decoded.operand_count}, result);
+    addFlags(decoded, result);
+    result.lanes = lanesOf(decoded, result);
+    if (encoding != nullptr) {
+        *encoding = encodingOf(decoded);
     }
-    std::transform(detail.regs_read, detail.regs_read + detail.regs_read_count,
-                   std::back_inserter(result.implicitReads), registerArgument);
-    std::transform(detail.regs_write, detail.regs_write + detail.regs_write_count,
-                   std::back_inserter(result.implicitWrites), registerArgument);
-    result.flags = flagsOf(m_handle, *decoded);
-    correctTableErrors(result);
     return result;
-}
-
-Outline outlineOf(std::string_view code) {
-    const machine::InstructionShape shape =
-        machine::instructionShape({reinterpret_cast<const std::uint8_t*>(code.data()), code.size()});
-    Outline outline{shape.length, {{kFlags, 8}, {kFirstMask, 8 * kRegisterBytes}}};
-    const auto byteAt = [code](std::size_t offset) { return unsigned{std::uint8_t(code[offset])}; };
-    const std::size_t modRm = shape.modRmOffset;
-    const std::size_t prefixBytes = shape.length == 0   ? 0
-                                    : byteAt(0) == 0x62 ? 4
-                                    : byteAt(0) == 0xc4 ? 3
-                                    : byteAt(0) == 0xc5 ? 2
-                                                        : 0;
-    if (prefixBytes == 0 || modRm != prefixBytes + 1) {
-        outline.mayWrite = {{kRegisters, vectorRegister(32) - kRegisters}};
-        return outline;
-    }
-    // The opcodes of kmov, the extractions, movd, movmsk and the conversions to integers.
-    constexpr unsigned kToGeneral[] = {0x93, 0x14, 0x15, 0x16, 0x17, 0xc5, 0x7e,
-                                       0x50, 0xd7, 0x2c, 0x2d, 0x78, 0x79};
-    if (std::ranges::count(kToGeneral, byteAt(prefixBytes)) != 0) {
-        outline.mayWrite.push_back({kRegisters, 16 * kRegisterBytes});
-    }
-    if (prefixBytes == 4) {
-        const unsigned high = ~byteAt(1);
-        outline.mayWrite.push_back(
-            {vectorRegister((byteAt(modRm) >> 3 & 7) | (high >> 4 & 8) | (high & 16)), kRegisterBytes});
-        outline.mayWrite.push_back(
-            {vectorRegister((~byteAt(2) >> 3 & 15) | (~byteAt(3) & 8) << 1), kRegisterBytes});
-        if (byteAt(modRm) >> 6 == 3) {
-            outline.mayWrite.push_back(
-                {vectorRegister((byteAt(modRm) & 7) | (high >> 2 & 24)), kRegisterBytes});
-        }
-    } else if (const unsigned opcode = byteAt(prefixBytes);
-               opcode >> 4 != 9 && opcode >> 4 != 4 && (opcode & ~3U) != 0x30) { // those work on masks
-        outline.mayWrite.push_back({vectorRegister(0), 16 * kRegisterBytes});
-    }
-    return outline;
 }
 
 std::uint64_t Decoder::callBefore(std::string_view code, std::uint64_t end) const {

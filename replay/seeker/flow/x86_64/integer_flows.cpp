@@ -6,15 +6,15 @@ namespace stopline::flow {
 
 namespace {
 
-/// `condition` is the suffix of a conditional instruction, as Capstone spells it.
+/// `condition` is the suffix of a conditional instruction, as Zydis spells it.
 bool holds(std::string_view condition, std::uint64_t flags) {
     const auto bit = [flags](unsigned number) { return (flags >> number & 1) != 0; };
     const bool carry = bit(0);
     const bool zero = bit(6);
     const bool less = bit(7) != bit(11);
     const std::tuple<std::string_view, std::string_view, bool> table[] = {
-        {"o", "no", bit(11)}, {"b", "ae", carry},  {"e", "ne", zero}, {"be", "a", carry || zero},
-        {"s", "ns", bit(7)},  {"p", "np", bit(2)}, {"l", "ge", less}, {"le", "g", less || zero}};
+        {"o", "no", bit(11)}, {"b", "nb", carry},  {"z", "nz", zero}, {"be", "nbe", carry || zero},
+        {"s", "ns", bit(7)},  {"p", "np", bit(2)}, {"l", "nl", less}, {"le", "nle", less || zero}};
     return std::ranges::any_of(table, [condition](const auto& row) {
         return condition == (std::get<2>(row) ? std::get<0>(row) : std::get<1>(row));
     });
@@ -56,7 +56,7 @@ bool addStringFlows(FlowBuilder& b) {
 bool addScalarMoves(FlowBuilder& b) {
     const Part to = b.part(0);
     const Part from = b.part(1);
-    if (b.is({"mov", "movabs", "movnti"})) {
+    if (b.is({"mov", "movnti"})) {
         b.copy(to, from);
     } else if (b.is({"movzx", "movsx", "movsxd", "cdqe"})) { // the sign has the origin of the low bytes
         const Part wide = b.count() == 0 ? Part{kRax, 8} : to;
@@ -64,6 +64,15 @@ bool addScalarMoves(FlowBuilder& b) {
         b.copy(wide.piece(0, narrow.size), narrow);
         if (narrow.size < std::min<std::uint64_t>(wide.size, 4)) {
             b.setConstant(wide.piece(narrow.size, (wide.size == 2 ? 2 : 8) - narrow.size));
+        }
+    } else if (b.startsWith({"kmov"}) && b.name().size() == 5) {
+        const std::uint64_t size = elementBytes(b.name().substr(4));
+        b.copy(to.piece(0, size), from.piece(0, size));
+        b.setConstant(to.piece(size, isRegister(to.at) ? 8 - size : 0));
+    } else if (b.is({"zeroupper", "zeroall"})) {
+        const std::uint64_t kept = b.is({"zeroupper"}) ? 16 : 0;
+        for (unsigned number = 0; number < 16; ++number) {
+            b.setConstant({vectorRegister(number) + kept, kRegisterBytes - kept});
         }
     } else if (b.startsWith({"cmov"})) {
         b.add({.to = to,
@@ -85,40 +94,23 @@ bool addScalarMoves(FlowBuilder& b) {
     return true;
 }
 
-/// The registers of the x87 unit are not modelled, nor are results that come from outside the program.
-bool addUnknownResults(FlowBuilder& b) {
-    if (b.is({"syscall", "rdtsc", "rdtscp", "cpuid", "xgetbv"})) {
-        b.add({{kRax, 8}, Operation::Unknown});
-    } else if (b.startsWith({"fst", "fist", "fnst", "rdrand", "rdseed", "stmxcsr", "lods", "k"})) {
-        b.add({b.part(0), Operation::Unknown});
-    } else {
-        return b.startsWith({"f"});
+std::vector<Part> arithmeticSources(const FlowBuilder& b) {
+    if (b.is({"xor", "sub", "sbb"}) && b.hasEqualInputs()) {
+        return {b.is({"sbb"}) ? conditionRegister() : Part()};
     }
-    return true;
-}
-
-std::vector<Part> arithmeticSources(const FlowBuilder& b, bool hasDestination) {
-    if (b.is({"xor", "sub"}) && b.hasEqualInputs()) {
+    if (b.startsWith({"kxor", "kxnor"}) && b.part(1).at == b.part(2).at) {
         return {};
     }
     if (b.is({"lea"})) {
         return {{b.part(1).base, b.part(1).base != 0 ? 8U : 0U},
                 {b.part(1).index, b.part(1).index != 0 ? 8U : 0U}};
     }
-    std::vector<Part> sources;
-    for (std::size_t i = hasDestination && !b.instruction().arguments.front().reads ? 1 : 0; i < b.count();
-         ++i) {
-        sources.push_back(b.is({"sbb"}) && b.hasEqualInputs() ? Part() : b.part(i));
-    }
-    for (const Argument& one : b.instruction().implicitReads) {
-        sources.push_back({one.base, one.size});
-    }
-    return sources;
+    return b.inputs();
 }
 
 void addIntegerArithmetic(FlowBuilder& b) {
     const bool hasDestination = b.count() > 0 && b.instruction().arguments.front().writes;
-    const std::vector<Part> sources = arithmeticSources(b, hasDestination);
+    const std::vector<Part> sources = arithmeticSources(b);
     const auto constant = std::int64_t(b.immediate().value_or(0));
     if (hasDestination) {
         const Operation operation = b.is({"add"})                       ? Operation::Add
@@ -127,6 +119,9 @@ void addIntegerArithmetic(FlowBuilder& b) {
                                     : b.is({"and", "or", "xor", "not"}) ? Operation::Bitwise
                                                                         : Operation::Other;
         b.add({.to = b.part(0), .operation = operation, .from = sources, .constant = constant});
+    }
+    if (b.is({"mulx"})) {
+        b.add({b.part(1), Operation::Other, sources});
     }
     const bool testsForZero = b.is({"test"}) && b.hasEqualInputs();
     for (const Argument& one : b.instruction().implicitWrites) {
@@ -142,10 +137,10 @@ void addIntegerArithmetic(FlowBuilder& b) {
 
 void addIntegerFlows(FlowBuilder& builder) {
     if (addStackFlows(builder) || builder.instruction().branch != Instruction::Branch::None ||
-        builder.startsWith({"nop", "endbr", "prefetch", "zero", "ldmxcsr", "xsave", "xrstor", "clflush"})) {
+        builder.startsWith({"nop", "endbr", "prefetch", "ldmxcsr", "xsave", "xrstor", "clflush"})) {
         return;
     }
-    if (!addStringFlows(builder) && !addScalarMoves(builder) && !addUnknownResults(builder)) {
+    if (!addStringFlows(builder) && !addScalarMoves(builder)) {
         addIntegerArithmetic(builder);
     }
 }

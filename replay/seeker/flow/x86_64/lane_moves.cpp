@@ -1,6 +1,8 @@
 #include "replay/seeker/flow/x86_64/flow_builder.h"
 
+#include <algorithm>
 #include <functional>
+#include <span>
 
 namespace stopline::flow {
 
@@ -10,14 +12,24 @@ namespace {
 struct Pick {
     std::size_t argument;
     std::uint64_t lane;
+    Part position = {};
+    Part condition = {};
 };
-constexpr Pick kZeroLane{SIZE_MAX, 0};
+const Pick kZeroLane{SIZE_MAX, 0};
 
 /// Fills each element of the destination. It returns true for the convenience of its callers.
 bool permute(FlowBuilder& b, std::uint64_t size, const std::function<Pick(std::uint64_t)>& pick) {
-    for (std::uint64_t i = 0; size != 0 && i < b.part(0).size / size; ++i) {
-        const Pick from = pick(i);
-        b.addLane(i, {b.lane(0, i, size), Operation::Copy, {b.lane(from.argument, from.lane, size)}});
+    // A mask or a broadcast applies to the numbers in a block.
+    const std::uint64_t unit = size >= 8 && b.maskedBytes() >= 4 && (b.instruction().mask != 0 || size > 8)
+                                   ? std::min(size, b.maskedBytes())
+                                   : size;
+    for (std::uint64_t i = 0; size != 0 && i < b.part(0).size / unit; ++i) {
+        const std::uint64_t units = size / unit;
+        const Pick from = pick(i / units);
+        b.addLane(i, {.to = b.lane(0, i, unit),
+                      .from = {b.lane(from.argument, from.lane * units + i % units, unit)},
+                      .condition = from.condition,
+                      .position = from.position});
     }
     return size != 0;
 }
@@ -42,6 +54,9 @@ std::uint64_t namedBytes(std::string_view name) {
     if (name.ends_with("32x8") || name.ends_with("64x4")) {
         return 32;
     }
+    if (name.ends_with("32x2")) {
+        return 8;
+    }
     return elementBytes(elementBytes(name) != 0 ? name : name.substr(name.size() - 1));
 }
 
@@ -51,18 +66,12 @@ bool addWholeMoves(FlowBuilder& b) {
             b.copy(b.part(0), b.part(1));
             return true;
         }
-        const std::uint64_t size = b.name().ends_with("64")   ? 8
-                                   : b.name().ends_with("32") ? 4
-                                   : b.name().ends_with("16") ? 2
-                                   : b.name().ends_with('8')  ? 1
-                                                              : elementBytes(b.name());
-        return permute(b, size, [](std::uint64_t i) { return Pick{1, i}; });
+        return permute(b, b.maskedBytes(), [](std::uint64_t i) { return Pick{1, i}; });
     }
     if (!b.is({"movss", "movsd", "movd", "movq"})) {
         return false;
     }
-    const bool wide = b.is({"movsd", "movq"}) || (b.is({"movd"}) && b.part(0).size + b.part(1).size == 24);
-    const std::uint64_t size = wide ? 8 : 4;
+    const std::uint64_t size = b.is({"movsd", "movq"}) ? 8 : 4;
     b.addLane(0, {b.lane(0, 0, size), Operation::Copy, {b.lane(b.second(), 0, size)}});
     if (b.is({"movss", "movsd"}) && isVector(b.part(1).at)) {
         b.keepUpperLanes(size);
@@ -93,7 +102,8 @@ bool addDuplicates(FlowBuilder& b) {
             return Pick{1, i / 2 * 2 + odd};
         });
     }
-    return b.startsWith({"broadcast", "pbroadcast"}) && permute(b, namedBytes(b.name()), [](std::uint64_t) {
+    return b.startsWith({"broadcast", "pbroadcast"}) && !b.startsWith({"pbroadcastm"}) &&
+           permute(b, namedBytes(b.name()), [](std::uint64_t) {
                return Pick{1, 0};
            });
 }
@@ -121,6 +131,15 @@ bool addShuffles(FlowBuilder& b, std::uint64_t bits) {
         return permute(b, b.is({"permpd", "permq"}) ? 8 : 4, [&](std::uint64_t i) {
             return Pick{two ? b.first() + i / 2 % 2 : 1, i / 4 * 4 + field(bits, i % 4, 2)};
         });
+    }
+    if (b.is({"pshuflw", "pshufhw"})) {
+        return permute(b, 2, [&](std::uint64_t i) {
+            return Pick{1, (i / 4 % 2 == 1) == b.is({"pshufhw"}) ? i / 4 * 4 + field(bits, i % 4, 2) : i};
+        });
+    }
+    if (b.startsWith({"shuff", "shufi"})) {
+        const std::uint64_t half = b.part(0).size / 32;
+        return permute(b, 16, [&](std::uint64_t i) { return Pick{1 + i / half, field(bits, i, half)}; });
     }
     if (b.startsWith({"perm2"})) {
         return permute(b, 16, [bits](std::uint64_t i) {
@@ -154,8 +173,11 @@ bool addByteShifts(FlowBuilder& b, std::uint64_t count) {
 
 bool addElementMoves(FlowBuilder& b, std::uint64_t bits) {
     const std::uint64_t size = namedBytes(b.name());
-    if (size == 0 || b.instruction().mask != 0) {
+    if (size == 0 || b.is({"insertq"})) {
         return false;
+    }
+    if (b.startsWith({"extract"}) && size >= 16) {
+        return permute(b, size, [&](std::uint64_t) { return Pick{1, bits % (b.part(1).size / size)}; });
     }
     if (b.startsWith({"extract", "pextr"}) && b.part(1).size >= size) {
         b.copy(b.lane(0, 0, size), b.lane(1, bits % (b.part(1).size / size), size));
@@ -184,54 +206,102 @@ bool addSelections(FlowBuilder& b) {
     if (b.startsWith({"blendv", "pblendv"})) {
         const Part mask = b.isAvx() ? b.part(3) : Part{vectorRegister(0), 16};
         return permute(b, size, [&](std::uint64_t i) {
-            return Pick{b.first() + (isNegative(b, mask.piece(i * size, size)) ? 1 : 0), i};
+            const Part sign = mask.piece(i * size, size);
+            return Pick{b.first() + (isNegative(b, sign) ? 1 : 0), i, {}, sign};
         });
     }
-    if (b.startsWith({"blendm", "pblendm"}) && b.instruction().mask != 0) {
+    if (b.startsWith({"blendm", "pblendm"})) {
         for (std::uint64_t i = 0; i < lanes; ++i) {
-            const std::uint64_t set = field(b.machine().number(b.instruction().mask), i, 1);
+            const std::uint64_t set = b.isSelected(i) ? 1 : 0;
             b.copy(b.lane(0, i, size),
                    set == 0 && b.instruction().zeroesMasked ? Part() : b.lane(1 + set, i, size));
         }
         return true;
     }
-    if (b.startsWith({"maskmovp", "pmaskmov"})) {
-        return permute(b, size, [&](std::uint64_t i) {
-            return isNegative(b, b.lane(1, i, size)) ? Pick{2, i}
-                   : isVector(b.part(0).at)          ? kZeroLane
-                                                     : Pick{0, i};
-        });
-    }
-    if (b.is({"permd", "permq", "permps", "permpd"})) {
-        return permute(b, size, [&](std::uint64_t i) {
-            return Pick{2, laneValue(b, b.lane(1, i, size)) % lanes};
-        });
-    }
-    const std::size_t indices = b.startsWith({"permi2"}) ? 0 : 1;
-    return b.startsWith({"permi2", "permt2"}) && permute(b, size, [&](std::uint64_t i) {
-               const std::uint64_t from = laneValue(b, b.lane(indices, i, size)) % (2 * lanes);
-               return Pick{from < lanes ? 1 - indices : 2, from % lanes};
+    return b.startsWith({"maskmovp", "pmaskmov"}) && permute(b, size, [&](std::uint64_t i) {
+               const Part sign = b.lane(1, i, size);
+               return Pick{isNegative(b, sign)      ? 2
+                           : isVector(b.part(0).at) ? kZeroLane.argument
+                                                    : 0,
+                           i,
+                           {},
+                           sign};
            });
 }
 
-bool addGather(FlowBuilder& b) {
-    const std::size_t word = b.name().find("gather");
-    if (word == std::string_view::npos || !isVector(b.part(1).index)) {
+/// An argument holds the number of each element.
+bool addPermutations(FlowBuilder& b) {
+    const std::uint64_t size = namedBytes(b.name());
+    const auto byIndices = [&](std::size_t argument, const auto& pick) {
+        return permute(b, size, [&](std::uint64_t i) {
+            Pick from = pick(i, laneValue(b, b.lane(argument, i, size)), b.part(0).size / size);
+            from.position = b.lane(argument, i, size);
+            return from;
+        });
+    };
+    if (b.is({"pshufb", "permilps", "permilpd"})) {
+        return byIndices(b.second(), [&](std::uint64_t i, std::uint64_t index, std::uint64_t) {
+            const std::uint64_t block = 16 / size;
+            return size == 1 && index >= 0x80
+                       ? kZeroLane
+                       : Pick{b.first(), i / block * block + (index >> size / 8) % block};
+        });
+    }
+    if (b.is({"permb", "permw", "permd", "permq", "permps", "permpd"})) {
+        return byIndices(1, [](std::uint64_t, std::uint64_t index, std::uint64_t lanes) {
+            return Pick{2, index % lanes};
+        });
+    }
+    const std::size_t indices = b.startsWith({"permi2"}) ? 0 : 1;
+    return b.startsWith({"permi2", "permt2"}) &&
+           byIndices(indices, [indices](std::uint64_t, std::uint64_t index, std::uint64_t lanes) {
+               return Pick{index / lanes % 2 == 0 ? 1 - indices : 2, index % lanes};
+           });
+}
+
+bool addPacking(FlowBuilder& b) {
+    const bool expands = b.startsWith({"expand", "pexpand"});
+    const std::uint64_t size = namedBytes(b.name());
+    if (size == 0 || (!expands && !b.startsWith({"compress", "pcompress"}))) {
         return false;
     }
-    const std::uint64_t size = namedBytes(b.name());
-    const std::uint64_t indexBytes = elementBytes(b.name().substr(word + 6, 1));
-    for (std::uint64_t i = 0; size != 0 && i < b.part(0).size / size; ++i) {
-        Part from = b.lane(1, 0, size);
-        const std::uint64_t index = b.machine().number(from.index + i * indexBytes, indexBytes);
-        from.at += (indexBytes == 4 ? std::uint64_t(std::int32_t(index)) : index) *
-                   b.instruction().arguments[1].scale;
-        from.at &= ~kRegisters;
-        from.index = 0;
-        const bool loads = b.count() < 3 || isNegative(b, b.lane(2, i, size));
-        b.addLane(i, {b.lane(0, i, size), Operation::Copy, {loads ? from : b.lane(0, i, size)}});
+    std::uint64_t packed = 0;
+    for (std::uint64_t i = 0; i < b.part(0).size / size; packed += b.isSelected(i++) ? 1 : 0) {
+        if (expands) {
+            b.addLane(i, {b.lane(0, i, size), Operation::Copy, {b.lane(1, packed, size)}});
+        } else if (b.isSelected(i)) {
+            b.copy(b.lane(0, packed, size), b.lane(1, i, size));
+        }
     }
-    return size != 0;
+    if (const Part rest = b.part(0).piece(packed * size, b.part(0).size - packed * size); !expands) {
+        b.copy(rest, b.instruction().zeroesMasked ? Part() : rest);
+    }
+    return true;
+}
+
+bool addGatherOrScatter(FlowBuilder& b) {
+    const Lanes lanes = b.instruction().lanes.value_or(Lanes());
+    if (lanes.indexBytes == 0) {
+        return false;
+    }
+    const std::vector<Part> elements = laneAccesses(b.instruction(), b.machine());
+    const bool gathers = isVector(b.part(0).at);
+    for (std::uint64_t i = 0; i < lanes.count; ++i) {
+        const Part lane = b.lane(gathers ? 0 : 1, i, lanes.bytes);
+        if (gathers) {
+            b.add({.to = lane,
+                   .from = {elements[i].size != 0 ? elements[i] : lane},
+                   .condition = b.lane(2, i, lanes.bytes)});
+        } else if (std::ranges::count(std::span(elements).subspan(i), elements[i].at, &Part::at) ==
+                   1) { // the last lane wins
+            b.copy(elements[i], lane);
+        }
+    }
+    if (const std::uint64_t used = lanes.count * lanes.bytes; gathers && used < b.part(0).size) {
+        b.setConstant(b.part(0).piece(used, b.part(0).size - used));
+    }
+    b.setConstant({lanes.mask, isVector(lanes.mask) ? kRegisterBytes : 8});
+    return true;
 }
 
 } // namespace
@@ -242,7 +312,8 @@ bool addLaneMoves(FlowBuilder& builder) {
         return addShuffles(builder, byte) || addByteShifts(builder, byte) || addElementMoves(builder, byte);
     }
     return addWholeMoves(builder) || addHalfMoves(builder) || addDuplicates(builder) ||
-           addInterleaves(builder) || addSelections(builder) || addGather(builder);
+           addInterleaves(builder) || addSelections(builder) || addPermutations(builder) ||
+           addPacking(builder) || addGatherOrScatter(builder);
 }
 
 } // namespace stopline::flow

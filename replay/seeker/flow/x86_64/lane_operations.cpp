@@ -10,13 +10,20 @@ bool addBitwise(FlowBuilder& b) {
     if (!b.startsWith({"andp", "andnp", "orp", "xorp", "pand", "por", "pxor", "pternlog"})) {
         return false;
     }
-    const bool clears = b.hasEqualInputs() && b.startsWith({"xor", "pxor"});
+    const bool isTernary = b.startsWith({"pternlog"});
+    const auto table = std::uint8_t(isTernary                         ? b.immediate().value_or(0)
+                                    : b.startsWith({"andn", "pandn"}) ? 0b0010
+                                    : b.startsWith({"and", "pand"})   ? 0b1000
+                                    : b.startsWith({"or", "por"})     ? 0b1110
+                                                                      : 0b0110);
+    const bool clears = isTernary ? table == 0 || table == 0xff : b.hasEqualInputs() && table < 0b1000;
     const std::uint64_t size = b.name().ends_with("pd") || b.name().ends_with('q') ? 8 : 4;
     const bool byLanes = b.instruction().mask != 0 || b.part(b.second()).size < b.part(0).size;
     const std::uint64_t bytes = byLanes ? size : b.part(0).size;
     for (std::uint64_t i = 0; bytes != 0 && i < b.part(0).size / bytes; ++i) {
         Flow flow{b.lane(0, i, bytes), Operation::Bitwise};
-        for (std::size_t k = b.startsWith({"pternlog"}) ? 0 : b.first(); !clears && k < b.count(); ++k) {
+        flow.truthTable = table;
+        for (std::size_t k = isTernary ? 0 : b.first(); !clears && k < b.count(); ++k) {
             flow.from.push_back(b.lane(k, i, bytes));
         }
         b.addLane(i, std::move(flow));
@@ -29,6 +36,7 @@ std::uint64_t convertedBytes(std::string_view type, const Part& part) {
     return type.ends_with("si")   ? part.size
            : type.ends_with("dq") ? 4
            : type.ends_with("qq") ? 8
+           : type.ends_with("ph") ? 2
                                   : elementBytes(type);
 }
 
@@ -46,10 +54,7 @@ bool addConversion(FlowBuilder& b) {
         return false;
     }
     const bool scalar = target.starts_with('s') || target == "usi";
-    const bool narrows = fromBytes > toBytes && b.part(input).size > fromBytes;
-    const std::uint64_t lanes = scalar    ? 1
-                                : narrows ? b.part(input).size / fromBytes
-                                          : b.part(0).size / toBytes;
+    const std::uint64_t lanes = scalar ? 1 : b.instruction().vectorBytes / std::max(fromBytes, toBytes);
     const bool real = elementBytes(source) != 0;
     const Operation operation = real && elementBytes(target) == 0 ? Operation::Other : Operation::Convert;
     for (std::uint64_t i = 0; i < lanes; ++i) {
@@ -87,6 +92,9 @@ std::optional<Flow> realLane(const FlowBuilder& b, std::string_view stem, std::u
     if (const auto* known = std::ranges::find(kBinary, stem, &std::pair<std::string_view, Operation>::first);
         known != std::end(kBinary)) {
         return Flow{to, known->second, both, true};
+    }
+    if (stem == "fixupimm") {
+        return Flow{to, Other, {to, both[0], both[1]}, true};
     }
     if (stem == "addsub") {
         return Flow{to, lane % 2 == 0 ? Subtract : Add, both, true};
@@ -131,53 +139,89 @@ bool addRealArithmetic(FlowBuilder& b) {
         }
         b.addLane(i, *std::move(flow));
     }
-    if (scalar && !stem.starts_with('f')) {
+    if (scalar && !b.startsWith({"fm", "fnm"})) {
         b.keepUpperLanes(size);
     }
     return true;
 }
 
-bool addPackedIntegers(FlowBuilder& b) {
-    const std::string_view name = b.name();
-    const std::uint64_t size = elementBytes(name.substr(name.size() - 1));
-    const bool widens = b.startsWith({"pmovzx", "pmovsx"});
-    if (size == 0 || !isVector(b.part(0).at) ||
-        !(widens || b.startsWith({"padd", "psub", "pmul", "pmin", "pmax", "pcmpeq", "pcmpgt", "psll", "psrl",
-                                  "psra", "pabs"}))) {
+/// The last two letters of a name such as vpmovsxdq or packuswb give the sizes.
+bool addResizing(FlowBuilder& b) {
+    const std::uint64_t from = elementBytes(b.name().substr(b.name().size() - 2, 1));
+    const std::uint64_t to = elementBytes(b.name().substr(b.name().size() - 1));
+    const bool packs = b.startsWith({"pack"});
+    if (from == 0 || to == 0 || !(packs || b.startsWith({"pmov"}))) {
         return false;
     }
-    const bool constant = b.hasEqualInputs() && b.startsWith({"psub", "pcmp"});
-    const bool unary = widens || b.startsWith({"pabs"}) || b.immediate();
-    const bool oneCount = b.startsWith({"psll", "psrl", "psra"}) && name[4] != 'v';
-    for (std::uint64_t i = 0; i < b.part(0).size / size; ++i) {
-        Flow flow{b.lane(0, i, size), Operation::Other};
-        if (unary) {
-            flow.from = {b.lane(b.count() - 1, i, widens ? elementBytes(name.substr(6, 1)) : size)};
-        } else if (!constant) {
-            flow.from = {b.lane(b.first(), i, size), b.lane(b.second(), oneCount ? 0 : i, size)};
-        }
-        b.addLane(i, std::move(flow));
+    const std::uint64_t lanes = b.instruction().vectorBytes / (packs ? to : std::max(from, to));
+    const std::uint64_t block = 16 / from;
+    for (std::uint64_t i = 0; i < lanes; ++i) {
+        b.addLane(i, {b.lane(0, i, to),
+                      Operation::Other,
+                      {packs ? b.lane(b.first() + i / block % 2, i / block / 2 * block + i % block, from)
+                             : b.lane(1, i, from)}});
+    }
+    if (lanes * to < b.part(0).size) {
+        b.setConstant(b.part(0).piece(lanes * to, b.part(0).size - lanes * to));
     }
     return true;
 }
 
+std::vector<Part> integerInputs(const FlowBuilder& b, std::uint64_t lane, std::uint64_t size) {
+    if (b.hasEqualInputs() && b.startsWith({"psub", "pcmp"})) {
+        return {};
+    }
+    if (b.startsWith({"pabs", "plzcnt", "popcnt"}) || b.immediate()) {
+        return {b.lane(b.count() - 1, lane, size)};
+    }
+    if (b.startsWith({"phadd", "phsub"})) {
+        const std::uint64_t half = 8 / size;
+        const std::uint64_t pair = lane / (2 * half) * 2 * half + lane % half * 2;
+        return {b.lane(b.first() + lane / half % 2, pair, size),
+                b.lane(b.first() + lane / half % 2, pair + 1, size)};
+    }
+    const bool oneCount = b.startsWith({"psll", "psrl", "psra"}) && b.name()[4] != 'v';
+    const std::uint64_t used = b.is({"pmuldq", "pmuludq"}) ? 4 : size;
+    return {b.lane(b.first(), lane, size).piece(0, used),
+            oneCount ? b.lane(b.second(), 0, 8) : b.lane(b.second(), lane, size).piece(0, used)};
+}
+
+bool addPackedIntegers(FlowBuilder& b) {
+    const std::uint64_t size = b.is({"psadbw"}) ? 8 : elementBytes(b.name().substr(b.name().size() - 1));
+    if (size == 0 ||
+        !b.startsWith({"padd",   "psub",   "pmull",  "pmulh", "pmuld", "pmulu",  "pmin",  "pmax", "pcmpeq",
+                       "pcmpgt", "psll",   "psrl",   "psra",  "prol",  "pror",   "pabs",  "pavg", "psign",
+                       "psad",   "pmaddw", "pmaddu", "phadd", "phsub", "plzcnt", "popcnt"})) {
+        return false;
+    }
+    for (std::uint64_t i = 0; i < b.part(0).size / size; ++i) {
+        b.addLane(i, {b.lane(0, i, size), Operation::Other, integerInputs(b, i, size)});
+    }
+    return true;
+}
+
+/// Between vectors and their bits in a mask, the flags or a general register.
 bool addSummary(FlowBuilder& b) {
-    if (b.is({"ptest", "testps", "testpd"})) {
-        b.add({{kFlags, 8}, Operation::Compare, {b.part(0), b.part(1)}});
-        return true;
+    const bool toMask = b.part(0).at >= kFirstMask && !isVector(b.part(0).at);
+    if (toMask && b.is({"cmpss", "cmpsd"})) {
+        const std::uint64_t size = elementBytes(b.name());
+        b.addLane(0, {b.part(0), Operation::Compare, {b.lane(1, 0, size), b.lane(2, 0, size)}, true});
+    } else if (b.is({"ptest", "testps", "testpd"})) {
+        b.addToAllResults(Operation::Compare, b.inputs());
+    } else if (toMask || b.startsWith({"pmovmsk", "movmsk", "pmovm2", "pbroadcastm"})) {
+        b.addToAllResults(Operation::Other, b.inputs());
+    } else {
+        return false;
     }
-    if (b.is({"pmovmskb", "movmskps", "movmskpd"})) {
-        b.add({b.part(0), Operation::Other, {b.part(1)}});
-        return true;
-    }
-    return false;
+    return true;
 }
 
 } // namespace
 
 bool addLaneOperations(FlowBuilder& builder) {
     return addBitwise(builder) || addConversion(builder) || addSummary(builder) ||
-           (builder.startsWith({"p"}) ? addPackedIntegers(builder) : addRealArithmetic(builder));
+           (builder.startsWith({"p"}) ? addResizing(builder) || addPackedIntegers(builder)
+                                      : addRealArithmetic(builder));
 }
 
 } // namespace stopline::flow

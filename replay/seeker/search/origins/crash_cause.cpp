@@ -37,6 +37,10 @@ class CrashSearch {
         if (instruction->branch == flow::Instruction::Branch::Return) {
             return ofReturn(m_probe->registers().sp());
         }
+        if (const auto lane = wildIndex(*instruction, *m_probe)) {
+            return {"the index of an access to " + addressText(lane->at), false,
+                    heldIn(lane->index, lastVisit(pc, {}), lane->indexBytes)};
+        }
         const Argument& access = badAccess(*instruction);
         const Address address = addressOf(access, m_probe->tracee().machine());
         const Stack stack = m_search.image().unwind(m_probe->tracee());
@@ -108,9 +112,9 @@ class CrashSearch {
         return found ? found->moment() : throw m_search.nothingFound("instruction before its crash");
     }
 
-    [[nodiscard]] HeldValue heldIn(flow::Location at, const Mark& moment) const {
-        const std::string bytes =
-            m_search.replays().reach(moment)->tracee().machine().read(at, sizeof(Address));
+    [[nodiscard]] HeldValue heldIn(flow::Location at, const Mark& moment,
+                                   std::uint64_t size = sizeof(Address)) const {
+        const std::string bytes = m_search.replays().reach(moment)->tracee().machine().read(at, size);
         return {moment, bytes, {{at, bytes}}};
     }
 
@@ -184,11 +188,16 @@ class CrashSearch {
 
 } // namespace
 
-Address addressOf(const Argument& argument, const flow::Machine& machine) {
-    const auto valueOf = [&machine](flow::Location at) {
-        return flow::isGeneral(at) ? machine.number(at) : 0;
-    };
-    return argument.constant + valueOf(argument.base) + valueOf(argument.index) * argument.scale;
+std::optional<flow::Part> wildIndex(const flow::Instruction& instruction, Probe& probe) {
+    const ThreadMachine machine = probe.tracee().machine();
+    const auto isMapped = [&probe](Address address) { return !probe.memory().read(address, 1).empty(); };
+    for (const flow::Part& lane : flow::laneAccesses(instruction, machine)) {
+        if (flow::isVector(lane.index) && !isMapped(lane.at) &&
+            (lane.base == 0 || isMapped(machine.number(lane.base)))) {
+            return lane;
+        }
+    }
+    return std::nullopt;
 }
 
 CrashCause findCrashCause(const HistorySearch& search, const Mark& crash) {

@@ -9,7 +9,7 @@ namespace stopline::seek {
 /// The pointer, index or length that has led to the bad access at `crash`.
 [[nodiscard]] CrashCause findCrashCause(const HistorySearch& search, const Mark& crash);
 
-/// Of an instruction's argument in memory.
-[[nodiscard]] Address addressOf(const flow::Argument& argument, const flow::Machine& machine);
+/// The first element of a gather or scatter that is not mapped, although its array is.
+[[nodiscard]] std::optional<flow::Part> wildIndex(const flow::Instruction& instruction, Probe& probe);
 
 } // namespace stopline::seek

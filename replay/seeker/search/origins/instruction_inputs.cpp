@@ -12,13 +12,28 @@ namespace stopline::seek {
 
 namespace {
 
-/// The arguments that can be counts, ranks or indices. Their number is not known, so the last ones can be
-/// left over from other code.
-std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, bool byReference) {
+/// Of a traced MPI function in C. For other functions it is too large, and the last ones are left over from
+/// other code.
+unsigned argumentCount(std::string_view function) {
     constexpr unsigned kMostArguments = 12;
+    constexpr std::pair<std::string_view, std::string_view> kParameters[] = {
+#define STOPLINE_FUNCTION(name, class_, ...) {"MPI_" #name, #__VA_ARGS__},
+#include "tracelib/format/functions.def"
+#undef STOPLINE_FUNCTION
+    };
+    for (const auto& [name, parameters] : kParameters) {
+        if (name == function && !parameters.empty()) {
+            return unsigned(std::ranges::count(parameters, ',')) + 1;
+        }
+    }
+    return kMostArguments;
+}
+
+/// The arguments that can be counts, ranks or indices.
+std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, unsigned count, bool byReference) {
     const ThreadMachine machine = probe.tracee().machine();
     std::vector<Operand> operands;
-    for (unsigned i = 0; i < kMostArguments; ++i) {
+    for (unsigned i = 0; i < count; ++i) {
         flow::Location at = flow::argumentBeforeCall(i, machine);
         const std::uint64_t word = machine.number(at);
         const bool isPointer = !probe.memory().read(word, 1).empty();
@@ -38,11 +53,10 @@ std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, bool byR
 }
 
 /// In Open MPI, a null handle is the address of an object such as ompi_mpi_comm_null.
-std::vector<Operand> nullHandles(ProgramImage& image, Probe& probe, const Mark& moment) {
-    constexpr unsigned kMostArguments = 12;
+std::vector<Operand> nullHandles(ProgramImage& image, Probe& probe, const Mark& moment, unsigned count) {
     const ThreadMachine machine = probe.tracee().machine();
     std::vector<Operand> operands;
-    for (unsigned i = 0; i < kMostArguments; ++i) {
+    for (unsigned i = 0; i < count; ++i) {
         const flow::Location at = flow::argumentBeforeCall(i, machine);
         if (const std::string symbol = image.files().symbolAt(machine.number(at));
             symbol.starts_with("ompi_") && symbol.ends_with("_null")) {
@@ -131,10 +145,11 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Que
             link.by = search.image().files().fileAt(address).empty() ? kBadAddress : link.by;
             answer.computation.operands = {target};
         }
-        std::ranges::copy(integerArguments(*probe, moment, source::isFortranFile(spot.file)),
-                          std::back_inserter(answer.computation.operands));
+        std::ranges::copy(
+            integerArguments(*probe, moment, argumentCount(link.by), source::isFortranFile(spot.file)),
+            std::back_inserter(answer.computation.operands));
         if (event != 0 && !query.compares) {
-            std::ranges::copy(nullHandles(search.image(), *probe, moment),
+            std::ranges::copy(nullHandles(search.image(), *probe, moment, argumentCount(link.by)),
                               std::back_inserter(answer.computation.operands));
         }
     } else if (instruction->branch == flow::Instruction::Branch::Jump) {

@@ -34,6 +34,7 @@ struct Step {
     Address inside = 0; ///< an instruction that the called function has executed
     /// The moment of its access, if it waits for its turn among the atomic instructions after `moment`.
     std::optional<Mark> turn = {};
+    bool selects = false; ///< a mask or a condition chooses its results
 };
 
 struct InstructionTrace {

@@ -2,6 +2,8 @@
 
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/probe/history_advice.h"
+#include "replay/seeker/search/origins/discarded_value.h"
+#include "replay/seeker/search/origins/math_call.h"
 #include "replay/seeker/search/stops/python_search.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
@@ -26,7 +28,7 @@ std::string describeOperation(ProgramImage& image, const Stack& stack, const flo
                              : exception == flow::kOverflow ? "overflow"
                                                             : "division by zero";
     const StackFrame* caller = programFrame(stack);
-    if (image.moduleAt(stack.front().pc) == Module::Math) {
+    if (mathCodeAt(image, stack.front().pc) != MathCode::None) {
         return kind + " in the math library";
     }
     if (!image.files().isInSegment(stack.front().pc) && image.files().symbolAt(stack.front().pc).empty()) {
@@ -133,6 +135,29 @@ Address NanSearch::endOfPause(Probe& probe) {
     return level < stack.size() ? stack[level].pc : 0;
 }
 
+bool NanSearch::discards(const flow::Instruction& instruction, const std::vector<flow::Flow>& flows,
+                         const Spot& spot, Probe& probe) {
+    constexpr std::size_t kMostReplays = 4;
+    const Function* function = m_search.image().functionAt(instruction.address);
+    std::vector<flow::Part> results;
+    for (const flow::Flow& one : flows) {
+        if (flow::exceptionOf(one) != 0) {
+            results.push_back(one.to);
+        }
+    }
+    std::size_t& count =
+        m_discards[{instruction.address, flow::exceptionOf(*std::ranges::find_if(flows, flow::exceptionOf))}];
+    if (count == kMostReplays) {
+        m_inquiry.doubts.insert("computes and discards NaNs or infinities at " + spot.place() +
+                                "; only the first ones were followed");
+        return true;
+    }
+    const bool isGone = mayBeDiscarded(function, probe.memory(), instruction, results.front()) &&
+                        isDiscarded(m_search.image(), *m_search.replays().reach(spot.moment), results);
+    count += isGone ? 1 : 0;
+    return isGone;
+}
+
 std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t trapped) {
     Tracee& tracee = probe.tracee();
     const bool other = hit.thread != 0;
@@ -171,10 +196,11 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
     const std::string line = spot.place();
     const bool unknown = flows.empty() || flows.front().operation == flow::Operation::Unknown;
     if (unknown) {
-        m_inquiry.doubts.insert("raises an exception at " + line +
-                                " in an instruction that cannot be decoded");
+        m_inquiry.doubts.insert("raises an exception at " + line + " in an instruction that is not followed");
     }
-    if (bad != nullptr && probe.replay().inCall.load() == 0 && m_lines.insert(line).second) {
+    if (bad != nullptr && probe.replay().inCall.load() == 0 && !m_lines.contains(line) &&
+        !discards(*instruction, flows, spot, probe)) {
+        m_lines.insert(line);
         m_answer.links.push_back({Link::Kind::Computed, spot, flow::resultOf(*bad),
                                   describeOperation(m_search.image(), stack, *bad)});
         return 0;

@@ -33,6 +33,9 @@ class NanSearch {
     std::uint64_t scan(const Mark& from, const Mark& to);
     /// Returns the exceptions to ignore for a while, because known lines keep raising them.
     std::uint32_t onException(const Hit& hit, Probe& probe, std::uint32_t trapped);
+    /// Optimised code computes both branches of a choice, and lanes that it does not store.
+    bool discards(const flow::Instruction& instruction, const std::vector<flow::Flow>& flows,
+                  const Spot& spot, Probe& probe);
     /// Where the traps can be set again after the instruction of the hit; 0: in the next segment.
     [[nodiscard]] Address endOfPause(Probe& probe);
 
@@ -42,7 +45,8 @@ class NanSearch {
     Answer& m_answer;
     CodeMap m_code;
     std::set<std::string> m_lines;
-    std::map<std::uint64_t, Spot> m_pythonLines; ///< by their hash
+    std::map<std::uint64_t, Spot> m_pythonLines;                         ///< by their hash
+    std::map<std::pair<Address, std::uint32_t>, std::size_t> m_discards; ///< by instruction and exception
     Segment m_segment;
     std::uint64_t m_repeats = 0;
 };

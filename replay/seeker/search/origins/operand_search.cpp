@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/path_protocol.h"
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/search/origins/crash_cause.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
 #include <algorithm>
@@ -255,7 +256,10 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computa
 OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark& end) {
     constexpr std::size_t kMostCycles = 8;
     Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
-                  slice.source()};
+                  slice.source(),
+                  {},
+                  slice.maker(),
+                  slice.selects()};
     result.computation.exception = slice.exception();
     Computation& computation = result.computation;
     computation.statements = slice.statements();
@@ -380,6 +384,10 @@ OperandSearch::Result OperandSearch::ofAddress(const Mark& moment, const flow::I
         std::ranges::copy(more.statements, std::back_inserter(result.computation.statements));
         result.computation.gap = result.computation.gap.empty() ? more.gap : result.computation.gap;
     };
+    if (const auto lane =
+            instruction.lanes ? wildIndex(instruction, *m_search.replays().reach(moment)) : std::nullopt) {
+        add(ofRegister(moment, {lane->index, std::string(lane->indexBytes, '\0')}, false).computation);
+    }
     for (const flow::Argument& argument : instruction.arguments) {
         for (const flow::Location at : {argument.base, argument.index}) {
             if (argument.kind == flow::Argument::Kind::Memory && flow::isGeneral(at) &&

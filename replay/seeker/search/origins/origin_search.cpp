@@ -3,12 +3,15 @@
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/probe/relocation.h"
+#include "replay/seeker/search/origins/math_call.h"
+#include "replay/seeker/search/origins/merged_stores.h"
 #include "replay/seeker/search/origins/nan_search.h"
 #include "replay/seeker/search/origins/window_search.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstring>
 #include <ranges>
 
@@ -95,12 +98,22 @@ void OriginSearch::explainException(const Mark& moment) {
                           (m_inquiry.sawThreads ? kUnevenThreads : ""));
     }
     // The math library raises exceptions on purpose, so the operands are those of its call.
-    const auto caller = std::ranges::find_if(
-        stack, [this](const StackFrame& one) { return m_search.image().moduleAt(one.code) != Module::Math; });
+    const auto caller = std::ranges::find_if(stack, [this](const StackFrame& one) {
+        return mathCodeAt(m_search.image(), one.code) == MathCode::None;
+    });
     const bool inMath = caller != stack.begin() && caller != stack.end();
     m_moment = moment.then(Trigger::code(inMath ? caller->pc : instruction->next));
     m_address = inMath ? flow::vectorRegister(0) : bad->to.at;
     m_value = flow::resultOf(*bad);
+    if (inMath && mathCodeAt(m_search.image(), std::prev(caller)->code) == MathCode::Vector) {
+        const std::string results =
+            m_search.replays().reach(m_moment)->tracee().machine().read(m_address, flow::kRegisterBytes);
+        std::size_t lane = 0;
+        while (lane < results.size() && std::isfinite(flow::realOf(results.substr(lane, m_value.size())))) {
+            lane += m_value.size();
+        }
+        m_address += lane % results.size();
+    }
     m_answer.computation = m_operands.ofRegister(m_moment, {m_address, m_value}, true).computation;
     m_answer.computation.summary.clear();
     add(Link::Kind::Computed, spotOfInstruction(moment), describeOperation(m_search.image(), stack, *bad));
@@ -112,6 +125,8 @@ void OriginSearch::findOperands(Found& write) {
         m_operands.ofWrite(m_search.throughNeighbour(write), {m_address, m_value.substr(0, kWatchedBytes)});
     m_answer.computation = std::move(result.computation);
     m_source = result.source;
+    m_maker = result.maker;
+    m_isSelected = result.selects;
     if (const auto& term = result.earlierWrite) {
         write = m_search.at(term->after);
         write.hit.trigger = term->after.hops.back().trigger;
@@ -247,7 +262,7 @@ bool OriginSearch::followOnce() {
         findOperands(*write);
         add(own ? Link::Kind::Assigned : Link::Kind::Produced, authorsSpot(m_search.image(), *write),
             own ? "" : m_search.image().nameAt(top.pc));
-        return false;
+        return own && settleStore(top);
     }
     if (const Address pc = write->hit.threadPc; pc != 0) {
         const Stack stack{{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}};
@@ -287,6 +302,34 @@ bool OriginSearch::followOnce() {
     explainAssignment(*write);
     if (Link& link = m_answer.links.back(); link.kind == Link::Kind::Assigned) {
         link.by = remark;
+        return settleStore(*frame);
+    }
+    return false;
+}
+
+bool OriginSearch::settleStore(const StackFrame& frame) {
+    if (frame.function->body != frame.function->begin) {
+        return false;
+    }
+    const auto isOldValue = [this](const Operand& one) {
+        return one.copied && one.cell.address == m_address;
+    };
+    if (m_isSelected && std::ranges::any_of(m_answer.computation.operands, isOldValue) && followOnlyCopy()) {
+        m_answer.links.pop_back();
+        return true;
+    }
+    Spot& spot = m_answer.links.back().spot;
+    const auto made = m_maker != 0 ? m_search.image().files().lineAt(m_maker) : std::nullopt;
+    if (!m_isSelected && (!made || made->line == spot.line)) {
+        return false;
+    }
+    const std::set<int> rivals = rivalAssignments(spot.file, spot.line);
+    if (!m_isSelected && made->file == spot.file && rivals.contains(made->line)) {
+        spot.line = made->line;
+    } else if (m_isSelected && !m_compares) { // the lines of masked instructions are arbitrary
+        for (const int line : rivals) {
+            m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, line});
+        }
     }
     return false;
 }
@@ -443,11 +486,74 @@ bool OriginSearch::explainPython(const Found& write) {
     return followOnlyCopy();
 }
 
+/// A library's entry can have jumped on, or its frames can be lost. The entry in the linkage table still
+/// leads to it.
+std::string OriginSearch::routineName(const StackFrame& caller, Address running) {
+    ProgramImage& image = m_search.image();
+    if (image.moduleAt(running) != Module::Other) {
+        return image.nameAt(running);
+    }
+    const auto probe = m_search.replays().reach(m_moment);
+    CodeMap& code = m_operands.code();
+    const flow::Instruction* one = code.at(probe->memory(), code.callBefore(probe->memory(), caller.pc));
+    while (one != nullptr &&
+           (one->branch == flow::Instruction::Branch::Call ? one->target() != 0
+                                                           : one->arguments.empty() && one->fallsThrough)) {
+        one = code.at(probe->memory(), one->target() != 0 ? one->target() : one->next);
+    }
+    const flow::Argument* entry =
+        one != nullptr && one->branch != flow::Instruction::Branch::None ? one->access() : nullptr;
+    const Address target = entry != nullptr && entry->base == 0 ? probe->memory().word(entry->constant) : 0;
+    return image.nameAt(target != 0 && !image.files().symbolAt(target).empty() ? target : running);
+}
+
+void OriginSearch::passLibraryBuffers(const Found& line) {
+    constexpr int kMostSearches = 24;
+    std::vector<Operand>& operands = m_answer.computation.operands;
+    int searches = 0;
+    for (std::size_t i = 0; i < operands.size() && searches < kMostSearches;) {
+        const Operand own = operands[i];
+        const bool mayBeBuffer = own.role == Operand::Role::Value && !own.copied &&
+                                 !flow::isRegister(own.cell.address) && own.cell.address != m_address &&
+                                 own.moment.calls == line.moment().calls;
+        searches += mayBeBuffer ? 1 : 0;
+        const auto write =
+            mayBeBuffer
+                ? m_search.lastIn({Position::on({own.moment.calls}), own.moment},
+                                  {{{line.stack.front().pc},
+                                    {writeTriggers(own.cell.address, own.cell.bytes.size()).front()}}})
+                : std::nullopt;
+        const bool isPartial = own.role == Operand::Role::Value && flow::isRegister(own.cell.address) &&
+                               m_search.at(own.moment).stack.front().function == nullptr;
+        searches += isPartial ? 1 : 0;
+        if (!isPartial &&
+            (!write || write->hit.trigger.kind != Trigger::Kind::Write || write->hit.threadPc != 0 ||
+             write->hit.inCall || write->stack.front().function != nullptr)) {
+            ++i;
+            continue;
+        }
+        Computation inner = (isPartial ? m_operands.ofRegister(own.moment, own.cell, own.real)
+                                       : m_operands.ofWrite(write->moment(), own.cell))
+                                .computation;
+        if (!inner.gap.empty()) {
+            ++i;
+            continue;
+        }
+        std::erase_if(inner.operands, [](const Operand& one) { return one.role == Operand::Role::Index; });
+        for (Operand& one : inner.operands) {
+            one.real = one.real || (std::exchange(one.copied, false) && own.real);
+            one.remark = own.remark;
+        }
+        operands.insert(operands.erase(operands.begin() + std::ptrdiff_t(i)), inner.operands.begin(),
+                        inner.operands.end());
+    }
+}
+
 bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) {
     const Found line = m_search.rowOfWrite(write, caller);
     const Spot spot = authorsSpot(m_search.image(), line);
     const Address called = std::prev(&caller)->code;
-    const std::string name = m_search.image().nameAt(called);
+    const std::string name = routineName(caller, called);
     const Module module = m_search.image().moduleAt(called);
     const bool calledDirectly = &caller == &write.stack[1];
     // Input functions would lead into their own buffers.
@@ -462,6 +568,9 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) 
     }
     if (Found same = write; !reads) {
         findOperands(same);
+        if (module == Module::Other) {
+            passLibraryBuffers(line);
+        }
     }
     add(Link::Kind::Produced, spot, name);
     return followOnlyCopy();

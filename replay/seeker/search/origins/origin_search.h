@@ -13,7 +13,7 @@ class OriginSearch {
     OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0,
                  bool compares = false)
         : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
-          m_operands(inquiry, search, term, compares) {}
+          m_operands(inquiry, search, term, compares), m_compares(compares) {}
 
     /// Starts at memory of the process that the user sees.
     void startAt(const Mark& moment, const Cell& cell);
@@ -37,6 +37,14 @@ class OriginSearch {
     bool explainPython(const Found& write);
     bool explainAllocation(const Allocation& allocation);
     bool followOnlyCopy();
+    /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
+    /// link.
+    /// Outside a comparison, Computation::statements gets the other lines that may share the store.
+    bool settleStore(const StackFrame& frame);
+
+    [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
+    /// Replaces the operands that a library has written during the call in this line by their own operands.
+    void passLibraryBuffers(const Found& line);
 
     /// The source of a write by memcpy to `cell`; nothing for other writes.
     [[nodiscard]] std::optional<Operand> sourceOfMemoryCopy(const Found& write, const Cell& cell) const;
@@ -62,12 +70,15 @@ class OriginSearch {
     CallLog m_log;
     Answer& m_answer;
     OperandSearch m_operands;
+    bool m_compares;
     PythonSearch m_python{m_search};
     // The value, and where it is in the replays of the moment.
     Mark m_moment;
     Address m_address = 0;
     std::string m_value;
     std::optional<Mark> m_source;
+    Address m_maker = 0; ///< see Slice, as the next one
+    bool m_isSelected = false;
 };
 
 } // namespace stopline::seek

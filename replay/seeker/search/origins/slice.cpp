@@ -4,9 +4,12 @@
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/flow/bitwise.h"
 #include "replay/seeker/search/origins/merged_updates.h"
+#include "tracelib/machine/machine.h"
 
 #include <algorithm>
+#include <cmath>
 #include <sstream>
 
 namespace stopline::seek {
@@ -75,6 +78,16 @@ bool meansOtherVariable(debuginfo::ProcessImage& image, Address statement, const
     return false;
 }
 
+/// The instruction has made another number than the want's reader has seen. Rounding modes are not modelled.
+bool disagrees(const flow::Flow& flow, const Slice::Want& want) {
+    const std::string seen = bytesSeen(want);
+    const std::string made = flow.operation == Operation::Copy && !flow.from.empty() ? flow.from.front().value
+                                                                                     : flow::resultOf(flow);
+    const double difference = std::abs(flow::realOf(made) - flow::realOf(seen));
+    return want.leaf.operand.real && !isIndex(want) && want.pc != 0 && flow.to.at == want.part.at &&
+           made.size() == seen.size() && difference > 1e-6 * std::abs(flow::realOf(made)) + 1e-37;
+}
+
 std::string hexText(Address address) {
     std::ostringstream text;
     text << std::showbase << std::hex << address;
@@ -91,9 +104,24 @@ Slice::Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std
 std::vector<Slice::Open> Slice::follow(const InstructionTrace& trace, std::vector<Want> wants) {
     m_wants = std::move(wants);
     std::vector<Open> open;
+    // A trace that starts in an MPI call sees its wrappers restore registers, but not save them.
+    const StackFrame* caller =
+        m_image.moduleAt(trace.stack.front().pc) == Module::Stopline ? programFrame(trace.stack) : nullptr;
+    const auto returned = caller == nullptr ? trace.steps.begin()
+                                            : std::ranges::find_if(trace.steps, [caller](const Step& one) {
+                                                  return one.frame.cfa >= caller->cfa;
+                                              });
+    std::vector<Want> saved;
     for (auto step = trace.steps.rbegin(); step != trace.steps.rend() && !m_wants.empty(); ++step) {
+        if (step.base() == returned && returned != trace.steps.end()) {
+            for (const unsigned number : machine::kSavedRegisters) {
+                std::ranges::move(takeOverlaps(m_wants, {flow::generalRegister(number), sizeof(Address)}),
+                                  std::back_inserter(saved));
+            }
+        }
         step->kind >= Step::Kind::LongCall ? passCall(*step, open) : passInstruction(*step);
     }
+    std::ranges::move(saved, std::back_inserter(m_wants));
     Open registers{{}, trace.begin};
     for (Want& want : std::exchange(m_wants, {})) {
         if (flow::isRegister(want.part.at) && !isIndex(want)) {
@@ -201,9 +229,7 @@ void Slice::passCall(const Step& step, std::vector<Open>& open) {
 }
 
 void Slice::passInstruction(const Step& step) {
-    if (step.kind == Step::Kind::Undecodable && !std::ranges::all_of(m_wants, isIndex) &&
-        (m_image.moduleAt(step.frame.code) != Module::C ||
-         std::ranges::any_of(m_wants, [](const Want& one) { return flow::isVector(one.part.at); }))) {
+    if (step.kind == Step::Kind::Undecodable && !std::ranges::all_of(m_wants, isIndex)) {
         noteGap("the instruction at " + hexText(step.frame.code) + " cannot be decoded");
         std::ranges::for_each(std::exchange(m_wants, {}), [this](const Want& one) { giveUp(one); });
     }
@@ -225,22 +251,38 @@ void Slice::passInstruction(const Step& step) {
 }
 
 void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
-    const flow::Flow& one = step.flows[number];
-    if (one.operation == Operation::Unknown) {
-        if (!isIndex(want)) {
-            noteGap("the instruction " + step.name + " at " + hexText(step.frame.code) + " is not followed");
-        }
+    const flow::Flow& whole = step.flows[number];
+    const bool bytewise = whole.operation <= Operation::Bitwise;
+    const flow::Flow one = bytewise || whole.byLanes ? flow::narrowed(whole, want.part) : whole;
+    const auto instruction = [&step] {
+        return "the instruction " + step.name + " at " + hexText(step.frame.code);
+    };
+    if (one.operation == Operation::Unknown && !isIndex(want)) {
+        noteGap(instruction() + (one.from.empty()
+                                     ? " is not followed"
+                                     : " is not followed lane by lane, so all its inputs are listed"));
+    }
+    if (one.operation == Operation::Unknown && one.from.empty()) {
         return;
     }
+    if (disagrees(one, want)) {
+        noteGap(instruction() + " gives another value than the one that is followed");
+        return;
+    }
+    m_selects = m_selects || (!isIndex(want) && !want.leaf.path && bytewise && step.selects);
     noteStatement(step);
     if (m_compares && one.condition.size != 0 && !isIndex(want) &&
         m_conditions.insert(step.frame.code).second) {
         push({one.condition, {{Operand::Role::Value, {one.condition.at, {}}, step.moment}}, step.frame.code});
     }
-    const bool bytewise = one.operation <= Operation::Bitwise;
     const bool chooses = one.operation == Operation::Minimum || one.operation == Operation::Maximum;
     if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
         m_source = step.moment;
+    }
+    if (m_maker == 0 && !isIndex(want) && !want.leaf.path && one.operation != Operation::Compare &&
+        (!bytewise || (!one.from.empty() && !flow::isRegister(one.from.front().at) &&
+                       one.from.front().base != flow::generalRegister(processor::kSp)))) {
+        m_maker = step.frame.code;
     }
     if (!m_arguments && (!bytewise || (want.pc == 0 && !flow::isRegister(one.to.at)))) {
         m_arguments.emplace(m_image.files(), step.frame.code);
@@ -252,12 +294,12 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     }
     for (std::size_t i = one.from.size(); i-- > 0;) {
         const Input input{step.frame.code, number, i};
-        if ((chooses && !m_compares && i != flow::chosenSource(one)) ||
+        if ((!m_compares && flow::isMaskedOut(one, i)) ||
+            (chooses && !m_compares && i != flow::chosenSource(one)) ||
             (!bytewise && closesCycle(want, input))) {
             continue;
         }
-        Want next{bytewise ? one.from[i].piece(want.part.at - one.to.at, want.part.size) : one.from[i],
-                  want.leaf, step.frame.code};
+        Want next{one.from[i], want.leaf, step.frame.code};
         if (one.operation == Operation::Copy && !flow::isRegister(one.to.at) &&
             next.part.value.size() < next.part.size) {
             next.part.value = bytesSeen(want); // the source of a long copy is not recorded
@@ -266,7 +308,8 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         operand = {operand.role,
                    {next.part.at, next.part.value},
                    flow::isRegister(next.part.at) ? step.moment : step.turn.value_or(step.moment),
-                   bytewise ? operand.real : one.real && !flow::isGeneral(next.part.at),
+                   bytewise ? operand.real || flow::changesSign(one)
+                            : one.real && !flow::isGeneral(next.part.at),
                    operand.copied && one.operation == Operation::Copy};
         if (!bytewise) {
             next.leaf.path = std::make_shared<Passage>(
@@ -275,7 +318,8 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         m_ends.contains(input) && !isIndex(want) ? giveUp(next) : request(step, std::move(next));
     }
     if (!flow::isRegister(one.to.at) && !want.leaf.path && want.pc == 0) { // the indices of the target
-        request(step, {{one.to.at, 0, one.to.base, one.to.index}, {}, step.frame.code});
+        request(step,
+                {{one.to.at, 0, one.to.base, one.to.index, {}, one.to.indexBytes}, {}, step.frame.code});
     }
 }
 
@@ -335,7 +379,9 @@ void Slice::request(const Step& step, Want want) {
                           part.at - step.frame.sp + 128 < step.frame.cfa - step.frame.sp + 256);
     for (const flow::Location at : {onFrame ? 0 : part.base, part.index}) {
         if (at != 0) {
-            push({{at, 8}, {{Operand::Role::Index, {at, {}}, step.moment}}, step.frame.code});
+            push({{at, at == part.index ? part.indexBytes : sizeof(Address)},
+                  {{Operand::Role::Index, {at, {}}, step.moment}},
+                  step.frame.code});
         }
     }
     want.isSpill = onFrame && part.index == 0;

@@ -70,6 +70,10 @@ class Slice {
     [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
+    /// The address of that instruction, but not of one that has made a mask or loaded a spill. 0: none.
+    [[nodiscard]] Address maker() const { return m_maker; }
+    /// A mask or a condition has chosen the value.
+    [[nodiscard]] bool selects() const { return m_selects; }
     /// In a comparison, the slice goes on before the loop of a counter. These instructions have advanced one.
     [[nodiscard]] const std::set<Address>& countingSteps() const { return m_countingSteps; }
     /// As in Computation, like the next two.
@@ -113,6 +117,8 @@ class Slice {
     std::string m_overflow;
     std::vector<double> m_compared;
     std::optional<Mark> m_source;
+    Address m_maker = 0;
+    bool m_selects = false;
     std::uint64_t m_executions = 0;
     /// Of the instruction that has stored or computed the value, with its frame.
     std::optional<debuginfo::StatementArguments> m_arguments;

@@ -1,51 +1,16 @@
 #include "replay/seeker/search/origins/step_recorder.h"
 
+#include "replay/seeker/flow/bitwise.h"
+#include "replay/seeker/search/origins/math_call.h"
+
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 
 namespace {
 
 constexpr int kMostIterations = 48;
-
-/// The flows of a call of the math library. Its instructions would be no good, because they look results up
-/// in tables, and return constants for bad arguments.
-std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa) {
-    constexpr Address kOwnStack = 1 << 16;
-    const flow::Location integer = flow::generalRegister(processor::kFirstArgument);
-    const flow::Location candidates[] = {flow::vectorRegister(0), flow::vectorRegister(1),
-                                         flow::vectorRegister(2), flow::vectorRegister(3), integer};
-    std::map<flow::Location, flow::Part> arguments;
-    std::set<flow::Location> overwritten;
-    std::vector<flow::Part> results{{flow::vectorRegister(0), 8},
-                                    {flow::vectorRegister(1), 8},
-                                    {flow::generalRegister(processor::kResult), 8}};
-    for (const Step& step : steps) {
-        for (const flow::Flow& one : step.flows) {
-            for (const flow::Part& source : one.from) {
-                const bool isPointer = source.at == integer && source.size == 8;
-                if (std::ranges::count(candidates, source.at) != 0 && !overwritten.contains(source.at) &&
-                    !isPointer) {
-                    flow::Part& argument = arguments.try_emplace(source.at, source.piece(0, 8)).first->second;
-                    argument = argument.piece(0, std::min(argument.size, source.size));
-                }
-            }
-            if (!flow::isRegister(one.to.at) && cfa - one.to.at - 1 >= kOwnStack) {
-                results.push_back({one.to.at, one.to.size});
-            }
-        }
-        for (const flow::Flow& one : step.flows) {
-            overwritten.insert(one.to.at);
-        }
-    }
-    std::vector<flow::Flow> flows;
-    for (const flow::Part& result : results) {
-        flow::Flow& one = flows.emplace_back(flow::Flow{result, flow::Operation::Other, {}, true});
-        std::ranges::transform(arguments, std::back_inserter(one.from),
-                               [](const auto& entry) { return entry.second; });
-    }
-    return flows;
-}
 
 } // namespace
 
@@ -64,6 +29,16 @@ StepRecorder::StepRecorder(Probe& probe, ProgramImage& image, CodeMap& code, Sta
 Module StepRecorder::moduleAt(Address pc) {
     const auto [known, isNew] = m_modules.try_emplace(pc >> 12);
     return isNew ? known->second = m_image.moduleAt(pc) : known->second;
+}
+
+void StepRecorder::noteMath(Address pc, Module module) {
+    Call& call = m_calls.back();
+    if (std::exchange(m_mayEnter, false) && !call.math) {
+        const MathCode code = mathCodeAt(m_image, pc);
+        call.math = code != MathCode::None;
+        call.vectors = code == MathCode::Vector ? vectorArguments(m_probe.tracee().machine()) : call.vectors;
+    }
+    call.math = call.math || module == Module::Math;
 }
 
 bool StepRecorder::mayLeaveOut(const Call& call) const {
@@ -85,7 +60,7 @@ void StepRecorder::leaveReturnedCalls() {
     for (; m_calls.size() > 1 && m_calls.back().cfa <= m_probe.registers().sp(); m_calls.pop_back()) {
         if (const Call& call = m_calls.back(); call.math && call.step) {
             const std::size_t first = *call.step;
-            steps[first].flows = mathFlows(std::span(steps).subspan(first + 1), call.cfa);
+            steps[first].flows = mathFlows(std::span(steps).subspan(first + 1), call.cfa, call.vectors);
             steps[first].kind = Step::Kind::MathCall;
             steps.resize(first + 1);
         }
@@ -100,7 +75,7 @@ std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
             leaveReturnedCalls();
             const Module module = moduleAt(hit->trigger.address);
             Call& call = m_calls.back();
-            call.math = call.math || module == Module::Math;
+            noteMath(hit->trigger.address, module);
             // The loader's own calls look symbols up. Its first function preserves the arguments.
             const bool looksUp =
                 module == Module::Loader && call.step && moduleAt(call.returnAddress) == module;
@@ -149,7 +124,12 @@ const flow::Instruction* StepRecorder::addStep(const Hit& hit) {
     step.name = instruction->name;
     if (matters) {
         step.flows = flow::flowsOf(*instruction, m_probe.tracee().machine());
+        flow::joinCopies(step.flows);
+        step.selects =
+            instruction->mask != 0 || (!step.flows.empty() && step.flows.front().condition.size != 0);
     }
+    m_mayEnter = instruction->branch == flow::Instruction::Branch::Call ||
+                 (instruction->branch == flow::Instruction::Branch::Jump && !instruction->fallsThrough);
     if (instruction->branch == flow::Instruction::Branch::Call) {
         m_calls.push_back({sp, instruction->next, std::make_shared<Activation>(step.frame),
                            m_trace.steps.size() - 1, m_executed});

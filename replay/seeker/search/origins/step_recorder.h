@@ -24,8 +24,10 @@ class StepRecorder {
         std::uint64_t executedBefore = 0;
         int loops = 0;
         bool math = false;
+        std::vector<flow::Part> vectors = {}; ///< see mathFlows()
     };
 
+    void noteMath(Address pc, Module module);
     void leaveReturnedCalls();
     [[nodiscard]] Module moduleAt(Address pc);
     [[nodiscard]] bool mayLeaveOut(const Call& call) const;
@@ -45,6 +47,7 @@ class StepRecorder {
     std::vector<Call> m_calls;           ///< outermost first
     std::map<Address, Module> m_modules; ///< by page
     std::uint64_t m_executed = 0;
+    bool m_mayEnter = true; ///< the next instruction can be the first of a function
 };
 
 } // namespace stopline::seek

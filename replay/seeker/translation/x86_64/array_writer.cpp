@@ -1,6 +1,7 @@
 #include "replay/seeker/translation/x86_64/array_writer.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/translation/x86_64/lane_writer.h"
 #include "replay/seeker/translation/x86_64/trace_writer.h"
 
 #include <bit>
@@ -13,11 +14,6 @@ MemoryOperand savedField(std::uint32_t pointer, std::size_t offset) {
     return {Rax, std::int64_t(PointerTable::offsetOf(pointer) + offset)};
 }
 
-/// The cache lies too far from the program's data for a relative operand.
-void loadAccessed(Assembler& code, Register to, const MemoryOperand& memory) {
-    memory.relative ? code.set(to, Address(memory.displacement)) : code.address(to, memory);
-}
-
 } // namespace
 
 void ArrayWriter::loadTable(Register to) {
@@ -28,6 +24,11 @@ void ArrayWriter::loadTable(Register to) {
     code.withMemory(false, {0x8b}, to,
                     {NoRegister, m_translation.control.slotOffset, NoRegister, 0, MemoryOperand::kFs});
     code.emit({0xc4, 0xe3, 0xfb, 0xf0, 0xc0 | to << 3 | to, 64 - PointerTable::kSizeBits}); // rorx
+}
+
+void ArrayWriter::loadAddress(const Stub& stub, Register to) {
+    stub.block != NoRegister ? m_translation.code.move(to, stub.block)
+                             : loadAccessed(m_translation, *stub.instruction, to);
 }
 
 void ArrayWriter::save(const PointerSave& save) {
@@ -105,8 +106,7 @@ void ArrayWriter::compare(const ArrayCheck& check, const TrapSite& site, Stub& s
 void ArrayWriter::check(const ArrayCheck& check, const SourceInstruction& instruction, TrapSite site,
                         bool keepsFlags) {
     Assembler& code = m_translation.code;
-    Stub stub{0, check.block ? MemoryOperand{fromDwarf(check.block->pointer)} : instruction.memory.value(),
-              code.here()};
+    Stub stub{0, &instruction, check.block ? fromDwarf(check.block->pointer) : NoRegister, code.here()};
     site.size = check.block ? fromDwarf(check.block->count) : NoRegister;
     site.alarm.array = check.id;
     if (keepsFlags) {
@@ -114,7 +114,7 @@ void ArrayWriter::check(const ArrayCheck& check, const SourceInstruction& instru
     }
     site.alarm.bypass = code.here();
     const Address bypassEnd = code.shortJump(0xa8); // test al, which one byte turns into a jump
-    loadAccessed(code, site.scratch, stub.address);
+    loadAddress(stub, site.scratch);
     compare(check, site, stub);
     stub.jumpEnd = code.jump({0x0f, 0x83}); // jae
     code.aimShort(bypassEnd);
@@ -131,7 +131,7 @@ void ArrayWriter::writeStubs() {
         const TrapSite site = m_translation.traps.extract(stub.start).mapped();
         m_translation.origins.push_back({code.here(), site.source, site.scratch});
         code.aim(stub.jumpEnd, code.here());
-        loadAccessed(code, site.scratch, stub.address);
+        loadAddress(stub, site.scratch);
         const Address trap = code.here();
         m_translation.traps[trap] = site;
         code.emit({Assembler::kTrap});

@@ -25,11 +25,13 @@ class ArrayWriter {
   private:
     struct Stub {
         std::uint64_t jumpEnd = 0;
-        MemoryOperand address = {};
-        std::uint64_t start = 0; ///< of the check, and its key among the traps until the stub is written
+        const SourceInstruction* instruction = nullptr;
+        Register block = NoRegister; ///< it points to the checked memory, in place of an operand
+        std::uint64_t start = 0;     ///< of the check, and its key among the traps until the stub is written
         std::vector<std::pair<std::uint64_t, std::size_t>> fields = {}; ///< the uses of its window's fields
     };
     void loadTable(Register to);
+    void loadAddress(const Stub& stub, Register to);
     void compare(const ArrayCheck& check, const TrapSite& site, Stub& stub);
 
     Translation& m_translation;

@@ -1,14 +1,13 @@
-// An instruction of the program, with the facts that its translation needs. The encoding supplies everything
-// that a correct copy depends on. Capstone, which lacks newer instructions, only supplies what the checks
-// need.
+// An instruction of the program, with the facts that its translation needs.
 #pragma once
 
 #include "replay/seeker/flow/instruction.h"
+#include "replay/seeker/flow/x86_64/encoding.h"
 #include "replay/seeker/translation/x86_64/assembler.h"
 
 namespace stopline::translation {
 
-struct SourceInstruction {
+struct SourceInstruction : flow::Encoding {
     enum class Flow : std::uint8_t {
         Plain,
         Branch,      ///< by the condition in the opcode
@@ -31,24 +30,18 @@ struct SourceInstruction {
     Flags flags = Flags::Read;
     std::uint64_t target = 0; ///< of a direct branch; of a return: the bytes that it pops
 
-    std::size_t opcodeOffset = 0; ///< of the first byte after the legacy prefixes and REX
-    std::size_t modRmOffset = 0;  ///< 0: none
-    int opcode = 0;               ///< with 0x100 for the two-byte map; -1: it is in another map or has VEX
-    bool wide = false;
-    bool repeats = false;
-    bool isLocked = false;
-    bool shortOperand = false;
-    Register reg = NoRegister;    ///< the fields of the encoding, which can also name vector registers
-    Register source = NoRegister; ///< VEX.vvvv
+    Register reg = NoRegister;    ///< the fields of a legacy encoding, which can also name vector registers
     Register direct = NoRegister; ///< in place of `memory`
     std::optional<MemoryOperand> memory;
     std::uint16_t usedRegisters = 0; ///< one bit for each that it may name
     bool namesHighByte = false;      ///< so it cannot take a REX prefix
+    bool takesFromVector = false;    ///< into a general register
 
     // Of the access to `memory`.
-    std::uint64_t accessBytes = 0; ///< 0: there is none that can be checked
-    bool undecoded = false;
-    bool selectsLanes = false; ///< by a mask or by indices, so it has no `accessBytes`
+    std::uint64_t accessBytes = 0;              ///< 0: there is none that can be checked
+    std::optional<stopline::flow::Lanes> lanes; ///< in place of `accessBytes`
+    stopline::flow::Location laneIndices = 0;
+    bool isUnchecked = false; ///< it has neither, although it accesses the program's data
     bool reads = false;
     bool writes = false;
     bool assumesNoAlignment = false;
@@ -57,6 +50,7 @@ struct SourceInstruction {
     [[nodiscard]] static SourceInstruction decode(const flow::Decoder& decoder, std::string_view code,
                                                   std::uint64_t address);
     [[nodiscard]] std::uint64_t next() const { return address + bytes.size(); }
+    [[nodiscard]] std::uint64_t checkedBytes() const { return lanes ? lanes->bytes : accessBytes; }
     [[nodiscard]] bool fallsThrough() const { return flow < Flow::Jump; }
     /// rep movs and rep stos, whose elements have 2 to the power of elementBits() bytes.
     [[nodiscard]] bool copiesBlock() const { return repeats && (opcode | 1) == 0xa5; }

@@ -1,5 +1,6 @@
 #include "replay/seeker/translation/x86_64/stream_writer.h"
 
+#include "replay/seeker/translation/x86_64/lane_writer.h"
 #include "replay/seeker/translation/x86_64/trace_writer.h"
 
 #include <algorithm>
@@ -32,12 +33,6 @@ bool comparesIntegers(const SourceInstruction& one) {
            (one.opcode >> 2 == 0x80 >> 2 && extension == 7) || ((one.opcode | 1) == 0xf7 && extension == 0);
 }
 
-/// movd or movq, with or without VEX.
-bool takesFromVector(const SourceInstruction& one) {
-    return (one.opcode == 0x17e && one.shortOperand) ||
-           (one.source != NoRegister && one.modRmOffset != 0 && one.bytes[one.modRmOffset - 1] == 0x7e);
-}
-
 } // namespace
 
 InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t index, bool hasFramePointer) {
@@ -45,7 +40,7 @@ InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t i
     constexpr std::size_t kNear = 8;
     const SourceInstruction& one = trace[index];
     InstructionFacts facts{
-        .address = one.address, .bytes = one.accessBytes, .reads = one.reads, .writes = one.writes};
+        .address = one.address, .bytes = one.checkedBytes(), .reads = one.reads, .writes = one.writes};
     if (one.copiesBlock() || one.fillsBlock()) {
         facts.block = one.copiesBlock() ? InstructionFacts::Block::Copy : InstructionFacts::Block::Fill;
         facts.bytes = std::uint64_t{1} << one.elementBits();
@@ -57,12 +52,13 @@ InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t i
     const MemoryOperand& memory = *one.memory;
     const auto earlier = trace.first(index).last(std::min(index, kNear));
     const auto later = trace.subspan(index + 1, std::min(trace.size() - index - 1, 2 * kNear));
-    facts.fixedAddress = memory.relative || (memory.base == NoRegister && memory.index == NoRegister)
-                             ? std::uint64_t(memory.displacement)
-                             : 0;
+    facts.fixedAddress =
+        memory.relative || (memory.base == NoRegister && one.laneIndices == 0 && memory.index == NoRegister)
+            ? std::uint64_t(memory.displacement)
+            : 0;
     facts.isInFrame = memory.base == Rsp || (memory.base == Rbp && hasFramePointer);
     facts.usesThreadStorage = memory.segment == MemoryOperand::kFs && memory.displacement != kCanary;
-    facts.isUndecoded = one.undecoded || one.selectsLanes;
+    facts.isUndecoded = one.isUnchecked;
     facts.isTested = comparesIntegers(one) || (!later.empty() && comparesIntegers(later.front()));
     facts.startsUpdate = !one.writes && std::ranges::any_of(later, [&](const SourceInstruction& next) {
         return exchangesIfEqual(next) &&
@@ -78,7 +74,8 @@ InstructionFacts factsOf(std::span<const SourceInstruction> trace, std::size_t i
         });
         facts.bytes = isFence ? 0 : std::max<std::uint64_t>(facts.bytes, 1);
         facts.isLocked = facts.reads = facts.writes = true;
-        facts.updatesFloat = exchangesIfEqual(one) && std::ranges::any_of(earlier, takesFromVector);
+        facts.updatesFloat =
+            exchangesIfEqual(one) && std::ranges::any_of(earlier, &SourceInstruction::takesFromVector);
         facts.ignoresResult = one.opcode < 0x100 && (one.opcode | 1) != 0x87 && flags != later.end() &&
                               flags->flags == SourceInstruction::Flags::Replaced;
     }
@@ -96,13 +93,8 @@ void StreamWriter::call(StreamRoutine routine, std::uint32_t number, CallOptions
     m_code.aim(m_code.jump({0xe8}), kFirstCode + offsetOf(routine));
 }
 
-void StreamWriter::loadAddress(const SourceInstruction& one, Register to) {
-    const MemoryOperand& memory = one.memory.value();
-    memory.relative ? m_code.set(to, Address(memory.displacement)) : m_code.address(to, memory);
-}
-
 void StreamWriter::setOperand(const SourceInstruction& one, Register scratch) {
-    loadAddress(one, scratch);
+    loadAccessed(m_translation, one, scratch);
     m_code.store(streamOperand(), scratch);
 }
 
@@ -110,6 +102,11 @@ void StreamWriter::before(const SourceInstruction& one, const Logging& logging, 
                           bool flagsAreLive) {
     for (const Logging::Watch& each : logging.watches) {
         watch(one, each, scratch);
+    }
+    if (logging.isSampled) {
+        m_translation.traps[m_code.here()] = {
+            TrapSite::Kind::Alarm, one.address, scratch, {.sampled = logging.access}, scratch};
+        m_code.emit({Assembler::kTrap});
     }
     if (logging.mark != kNoSite) {
         logging.marksCaller ? m_code.load(scratch, {Rsp}) : m_code.set(scratch, 0);
@@ -154,7 +151,7 @@ void StreamWriter::after(const Logging& logging) {
 void StreamWriter::extendRun(const SourceInstruction& one, const Logging& logging, Register scratch) {
     const SiteId site = logging.access;
     const auto withRun = [&](int opcode, std::size_t field) { withRunField(m_code, opcode, scratch, field); };
-    loadAddress(one, scratch);
+    loadAccessed(m_translation, one, scratch);
     m_code.store(m_translation.spill(Translation::First), Rcx);
     m_code.load(Rcx, streamField(offsetof(ThreadStream, runs) + sizeof(std::uint64_t) * site));
     m_code.withMemory(true, {0x3b}, Rcx, streamField(offsetof(ThreadStream, positions.settled))); // cmp
@@ -184,7 +181,7 @@ void StreamWriter::writeStub(const Stub& stub) {
     m_code.aimShort(hasStride);
     m_code.aim(stub.jumpEnds[0], m_code.here());
     m_code.load(Rcx, m_translation.spill(Translation::First));
-    loadAddress(*stub.instruction, stub.scratch);
+    loadAccessed(m_translation, *stub.instruction, stub.scratch);
     if (stub.skipsOwnStack) {
         m_code.address(Rcx, {stub.scratch, std::int64_t(processor::kRedZone)});
         m_code.withRegisters({0x2b}, Rcx, Rsp); // sub
@@ -224,7 +221,7 @@ void StreamWriter::watch(const SourceInstruction& one, const Logging::Watch& wat
     constexpr Register kInArgument[] = {NoRegister, Rdi, Rsi, Rdx, Rcx};
     if (watch.pointer == 0) {
         setOperand(one, scratch);
-        m_code.set(scratch, std::max<std::uint64_t>(one.accessBytes, 1));
+        m_code.set(scratch, std::max<std::uint64_t>(one.checkedBytes(), 1));
     } else {
         const std::uint8_t scaleBits = one.copiesBlock() || one.fillsBlock() ? one.elementBits() : 0;
         m_code.store(streamOperand(), kInArgument[watch.pointer]);

@@ -41,7 +41,6 @@ class StreamWriter {
         bool skipsOwnStack;
     };
     void call(StreamRoutine routine, std::uint32_t number, CallOptions options = {});
-    void loadAddress(const SourceInstruction& one, Register to);
     void setOperand(const SourceInstruction& one, Register scratch);
     void extendRun(const SourceInstruction& one, const Logging& logging, Register scratch);
     void writeStub(const Stub& stub);

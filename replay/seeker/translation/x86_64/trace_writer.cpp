@@ -1,6 +1,7 @@
 #include "replay/seeker/translation/x86_64/trace_writer.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/translation/x86_64/lane_writer.h"
 
 #include <algorithm>
 #include <bit>
@@ -84,12 +85,14 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         instrumentEntry();
         const Logging logging = checks == Checks::Threads ? logInstruction(trace) : Logging();
         checkArrays(false);
-        if (isChecked()) {
+        if (isChecked() && one.lanes) {
+            checkLanes();
+        } else if (isChecked()) {
             checks == Checks::Bounds ? checkAccess()
                                      : checkUnsetRead(one.memory.value(), one.accessBytes, one.accessBytes);
         } else if (checks == Checks::Bounds && m_facts.kind >= CodeKind::Library) {
             checkString();
-            m_translation.unchecked += one.undecoded && m_facts.kind == CodeKind::Own ? 1 : 0;
+            m_translation.unchecked += one.isUnchecked ? 1 : 0;
         }
         if (const seek::DetourView::Patch* patch = patchOfCurrent()) {
             enterDetour(*patch);
@@ -136,7 +139,7 @@ Logging TraceWriter::logInstruction(std::span<const SourceInstruction> trace) {
     if (logging.mark != kNoSite || logging.access != kNoSite || logging.before != kNoSite ||
         logging.after != kNoSite || !logging.watches.empty()) {
         acquireScratch();
-        m_stream.before(current(), logging, m_scratch, flagsAreLive());
+        forEachAccess([&](bool keepsFlags) { m_stream.before(current(), logging, m_scratch, keepsFlags); });
     }
     if (current().flow == Transfer::Return) {
         m_stream.beforeReturn();
@@ -343,7 +346,8 @@ void TraceWriter::fillDynamicFrame() {
 
 bool TraceWriter::isChecked() const {
     const SourceInstruction& one = current();
-    if (one.accessBytes == 0 || !one.memory || one.memory->relative || m_facts.kind == CodeKind::Unchecked) {
+    if (one.checkedBytes() == 0 || (one.lanes && m_facts.kind == CodeKind::Libc) || !one.memory ||
+        one.memory->relative || m_facts.kind == CodeKind::Unchecked) {
         return false;
     }
     if (m_translation.plan.checks == Checks::UnsetReads) {
@@ -352,6 +356,20 @@ bool TraceWriter::isChecked() const {
     const bool onStack = one.memory->base == Rsp || (one.memory->base == Rbp && m_facts.hasFramePointer);
     return m_translation.plan.checks == Checks::Bounds && !onStack &&
            (one.writes || m_facts.kind != CodeKind::Libc);
+}
+
+void TraceWriter::forEachAccess(const std::function<void(bool keepsFlags)>& write) {
+    current().lanes ? forEachLane(m_translation, current(), m_scratch, [&write] { write(false); })
+                    : write(flagsAreLive());
+}
+
+void TraceWriter::checkLanes() {
+    const std::uint64_t bytes = current().checkedBytes();
+    acquireScratch();
+    forEachAccess([&](bool keepsFlags) {
+        m_translation.plan.checks == Checks::Bounds ? checkRange(alarmFor(current(), m_scratch), keepsFlags)
+                                                    : checkUnsetRead({m_scratch}, bytes, bytes);
+    });
 }
 
 /// It looks at the shadow of the last byte, and of a vector also at those before. The stub has the exact
@@ -391,7 +409,7 @@ void TraceWriter::checkAccess() {
 
 TrapSite TraceWriter::alarmFor(const SourceInstruction& instruction, Register scratch) const {
     TrapSite site{TrapSite::Kind::Alarm, instruction.address, scratch, {}, scratch};
-    site.alarm.bytes = instruction.accessBytes;
+    site.alarm.bytes = instruction.checkedBytes();
     site.alarm.writes = instruction.writes;
     site.alarm.code = m_facts.kind;
     site.alarm.mayOverread =
@@ -442,9 +460,10 @@ void TraceWriter::checkArrays(bool isAfter) {
         }
     }
     for (const ArrayCheck& check : all->checks) {
-        if (!isAfter && (check.block || (one.accessBytes != 0 && one.memory))) {
+        if (!isAfter && (check.block || (one.checkedBytes() != 0 && one.memory))) {
             acquireScratch();
-            m_arrays.check(check, one, alarmFor(one, m_scratch), flagsAreLive());
+            forEachAccess(
+                [&](bool keepsFlags) { m_arrays.check(check, one, alarmFor(one, m_scratch), keepsFlags); });
         }
     }
 }

@@ -119,6 +119,8 @@ class TraceWriter {
     void fillFrame();
     void fillDynamicFrame();
     [[nodiscard]] bool isChecked() const;
+    void forEachAccess(const std::function<void(bool keepsFlags)>& write);
+    void checkLanes();
     void checkAccess();
     void checkString();
     void checkArrays(bool isAfter);

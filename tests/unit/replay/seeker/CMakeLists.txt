@@ -12,12 +12,8 @@ target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_ra
     FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/search/fake_rank.cpp")
 add_dependencies(seeker_tests fake_rank stopline-agent)
 
-find_library(STOPLINE_ZYDIS_LIBRARY Zydis)
-find_path(STOPLINE_ZYDIS_HEADERS Zydis/Disassembler.h) # since version 4
-if(STOPLINE_ZYDIS_LIBRARY AND STOPLINE_ZYDIS_HEADERS)
-    stopline_unit_tests(decoder_tests FOLDERS decoder LIBRARIES stopline_memory ${STOPLINE_ZYDIS_LIBRARY})
-    target_include_directories(decoder_tests SYSTEM PRIVATE ${STOPLINE_ZYDIS_HEADERS})
-endif()
+stopline_unit_tests(decoder_tests FOLDERS decoder LIBRARIES stopline_probe)
+target_compile_definitions(decoder_tests PRIVATE VECTOR_SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}/decoder/vector_samples.txt")
 
 set(owners)
 foreach(language cpp f90)

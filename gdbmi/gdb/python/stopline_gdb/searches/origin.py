@@ -103,12 +103,23 @@ def _described(name: names.Name) -> Dict[str, str]:
     return {"guess" if name.is_guess else "text": name.text, **({"kind": kind} if kind else {})}
 
 
-def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str, Any]:
+def _taken_branch(codes: Dict[int, str], operands: List[str]) -> int:
+    """The line of the only statement that has all the operands that any of them names, or 0."""
+    wanted = {word for one in operands for word in re.findall(r"[A-Za-z_]\w*", one)}
+    named = {line: wanted & set(re.findall(r"\w+", code.rpartition("=")[2])) for line, code in codes.items()}
+    fitting = {codes[line]: line for line in codes if named[line] == set().union(*named.values())}
+    return min(fitting.values()) if len(fitting) == 1 else 0
+
+
+def explain(path: str, line: int, cells: List[Optional[List[int]]],
+            rivals: Optional[List[int]] = None) -> Dict[str, Any]:
     """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
-    name is needed."""
+    name is needed. `rivals` are the lines of other branches that share the store."""
     source = source_file(path, in_fortran())
-    code = " ".join(one.code for one in source.at(line)) if source else ""
+    codes = {at: " ".join(one.code for one in source.at(at)) for at in [line, *(rivals or [])] if source}
     asked = [names.Cell(cell[0], cell[1], bool(cell[2])) if cell else None for cell in cells]
-    found = names.names_of(list(filter(None, dict.fromkeys(asked))), code, read)
-    return {"statement": source.text_at(line) if source else "",
+    found = names.names_of(list(filter(None, dict.fromkeys(asked))), " ".join(codes.values()), read)
+    operands = [found[cell].text for cell in asked[1:] if cell and cell[2] and cell in found]
+    taken = _taken_branch(codes, operands) if rivals else 0
+    return {"statement": source.text_at(taken or line) if source else "", "taken": taken,
             "names": [_described(found[cell]) if cell and cell in found else {} for cell in asked]}

@@ -181,7 +181,7 @@ void expectFlowsOfProcessor(void (*block)(double*), int leastInstructions) {
         for (const Flow& flow : flows) {
             const std::string expected =
                 flow.operation == Operation::Copy && !flow.from.empty() ? flow.from[0].value : resultOf(flow);
-            EXPECT_TRUE(flow.operation != Operation::Unknown || instruction->name == "kmovw");
+            EXPECT_TRUE(flow.operation != Operation::Unknown);
             EXPECT_TRUE(expected.empty() || expected == after.read(flow.to.at, flow.to.size))
                 << "at byte " << flow.to.at % 64;
         }
@@ -218,41 +218,6 @@ TEST(Flows, AgreeWithTheProcessorOnAvx512) {
         GTEST_SKIP() << "no AVX-512";
     }
     expectFlowsOfProcessor(avx512Block, 40);
-}
-
-TEST(Flows, OutlineOfAnUnknownInstructionHasItsRegisters) {
-    const auto mayWrite = [](std::string_view code, Location at) {
-        const Outline outline = outlineOf(std::string(code).append(8, '\0'));
-        EXPECT_EQ(outline.length, code.size());
-        return std::ranges::any_of(outline.mayWrite,
-                                   [at](const auto& one) { return at - one.first < one.second; });
-    };
-    constexpr std::string_view kMultiplyAdd = "\x62\x82\xed\x08\x99\xd9"; // vfmadd132sd xmm19, xmm2, xmm25
-    for (unsigned number = 0; number < 32; ++number) {
-        EXPECT_EQ(mayWrite(kMultiplyAdd, vectorRegister(number)), number == 19 || number == 2 || number == 25)
-            << number;
-    }
-    EXPECT_FALSE(mayWrite(kMultiplyAdd, kRax));
-    constexpr std::string_view kMoveMask = "\xc4\xe1\xfb\x93\xc1"; // kmovq rax, k1
-    EXPECT_TRUE(mayWrite(kMoveMask, kRax));
-    EXPECT_FALSE(mayWrite(kMoveMask, vectorRegister(0)));
-}
-
-TEST(Flows, OutlineOfRandomBytesStaysInTheCodeAndTheRegisters) {
-    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): the test must be repeatable
-    for (int round = 0; round < 200'000; ++round) {
-        std::vector<char> code(random() % 16); // of its exact size, for the sanitizer
-        std::ranges::generate(code, [&random] { return char(random()); });
-        if (!code.empty() && round % 4 != 0) {
-            code[0] = "\x62\xc4\xc5"[round % 4 - 1];
-        }
-        const Outline outline = outlineOf({code.data(), code.size()});
-        ASSERT_LE(outline.length, code.size()) << round;
-        for (const auto& [first, bytes] : outline.mayWrite) {
-            ASSERT_GE(first, kRegisters) << round;
-            ASSERT_LE(first + bytes, vectorRegister(32)) << round;
-        }
-    }
 }
 
 class NoisyMachine : public Machine {

@@ -37,14 +37,14 @@ TEST(SourceInstruction, HasTheSizeAndDirectionOfItsAccess) {
              Case{"\x80\x3f\x01"sv, 1, true, false, 0},                    // cmp byte [rdi], 1
              Case{"\xdc\x07"sv, 8, true, false, 0},                        // fadd qword [rdi]
              Case{"\x62\xf1\xfd\x48\x10\x47\x02"sv, 64, true, false, 128}, // vmovupd zmm0, [rdi + 128]
-             Case{"\x62\xf1\xfd\x49\x10\x07"sv, 0, false, false, 0},       // the same with a mask
+             Case{"\x62\xf1\xfd\x49\x10\x07"sv, 8, true, false, 0},        // the same with a mask
              Case{"\x48\x8d\x47\x08"sv, 0, false, false, 8},               // lea
              Case{"\x0f\x18\x0f"sv, 0, false, false, 0},                   // prefetcht0
          }) {
         const SourceInstruction found = decoded(one.code);
         SCOPED_TRACE(testing::PrintToString(one.code));
         EXPECT_EQ(found.bytes, one.code);
-        EXPECT_EQ(found.accessBytes, one.bytes);
+        EXPECT_EQ(found.checkedBytes(), one.bytes);
         EXPECT_EQ(found.reads, one.reads);
         EXPECT_EQ(found.writes, one.writes);
         EXPECT_EQ(found.memory.value_or(MemoryOperand()).displacement, one.displacement);

@@ -22,7 +22,6 @@ class Stopline(CMakePackage):
     depends_on("cmake@3.25:", type="build")
     depends_on("pkgconfig", type="build")
     depends_on("python@3:", type="build")
-    depends_on("capstone@4.0.2:")
     depends_on("elfutils@0.188:")
     depends_on("mpi")
     depends_on("openssl@1.1.1:")
