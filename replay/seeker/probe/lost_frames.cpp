@@ -71,10 +71,19 @@ void addLostFrames(Stack& stack, ProgramImage& image, const ProcessMemory& memor
     const std::string bytes = memory.read(registers.sp(), kSearchedBytes);
     std::vector<Address> words(bytes.size() / sizeof(Address));
     bytes.copy(reinterpret_cast<char*>(words.data()), words.size() * sizeof(Address));
+    // The kernel's own frame still has the return addresses of earlier calls.
+    const auto mayCall = [&, kernel = image.files().symbolAt(pc)](Address word) {
+        if (!image.files().isInSegment(word) || image.moduleAt(word) != Module::Other) {
+            return false;
+        }
+        const Address callee = search.calleeBefore(word).value_or(0);
+        const std::string called =
+            callee != 0 && functionAt(word - 1) == nullptr ? image.files().symbolAt(callee) : "";
+        return called.empty() || called == kernel;
+    };
     int candidates = 0;
     for (std::size_t i = 0; i < words.size() && candidates < kMostCandidates; ++i) {
-        const auto callee =
-            image.files().isInSegment(words[i]) ? search.calleeBefore(words[i]) : std::nullopt;
+        const auto callee = mayCall(words[i]) ? search.calleeBefore(words[i]) : std::nullopt;
         candidates += callee ? 1 : 0;
         const Address slot = registers.sp() + i * sizeof(Address);
         for (std::size_t back = 1; callee && functionAt(*callee) == nullptr && back <= kSavedWords; ++back) {

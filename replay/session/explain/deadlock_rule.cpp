@@ -60,7 +60,7 @@ Task<std::vector<Guard>> suspectedGuards(Inquest& inquest, const Omission& omiss
 /// Either rank can be the wrong one, so the verdict also shows the waiter's branch. False if they are at the
 /// test of one loop with different counters, and so have parted earlier.
 Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const Omission& omission,
-                            const Trail& own) {
+                            const Trail& own, const std::string& function) {
     const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
     std::vector<Guard> guards = co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
     const int line = own.end().location.line;
@@ -72,8 +72,13 @@ Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const O
         std::ranges::copy_if(away, std::back_inserter(guards),
                              [&](const Guard& one) { return lineOf(one) == line; });
     }
+    const QString always = guards.empty() ? u" in any case"_s : QString();
+    if (omission.kind == Omission::Kind::Collective) { // both ranks would pass the tests inside a wrapper
+        std::erase_if(guards,
+                      [&function](const Guard& one) { return one.decision.branch.function != function; });
+    }
     if (guards.empty()) {
-        verdict.add(inquest.stepAt(omission.waiter, Step::Role::Cause, u"makes its call in any case"_s));
+        verdict.add(inquest.stepAt(omission.waiter, Step::Role::Cause, u"makes its call"_s + always));
         co_return true;
     }
     const auto same = std::ranges::find(guards, line, lineOf);
@@ -125,7 +130,8 @@ Task<> addDisagreement(Inquest& inquest, const Omission& omission, const Guard& 
     const seek::Mark moment = co_await momentOf(inquest, guard);
     const Trail branch = co_await blameBranch(inquest, verdict, omission.rank, moment, 2);
     addCommunicator(inquest, verdict, omission);
-    const bool wereInStep = co_await addWaitersBranch(inquest, verdict, omission, branch);
+    const bool wereInStep =
+        co_await addWaitersBranch(inquest, verdict, omission, branch, guard.decision.branch.function);
     if (!wereInStep) {
         verdict.blame = Blame::None;
         inquest.note(u"The ranks are in different iterations of that loop, so they have parted earlier"_s);

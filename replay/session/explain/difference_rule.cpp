@@ -156,7 +156,7 @@ class DifferenceRule {
             return;
         }
         if (covered.agreeing != 0) {
-            ruleOut(u"Other results in the output of %1%2."_s.arg(
+            ruleOut(u"Other results in the output of %1%2"_s.arg(
                 rankListText(covered.ranks),
                 covered.files != 0 ? u" and in "_s + compare::countText(quint64(covered.files), u"file"_s)
                                    : QString()));
@@ -240,7 +240,7 @@ class DifferenceRule {
         m_inquest.setSymptom(explain::Symptom::Difference,
                              u"The run differs from the good one: %1."_s.arg(text));
     }
-    void ruleOut(const QString& text) { m_inquest.result.coverage.push_back({text.chopped(1)}); }
+    void ruleOut(const QString& text) { m_inquest.result.coverage.push_back({text}); }
     [[nodiscard]] auto differs() const {
         return std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance);
     }
@@ -271,8 +271,8 @@ class DifferenceRule {
         }
         if (m_report.differences.empty() && m_report.comparedAnything() && !m_options.tolerance.exact()) {
             ruleOut(m_report.sameRanks
-                        ? u"Other differences beyond the tolerance in messages and collectives."_s
-                        : u"Differences beyond the tolerance in the collectives that both runs make."_s);
+                        ? u"Other differences beyond the tolerance in messages and collectives"_s
+                        : u"Differences beyond the tolerance in the collectives that both runs make"_s);
         }
         co_return Unit{};
     }
@@ -299,7 +299,7 @@ class DifferenceRule {
         m_inquest.setActivity(u"testing the difference at "_s + site);
         const bool varies = co_await m_results->variesByItself(difference);
         if (varies) {
-            ruleOut(u"Differing data at %1: it comes from a clock, a seed or a process id."_s.arg(site));
+            ruleOut(u"Differing data at %1: it comes from a clock, a seed or a process id"_s.arg(site));
         } else if (m_symptom && m_report.differences.size() == 1 && m_excuses[site] == kMostTests - 1) {
             co_return false; // a loop may use only its last result
         } else {
@@ -307,9 +307,8 @@ class DifferenceRule {
             if (!harmless) {
                 co_return false;
             }
-            ruleOut(
-                u"Differing data that is sent at %1: the good data changes nothing in its receiver."_s.arg(
-                    site));
+            ruleOut(u"Differing data that is sent at %1: the good data changes nothing in its receiver"_s.arg(
+                site));
         }
         m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
         if ((varies || m_symptom) && ++m_excuses[site] == kMostTests) {
@@ -520,7 +519,7 @@ class DifferenceRule {
             sections.start({match.captured(1), match.captured(2), match.captured(3).toInt()}));
         co_await search;
         if (!sections.report()->difference) {
-            ruleOut(u"Differences beyond the tolerance in %1."_s.arg(m_inquest.request.values));
+            ruleOut(u"Differences beyond the tolerance in %1"_s.arg(m_inquest.request.values));
             co_return Unit{};
         }
         m_inquest.setSymptom(explain::Symptom::Difference,

@@ -64,7 +64,7 @@ class Tests(Case):
         answer, = self.origins("to[21]")
         self.expect_origin(answer, "2 * from", ["from[19]"])
         self.assertIn("map[21] = 19  (index)", answer)
-        self.assertIn("from[64]", self.run_app("check --memory", "64", code=1))
+        self.assertIn("`from` (512 bytes): at offset 512", self.run_app("check --memory", "64", code=1))
 
     def test_wild_gather_avx512(self):
         self.build("gather.c", AVX512 + " -mtune=rocketlake")
@@ -74,7 +74,7 @@ class Tests(Case):
         self.build("lanes.c", options + " -fopenmp")
         for search in ("--memory", "--threads"):
             self.assertIn("no findings", self.run_app(f"check {search}"))
-        self.assertRegex(self.run_app("check --memory", "mask", code=1), r"(to|three)\[3\]")
+        self.assertRegex(self.run_app("check --memory", "mask", code=1), "writes outside .* at offset 24,")
         self.assertIn("table[8]", self.run_app("check --memory", "index", code=1))
         self.assertRegex(self.run_app("check --threads", "race", code=1), r"(to|four)\[2\]")
         kept, moved = self.origins("three[1]", "four[0]")
@@ -154,7 +154,7 @@ class Tests(Case):
         self.assertRegex(product, self.place("dgemm") + r"  10700  written by cblas_dgemm(?s:.*)m\[7\] = 107")
         self.assertNotIn("error:", self.run_app("check --memory"))
         output = self.run_app("check --memory", "short", code=1)
-        for text in (self.place("daxpy"), "y[36]", self.place("dgemm"), "product[1368]", "mkl_malloc"):
+        for text in (self.place("daxpy"), "at offset 288", self.place("dgemm"), "at offset 10944", "mkl_malloc"):
             self.assertIn(text, output)
 
 

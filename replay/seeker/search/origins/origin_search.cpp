@@ -535,7 +535,7 @@ void OriginSearch::passLibraryBuffers(const Found& line) {
         Computation inner = (isPartial ? m_operands.ofRegister(own.moment, own.cell, own.real)
                                        : m_operands.ofWrite(write->moment(), own.cell))
                                 .computation;
-        if (!inner.gap.empty()) {
+        if (!inner.gap.empty() || (isPartial && inner.operands.empty())) {
             ++i;
             continue;
         }

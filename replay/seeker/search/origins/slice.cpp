@@ -269,7 +269,7 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         noteGap(instruction() + " gives another value than the one that is followed");
         return;
     }
-    m_selects = m_selects || (!isIndex(want) && !want.leaf.path && bytewise && step.selects);
+    m_selects = m_selects || (!isIndex(want) && !want.leaf.path && step.selects);
     noteStatement(step);
     if (m_compares && one.condition.size != 0 && !isIndex(want) &&
         m_conditions.insert(step.frame.code).second) {
