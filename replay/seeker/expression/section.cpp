@@ -4,6 +4,7 @@
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 
+#include <algorithm>
 #include <bit>
 #include <cstring>
 #include <dwarf.h>

@@ -19,6 +19,7 @@
 #include "replay/seeker/bounds/store_remark.h"
 #include "replay/seeker/condition/condition_compiler.h"
 #include "replay/seeker/debug_build/build_run.h"
+#include "replay/seeker/description/instruction_list.h"
 #include "replay/seeker/description/questions.h"
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/expression/line_code.h"
@@ -236,6 +237,10 @@ int main(int argc, char** argv) {
     }
     if (argc == 4 && std::string_view(argv[1]) == "--statements") {
         return printStatements(argv[2], argv[3]);
+    }
+    if (argc == 3 && std::string_view(argv[1]) == "--instructions") {
+        const std::string code(std::istreambuf_iterator<char>(std::cin), {});
+        return std::cout << description::listInstructions(code, std::strtoull(argv[2], nullptr, 10)) ? 0 : 2;
     }
     if (argc == 2 && std::string_view(argv[1]) == "--names") {
         return printNames();

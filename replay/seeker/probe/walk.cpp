@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 

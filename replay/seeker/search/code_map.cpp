@@ -6,6 +6,22 @@
 
 namespace stopline::seek {
 
+namespace {
+
+bool isPlainStore(const flow::Instruction& one) {
+    const auto isMemory = [](const flow::Argument& each) {
+        return !each.writes || each.kind == flow::Argument::Kind::Memory;
+    };
+    const auto isFlags = [](const flow::Argument& each) { return each.base == flow::conditionRegister().at; };
+    const flow::Argument* memory = one.access();
+    return memory != nullptr && !one.name.starts_with('f') && memory->writes &&
+           !flow::isVector(memory->index) && std::ranges::all_of(one.arguments, isMemory) &&
+           std::ranges::all_of(one.implicitWrites, isFlags) &&
+           (one.implicitReads.empty() || one.implicitWrites.empty());
+}
+
+} // namespace
+
 const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
     auto known = m_instructions.find(address);
     if (known == m_instructions.end()) {
@@ -67,6 +83,12 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
         }
     }
     return writers;
+}
+
+Address CodeMap::storeBefore(const ProcessMemory& memory, const Function& function, Address end) {
+    const std::vector<const flow::Instruction*> all = instructionsOf(memory, function);
+    const auto found = std::ranges::find(all, end, &flow::Instruction::next);
+    return found != all.end() && isPlainStore(**found) ? (*found)->address : 0;
 }
 
 Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {

@@ -17,6 +17,8 @@ class CodeMap {
     /// The instructions that write to one of these registers, or cannot be decoded and may do so.
     [[nodiscard]] std::vector<Address> writersOf(const ProcessMemory& memory, const Function& function,
                                                  const std::vector<flow::Part>& registers);
+    /// The instruction that ends at `end`; 0 unless it changes only memory and flags.
+    [[nodiscard]] Address storeBefore(const ProcessMemory& memory, const Function& function, Address end);
     /// The call that returns to this address; 0 if there is none.
     [[nodiscard]] Address callBefore(const ProcessMemory& memory, Address returnAddress);
     [[nodiscard]] std::vector<const flow::Instruction*> instructionsOf(const ProcessMemory& memory,

@@ -76,9 +76,11 @@ Computation inputsOfDivision(OperandSearch& operands, const Mark& moment, const 
     Computation all;
     for (const flow::Part& input : division.from) {
         const Cell cell{input.at, input.value};
-        const Computation own = flow::isRegister(input.at)
-                                    ? operands.ofRegister(moment, cell, false).computation
-                                    : Computation{{{Operand::Role::Value, cell, moment}}};
+        if (!flow::isRegister(input.at)) {
+            all.operands.push_back({Operand::Role::Value, cell, moment});
+            continue;
+        }
+        const Computation own = operands.ofRegister(moment, cell, false).computation;
         std::ranges::copy(own.operands, std::back_inserter(all.operands));
         std::ranges::copy(own.statements, std::back_inserter(all.statements));
         all.gap = all.gap.empty() ? own.gap : all.gap;

@@ -1,5 +1,6 @@
 #include "replay/seeker/search/stops/thread_search.h"
 
+#include "replay/seeker/search/code_map.h"
 #include "replay/seeker/search/gdb_helper.h"
 #include "replay/seeker/search/stops/site_conditions.h"
 
@@ -94,9 +95,7 @@ std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted&
     }
     Address instruction = 0;
     if (const Function* function = m_search.image().functionAt(after - 1)) {
-        instruction =
-            callGdbHelper(m_inquiry, *m_search.replays().reach(start), "reverse.store_before",
-                          "[" + std::to_string(function->begin) + "," + std::to_string(after) + "]");
+        instruction = CodeMap().storeBefore(m_search.replays().reach(start)->memory(), *function, after);
     }
     last->position =
         Position::on(last->position.at.then(withKind(last->trigger, Trigger::Kind::Store, instruction)));

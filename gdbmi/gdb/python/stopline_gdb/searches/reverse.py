@@ -8,22 +8,14 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import qualify
 from stopline_gdb.frames.language import in_fortran
-from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, is_plain_store, register, thread_pointer
+from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, register, thread_pointer
 from stopline_gdb.searches.libraries import load_described_libraries
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
-from stopline_gdb.stops import breakpoints, detours
 
 _MOST_CELLS = 32
 _WORD = 4
 _FRAME_BYTES = 512
-
-
-def store_before(function: int, after: int) -> int:
-    """The address of the instruction that ends at `after`, or 0 unless it changes only memory and flags."""
-    *_, last = detours.instructions(function, after)
-    gdb.execute("kill", to_string=True)
-    return int(last["addr"]) if is_plain_store(last["asm"]) and last["addr"] + last["length"] == after else 0
 
 
 def _words(address: int, size: int) -> List[Cell]:

@@ -12,7 +12,6 @@ import gdb  # type: ignore
 from stopline_gdb.frames.dwarf import pieces_in_do_loops, statement_rows
 from stopline_gdb.frames.statement_order import doubt_at, stops_for
 from stopline_gdb.frames.viewpoint import is_optimised
-from stopline_gdb.machine.processor import may_leave, target_of_branch
 from stopline_gdb.source.files import source_file
 from stopline_gdb.stops import detours
 
@@ -68,10 +67,9 @@ def _branches(start: int, end: int) -> Iterator[Tuple[int, int]]:
     """The conditional branches with their targets."""
     while start < end and gdb.find_pc_line(start).line:
         instruction, = detours.instructions(start, start + 1)
-        target = target_of_branch(instruction["asm"])
-        if target is not None:
-            yield start, target
-        start += instruction["length"]
+        if instruction.target and instruction.falls_through:
+            yield start, instruction.target
+        start = instruction.end
 
 
 def _in_do_loops(places: List[Any]) -> Iterator[Tuple[List[int], List[int]]]:
@@ -86,7 +84,7 @@ def _in_do_loops(places: List[Any]) -> Iterator[Tuple[List[int], List[int]]]:
 
 def _runs_into(start: int, address: int) -> bool:
     return 0 < address - start < _LONGEST_LOOP and not any(
-        may_leave(one["asm"]) for one in detours.instructions(start, address))
+        one.may_leave for one in detours.instructions(start, address))
 
 
 def _function_at(address: int) -> int:

@@ -2,11 +2,11 @@
 
 tracelib/machine/detour.h has the layout of a pad, and atomic_detour.h that of a body.
 """
-import re
 import sys
-from typing import Any, Dict, Iterator, NamedTuple, Optional
+from typing import Any, Iterator, NamedTuple, Optional
 
 import gdb  # type: ignore
+from stopline_gdb.machine.instructions import Instruction, instruction_at
 
 _PAD_BYTES, _PAD_NAME, _RESUME, _ENTRY, _SELF = 48, slice(17, 24), 24, 32, 40
 _BODY_BYTES, _BODY_NAME, _SITE, _LOCK, _STAGES, _OWN_PAD = 256, slice(112, 120), 120, 128, range(160, 202, 3), 208
@@ -53,19 +53,17 @@ def _place_at(pc: int) -> Optional[_Place]:
     return _Place(_word(body, _SITE), _word(body, _OWN_PAD + _RESUME), _word(body, _LOCK), *body[stage + 1:stage + 3])
 
 
-def instructions(start: int, end: int) -> Iterator[Dict[str, Any]]:
-    """As gdb's disassembler gives them, but with the original atomic instructions."""
-    disassemble = gdb.selected_inferior().architecture().disassemble
+def instructions(start: int, end: int) -> Iterator[Instruction]:
+    """With the original atomic instructions."""
     while start < end:
-        one, = disassemble(start)
-        jump = re.search(r"jmp\b.* (0x[0-9a-f]+)$", one["asm"])
-        if jump:
-            target = int(jump[1], 16)
-            entry = _word(_pad_at(target % 2 ** 32 - _SELF if "eip" in one["asm"] else target), _ENTRY)
+        one = instruction_at(start)
+        if not one.falls_through and (one.slot or one.target):
+            entry = _word(_pad_at(one.target or one.slot - _SELF), _ENTRY)
             if _place_at(entry):
-                one = dict(disassemble(entry | _FIRST_COPY)[0], addr=start)
+                copy = instruction_at(entry | _FIRST_COPY)
+                one = copy._replace(address=start, end=start + copy.end - copy.address)
         yield one
-        start += one["length"]
+        start = one.end
 
 
 def leave(faulted: bool) -> bool:

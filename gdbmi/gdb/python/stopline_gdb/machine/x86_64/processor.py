@@ -1,6 +1,5 @@
 """The processor, as the other helpers see it. Registers are those of the newest frame."""
-import re
-from typing import Any, Optional, Tuple
+from typing import Any, Tuple
 
 import gdb  # type: ignore
 
@@ -41,17 +40,6 @@ def argument(index: int) -> int:
     return int.from_bytes(bytes(gdb.selected_inferior().read_memory(word + offset, 8)), "little") if offset else word
 
 
-def is_plain_store(assembly: str) -> bool:
-    """The instruction changes only memory and flags."""
-    return bool(re.match(r"(?!.*%es:)(v?(mask)?mov|v?p?extr|add|sub|inc|dec|and|or|xor|set)", assembly))
-
-
-def target_of_branch(assembly: str) -> Optional[int]:
-    """None unless the instruction is a conditional jump."""
-    branch = re.match(r"j(?!mp)\w+ +(0x[0-9a-f]+)", assembly)
-    return int(branch[1], 16) if branch else None
-
-
 def is_misread_when_displaced(code: bytes) -> bool:
     """gdb looks up the opcode of an AVX instruction as if it had no prefix. `code` has at least five bytes.
 
@@ -63,11 +51,6 @@ def is_misread_when_displaced(code: bytes) -> bool:
         return code[0] == 0x62
     opcode, operands = code[prefix:prefix + 2]
     return opcode in (0x0f, 0xc2, 0xc3, 0xca, 0xcb, 0xcf, 0xe8, 0xff) or operands & 0xc7 == 0x05
-
-
-def may_leave(assembly: str) -> bool:
-    """Control need not come to the next instruction."""
-    return bool(re.match(r"(?:\w+ )?(?:j|ret|call|ud2)", assembly))
 
 
 def enter_call(words: Any, function: int, return_address: int) -> None:
