@@ -62,7 +62,8 @@ Task<std::vector<Guard>> suspectedGuards(Inquest& inquest, const Omission& omiss
 Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const Omission& omission,
                             const Trail& own, const std::string& function) {
     const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
-    std::vector<Guard> guards = co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event);
+    std::vector<Guard> guards =
+        co_await guardsOf(inquest, place, omission.waiter.rank, place.stretch.event, true);
     const int line = own.end().location.line;
     const auto lineOf = [](const Guard& one) { return one.decision.branch.line; };
     if (std::ranges::count(guards, line, lineOf) == 0) { // its own call need not depend on that branch

@@ -2,6 +2,8 @@
 
 #include "replay/parting/path_comparison.h"
 
+#include <set>
+
 namespace stopline::replay {
 
 seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark, EventIndex call) {
@@ -17,7 +19,7 @@ Task<seek::ExecutedPlace> placeOfCall(Inquest& inquest, CallRef call) {
 }
 
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
-                                  std::uint64_t event) {
+                                  std::uint64_t event, bool eachOnce) {
     constexpr std::size_t kMostGuards = 16;
     seek::PathRequest request{seek::PathRequest::Kind::Path, {}, {event}, place.instruction};
     for (const seek::SourceFrame& frame : place.stack) {
@@ -27,8 +29,12 @@ Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& p
     const seek::Path path = co_await inquest.get<seek::Path>(rank, query);
     const std::vector<quint16> sequence = parting::sequenceOf(path);
     std::vector<Guard> guards;
+    std::set<quint16> seen;
     request.kind = seek::PathRequest::Kind::Branch;
-    for (request.index = sequence.size(); request.index-- > 0 && guards.size() < kMostGuards;) {
+    for (request.index = sequence.size(); request.index-- > 0 && (eachOnce || guards.size() < kMostGuards);) {
+        if (eachOnce && !seen.insert(sequence[request.index]).second) {
+            continue;
+        }
         guards.push_back({rank, path.decisions.at(sequence[request.index]), request});
     }
     co_return guards;

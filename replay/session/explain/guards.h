@@ -18,9 +18,9 @@ struct Guard {
                                     EventIndex call = EventIndex(0));
 Task<seek::ExecutedPlace> placeOfCall(Inquest& inquest, CallRef call);
 /// The last ones between the rank's `event` and its next one, the latest first. `place` can be of another
-/// rank.
+/// rank. `eachOnce` leaves out repetitions, so that a loop does not hide the branches around it.
 Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& place, RankId rank,
-                                  std::uint64_t event);
+                                  std::uint64_t event, bool eachOnce = false);
 Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard);
 
 } // namespace stopline::replay

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "tracelib/format/types.h"
+
 #include <QString>
 
 namespace stopline::replay {

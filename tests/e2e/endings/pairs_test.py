@@ -3,8 +3,8 @@ import itertools
 import unittest
 from pathlib import Path
 
-# Debian's mpi4py needs Open MPI. A script decides itself when it explains or saves.
-IMPOSSIBLE = {("mpich", "python"), ("time_limit", "verb"), ("time_limit", "saved")}
+# A script decides itself when it explains or saves.
+IMPOSSIBLE = {("time_limit", "verb"), ("time_limit", "saved")}
 
 
 class Table(unittest.TestCase):
