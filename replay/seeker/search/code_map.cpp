@@ -8,8 +8,16 @@ namespace stopline::seek {
 
 namespace {
 
-flow::Outline outlineAt(const ProcessMemory& memory, Address address) {
-    return flow::outlineOf(DetourView(memory).code(address, processor::kLongestInstruction));
+bool isPlainStore(const flow::Instruction& one) {
+    const auto isMemory = [](const flow::Argument& each) {
+        return !each.writes || each.kind == flow::Argument::Kind::Memory;
+    };
+    const auto isFlags = [](const flow::Argument& each) { return each.base == flow::conditionRegister().at; };
+    const flow::Argument* memory = one.access();
+    return memory != nullptr && !one.name.starts_with('f') && memory->writes &&
+           !flow::isVector(memory->index) && std::ranges::all_of(one.arguments, isMemory) &&
+           std::ranges::all_of(one.implicitWrites, isFlags) &&
+           (one.implicitReads.empty() || one.implicitWrites.empty());
 }
 
 } // namespace
@@ -43,9 +51,6 @@ Address CodeMap::after(const ProcessMemory& memory, const Function& function, Ad
     if (const flow::Instruction* instruction = at(memory, address)) {
         return instruction->next;
     }
-    if (const std::uint64_t length = outlineAt(memory, address).length; length != 0) {
-        return address + length;
-    }
     const auto row = std::ranges::upper_bound(function.rows, address, {}, &Row::address); // starts at one
     return row != function.rows.end() ? row->address : function.end;
 }
@@ -73,14 +78,17 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
     for (Address address = function.begin; address < function.end;
          address = after(memory, function, address)) {
         const flow::Instruction* one = at(memory, address);
-        if (one != nullptr ? std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)
-                           : std::ranges::any_of(outlineAt(memory, address).mayWrite, [&](const auto& range) {
-                                 return isWanted({range.first, range.second});
-                             })) {
+        if (one == nullptr || std::ranges::any_of(flow::registersWrittenBy(*one), isWanted)) {
             writers.push_back(address);
         }
     }
     return writers;
+}
+
+Address CodeMap::storeBefore(const ProcessMemory& memory, const Function& function, Address end) {
+    const std::vector<const flow::Instruction*> all = instructionsOf(memory, function);
+    const auto found = std::ranges::find(all, end, &flow::Instruction::next);
+    return found != all.end() && isPlainStore(**found) ? (*found)->address : 0;
 }
 
 Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {
