@@ -8,10 +8,21 @@
 
 namespace stopline::debuginfo {
 
+namespace {
+
+/// Clang's function for the statements of an OpenMP region or task.
+bool isRegionBody(Dwarf_Die function) {
+    auto linkage = attributeOf(function, DW_AT_linkage_name);
+    const char* symbol = linkage ? dwarf_formstring(&*linkage) : nullptr;
+    return (symbol != nullptr ? symbol : nameOf(function)).find(".omp_outlined") != std::string_view::npos;
+}
+
+} // namespace
+
 bool isLibrarySource(std::string_view path) {
     const auto has = [path](std::string_view part) { return path.find(part) != std::string_view::npos; };
     return path.starts_with("/usr/include/") || path.starts_with("/usr/lib/") || has("/include/c++/") ||
-           has("/lib/gcc/") || has("/lib/clang/");
+           has("/lib/gcc/") || has("/lib/clang/") || has("/Eigen/src/");
 }
 
 std::string definingFile(Dwarf_Die function, Dwarf_Die* root) {
@@ -41,6 +52,9 @@ void PassedLines::addAccessors(Dwarf_Die scope, Dwarf_Die root, FunctionSources&
         } else if (tagOf(child) == DW_TAG_subprogram && dwarf_hasattr(&child, DW_AT_inline) != 0 &&
                    (constantOf(child, DW_AT_inline).value_or(0) & DW_INL_inlined) != 0 &&
                    !isLibrarySource(declaredFileOf(child))) {
+            if (isRegionBody(child)) {
+                continue;
+            }
             if (attributeOf(child, DW_AT_artificial) &&
                 nameOf(child) != "operator()") { // the compiler has written it
                 const auto line = static_cast<int>(constantOf(child, DW_AT_decl_line).value_or(0));

@@ -1,5 +1,6 @@
 #include "replay/seeker/expression/argument_filter.h"
 #include "replay/seeker/expression/assignments.h"
+#include "replay/seeker/expression/constructs.h"
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/names/block_extent.h"
@@ -15,6 +16,11 @@ void readAsSource(const std::string& text, bool fortran) {
     for (const source::Statement& statement : file.statements()) {
         if (expression::assignedBy(statement).size() > statement.tokens.size() ||
             expression::designatorsIn(statement).size() > statement.tokens.size()) {
+            std::abort();
+        }
+    }
+    for (const expression::Construct& one : expression::constructsAround(file.statements(), 2)) {
+        if (one.firstLine > 2 || one.lastLine < 2) {
             std::abort();
         }
     }

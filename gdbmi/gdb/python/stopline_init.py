@@ -149,6 +149,8 @@ StoplineFunction("_stopline_condition", "stops.rewriting", "holds")
 for _event in (gdb.events.breakpoint_created, gdb.events.breakpoint_modified):
     _event.connect(lambda point: _stopline_module("stops.locations").on_change(point))
 _VERSION = int(gdb.VERSION.split(".")[0])
+if _VERSION > 16:
+    _stopline_module("machine.captures").repair()
 if _VERSION < 15:
     gdb.execute("maintenance set target-non-stop off")
     gdb.events.inferior_call.connect(lambda event: _stopline_module("stops.conditions").on_call(event))

@@ -3,6 +3,7 @@
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/description/code_description.h"
 #include "replay/seeker/description/json.h"
+#include "replay/seeker/expression/loop_counters.h"
 #include "replay/seeker/expression/statement_order.h"
 #include "replay/seeker/expression/unused_arguments.h"
 
@@ -59,6 +60,24 @@ Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::pat
     return jsonList(addresses);
 }
 
+Json describeCopies(const expression::LineCopies& line, const expression::StatementOrder& order) {
+    std::vector<Json> copies;
+    copies.reserve(line.copies().size());
+    for (const auto& [stop, from, to] : line.copies()) {
+        copies.push_back(jsonList({jsonNumber(stop), jsonNumber(from), jsonNumber(to)}));
+    }
+    std::vector<Json> code;
+    for (const auto& [address, step] : order.steps()) {
+        if (order.isOfLine(address)) {
+            code.push_back(jsonNumber(address));
+        }
+    }
+    return jsonObject({{"copies", jsonList(copies)},
+                       {"code", jsonList(code)},
+                       {"repeats", jsonFlag(line.text().repeats)},
+                       {"doubt", jsonText(line.doubt())}});
+}
+
 Json answerAboutLine(const std::string& question, expression::Scope& scope,
                      std::span<const std::string> words) {
     std::vector<Json> answers;
@@ -82,9 +101,16 @@ Json answerAboutLine(const std::string& question, expression::Scope& scope,
     });
     if (question == "stops") {
         std::ranges::transform(order.stopsFor(scope.point.address), std::back_inserter(answers), jsonNumber);
+        return jsonList(answers);
+    }
+    const expression::LineCopies line(order, scope);
+    if (question == "copies") {
+        return scope.optimised ? describeCopies(line, order) : kJsonNull;
     }
     for (const std::string& text : words.subspan(1)) {
-        answers.push_back(jsonText(order.doubtAbout(text, scope)));
+        const std::string doubt = order.doubtAbout(text, scope);
+        answers.push_back(
+            jsonText(doubt.empty() ? expression::doubtAboutCounters(text, scope, order, line) : doubt));
     }
     return jsonList(answers);
 }

@@ -14,6 +14,7 @@ namespace stopline::description {
 ///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
 ///   rows FILE-NAME LINE, for the addresses in the unit at which that line begins a statement
 ///   stops SOURCE CALL-LINE LINE CODE-FILE
+///   copies SOURCE CALL-LINE LINE CODE-FILE
 ///   stores SOURCE CALL-LINE LINE CODE-FILE EXPRESSION...
 ///   arguments, with the same words, for a frame that is in a call
 /// SOURCE, CALL-LINE and LINE are as in OpenedCode::scopeAt().

@@ -1,4 +1,5 @@
 // Finds a printed number among the arguments of the calls that have formatted it.
+#include "replay/seeker/experiment/passed_values.h"
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/search/call_log.h"
@@ -96,17 +97,47 @@ std::map<seek::Address, std::string> callsNear(seek::ProgramImage& image, const 
     return calls;
 }
 
-/// The argument of a function that is about to be called, or has just been entered, that prints as `text`.
-std::optional<seek::Operand> argumentLike(const std::string& text, const std::string& function,
-                                          seek::Probe& probe) {
+/// The first of these values that prints as `text`. A real number fits a whole text only if it is whole too,
+/// unless it `mayBeRounded`.
+std::optional<seek::Operand> valueLike(const std::string& text, const std::vector<seek::Operand>& values,
+                                       bool mayBeRounded) {
     const bool isWhole = text.find_first_not_of("+-0123456789") == std::string::npos;
-    for (const seek::Operand& one : numberArguments(function, probe.tracee().machine())) {
-        if (one.real ? printsAs(flow::realOf(one.cell.bytes), isWhole ? text + ".000" : text)
+    for (const seek::Operand& one : values) {
+        if (one.real ? printsAs(flow::realOf(one.cell.bytes), isWhole && !mayBeRounded ? text + ".000" : text)
                      : isWhole && printsAs(flow::integerOf(one.cell.bytes), text)) {
             return one;
         }
     }
     return std::nullopt;
+}
+
+using Offer = std::function<std::vector<seek::Operand>(seek::Address call, const flow::Machine& machine)>;
+
+/// The last value that one of the calls passes, and that prints as `text`.
+template <typename Calls>
+std::optional<seek::Operand> lastPassed(const seek::HistorySearch& search, const seek::Window& window,
+                                        const Calls& calls, const Offer& offer, const std::string& text) {
+    if (calls.empty()) {
+        return std::nullopt;
+    }
+    seek::Wanted wanted;
+    std::ranges::transform(calls, std::back_inserter(wanted.observed.code),
+                           [](const auto& one) { return one.first; });
+    std::optional<seek::Operand> found;
+    seek::Address exactCall = 0;
+    search.forEach(window, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {
+        const seek::Address call = hit.trigger.address;
+        const std::vector<seek::Operand> values = offer(call, probe.tracee().machine());
+        const auto exact = valueLike(text, values, false);
+        // A rounded value replaces an exact one only when the same statement prints again.
+        exactCall = exact ? call : exactCall == call ? 0 : exactCall;
+        if (const auto one = exactCall != 0 ? exact : valueLike(text, values, true)) {
+            found = one;
+            found->moment = hit.position.at;
+        }
+        return true;
+    });
+    return found;
 }
 
 /// The functions of the runtime libraries that turn numbers into text, by their entries.
@@ -137,7 +168,7 @@ struct Formatted {
 /// The first or last call of the program that passes the number to one of these functions.
 std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const seek::Window& window,
                                        const std::map<seek::Address, std::string>& entries,
-                                       const std::string& text, bool first) {
+                                       const std::string& text, bool first, bool mayBeRounded = false) {
     seek::Wanted wanted;
     std::ranges::transform(entries, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
@@ -147,7 +178,7 @@ std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const 
         const seek::Address caller = probe.memory().word(probe.registers().sp());
         const std::string& name = entries.at(hit.trigger.address);
         // At the entry, the arguments on the stack have moved.
-        if (const auto one = argumentLike(text, name, probe);
+        if (const auto one = valueLike(text, numberArguments(name, probe.tracee().machine()), mayBeRounded);
             one && (flow::isRegister(one->cell.address) || name.starts_with("_gfortran")) &&
             search.image().functionAt(caller - 1) != nullptr) {
             found = one;
@@ -174,24 +205,25 @@ seek::Operand findPrintedValue(const Setup& setup) {
         setup.request.witness.moment.then({seek::Trigger::Kind::Output, setup.request.until});
     const std::uint64_t first = std::max(end.calls - std::min(end.calls, kNearSegments),
                                          search.replays().rootOf(end.calls).firstSegment);
+    const seek::Window window{seek::Position::on({first}), end};
     const auto writer = search.replays().reach(end);
     for (const seek::StackFrame& frame : search.image().unwind(writer->tracee())) {
         if (frame.function == nullptr) {
             continue;
         }
         const auto calls = callsNear(search.image(), frame, writer->memory());
-        seek::Wanted wanted;
-        std::ranges::transform(calls, std::back_inserter(wanted.observed.code),
-                               [](const auto& one) { return one.first; });
-        std::optional<seek::Operand> found;
-        search.forEach({seek::Position::on({first}), end}, wanted,
-                       [&](const seek::Hit& hit, seek::Probe& probe) {
-                           if (const auto one = argumentLike(text, calls.at(hit.trigger.address), probe)) {
-                               found = one;
-                               found->moment = hit.position.at;
-                           }
-                           return true;
-                       });
+        const auto isNamed = [](const auto& one) { return one.second.starts_with("_gfortran"); };
+        const auto unknown = std::ranges::none_of(calls, isNamed)
+                                 ? callsOfOutputStatements(search.image(), frame, writer->memory())
+                                 : std::map<seek::Address, PassedValues>();
+        const auto byName = [&calls](seek::Address call, const flow::Machine& machine) {
+            return numberArguments(calls.at(call), machine);
+        };
+        const auto byCode = [&unknown](seek::Address call, const flow::Machine& machine) {
+            return unknown.at(call).numbers(machine);
+        };
+        const auto found = unknown.empty() ? lastPassed(search, window, calls, byName, text)
+                                           : lastPassed(search, window, unknown, byCode, text);
         if (found) {
             return *found;
         }
@@ -202,9 +234,10 @@ seek::Operand findPrintedValue(const Setup& setup) {
         return one.second.find("sprintf") == std::string::npos &&
                one.second.find("snprintf") == std::string::npos;
     });
-    if (const auto formatted =
-            findFormatted(search, {seek::Position::on({first}), end}, entries, text, false)) {
-        return formatted->argument;
+    for (const bool mayBeRounded : {false, true}) {
+        if (const auto formatted = findFormatted(search, window, entries, text, false, mayBeRounded)) {
+            return formatted->argument;
+        }
     }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
 }

@@ -7,15 +7,6 @@ namespace stopline::expression {
 
 namespace {
 
-/// Empty outside the statement.
-std::string wordAt(const source::Statement& statement, std::size_t index) {
-    std::string text = index < statement.tokens.size() ? statement.tokens[index].text : "";
-    for (char& c : text) {
-        c = statement.ignoresCase ? char(std::tolower(static_cast<unsigned char>(c))) : c;
-    }
-    return text;
-}
-
 bool isName(const std::string& word) {
     return !word.empty() && source::isWordCharacter(word[0]) && !source::isDigit(word[0]);
 }
@@ -54,6 +45,14 @@ std::size_t readDesignator(const source::Statement& statement, std::size_t at, A
 }
 
 } // namespace
+
+std::string wordAt(const source::Statement& statement, std::size_t index) {
+    std::string text = index < statement.tokens.size() ? statement.tokens[index].text : "";
+    for (char& c : text) {
+        c = statement.ignoresCase ? char(std::tolower(static_cast<unsigned char>(c))) : c;
+    }
+    return text;
+}
 
 std::vector<AssignedName> assignedBy(const source::Statement& statement) {
     static const std::set<std::string> assigning{

@@ -19,5 +19,7 @@ struct AssignedName {
 /// All that it reads or writes. A declaration of Fortran has only those in its bounds.
 [[nodiscard]] std::vector<AssignedName> designatorsIn(const source::Statement& statement);
 [[nodiscard]] std::set<std::string> namesIn(const source::Statement& statement);
+/// Empty outside the statement.
+[[nodiscard]] std::string wordAt(const source::Statement& statement, std::size_t index);
 
 } // namespace stopline::expression

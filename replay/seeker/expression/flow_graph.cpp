@@ -223,6 +223,14 @@ std::uint64_t FlowGraph::instructionAt(std::uint64_t address) const {
     return later != m_nodeAt.begin() ? std::prev(later)->first : address;
 }
 
+const FlowGraph::Loop* FlowGraph::loopAround(std::uint64_t instruction, const Loop* skipped) const {
+    const Loop* found = nullptr;
+    for (const Loop& loop : m_loops) {
+        found = &loop != skipped && loop.body.contains(instruction) ? &loop : found;
+    }
+    return found;
+}
+
 bool FlowGraph::isReachable(std::uint64_t instruction) const {
     const auto found = m_nodeAt.find(instruction);
     return found != m_nodeAt.end() && m_nodes[found->second].order != SIZE_MAX;

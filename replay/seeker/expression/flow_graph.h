@@ -28,6 +28,12 @@ class FlowGraph {
     [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
     /// The start of the instruction that has the address. The next functions take such starts.
     [[nodiscard]] std::uint64_t instructionAt(std::uint64_t address) const;
+    /// The innermost one, apart from `skipped`. Null if there is none.
+    [[nodiscard]] const Loop* loopAround(std::uint64_t instruction, const Loop* skipped = nullptr) const;
+    /// The number of loops around it.
+    [[nodiscard]] int depthOf(std::uint64_t instruction) const {
+        return m_nodes[m_nodeAt.at(instruction)].depth;
+    }
     /// A known path leads to it from the entry. None leads to the handler of an exception.
     [[nodiscard]] bool isReachable(std::uint64_t instruction) const;
     /// Control comes to it from several places.

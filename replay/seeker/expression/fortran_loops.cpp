@@ -20,16 +20,6 @@ Loops innermostOf(Loops loops) {
     return loops;
 }
 
-/// The innermost one, apart from `skipped`. Null if there is none.
-const FlowGraph::Loop* loopAround(const FlowGraph& graph, std::uint64_t address,
-                                  const FlowGraph::Loop* skipped = nullptr) {
-    const FlowGraph::Loop* found = nullptr;
-    for (const FlowGraph::Loop& loop : graph.loops()) {
-        found = &loop != skipped && loop.body.contains(address) ? &loop : found;
-    }
-    return found;
-}
-
 /// Control can go from one to the other, without another iteration of the loop around `to`.
 bool leadsTo(const FlowGraph& graph, std::uint64_t from, std::uint64_t to, const FlowGraph::Loop* around) {
     return graph.leadingTo(to, around != nullptr ? std::set{around->header} : std::set<std::uint64_t>())
@@ -41,7 +31,7 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
     std::map<Ways, Rows> before;
     std::map<Ways, Rows> after;
     for (const auto& [row, begins] : line.mayBeSplit ? line.rows : decltype(line.rows)()) {
-        const FlowGraph::Loop* around = loopAround(graph, row);
+        const FlowGraph::Loop* around = graph.loopAround(row);
         Loops beside = loops;
         // They can lie deeper, where the compiler has copied the end of the outer loop and so nested it.
         std::erase_if(beside, [&](const auto* loop) {
@@ -61,7 +51,7 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
         for (const auto& branch : graph.branchesDeciding({row})) {
             const std::uint64_t jump = branch.first;
             follows = follows ||
-                      (std::ranges::count(loops, loopAround(graph, jump)) == 0 &&
+                      (std::ranges::count(loops, graph.loopAround(jump)) == 0 &&
                        (around == nullptr ||
                         (around->body.contains(jump) && std::ranges::count(around->exits, jump) == 0)) &&
                        anyLoop([&](std::uint64_t header) { return leadsTo(graph, header, jump, around); }));
@@ -74,7 +64,7 @@ std::vector<Rows> peeledFrom(const FlowGraph& graph, const Loops& loops, const F
         if (follows) {
             after[ways].push_back(row);
         } else if (std::ranges::any_of(beside, [&](const auto* loop) {
-                       return loopAround(graph, loop->header, loop) == around &&
+                       return graph.loopAround(loop->header, loop) == around &&
                               leadsTo(graph, address, loop->header, around);
                    })) {
             before[ways].push_back(row);
@@ -144,7 +134,7 @@ std::vector<LinePiece> piecesInDoLoops(const FlowGraph& graph, const FortranLine
     for (const auto* loop : hasOwnLoops ? doLoops : all) {
         Rows rows;
         for (const auto& [row, begins] : line.rows) {
-            if (loopAround(graph, row) == loop) {
+            if (graph.loopAround(row) == loop) {
                 rows.push_back(row);
             }
         }

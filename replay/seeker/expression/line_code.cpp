@@ -3,6 +3,7 @@
 #include "gdbmi/debuginfo/code_in_file.h"
 #include "gdbmi/debuginfo/process_image.h"
 #include "replay/seeker/expression/flow_graph.h"
+#include "replay/seeker/expression/loop_counters.h"
 #include "replay/seeker/expression/scope.h"
 #include "replay/seeker/expression/statement_order.h"
 #include "replay/seeker/expression/syntax.h"
@@ -31,6 +32,11 @@ bool isGnuFortran(Dwarf_Die unit) {
     return textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
 }
 
+/// GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
+bool marksStatements(Dwarf_Die unit) {
+    return textOf(unit, DW_AT_producer).starts_with("GNU C");
+}
+
 /// Keeps in `rows` those of the first line from `line` on. GNU Fortran can begin a statement before its loop,
 /// so its other rows count too.
 void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,
@@ -40,6 +46,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
     dwarf_getsrclines(&unit, &table, &count);
     std::map<const char*, std::string> paths; // empty for other files
     const bool isFortran = isGnuFortran(unit);
+    const bool mayLackMarks = !isFortran && !marksStatements(unit);
     std::uint64_t previous = 0;
     for (std::size_t i = 0; i < count; ++i) {
         Dwarf_Line* entry = dwarf_onesrcline(table, i);
@@ -55,6 +62,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
         Dwarf_Addr address = 0;
         dwarf_lineaddr(entry, &address);
         point.view = std::exchange(previous, ends ? 0 : address) == address ? point.view + 1 : 0;
+        statement = statement || (mayLackMarks && number == line);
         const bool continues = isFortran && !rows.empty() && number == rows[0].line;
         if (name == nullptr || !(statement || continues) || ends || number < line ||
             (!rows.empty() && number > rows[0].line)) {
@@ -166,13 +174,26 @@ struct FunctionCopy {
         return stops;
     }
 
+    /// Empty outside of loops, and where GCC has marked each copy.
+    std::vector<std::uint64_t> stopsOf(const LineCopies& line, const std::string& file) {
+        const Scope& first = scopes.begin()->second;
+        std::vector<std::uint64_t> stops;
+        if (line.text().repeats && !marksStatements(first.unit) &&
+            (line.copies().size() > 1 || !isGnuFortran(first.unit))) {
+            std::ranges::transform(line.copies(), std::back_inserter(stops), &LineCopies::Copy::stop);
+        }
+        std::erase_if(stops, [&](std::uint64_t one) {
+            return !scopes.contains(one) && !addContinuation(one, file, first.line);
+        });
+        return stops;
+    }
+
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
         if (!scope.optimised) {
             return {lowest};
         }
-        // GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
-        if (textOf(scope.unit, DW_AT_producer).starts_with("GNU C")) {
+        if (marksStatements(scope.unit)) {
             return byColumn.begin()->second;
         }
         std::vector<std::uint64_t> addresses;
@@ -237,12 +258,16 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
             }
         }
         const StatementOrder order(copy.scopes.begin()->second, program.read);
+        const LineCopies unrolled(order, copy.scopes.begin()->second);
+        entries = entries.empty() ? copy.stopsOf(unrolled, result.file) : entries;
         for (const std::uint64_t address :
              copy.afterCalls(order, entries.empty() ? copy.entries(graph) : entries, result.file)) {
             result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);
             Scope& scope = (copy.scopes.contains(address) ? copy.scopes : copy.continuations).at(address);
             scope.files = program.files;
             result.doubt = result.doubt.empty() ? order.doubtAbout(expression, scope) : result.doubt;
+            result.doubt =
+                result.doubt.empty() ? doubtAboutCounters(expression, scope, order, unrolled) : result.doubt;
             result.function = nameOf(scope.blocks.back());
             result.optimised = result.optimised || scope.optimised;
             result.scopes.insert_or_assign(address, scope);

@@ -1,5 +1,6 @@
 #include "replay/seeker/expression/scope.h"
 
+#include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/names/statics.h"
@@ -43,8 +44,15 @@ bool hasFixedPlace(Dwarf_Die variable) {
 
 bool isOptimised(const Scope& scope) {
     const std::string_view producer = textOf(scope.unit, DW_AT_producer);
-    if (!producer.starts_with("GNU")) { // LLVM describes call sites only when it optimises
-        return attributeOf(scope.point.function, DW_AT_call_all_calls) ||
+    if (!producer.starts_with("GNU")) {
+        // LLVM describes call sites only when it optimises. Flang describes none, but drops the frame
+        // pointer.
+        auto base = attributeOf(scope.point.function, DW_AT_frame_base);
+        Dwarf_Op* operations = nullptr;
+        std::size_t count = 0;
+        return (scope.fortran && base && dwarf_getlocation(&*base, &operations, &count) == 0 && count > 0 &&
+                operations->atom != DW_OP_reg0 + processor::kFramePointer) ||
+               attributeOf(scope.point.function, DW_AT_call_all_calls) ||
                attributeOf(scope.point.function, DW_AT_GNU_all_call_sites);
     }
     const std::size_t option = producer.rfind(" -O");

@@ -88,7 +88,8 @@ class ReadVariables {
 } // namespace
 
 StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
-    : m_directory(textOf(scope.unit, DW_AT_comp_dir)), m_fortran(scope.fortran), m_lastLine(scope.line) {
+    : m_directory(textOf(scope.unit, DW_AT_comp_dir)), m_fortran(scope.fortran), m_line(scope.line),
+      m_lastLine(scope.line) {
     const flow::Decoder decoder;
     std::map<std::uint64_t, std::string> code;
     std::uint64_t entry = 0;
@@ -100,7 +101,7 @@ StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
             const auto toMemory = [](const flow::Flow& flow) { return !flow::isRegister(flow.to.at); };
             m_steps[one->address] = {.stores = std::ranges::any_of(flow::flowsOf(*one), toMemory),
                                      .calls = one->branch == flow::Instruction::Branch::Call,
-                                     .target = one->target()};
+                                     .instruction = *one};
         }
     });
     m_graph.emplace(code, entry);
@@ -122,7 +123,7 @@ void StatementOrder::readRows(const Scope& scope) {
     Dwarf_Die unit = scope.unit;
     for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
         const std::uint64_t address = row.address + scope.point.bias;
-        if (row.file != nullptr && m_steps.contains(address)) {
+        if (row.file != nullptr && !row.endsSequence && m_steps.contains(address)) {
             m_rows.emplace(address, Row{row.file, row.line, row.statement});
             if (row.line == scope.line && (m_file.empty() || address <= scope.point.address)) {
                 m_file = row.file;
@@ -189,11 +190,22 @@ const std::vector<source::Statement>& StatementOrder::statementsOf(std::string_v
                                      ? ""
                                      : source::readText(std::filesystem::path(m_directory) / file);
         auto& [scanned, statements] =
-            m_sources.try_emplace(file, source::SourceFile(text, source::formOf(file, text, m_fortran)), 0)
+            m_sources
+                .try_emplace(std::string(file),
+                             source::SourceFile(text, source::formOf(file, text, m_fortran)), 0)
                 .first->second;
         statements = scanned.statements();
     }
-    return m_sources.at(file).second;
+    return m_sources.find(file)->second.second;
+}
+
+int StatementOrder::lineInFunction(std::uint64_t address) const {
+    const Step& step = m_steps.at(address);
+    const bool isInside = step.position.size() >= m_first.size() &&
+                          std::equal(m_first.begin(), m_first.end() - 1, step.position.begin());
+    return isInside && (step.position.size() > m_first.size() || step.row.file == m_file)
+               ? step.position[m_first.size() - 1]
+               : 0;
 }
 
 bool StatementOrder::isOwn(std::uint64_t address) const {
@@ -225,7 +237,8 @@ StatementOrder::Addresses StatementOrder::pendingCalls(std::uint64_t address) co
         const Step& call = m_steps.at(one);
         // In an unrolled loop, the call belongs to the next iteration if a copy of it has run.
         const auto isPassedCopy = [&](const auto& other) {
-            return other.second.calls && other.first != one && other.second.target == call.target &&
+            return other.second.calls && other.first != one &&
+                   other.second.instruction.target() == call.instruction.target() &&
                    other.second.position == call.position && m_graph->isReachable(other.first) &&
                    m_graph->leadingTo(address, headersAround(address)).contains(other.first);
         };

@@ -142,6 +142,15 @@ std::string unusedNameIn(const AssignedName& read, const Scope& scope) {
     return isOnlyUser && hasPart && !function.uses(read.part, true) ? read.part : "";
 }
 
+/// For an argument on the stack, Flang describes the slot that holds its address.
+bool isMisplaced(const std::string& name, const Scope& scope) {
+    const auto found = textOf(scope.unit, DW_AT_producer).find("flang") != std::string_view::npos
+                           ? parameterNamed(name, scope)
+                           : std::nullopt;
+    return found && tagOf(found->first) == DW_TAG_subprogram &&
+           onlyOperationOf(attributeOf(found->second, DW_AT_location)).first == DW_OP_fbreg;
+}
+
 } // namespace
 
 std::string doubtAboutArguments(const std::string& expression, const Scope& scope) try {
@@ -149,6 +158,9 @@ std::string doubtAboutArguments(const std::string& expression, const Scope& scop
                                                   ? source::scanFortran(expression, source::Form::FreeFortran)
                                                   : source::scanC(expression);
     for (const AssignedName& read : designatorsIn({tokens, scope.fortran})) {
+        if (scope.optimised && isMisplaced(read.variable, scope)) {
+            return "Flang may give a wrong place for " + read.variable + "; look at it in the caller";
+        }
         if (const std::string name = scope.optimised ? unusedNameIn(read, scope) : ""; !name.empty()) {
             return "the caller may not have stored " + name + ", which this function does not use";
         }

@@ -14,7 +14,7 @@ std::vector<Row> rowsOfUnit(const char* directory, std::span<const debuginfo::Li
     Row before;
     bool discriminated = false;
     for (const debuginfo::LineRow& entry : table) {
-        if (entry.endsSequence || entry.file == nullptr || entry.line == 0) {
+        if (entry.endsSequence || entry.file == nullptr) {
             before = {};
             continue;
         }
@@ -94,11 +94,13 @@ void ProgramLines::readUnit(debuginfo::UnitTables& tables, std::uint64_t unit) {
                 function = described.emplace_back(&entry->function);
             }
         }
-        if (function != nullptr) {
+        if (function != nullptr && row.line != 0) {
             appendRow(*function, row);
         }
     }
+    std::erase_if(described, [](const Function* one) { return one->rows.empty(); });
     for (Function* one : described) {
+        one->rows.front().address = one->begin; // Flang's regions begin without a line
         one->rows.shrink_to_fit();
         one->rows.front().statement = true;
         one->body = bodyOf(*one, tables);

@@ -69,7 +69,10 @@ Logging SiteTable::logging(const InstructionFacts& facts) {
         result.marksCaller = false;
     }
     const bool isOwn = (facts.bytes != 0 || facts.isUndecoded) && m_program.hasLines(facts.address);
-    if (facts.usesThreadStorage || !(isOwn || (facts.isLocked && facts.bytes != 0))) {
+    // libatomic loads and stores with ordinary instructions, also for 16 bytes.
+    const bool inLibatomic = facts.bytes != 0 && !facts.isInFrame && facts.fixedAddress == 0 &&
+                             m_code->partAt(facts.address).fileName().starts_with("libatomic");
+    if (facts.usesThreadStorage || !(isOwn || inLibatomic || (facts.isLocked && facts.bytes != 0))) {
         return result;
     }
     if (facts.block != InstructionFacts::Block::None) {
@@ -92,7 +95,8 @@ Logging SiteTable::logging(const InstructionFacts& facts) {
     }
     const bool isFlag = m_flags.contains(facts.address);
     const bool isMarked =
-        site.mark >= LineMark::OpenMpUpdate && facts.bytes != 0 && facts.bytes <= sizeof(Address);
+        inLibatomic || (site.mark >= LineMark::OpenMpUpdate && facts.bytes != 0 &&
+                        facts.bytes <= (site.mark == LineMark::Atomic ? 2 : 1) * sizeof(Address));
     site.isAtomic = facts.isLocked || facts.startsUpdate || isMarked || isFlag;
     const bool orders =
         isFlag || (facts.isLocked ? !facts.updatesFloat : isMarked && site.mark != LineMark::OpenMpUpdate);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <set>
 
 namespace stopline::races {
 
@@ -28,6 +29,22 @@ bool namesAtomicAccess(const source::Token& token) {
             !containsAny(token.text, {"thread"}));
 }
 
+/// As an argument of a macro that makes a _Pragma of it.
+bool spellsAtomicDirective(const source::Statement& statement) {
+    return std::ranges::adjacent_find(
+               statement.tokens, [](const source::Token& one, const source::Token& next) {
+                   return one.text == "atomic" && (next.text == "read" || next.text == "write");
+               }) != statement.tokens.end();
+}
+
+/// `macros` has the names of those that do.
+bool accessesAtomically(const source::Statement& statement, const std::set<std::string>& macros) {
+    return spellsAtomicDirective(statement) ||
+           std::ranges::any_of(statement.tokens, [&macros](const source::Token& one) {
+               return namesAtomicAccess(one) || macros.contains(one.text);
+           });
+}
+
 } // namespace
 
 std::map<int, LineMark> markLines(std::string_view text, source::Form form) {
@@ -39,6 +56,7 @@ std::map<int, LineMark> markLines(std::string_view text, source::Form form) {
             lines[line] = std::max(lines[line], kind);
         }
     };
+    std::set<std::string> macros;
     LineMark pending = LineMark::Plain;
     int left = 0; // the statements that get it
     for (const source::Statement& one : statements) {
@@ -47,11 +65,14 @@ std::map<int, LineMark> markLines(std::string_view text, source::Form form) {
                 mark(one, pending);
                 left += hasWord(one, "{") && pending == LineMark::OpenMpAtomic ? 1 : -1;
             }
-            if (form == source::Form::C && std::ranges::any_of(one.tokens, namesAtomicAccess)) {
+            if (form == source::Form::C && accessesAtomically(one, macros)) {
                 mark(one, LineMark::Atomic);
             } else if (hasWord(one, "while")) {
                 mark(one, LineMark::Polls);
             }
+        } else if (one.tokens.size() > 2 && one.tokens[1].text == "define" &&
+                   accessesAtomically(one, macros)) {
+            macros.insert(one.tokens[2].text);
         } else if (containsAny(one.code(), {"omp atomic"}) && !hasWord(one, "define")) {
             const bool isUsed =
                 containsAny(one.code(), {"read", "write", "capture", "compare", "seq_cst", "acq"});

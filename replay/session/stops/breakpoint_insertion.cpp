@@ -290,7 +290,9 @@ void insertInAnyLanguage(RankProcess* process, const InsertRequest& request,
 /// A line that gdb does not know yet has no copies.
 void insertWithCopies(RankProcess* process, const InsertRequest& request,
                       const ResultHandler<Insertion>& done) {
-    mi::callHelper(*process->gdb(), {}, "copies.missed", {request.spec.location, request.spec.condition},
+    const bool counts = request.spec.kind == BreakpointKind::Log || request.spec.ignore > 0;
+    mi::callHelper(*process->gdb(), {}, "copies.missed",
+                   {request.spec.location, request.spec.condition, counts},
                    [process, request, done](const Result<QJsonValue>& found) {
                        InsertRequest whole = request;
                        const QJsonValue places = found ? found.value() : QJsonValue();

@@ -1,4 +1,8 @@
-"""Every command gives the values that a random program logs. SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds."""
+"""Every command gives the values that a random program logs.
+
+SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds, and LOOP_SEEDS those of the loops.
+"""
+import collections
 import json
 import os
 import re
@@ -9,13 +13,18 @@ import unittest
 from pathlib import Path
 
 from agreement import Agreement
+from loop_agreement import LoopAgreement
 from random_c import RandomC, RandomCxx
 from random_fortran import RandomFortran
+from random_loops import LoopsInC, LoopsInFortran
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "compilers"))
 from checkpoint_case import MPI, NO_RERUN, Case, job  # noqa: E402
+from compilers import command  # noqa: E402
 
 GENERATORS = [RandomFortran, RandomCxx, RandomFortran, RandomC]
+KERNELS_IN_PROGRAM = 10
 
 
 class Tests(Case):
@@ -70,6 +79,41 @@ class Tests(Case):
         first, last = map(int, os.environ.get("SCOPE_SEEDS", "0-11").split("-"))
         for seed in range(first, last + 1):
             self.check(seed, "-O0", "-O2")
+
+    def ask_about_loops(self, program, family, options):
+        folder = self.folder / f"loops{program.kernels[0].seed}"
+        subprocess.run(command(family, "-g", "-w", *options, *program.write(folder), "-o", "app"),
+                       cwd=folder, check=True, timeout=300)
+        agreement = LoopAgreement(program)
+        output = self.script("; ".join(agreement.verbs()), "--json", *NO_RERUN, *job(folder / "app", ranks=1))
+        agreement.judge([json.loads(line) for line in re.findall("^{.*", output, re.M)], output)
+        print(*agreement.remarks, sep="\n", flush=True)
+        return agreement.totals
+
+    def check_loops(self, family, *options, languages=(LoopsInC, LoopsInFortran)):
+        first, last = map(int, os.environ.get("LOOP_SEEDS", "0-19").split("-"))
+        totals = collections.Counter()
+        for number, language in enumerate(languages):
+            seeds = [seed for seed in range(first, last + 1) if seed % len(languages) == number]
+            for start in range(0, len(seeds), KERNELS_IN_PROGRAM):
+                totals += self.ask_about_loops(language(seeds[start:start + KERNELS_IN_PROGRAM]), family, options)
+        for verb in ("origin", "log"):
+            print(f"{family} {verb}: {totals[verb, 'complete']} complete, {totals[verb, 'marked']} marked, "
+                  f"{totals[verb, 'wrong']} unmarked wrong", flush=True)
+        self.assertEqual((totals["origin", "wrong"], totals["log", "wrong"]), (0, 0))
+        self.assertGreaterEqual(totals["origin", "complete"], 9 * totals["origin", "marked"])
+
+    def test_loops_of_gcc(self):
+        self.check_loops("gcc", "-O3", "-march=native")
+
+    def test_loops_of_gcc15(self):
+        self.check_loops("gcc15", "-Ofast", "-flto", "-march=native")
+
+    def test_loops_of_clang(self):
+        self.check_loops("clang", "-O3", "-march=native")
+
+    def test_loops_of_icx(self):
+        self.check_loops("icx", "-O3", "-march=native", languages=[LoopsInC])
 
 
 if __name__ == "__main__":

@@ -26,6 +26,11 @@ def _needs_help(block: Any) -> bool:
     return (symtab.producer or "").startswith("GNU") and (is_optimised(symtab) or "._omp_fn." in function.function.name)
 
 
+def _is_of_flang(address: int) -> bool:
+    symtab = gdb.find_pc_line(address).symtab
+    return symtab is not None and "flang" in (symtab.producer or "")
+
+
 def _is_passed_by_reference(variable: Description) -> bool:
     return bool(variable["location"]["address"]["kind"] == "entry")
 
@@ -48,7 +53,7 @@ def may_be_misread(address: int, names: List[str]) -> bool:
 def may_recover(address: int, names: List[str]) -> bool:
     """One of the names may need this module at a breakpoint."""
     block = gdb.block_for_pc(address)
-    found = frame_at(address) if _needs_help(block) else None
+    found = frame_at(address) if _needs_help(block) or _is_of_flang(address) else None
     if found is None:
         return False
     plain = {one["name"] for one in found["variables"] if not one["array"] and not depends_on_entry(one)}
@@ -115,11 +120,17 @@ class Locals:
             return ArrayVariable(self._reader, owner, entry, symbol.type, self.replaces_gdb) if is_known else None
         return None
 
+    def lacks_array(self) -> bool:
+        """gdb cannot find one of the arguments that are arrays."""
+        arrays = (self.array(name) for name, is_argument in self.names() if is_argument)
+        return _is_of_flang(self._call.code) and any(one is not None and one.is_lost() for one in arrays)
+
     def replaced_array(self, name: str) -> Optional[ArrayVariable]:
         """One that must not be left to gdb. gdb 13 gets a negative stride wrong in any code."""
         found = self.array(name)
         with contextlib.suppress(ValueError):
-            if found is not None and (self.replaces_gdb or any(one.stride < 0 for one in found.shape().dimensions)):
+            if found is not None and (self.replaces_gdb or found.is_lost()
+                                      or any(one.stride < 0 for one in found.shape().dimensions)):
                 return found
         return None
 

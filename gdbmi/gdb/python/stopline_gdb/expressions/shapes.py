@@ -93,6 +93,13 @@ class ArrayVariable:
             raise Lost()
         return whole, address
 
+    def is_lost(self) -> bool:
+        """Flang loses the descriptors of arguments even without optimisation."""
+        with contextlib.suppress(Lost):
+            self._memory()
+            return False
+        return True
+
     def _is_complete(self, whole: Storage) -> bool:
         """The compiler omits the stores to those fields of a descriptor that no code reads. No code reads these two."""
         return not (self._optimised and self._array["data"] and whole.address) or (
@@ -134,6 +141,8 @@ class ArrayVariable:
         dimensions, packed = [], self.kind.sizeof
         for number, entry in enumerate(self._array["dimensions"]):
             lower, upper, stride = self._bound(whole, number, 0), self._bound(whole, number, 1), packed
+            with contextlib.suppress(Lost):  # Flang gives extents
+                upper = upper if lower is None else lower + self._owner.number(entry["count"], whole) - 1
             if entry["stride"] is not None and not (self._array["allocatable"] and packed is not None):
                 stride = self._owner.number(entry["stride"], whole) or packed  # gfortran writes 0 for packed elements
             if lower is None or stride is None:
@@ -183,7 +192,7 @@ class ArrayVariable:
             state = "allocated" if self._array["allocatable"] else "associated" if self._array["pointer"] else "present"
             raise ValueError(f"{self._name} is not {state}.")
         # A descriptor can also seem complete by what an earlier one has left in its place.
-        is_passed = self._optimised and self._entry["argument"] and self._array["data"]
+        is_passed = (self._optimised or whole is None) and self._entry["argument"] and self._array["data"]
         if is_passed and (not is_complete or may_see_caller(self._owner)):
             with contextlib.suppress(Lost):
                 return self._as_in_caller(address)

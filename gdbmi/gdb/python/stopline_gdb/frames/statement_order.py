@@ -21,6 +21,11 @@ def stops_for(address: int, symtab: Any, line: int) -> List[int]:
     return about_line("stops", (address, symtab.filename, 0, line), _code_file(symtab)) or [address]
 
 
+def copies_around(address: int, symtab: Any, line: int) -> Any:
+    """See replay/seeker/expression/line_copies.h. None if the function is not optimised."""
+    return about_line("copies", (address, symtab.filename, 0, line), _code_file(symtab))
+
+
 def doubt_at(address: int, symtab: Any, line: int, condition: str) -> str:
     """Why a breakpoint's condition may read a wrong value. Usually it is empty."""
     return "".join(about_line("stores", (address, symtab.filename, 0, line), _code_file(symtab), condition) or [])

@@ -19,6 +19,10 @@ def is_optimised(symtab: Any) -> bool:
     return re.findall(r" -O(\S*)", symtab.producer or "")[-1:] not in ([], ["0"])
 
 
+def may_be_optimised(symtab: Any) -> bool:
+    return is_optimised(symtab) or not (symtab.producer or "").startswith("GNU")
+
+
 def select_frame_of(*lines: int) -> None:
     """An address can belong to the first line of an inlined call, and to the line of that call.
 
@@ -56,7 +60,7 @@ class Viewpoint:
         # gdb gives an inlined function the line of its call, and an OpenMP region none.
         self.function_line = self.function.line if self.function else 0
         self.key = (address, position.symtab.filename if position.symtab else "", self.function_line or -1, self.line)
-        self.may_be_optimised = is_optimised(self.symtab) or not (self.symtab.producer or "").startswith("GNU")
+        self.may_be_optimised = may_be_optimised(self.symtab)
         self.fortran = bool(re.search(r"(?i)fortran|flang", self.symtab.producer or "")
                             or re.search(r"(?i)\.f(or|\d\d)?$", self.symtab.filename))
 

@@ -20,6 +20,9 @@ from stopline_gdb.machine.processor import DWARF_REGISTERS, register
 from stopline_gdb.seeker import run_seeker
 
 _MOST_FRAMES = 16
+_DEEPEST_FRAME = 64
+# As isLibrarySource(). In Eigen's namespaces, gdb takes seconds to look up a name.
+_LIBRARY = re.compile(r"^/usr/|/include/c\+\+/|/lib/(gcc|clang)/|/Eigen/src/")
 _UNREADABLE = (ValueError, RuntimeError, TypeError, OverflowError)  # gdb.error is a RuntimeError
 
 
@@ -49,9 +52,9 @@ class _Candidate(NamedTuple):
 def _user_frames() -> Iterator[Any]:
     frame = gdb.selected_frame()
     with contextlib.suppress(gdb.error):
-        for _ in range(_MOST_FRAMES):
+        for _ in range(_DEEPEST_FRAME):
             function = frame.function()  # the frame's line can be that of a function that was inlined into it
-            if function is not None and not function.symtab.filename.startswith("/usr/"):
+            if function is not None and not _LIBRARY.search(function.symtab.filename):
                 yield frame
             frame = frame.older()
             if frame is None:
@@ -190,7 +193,7 @@ def names_of(cells: List[Cell], statement: str, read: Callable[[str], Any]) -> D
     """`read` evaluates as the user's commands do."""
     names: Dict[Cell, Name] = {}
     selected = gdb.selected_frame()
-    frames = list(_user_frames()) or [selected]
+    frames = list(itertools.islice(_user_frames(), _MOST_FRAMES)) or [selected]
     try:
         words = _words(frames[0], statement)
         facts = [["words", *words, *(word.split("::")[-1] for word in words)], *_variables(frames[0], words)]

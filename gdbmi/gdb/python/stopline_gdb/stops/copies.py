@@ -11,10 +11,11 @@ from typing import Any, Dict, Iterator, List, Tuple
 import gdb  # type: ignore
 from stopline_gdb.frames.dwarf import pieces_in_do_loops, statement_rows
 from stopline_gdb.frames.statement_order import doubt_at, stops_for
-from stopline_gdb.frames.viewpoint import is_optimised
+from stopline_gdb.frames.viewpoint import may_be_optimised
 from stopline_gdb.machine.processor import may_leave, target_of_branch
 from stopline_gdb.source.files import source_file
 from stopline_gdb.stops import detours
+from stopline_gdb.stops.unrolled import Unrolled
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
 _OPTIMISED_FORTRAN = re.compile(r"GNU Fortran.* -O([1-3sg]|fast)?( |$)")
@@ -144,23 +145,32 @@ def _after_calls(places: List[Any], addresses: List[int]) -> List[int]:
 
 
 def _doubt_about(condition: str, places: List[Any], stops: List[int]) -> List[str]:
-    for address in stops[:_MOST_EXAMINED] if condition and places and is_optimised(places[0].symtab) else ():
+    for address in stops[:_MOST_EXAMINED] if condition and places and may_be_optimised(places[0].symtab) else ():
         doubt = doubt_at(address, places[0].symtab, places[0].line, condition)
         if doubt:
             return [doubt, "Test other variables, choose a later line, or compile the file with -O0."]
     return []
 
 
-def missed(location: str, condition: str = "") -> Dict[str, Any]:
-    """An address in each further loop that executes a line. `instead`: they replace gdb's own places."""
+def _unrolled(file: str, line: int, stops: List[int]) -> Unrolled:
+    rows = _rows(file, line)
+    return Unrolled(line, stops, {row: begins for row, begins in rows.items() if _shows(row, file, line)})
+
+
+def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str, Any]:
+    """An address in each further copy of a line. `instead`: they replace gdb's own places. `counts`: the number of
+    stops matters."""
     name, _, number = location.rpartition(":")
-    line = int(number)
+    line, counts = int(number), counts or bool(condition)
     places = _places(location)
     if not any(_shows(place.pc, place.symtab.filename, line) for place in places):
         files = {place.symtab.filename for place in places} or {name}  # gdb may find no later line either
         lost = [row for file in sorted(files) for row in _lost_line(file, line)]
         if lost:
-            return {"addresses": lost, "instead": True}
+            unrolled = _unrolled(min(files), line, lost)
+            return {"addresses": unrolled.stops, "instead": True,
+                    "doubt": unrolled.doubt * counts
+                    or _doubt_about(condition, [gdb.find_pc_line(lost[0])], unrolled.stops)}
     known = [place.pc for place in places]
     pieces = list(_in_do_loops(places))
     copied = {one.symtab.filename: one for one in places
@@ -171,7 +181,11 @@ def missed(location: str, condition: str = "") -> Dict[str, Any]:
             known.append(row)
     inside = [entry for entries, rows in pieces if not set(known) & set(rows) for entry in entries]
     kept = [address for address in known if not any(_runs_into(address, row) for row in inside)]
-    stops = _after_calls(places, kept + inside)
-    instead = stops[:len(known)] != known
+    stops, doubt = kept + inside, []
+    if places and may_be_optimised(places[0].symtab):
+        unrolled = _unrolled(places[0].symtab.filename, places[0].line, stops)
+        stops, doubt = stops if pieces and unrolled.doubt else unrolled.stops, unrolled.doubt * counts
+    stops = _after_calls(places, stops)
+    instead = stops[:len(places)] != known[:len(places)]
     return {"addresses": stops if instead else stops[len(places):], "instead": instead,
-            "doubt": _doubt(places, bool(pieces)) or _doubt_about(condition, places, stops)}
+            "doubt": _doubt(places, bool(pieces)) or _doubt_about(condition, places, stops) or doubt}

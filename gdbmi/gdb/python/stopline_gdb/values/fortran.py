@@ -24,4 +24,4 @@ def variables(always: bool) -> Optional[List[Dict[str, Any]]]:
     """The rows of the selected frame, arguments first. None if gdb can list them."""
     with remembering():
         own = frame_locals()
-        return [own.row(*one) for one in own.names()] if own.replaces_gdb or always else None
+        return [own.row(*one) for one in own.names()] if own.replaces_gdb or always or own.lacks_array() else None
