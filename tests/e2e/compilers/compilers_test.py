@@ -40,7 +40,7 @@ class Tests(Case):
         self.build(family, "time_loop.c", "-O2")
         call = self.at("CALL")
         output = self.debug(f'log {call} "step {{step}}"; break {call} if step == 2; run; wait; expect where 0 {call}; '
-                            f"expect print part = 1; continue; wait exited; logs; values step at {call}")
+                            f"expect print step = 2; continue; wait exited; logs; values step at {call}")
         self.assertEqual(re.findall(r"^\[0\] step (.*)", output, re.M), list("0123"), output)
         self.assertEqual(re.findall(r"visit \d: (.*)", output), list("0123"), output)
         self.assertNotRegex(output, "warning|up to date")

@@ -3,8 +3,10 @@
 double part = 1, total;
 int main(int argc, char **argv) {
     MPI_Init(&argc, &argv);
+#ifdef __clang__
     int steps = argc > 1 ? 3 : 4;
-#ifndef __clang__
+#else
+    int steps = 4; // GCC would merge the last steps of both counts, and lose the counter there
 #pragma GCC unroll 4
 #endif
     for (int step = 0; step < steps; step++) {
