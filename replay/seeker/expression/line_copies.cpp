@@ -14,19 +14,16 @@ bool isFork(const flow::Instruction& one) {
 }
 
 /// The bytes that it stores, apart from those in slots of the frame.
-std::uint64_t bytesStoredBy(const std::vector<flow::Flow>& flows, const flow::Instruction& instruction) {
+std::uint64_t bytesStoredBy(const flow::Instruction& instruction) {
     const bool isData = std::ranges::any_of(instruction.arguments, [](const flow::Argument& one) {
         const bool isSlot =
             one.base == flow::generalRegister(processor::kSp) ||
             (one.base == flow::generalRegister(processor::kFramePointer) && std::int64_t(one.constant) < 0);
         return one.kind == flow::Argument::Kind::Memory && one.writes && (one.index != 0 || !isSlot);
     });
-    std::uint64_t bytes = 0;
-    for (const flow::Flow& one : flows) {
-        bytes += isData && !flow::isRegister(one.to.at) ? one.to.size : 0;
-    }
-    // Without a machine, a mask selects no lane.
-    return isData && instruction.mask != 0 ? instruction.arguments.back().size : bytes;
+    return !isData             ? 0
+           : instruction.lanes ? instruction.lanes->count * instruction.lanes->bytes
+                               : instruction.arguments.front().size;
 }
 
 } // namespace
@@ -35,7 +32,7 @@ LineCopies::LineCopies(const StatementOrder& order, const Scope& scope)
     : m_order(order), m_graph(order.graph()), m_text(order, scope), m_fortran(scope.fortran) {
     findWork(scope);
     const bool loopsItself = m_text.beginsLoop || hasOwnLoop();
-    if (!m_vectorised.empty() && (m_text.beginsLoop || !loopsItself)) {
+    if ((!m_vectorised.empty() || isVectorisedUnderOtherLine()) && (m_text.beginsLoop || !loopsItself)) {
         note("is vectorised, so one stop stands for several iterations");
     }
     if (!loopsItself) {
@@ -67,7 +64,7 @@ void LineCopies::findWork(const Scope& scope) {
                    (one.real || flow::isVector(one.to.at));
         };
         const auto lanes = std::ranges::count_if(flows, computes);
-        const std::uint64_t stored = bytesStoredBy(flows, step.instruction);
+        const std::uint64_t stored = bytesStoredBy(step.instruction);
         const bool tests = isFork(step.instruction) ||
                            std::ranges::count(flows, flow::Operation::Compare, &flow::Flow::operation) != 0;
         Work work{step.row.line != scope.line || step.row.file != m_order.file(), Other, step.row.line};
@@ -88,6 +85,16 @@ void LineCopies::findWork(const Scope& scope) {
     if (!std::ranges::all_of(m_work, isOther)) {
         std::erase_if(m_work, isOther);
     }
+}
+
+bool LineCopies::isVectorisedUnderOtherLine() const {
+    return !m_text.loops.empty() && std::ranges::any_of(m_order.steps(), [this](const auto& one) {
+        const int line = m_order.lineInFunction(one.first);
+        const bool isMasked = one.second.instruction.lanes && m_text.choice &&
+                              m_text.choice->firstLine <= line && line <= m_text.choice->lastLine;
+        return (line == m_text.loops.front().firstLine || isMasked) &&
+               bytesStoredBy(one.second.instruction) >= 2 * sizeof(double);
+    });
 }
 
 bool LineCopies::hasOwnLoop() const {
@@ -203,8 +210,8 @@ bool LineCopies::followsItsCondition(std::uint64_t stop) const {
     });
 }
 
-bool LineCopies::storesForOtherBranch(std::uint64_t store) const {
-    return m_text.choice && std::any_of(m_order.steps().find(blockOf(store)), m_order.steps().find(store),
+bool LineCopies::followsOtherBranch(std::uint64_t address) const {
+    return m_text.choice && std::any_of(m_order.steps().find(blockOf(address)), m_order.steps().find(address),
                                         [this](const auto& one) {
                                             const int line = m_order.lineInFunction(one.first);
                                             return m_text.choice->endOfHead < line &&
@@ -229,12 +236,14 @@ void LineCopies::findCopies() {
     }
     std::set<std::uint64_t> all;
     std::set<bool> computing;
+    bool isShared = false;
     for (const auto& [start, run] : runs) {
         const bool computes = std::ranges::any_of(
             run, [this](std::uint64_t one) { return m_work.at(one).kind != Work::Kind::Store; });
-        if (!continuing.contains(start) && (computes || !storesForOtherBranch(start))) {
+        if (!continuing.contains(start) && (computes || !followsOtherBranch(start))) {
             std::ranges::copy(anchorsIn(start, run), std::inserter(all, all.end()));
             computing.insert(computes);
+            isShared = isShared || followsOtherBranch(start);
         }
     }
     const Addresses anchors(all.begin(), all.end());
@@ -244,9 +253,11 @@ void LineCopies::findCopies() {
             note("runs without a branch for its condition");
         }
     }
-    const bool hasLostLoop =
-        anchors.size() == 1 && !m_text.choice && m_graph.depthOf(anchors[0]) < std::ssize(m_text.loops);
-    if (computing.size() != 1 || hasLostLoop) {
+    // A formula or a call of memset can replace a loop. The loops around an OpenMP region are missing anyway.
+    const bool hasLostLoop = anchors.size() == 1 && !m_text.choice && m_text.assignsOnce &&
+                             m_graph.depthOf(anchors[0]) < std::ssize(m_text.loops) &&
+                             (m_graph.depthOf(anchors[0]) == 0 || m_work.size() == 1);
+    if (computing.size() != 1 || hasLostLoop || isShared) {
         note("shares its code with other lines or iterations");
     }
 }

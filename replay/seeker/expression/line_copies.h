@@ -49,6 +49,8 @@ class LineCopies {
     void findWork(const Scope& scope);
     /// Drops the work that the compiler has moved out of the line's loop.
     void dropInvariants();
+    /// GCC can give masked code the line of its loop or of another branch.
+    [[nodiscard]] bool isVectorisedUnderOtherLine() const;
     [[nodiscard]] bool hasOwnLoop() const;
     /// The work that follows an instruction, up to a branch of another line or the next iteration.
     [[nodiscard]] Addresses runFrom(std::uint64_t start) const;
@@ -57,8 +59,8 @@ class LineCopies {
     [[nodiscard]] Copy copyAt(std::uint64_t anchor, const Addresses& anchors) const;
     [[nodiscard]] std::uint64_t blockOf(std::uint64_t address) const;
     [[nodiscard]] bool followsItsCondition(std::uint64_t stop) const;
-    /// GCC gives the stores of all branches the line of one.
-    [[nodiscard]] bool storesForOtherBranch(std::uint64_t store) const;
+    /// Its block has code of another branch. GCC gives the common end of all branches the line of one.
+    [[nodiscard]] bool followsOtherBranch(std::uint64_t address) const;
     void findCopies();
     void note(const char* doubt);
 

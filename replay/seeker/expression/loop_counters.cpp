@@ -30,7 +30,8 @@ class LoopCounter {
   public:
     LoopCounter(Dwarf_Die variable, const Scope& scope, const StatementOrder& order, const LineCopies& line)
         : m_variable(variable), m_point(scope.point), m_order(order), m_line(line),
-          m_loop(order.graph().loopAround(scope.point.address)), m_value(valueAt(m_point.address)) {}
+          m_loop(order.graph().loopAround(scope.point.address)), m_value(valueAt(m_point.address)),
+          m_followsInstructions(scope.fortran) {}
 
     [[nodiscard]] bool isStale(bool isInnermost) const {
         if (m_value.alwaysFails() || m_value.isMissing()) {
@@ -52,7 +53,8 @@ class LoopCounter {
                                           : m_loop != nullptr && stops.size() < 2 && !isChangedInLoop()) {
             return true;
         }
-        return (m_value.integer() && followsLoop()) || repeatsAmong(stops);
+        return (m_value.integer() && followsLoop()) || repeatsAmong(stops) ||
+               (m_followsInstructions && hasAdvanced());
     }
 
   private:
@@ -92,6 +94,23 @@ class LoopCounter {
         });
     }
 
+    /// The counter has changed since the first instruction of this copy of the line.
+    [[nodiscard]] bool hasAdvanced() const {
+        const auto& steps = m_order.steps();
+        return std::ranges::any_of(m_line.copies(), [&](const LineCopies::Copy& copy) {
+            if (m_point.address < copy.from || m_point.address > copy.to) {
+                return false;
+            }
+            const auto own = steps.find(m_point.address);
+            const auto first = std::find_if(steps.find(copy.from), own,
+                                            [this](const auto& one) { return m_order.isOfLine(one.first); });
+            return std::any_of(first, own, [this](const auto& one) {
+                return m_order.lineInFunction(one.first) == m_line.text().loops.front().firstLine &&
+                       isChangedAt(one.first, m_value);
+            });
+        });
+    }
+
     /// Two copies of the line would show one value.
     [[nodiscard]] bool repeatsAmong(const std::vector<std::uint64_t>& stops) const {
         return std::ranges::any_of(stops, [&](std::uint64_t stop) {
@@ -112,6 +131,7 @@ class LoopCounter {
     const LineCopies& m_line;
     const FlowGraph::Loop* m_loop;
     Term m_value;
+    bool m_followsInstructions; ///< in C, a location follows the statements
 };
 
 } // namespace
@@ -138,8 +158,8 @@ std::string doubtAboutCounters(const std::string& expression, const Scope& scope
                                            : names::Meaning();
         if (meaning.kind == names::Meaning::Kind::Local &&
             LoopCounter(meaning.entry, scope, order, line).isStale(isInnermost)) {
-            return "the loop at line " + std::to_string(loop->firstLine) + " may not keep " + name +
-                   " up to date";
+            return "the assignment at line " + std::to_string(loop->firstLine) +
+                   " may not keep the counter " + name + " up to date";
         }
     }
     return {};

@@ -159,7 +159,8 @@ std::string doubtAboutArguments(const std::string& expression, const Scope& scop
                                                   : source::scanC(expression);
     for (const AssignedName& read : designatorsIn({tokens, scope.fortran})) {
         if (scope.optimised && isMisplaced(read.variable, scope)) {
-            return "Flang may give a wrong place for " + read.variable + "; look at it in the caller";
+            return "the caller may have another value for " + read.variable +
+                   ", whose place Flang describes wrongly";
         }
         if (const std::string name = scope.optimised ? unusedNameIn(read, scope) : ""; !name.empty()) {
             return "the caller may not have stored " + name + ", which this function does not use";

@@ -66,9 +66,9 @@ class Tests(Case):
 
     def check_vector_loop(self, family):
         self.build(family, "vector_loop.c", "-O2")
-        body, doubt = self.at("BODY"), "the loop at line 5 may not keep i up to date"
+        body, doubt = self.at("BODY"), "the assignment at line 5 may not keep the counter i up to date"
         output = self.debug(f'break {body} ignore 3; break {body} if i >= 40 && i < 80; run; wait; print i')
-        self.assertIn(f"i = 0 <{doubt}>", output)
+        self.assertIn(f"i = 0\n[0]     {doubt}\n", output)
         self.assertIn(f"{body} can miss stops: {doubt}.", output)
         self.assertIn(f"{body} can miss stops: line 6 of vector_loop.c is vectorised",
                       self.debug(f'log {body} "here"; run; wait exited'))
@@ -84,16 +84,23 @@ class Tests(Case):
         self.assertEqual(self.races(), [(self.at("RACE"), "count")])
         self.assertRegex(self.origin("b[150]"), rf"{self.at('DOUBLE')}  300  assigned .*\n.* a\[150\] = 150\n")
 
-    def test_where(self):
-        self.build("gcc", "where.f90", "-O0")
+    def check_where(self, level):
+        self.build("gcc", "where.f90", level)
         output = self.origin("ratio(36); present; origin ratio(35)")
         self.assertIn(f"{self.at('DRY')}  1008  assigned to ratio(36): ratio = 3 * b\n", output)
         self.assertRegex(output, rf"{self.at('WET')}  0.4029\d+  assigned to ratio\(35\): ratio = a / b\n")
         self.assertNotIn("line table", output)
 
+    def test_where(self):
+        self.check_where("-O0")
+
     def test_optimised_where(self):
-        self.build("gcc", "where.f90", "-O2")
-        self.assertRegex(self.origin("ratio(36)"), rf"{self.at('HEAD')}  1008 (.*\n)+note: .* line table does not tell")
+        self.check_where("-O1")
+
+    def test_where_with_equal_results(self):
+        self.build("gcc", "where.f90", "-O0")
+        self.assertRegex(self.origin("twice(36)"), rf"{self.at('SUM')}  672 (.*\n)+note: link 2 may be at line "
+                                                   rf"{self.at('PRODUCT').split(':')[1]} instead: .* cannot tell")
 
     def test_eigen(self):
         self.build("gcc", "eigen_origin.cpp", "-O2", "-DNDEBUG", "-isystem", toolchain("eigen") / "include/eigen3")
@@ -123,7 +130,8 @@ class Tests(Case):
 
     def test_stack_argument_of_flang(self):
         self.build("clang", "stack_argument.f90", "-O2", "-mllvm", "-inline-threshold=-1000")
-        self.assertIn("<Flang may give a wrong place for g;", self.debug(f"break {self.at('SUM')}; run; wait; print g"))
+        self.assertIn("another value for g, whose place Flang describes wrongly\n",
+                      self.debug(f"break {self.at('SUM')}; run; wait; print g"))
 
     def check_numbers(self, *labels):
         for label in labels:

@@ -115,6 +115,9 @@ class Tests(Case):
     def test_loops_of_icx(self):
         self.check_loops("icx", "-O3", "-march=native", languages=[LoopsInC])
 
+    def test_wide_loops_of_icx(self):
+        self.check_loops("icx", "-O3", "-march=native", "-mprefer-vector-width=512", languages=[LoopsInC])
+
 
 if __name__ == "__main__":
     unittest.main()

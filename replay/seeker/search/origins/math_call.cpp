@@ -1,6 +1,7 @@
 #include "replay/seeker/search/origins/math_call.h"
 
 #include <algorithm>
+#include <array>
 
 namespace stopline::seek {
 
@@ -20,11 +21,19 @@ MathCode mathCodeAt(ProgramImage& image, Address pc) {
                                            : MathCode::None;
 }
 
-std::vector<flow::Part> vectorArguments(const flow::Machine& machine) {
+std::vector<flow::Part> vectorArguments(const flow::Machine& machine, const std::string& symbol) {
     std::vector<flow::Part> all;
     for (const flow::Location at :
          {flow::vectorRegister(0), flow::vectorRegister(1), flow::vectorRegister(2)}) {
         all.push_back({at, flow::kRegisterBytes, 0, 0, machine.read(at, flow::kRegisterBytes)});
+    }
+    // Intel's masked functions get the mask after the numbers. With 512 bits, the old results come first.
+    const auto has = [&symbol](const char* part) { return symbol.find(part) != std::string::npos; };
+    if (has("__svml_") && has("_mask")) {
+        const bool isWidest = has("16_mask") || has("erf8_mask") || (has("8_mask") && !has("f8_mask"));
+        all.erase(all.begin(), all.begin() + (!isWidest ? 0 : has("sincos") ? 2 : 1));
+        all.resize(std::ranges::any_of(std::array{"pow", "atan2", "hypot", "fmod", "div", "rem"}, has) ? 2
+                                                                                                       : 1);
     }
     return all;
 }

@@ -11,7 +11,8 @@ enum class MathCode : std::uint8_t { None, Scalar, Vector };
 [[nodiscard]] MathCode mathCodeAt(ProgramImage& image, Address pc);
 
 /// The registers that can hold the arguments of a function of vectors, with their values.
-[[nodiscard]] std::vector<flow::Part> vectorArguments(const flow::Machine& machine);
+[[nodiscard]] std::vector<flow::Part> vectorArguments(const flow::Machine& machine,
+                                                      const std::string& symbol);
 /// From the arguments that the steps of the call have read to its results. `vectors` is empty for a scalar
 /// function.
 [[nodiscard]] std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa,

@@ -1,9 +1,10 @@
 #include "replay/seeker/search/origins/merged_stores.h"
 
 #include "gdbmi/source/source_file.h"
+#include "replay/seeker/expression/assignments.h"
+#include "replay/seeker/expression/constructs.h"
 
 #include <algorithm>
-#include <cstdlib>
 
 namespace stopline::seek {
 
@@ -29,27 +30,108 @@ std::string assignedText(const source::Statement& statement) {
     return {};
 }
 
-} // namespace
+class StoreSource {
+  public:
+    StoreSource(const std::string& file, const std::string& text)
+        : m_file(text, source::formOf(file, text)), m_statements(m_file.statements()) {}
 
-std::set<int> rivalAssignments(const std::string& file, int line) {
-    constexpr int kMostLines = 30;
-    const std::string text = source::readText(file);
-    const source::SourceFile scanned(text, source::formOf(file, text));
-    const std::vector<source::Statement> statements = scanned.statements();
-    const auto own = std::ranges::find_if(statements, [line](const auto& one) {
-        return one.firstLine() <= line && line <= one.lastLine() && !assignedText(one).empty();
-    });
-    std::set<int> lines;
-    for (auto one = statements.begin(); own != statements.end() && one != statements.end(); ++one) {
-        if (one != own && std::abs(one->lastLine() - line) <= kMostLines &&
-            assignedText(*one) == assignedText(*own)) {
-            for (int each = one->firstLine(); each <= one->lastLine(); ++each) {
-                lines.insert(each);
+    [[nodiscard]] std::vector<expression::Construct> around(int line) const {
+        return expression::constructsAround(m_statements, line);
+    }
+
+    /// Null if the line has none.
+    [[nodiscard]] const source::Statement* assignmentAt(int line) const {
+        const auto found = std::ranges::find_if(m_statements, [line](const source::Statement& one) {
+            return one.firstLine() <= line && line <= one.lastLine() && !expression::assignedBy(one).empty();
+        });
+        return found != m_statements.end() ? &*found : nullptr;
+    }
+
+    /// Their first lines. With a `target`, only those that have this left side.
+    [[nodiscard]] std::vector<int> assignmentsIn(int first, int last, const std::string& target = {}) const {
+        std::vector<int> lines;
+        for (const source::Statement& one : m_statements) {
+            if (first <= one.firstLine() && one.firstLine() <= last && !expression::assignedBy(one).empty() &&
+                (target.empty() || assignedText(one) == target) &&
+                (lines.empty() || lines.back() != one.firstLine())) {
+                lines.push_back(one.firstLine());
             }
         }
+        return lines;
     }
-    lines.erase(line);
-    return lines;
+
+    /// The assignments nearby that have the same left side, with this one.
+    [[nodiscard]] std::vector<int> rivalsOf(const source::Statement& own) const {
+        constexpr int kMostLines = 30;
+        const int line = own.firstLine();
+        const auto constructs = around(line);
+        const auto loop =
+            std::ranges::find(constructs, expression::Construct::Kind::Loop, &expression::Construct::kind);
+        const std::string target = assignedText(own);
+        return target.empty()             ? std::vector{line}
+               : loop != constructs.end() ? assignmentsIn(loop->firstLine, loop->lastLine, target)
+                                          : assignmentsIn(line - kMostLines, line + kMostLines, target);
+    }
+
+    [[nodiscard]] bool areAlternatives(int line, int other) const {
+        return std::ranges::any_of(around(line), [&](const expression::Construct& one) {
+            return one.firstLine <= other && other <= one.lastLine &&
+                   one.branchOf(line) != one.branchOf(other);
+        });
+    }
+
+  private:
+    source::SourceFile m_file;
+    std::vector<source::Statement> m_statements;
+};
+
+/// Each of the `rivals` has the same left side as `own`.
+std::vector<int> chooseAmong(std::vector<int> rivals, int own, const std::vector<int>& makers,
+                             const StoreLines& store, const StoreSource& source) {
+    const auto maker = std::ranges::find_first_of(makers, rivals);
+    const int likeliest =
+        maker != makers.end() && (maker == makers.begin() || source.areAlternatives(own, *maker)) ? *maker
+                                                                                                  : own;
+    // The lines of masked instructions are arbitrary.
+    std::erase_if(rivals, [&](int line) {
+        const bool hasPart = maker != makers.end() ? std::ranges::count(makers, line) != 0 : store.isGuessed;
+        return line == likeliest ||
+               !(store.isSelected || (hasPart && source.areAlternatives(likeliest, line)));
+    });
+    rivals.insert(rivals.begin(), likeliest);
+    return rivals;
+}
+
+} // namespace
+
+std::vector<int> possibleAssignments(const StoreLines& store) {
+    using expression::Construct;
+    const StoreSource source(store.file, source::readText(store.file));
+    const std::vector<Construct> around = source.around(store.line);
+    const source::Statement* own = source.assignmentAt(store.line);
+    const bool isWhere = own == nullptr && !around.empty() && around.front().kind == Construct::Kind::Where;
+    std::vector<int> makers;
+    for (const int line : store.makers) {
+        if (const source::Statement* one = source.assignmentAt(line)) {
+            makers.push_back(one->firstLine());
+        }
+    }
+    // The head of a loop stores only its counter, which no statement in the loop computes.
+    const bool isHead = own == nullptr && !around.empty() && store.line <= around.front().endOfHead;
+    const bool isMadeInside =
+        isHead && !makers.empty() && store.line < makers.front() && makers.front() <= around.front().lastLine;
+    std::vector<int> lines;
+    if (store.isOptimised && !makers.empty() && (store.isGuessed || isMadeInside)) {
+        own = source.assignmentAt(makers.front());
+    }
+    if (own != nullptr && store.isOptimised) {
+        lines = chooseAmong(source.rivalsOf(*own), own->firstLine(), makers, store, source);
+        lines.front() = source.assignmentAt(lines.front()) == source.assignmentAt(store.line) ? store.line
+                                                                                              : lines.front();
+    } else if (isWhere || (isHead && store.isOptimised && (store.isGuessed || store.isSelected))) {
+        lines = source.assignmentsIn(around.front().firstLine, around.front().lastLine);
+    }
+    return lines.empty() ? std::vector{store.line} : lines;
 }
 
 } // namespace stopline::seek

@@ -1,13 +1,22 @@
-// Optimised code has one store for the branches of `if (c) x[i] = a; else x[i] = b;`, under one of their
-// lines.
+// Optimised code has one store for the branches of `if (c) x[i] = a; else x[i] = b;`. It has the line of one
+// of them, that of the loop, or none. gfortran gives a whole `where` construct one line.
 #pragma once
 
-#include <set>
 #include <string>
+#include <vector>
 
 namespace stopline::seek {
 
-/// The lines of the other statements nearby that have the same left side as this one.
-[[nodiscard]] std::set<int> rivalAssignments(const std::string& file, int line);
+struct StoreLines {
+    std::string file;
+    int line = 0;
+    bool isGuessed = false; ///< the store has no line, so `line` is that of earlier code
+    bool isOptimised = false;
+    bool isSelected = false;      ///< a mask has chosen the value
+    std::vector<int> makers = {}; ///< of the instructions that have loaded or computed it, the latest first
+};
+
+/// The statements that may have stored the value, the likeliest first. Never empty.
+[[nodiscard]] std::vector<int> possibleAssignments(const StoreLines& store);
 
 } // namespace stopline::seek

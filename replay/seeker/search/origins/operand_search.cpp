@@ -258,7 +258,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
     Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
                   slice.source(),
                   {},
-                  slice.maker(),
+                  slice.makers(),
                   slice.selects()};
     result.computation.exception = slice.exception();
     Computation& computation = result.computation;

@@ -13,7 +13,7 @@ class OperandSearch {
         /// An earlier write by the same instruction, which has made the value NaN or infinite. The operands
         /// are those of that write.
         std::optional<Term> earlierWrite = {};
-        Address maker = 0; ///< see Slice, as the next one
+        std::vector<Address> makers = {}; ///< see Slice, as the next one
         bool selects = false;
     };
 

@@ -1,5 +1,7 @@
 #include "replay/seeker/search/origins/origin_search.h"
 
+#include "replay/seeker/expression/scope.h"
+#include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/probe/relocation.h"
@@ -25,6 +27,12 @@ constexpr const char* kNoInstruction =
 /// Python's pickles hold a float with its bytes in the opposite order.
 bool isReversed(const std::string& bytes, const std::string& value) {
     return value.size() == sizeof(double) && std::ranges::equal(bytes, std::views::reverse(value));
+}
+
+bool isOptimisedAt(debuginfo::ProcessImage& image, Address code) try {
+    return expression::Scope::ofCondition(image, code).optimised;
+} catch (const expression::Unsupported&) {
+    return false;
 }
 
 } // namespace
@@ -125,7 +133,7 @@ void OriginSearch::findOperands(Found& write) {
         m_operands.ofWrite(m_search.throughNeighbour(write), {m_address, m_value.substr(0, kWatchedBytes)});
     m_answer.computation = std::move(result.computation);
     m_source = result.source;
-    m_maker = result.maker;
+    m_makers = std::move(result.makers);
     m_isSelected = result.selects;
     if (const auto& term = result.earlierWrite) {
         write = m_search.at(term->after);
@@ -262,7 +270,7 @@ bool OriginSearch::followOnce() {
         findOperands(*write);
         add(own ? Link::Kind::Assigned : Link::Kind::Produced, authorsSpot(m_search.image(), *write),
             own ? "" : m_search.image().nameAt(top.pc));
-        return own && settleStore(top);
+        return own && settleStore(top, top.code);
     }
     if (const Address pc = write->hit.threadPc; pc != 0) {
         const Stack stack{{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}};
@@ -302,34 +310,34 @@ bool OriginSearch::followOnce() {
     explainAssignment(*write);
     if (Link& link = m_answer.links.back(); link.kind == Link::Kind::Assigned) {
         link.by = remark;
-        return settleStore(*frame);
+        return settleStore(*frame, frame->pc - 1);
     }
     return false;
 }
 
-bool OriginSearch::settleStore(const StackFrame& frame) {
-    if (frame.function->body != frame.function->begin) {
-        return false;
-    }
+bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
+    debuginfo::ProcessImage& files = m_search.image().files();
+    const bool isOptimised = isOptimisedAt(files, code);
     const auto isOldValue = [this](const Operand& one) {
         return one.copied && one.cell.address == m_address;
     };
-    if (m_isSelected && std::ranges::any_of(m_answer.computation.operands, isOldValue) && followOnlyCopy()) {
+    if (isOptimised && m_isSelected && std::ranges::any_of(m_answer.computation.operands, isOldValue) &&
+        followOnlyCopy()) {
         m_answer.links.pop_back();
         return true;
     }
     Spot& spot = m_answer.links.back().spot;
-    const auto made = m_maker != 0 ? m_search.image().files().lineAt(m_maker) : std::nullopt;
-    if (!m_isSelected && (!made || made->line == spot.line)) {
-        return false;
-    }
-    const std::set<int> rivals = rivalAssignments(spot.file, spot.line);
-    if (!m_isSelected && made->file == spot.file && rivals.contains(made->line)) {
-        spot.line = made->line;
-    } else if (m_isSelected && !m_compares) { // the lines of masked instructions are arbitrary
-        for (const int line : rivals) {
-            m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, line});
+    StoreLines store{spot.file, spot.line, files.innermostLineAt(code).line == 0, isOptimised, m_isSelected};
+    for (const Address maker : m_makers) {
+        if (const auto made = files.innermostLineAt(maker).line != 0 ? files.lineAt(maker) : std::nullopt;
+            made && made->file == spot.file && m_search.image().functionAt(maker) == frame.function) {
+            store.makers.push_back(made->line);
         }
+    }
+    const std::vector<int> lines = possibleAssignments(store);
+    spot.line = m_compares && lines.size() > 1 ? spot.line : lines.front();
+    for (std::size_t i = 1; i < lines.size() && !m_compares; ++i) {
+        m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, lines[i]});
     }
     return false;
 }

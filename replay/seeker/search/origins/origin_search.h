@@ -40,7 +40,7 @@ class OriginSearch {
     /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
     /// link.
     /// Outside a comparison, Computation::statements gets the other lines that may share the store.
-    bool settleStore(const StackFrame& frame);
+    bool settleStore(const StackFrame& frame, Address code);
 
     [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
     /// Replaces the operands that a library has written during the call in this line by their own operands.
@@ -77,7 +77,7 @@ class OriginSearch {
     Address m_address = 0;
     std::string m_value;
     std::optional<Mark> m_source;
-    Address m_maker = 0; ///< see Slice, as the next one
+    std::vector<Address> m_makers; ///< see Slice, as the next one
     bool m_isSelected = false;
 };
 

@@ -279,10 +279,11 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
         m_source = step.moment;
     }
-    if (m_maker == 0 && !isIndex(want) && !want.leaf.path && one.operation != Operation::Compare &&
+    if (std::ranges::count(m_makers, step.frame.code) == 0 && !isIndex(want) &&
+        one.operation != Operation::Compare &&
         (!bytewise || (!one.from.empty() && !flow::isRegister(one.from.front().at) &&
                        one.from.front().base != flow::generalRegister(processor::kSp)))) {
-        m_maker = step.frame.code;
+        m_makers.push_back(step.frame.code);
     }
     if (!m_arguments && (!bytewise || (want.pc == 0 && !flow::isRegister(one.to.at)))) {
         m_arguments.emplace(m_image.files(), step.frame.code);

@@ -70,8 +70,8 @@ class Slice {
     [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
-    /// The address of that instruction, but not of one that has made a mask or loaded a spill. 0: none.
-    [[nodiscard]] Address maker() const { return m_maker; }
+    /// The instructions that have computed or loaded the value, the latest first.
+    [[nodiscard]] const std::vector<Address>& makers() const { return m_makers; }
     /// A mask or a condition has chosen the value.
     [[nodiscard]] bool selects() const { return m_selects; }
     /// In a comparison, the slice goes on before the loop of a counter. These instructions have advanced one.
@@ -117,7 +117,7 @@ class Slice {
     std::string m_overflow;
     std::vector<double> m_compared;
     std::optional<Mark> m_source;
-    Address m_maker = 0;
+    std::vector<Address> m_makers;
     bool m_selects = false;
     std::uint64_t m_executions = 0;
     /// Of the instruction that has stored or computed the value, with its frame.

@@ -36,7 +36,9 @@ void StepRecorder::noteMath(Address pc, Module module) {
     if (std::exchange(m_mayEnter, false) && !call.math) {
         const MathCode code = mathCodeAt(m_image, pc);
         call.math = code != MathCode::None;
-        call.vectors = code == MathCode::Vector ? vectorArguments(m_probe.tracee().machine()) : call.vectors;
+        call.vectors = code == MathCode::Vector
+                           ? vectorArguments(m_probe.tracee().machine(), m_image.files().symbolAt(pc))
+                           : call.vectors;
     }
     call.math = call.math || module == Module::Math;
 }

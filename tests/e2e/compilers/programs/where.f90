@@ -2,7 +2,7 @@
 program masked
   implicit none
   include 'mpif.h'
-  real(8), allocatable :: a(:), b(:), ratio(:)
+  real(8), allocatable :: a(:), b(:), ratio(:), twice(:)
   integer, allocatable :: wet(:)
   integer :: ierr, i, n
   call MPI_Init(ierr)
@@ -11,10 +11,16 @@ program masked
   b = a + 200
   ratio = a
   wet = [(mod(i, 2), i = 1, n)]
-  where (wet == 1) ! HEAD
+  where (wet == 1)
     ratio = a / b ! WET
   elsewhere
     ratio = 3 * b ! DRY
+  end where
+  twice = a
+  where (wet == 1)
+    twice = b + b ! SUM
+  elsewhere
+    twice = 2 * b ! PRODUCT
   end where
   call MPI_Bcast(ratio, n, MPI_REAL8, 0, MPI_COMM_WORLD, ierr) ! END
   call MPI_Finalize(ierr)

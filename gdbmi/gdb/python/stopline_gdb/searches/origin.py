@@ -1,4 +1,7 @@
 """The memory of an expression, and the names of a statement's operands."""
+import contextlib
+import functools
+import math
 import re
 from typing import Any, Dict, List, Optional
 
@@ -6,8 +9,10 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import evaluate, refuse_assignment
 from stopline_gdb.expressions.pointers import owned_pointer
+from stopline_gdb.expressions.shapes import value_at
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.searches import names
+from stopline_gdb.source.branches import Operand, taken_branch
 from stopline_gdb.source.files import source_file
 from stopline_gdb.stops.breakpoints import C_SIZES, PLAIN_MEMORY
 from stopline_gdb.values import arrays
@@ -103,23 +108,33 @@ def _described(name: names.Name) -> Dict[str, str]:
     return {"guess" if name.is_guess else "text": name.text, **({"kind": kind} if kind else {})}
 
 
-def _taken_branch(codes: Dict[int, str], operands: List[str]) -> int:
-    """The line of the only statement that has all the operands that any of them names, or 0."""
-    wanted = {word for one in operands for word in re.findall(r"[A-Za-z_]\w*", one)}
-    named = {line: wanted & set(re.findall(r"\w+", code.rpartition("=")[2])) for line, code in codes.items()}
-    fitting = {codes[line]: line for line in codes if named[line] == set().union(*named.values())}
-    return min(fitting.values()) if len(fitting) == 1 else 0
+def _number(value: Any) -> float:
+    with contextlib.suppress(gdb.error, ValueError, TypeError):
+        return float(str(value) if isinstance(value, str) or is_scalar(value) else "")
+    return math.nan
+
+
+def _operand(cell: names.Cell, name: names.Name) -> Operand:
+    return Operand(name.text, math.nan if name.kind is None else _number(value_at(cell.address, name.kind)))
+
+
+def _scalar(name: str) -> Optional[float]:
+    value = try_read(name)
+    return None if value is None else _number(value)
 
 
 def explain(path: str, line: int, cells: List[Optional[List[int]]],
-            rivals: Optional[List[int]] = None) -> Dict[str, Any]:
+            rivals: Optional[List[int]] = None, value: str = "") -> Dict[str, Any]:
     """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
-    name is needed. `rivals` are the lines of other branches that share the store."""
+    name is needed. `rivals` are the lines of other branches that share the store of `value`."""
     source = source_file(path, in_fortran())
     codes = {at: " ".join(one.code for one in source.at(at)) for at in [line, *(rivals or [])] if source}
     asked = [names.Cell(cell[0], cell[1], bool(cell[2])) if cell else None for cell in cells]
     found = names.names_of(list(filter(None, dict.fromkeys(asked))), " ".join(codes.values()), read)
-    operands = [found[cell].text for cell in asked[1:] if cell and cell[2] and cell in found]
-    taken = _taken_branch(codes, operands) if rivals else 0
+    taken = 0
+    if rivals:
+        target = Operand(found[asked[0]].text if asked[0] and asked[0] in found else "", _number(value))
+        operands = [_operand(cell, found[cell]) for cell in asked[1:] if cell and cell.is_needed and cell in found]
+        taken = taken_branch(codes, target, operands, functools.lru_cache(maxsize=None)(_scalar))
     return {"statement": source.text_at(taken or line) if source else "", "taken": taken,
             "names": [_described(found[cell]) if cell and cell in found else {} for cell in asked]}
