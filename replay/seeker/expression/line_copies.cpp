@@ -75,7 +75,8 @@ void LineCopies::findWork(const Scope& scope) {
                           : std::uint64_t(isFork(step.instruction));
         dwarf_linecol(dwarf_getsrc_die(&unit, address - scope.point.bias), &work.column);
         m_work.emplace(address, work);
-        if (lanes > (m_text.assignsComplex ? 2 : 1) ||
+        const bool isMasked = step.instruction.lanes && step.instruction.lanes->count > 1;
+        if (isMasked || lanes > (m_text.assignsComplex ? 2 : 1) ||
             (m_text.assignsNumber && stored >= 2 * sizeof(double))) {
             m_vectorised.insert(m_graph.loopAround(address));
         }

@@ -5,7 +5,7 @@
 #include "replay/seeker/flow/flow.h"
 
 #include <algorithm>
-#include <optional>
+#include <dwarf.h>
 
 namespace stopline::expression {
 
@@ -37,6 +37,9 @@ class LoopCounter {
         if (m_value.alwaysFails() || m_value.isMissing()) {
             return false;
         }
+        if (readsStackArgument()) {
+            return true;
+        }
         const bool isAlwaysConstant = m_value.integer() && rangesOf(m_variable, m_point.bias).size() == 1;
         if (isAlwaysConstant || !isInnermost) {
             return isAlwaysConstant;
@@ -63,6 +66,20 @@ class LoopCounter {
         point.asGdb = point.asGdb || address != point.address;
         point.address = address;
         return storageOf(m_variable, point).load(numberTypeOf(typeOf(m_variable)));
+    }
+
+    /// GCC can compute a counter from a pointer that was passed on the stack, and name the wrong slot for
+    /// that.
+    [[nodiscard]] bool readsStackArgument() const {
+        auto location = attributeOf(m_variable, DW_AT_location);
+        Dwarf_Op* operations = nullptr;
+        std::size_t count = 0;
+        return location &&
+               dwarf_getlocation_addr(&*location, m_point.address - m_point.bias, &operations, &count, 1) ==
+                   1 &&
+               count > 1 && std::any_of(operations, operations + count, [](const Dwarf_Op& one) {
+                   return one.atom == DW_OP_fbreg && std::int64_t(one.number) >= 0;
+               });
     }
 
     [[nodiscard]] bool isChangedAt(std::uint64_t address, const Term& value) const {

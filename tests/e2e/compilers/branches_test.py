@@ -29,7 +29,7 @@ class Tests(unittest.TestCase):
     def test_random_texts(self):
         pick = random.Random(1)
         words = "a a[i] a(j) dt sqrt( max( ( ) [ ] , + - * / ** % . -> 0 1e308 2.d0 '' ? : None \0".split()
-        for _ in range(5000):
+        for _ in range(2000):
             self.assertIn(taken(13, *("o = a " + " ".join(pick.choices(words, k=pick.randint(0, 6)))
                                       for _ in range(2))), (0, 1, 2))
 

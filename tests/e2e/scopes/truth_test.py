@@ -91,7 +91,7 @@ class Tests(Case):
         return agreement.totals
 
     def check_loops(self, family, *options, languages=(LoopsInC, LoopsInFortran)):
-        first, last = map(int, os.environ.get("LOOP_SEEDS", "0-19").split("-"))
+        first, last = map(int, os.environ.get("LOOP_SEEDS", "20-45").split("-"))
         totals = collections.Counter()
         for number, language in enumerate(languages):
             seeds = [seed for seed in range(first, last + 1) if seed % len(languages) == number]

@@ -5,6 +5,8 @@
 
 namespace stopline::seek {
 
+constexpr unsigned kVectorArguments = 3;
+
 MathCode mathCodeAt(ProgramImage& image, Address pc) {
     if (const Module module = image.moduleAt(pc); module != Module::Other) {
         return module == Module::Math ? MathCode::Scalar : MathCode::None;
@@ -23,8 +25,9 @@ MathCode mathCodeAt(ProgramImage& image, Address pc) {
 
 std::vector<flow::Part> vectorArguments(const flow::Machine& machine, const std::string& symbol) {
     std::vector<flow::Part> all;
-    for (const flow::Location at :
-         {flow::vectorRegister(0), flow::vectorRegister(1), flow::vectorRegister(2)}) {
+    all.reserve(kVectorArguments);
+    for (unsigned number = 0; number < kVectorArguments; ++number) {
+        const flow::Location at = flow::vectorRegister(number);
         all.push_back({at, flow::kRegisterBytes, 0, 0, machine.read(at, flow::kRegisterBytes)});
     }
     // Intel's masked functions get the mask after the numbers. With 512 bits, the old results come first.
@@ -68,7 +71,10 @@ std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa, std:
     }
     std::vector<flow::Flow> flows;
     if (!vectors.empty()) {
-        std::erase_if(vectors, [&arguments](const flow::Part& one) { return !arguments.contains(one.at); });
+        if (vectors.size() == kVectorArguments) { // otherwise the function's name has told them
+            std::erase_if(vectors,
+                          [&arguments](const flow::Part& one) { return !arguments.contains(one.at); });
+        }
         for (const flow::Location at : {flow::vectorRegister(0), flow::vectorRegister(1)}) {
             flows.push_back({.to = {at, flow::kRegisterBytes},
                              .operation = flow::Operation::Other,

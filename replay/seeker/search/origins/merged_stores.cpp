@@ -80,6 +80,13 @@ class StoreSource {
         });
     }
 
+    /// The line assigns to an element, and so does another branch.
+    [[nodiscard]] bool mayShareStore(int line) const {
+        const source::Statement* own = assignmentAt(line);
+        return own != nullptr && expression::assignedBy(*own).front().indirect &&
+               std::ranges::any_of(rivalsOf(*own), [&](int other) { return areAlternatives(line, other); });
+    }
+
   private:
     source::SourceFile m_file;
     std::vector<source::Statement> m_statements;
@@ -103,6 +110,13 @@ std::vector<int> chooseAmong(std::vector<int> rivals, int own, const std::vector
 }
 
 } // namespace
+
+bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine& maker) {
+    const std::string text = source::readText(store.file);
+    return store.line != 0 && !text.empty() &&
+           StoreSource(store.file, text).assignmentAt(store.line) == nullptr &&
+           StoreSource(maker.file, source::readText(maker.file)).mayShareStore(maker.line);
+}
 
 std::vector<int> possibleAssignments(const StoreLines& store) {
     using expression::Construct;
@@ -128,6 +142,13 @@ std::vector<int> possibleAssignments(const StoreLines& store) {
         lines = chooseAmong(source.rivalsOf(*own), own->firstLine(), makers, store, source);
         lines.front() = source.assignmentAt(lines.front()) == source.assignmentAt(store.line) ? store.line
                                                                                               : lines.front();
+        // The store of the branches can also have the line of the next assignment.
+        if (!makers.empty() && source.mayShareStore(makers.front()) &&
+            source.around(makers.front()).front().lastLine < own->firstLine() &&
+            !expression::namesIn(*own).contains(
+                expression::assignedBy(*source.assignmentAt(makers.front())).front().variable)) {
+            lines.push_back(makers.front());
+        }
     } else if (isWhere || (isHead && store.isOptimised && (store.isGuessed || store.isSelected))) {
         lines = source.assignmentsIn(around.front().firstLine, around.front().lastLine);
     }

@@ -2,6 +2,8 @@
 // of them, that of the loop, or none. gfortran gives a whole `where` construct one line.
 #pragma once
 
+#include "gdbmi/debuginfo/code_line.h"
+
 #include <string>
 #include <vector>
 
@@ -16,6 +18,9 @@ struct StoreLines {
     std::vector<int> makers = {}; ///< of the instructions that have loaded or computed it, the latest first
 };
 
+/// The store has the line of a later statement without an assignment, but its value was made in one of
+/// several branches that assign to an element.
+[[nodiscard]] bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine& maker);
 /// The statements that may have stored the value, the likeliest first. Never empty.
 [[nodiscard]] std::vector<int> possibleAssignments(const StoreLines& store);
 

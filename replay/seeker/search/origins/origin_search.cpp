@@ -327,7 +327,15 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
         return true;
     }
     Spot& spot = m_answer.links.back().spot;
-    StoreLines store{spot.file, spot.line, files.innermostLineAt(code).line == 0, isOptimised, m_isSelected};
+    const debuginfo::CodeLine own = files.innermostLineAt(code);
+    const auto last = isOptimised && !m_makers.empty() && own.file == spot.file &&
+                              m_search.image().functionAt(m_makers.front()) == frame.function
+                          ? files.lineAt(m_makers.front())
+                          : std::nullopt;
+    if (last && last->line != own.line && hasLostItsLine(own, *last)) {
+        std::tie(spot.file, spot.line, spot.function) = std::tie(last->file, last->line, last->function);
+    }
+    StoreLines store{spot.file, spot.line, own.line == 0, isOptimised, m_isSelected};
     for (const Address maker : m_makers) {
         if (const auto made = files.innermostLineAt(maker).line != 0 ? files.lineAt(maker) : std::nullopt;
             made && made->file == spot.file && m_search.image().functionAt(maker) == frame.function) {
@@ -370,7 +378,9 @@ void OriginSearch::explainAssignment(Found write) {
     findOperands(write);
     const StackFrame& frame = write.stack.front();
     const StackFrame* caller = programFrame(write.stack, 1);
-    if (frame.pc <= frame.function->body && caller != nullptr) { // the prologue stores the arguments
+    // The prologue stores the arguments. That of optimised code can seem to include a loop.
+    if (frame.pc <= frame.function->body && caller != nullptr &&
+        !isOptimisedAt(m_search.image().files(), frame.pc - 1)) {
         add(Link::Kind::Passed, authorsSpot(m_search.image(), m_search.lastRow(write.moment(), *caller)),
             frame.function->name());
     } else {

@@ -1,8 +1,12 @@
 ! gfortran gives all code of the construct the line of its head.
+module fields
+  real(8), allocatable :: a(:), b(:), ratio(:), twice(:)
+end module
+
 program masked
+  use fields
   implicit none
   include 'mpif.h'
-  real(8), allocatable :: a(:), b(:), ratio(:), twice(:)
   integer, allocatable :: wet(:)
   integer :: ierr, i, n
   call MPI_Init(ierr)
