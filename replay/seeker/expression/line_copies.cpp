@@ -221,6 +221,22 @@ bool LineCopies::followsOtherBranch(std::uint64_t address) const {
                                         });
 }
 
+bool LineCopies::hasBothBranches(const Addresses& anchors) const {
+    if (!m_text.choice || m_text.choice->partings.empty() || !m_text.repeats) {
+        return false;
+    }
+    std::map<std::uint64_t, std::set<bool>> ways;
+    for (const std::uint64_t anchor : anchors) {
+        for (const auto& [jump, decisions] : m_graph.branchesDeciding({anchor})) {
+            if (std::ranges::min(decisions) == 0 &&
+                m_order.lineInFunction(jump) == m_text.choice->firstLine) {
+                ways[jump].insert(decisions[0] == 0);
+            }
+        }
+    }
+    return std::ranges::any_of(ways, [](const auto& one) { return one.second.size() > 1; });
+}
+
 void LineCopies::findCopies() {
     constexpr std::size_t kMostWork = 2000;
     if (m_work.size() > kMostWork) {
@@ -258,7 +274,8 @@ void LineCopies::findCopies() {
     const bool hasLostLoop = anchors.size() == 1 && !m_text.choice && m_text.assignsOnce &&
                              m_graph.depthOf(anchors[0]) < std::ssize(m_text.loops) &&
                              (m_graph.depthOf(anchors[0]) == 0 || m_work.size() == 1);
-    if (computing.size() != 1 || hasLostLoop || isShared) {
+    if (computing.size() != 1 || hasLostLoop || isShared ||
+        (anchors.size() > 1 && hasBothBranches(anchors))) {
         note("shares its code with other lines or iterations");
     }
 }

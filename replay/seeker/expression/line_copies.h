@@ -61,6 +61,8 @@ class LineCopies {
     [[nodiscard]] bool followsItsCondition(std::uint64_t stop) const;
     /// Its block has code of another branch. GCC gives the common end of all branches the line of one.
     [[nodiscard]] bool followsOtherBranch(std::uint64_t address) const;
+    /// Both ways of its condition lead to code that has this line.
+    [[nodiscard]] bool hasBothBranches(const Addresses& anchors) const;
     void findCopies();
     void note(const char* doubt);
 

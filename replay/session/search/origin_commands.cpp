@@ -467,7 +467,7 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
                          cellsToName(answer)};
     if (!rivals.isEmpty()) {
-        arguments << rivals << link.value;
+        arguments << rivals << link.value << (answer.computation.statements.front().pc == 0);
     }
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     Future<Result<QJsonValue>> explanation;

@@ -8,9 +8,9 @@ sys.path.append(str(Path(__file__).resolve().parents[3] / "gdbmi/gdb/python"))
 from stopline_gdb.source.branches import Operand, taken_branch  # noqa: E402
 
 
-def taken(value, *codes):
+def taken(value, *codes, likely=0):
     return taken_branch(dict(enumerate(codes, 1)), Operand("o[3]", value), [Operand("a[3]", 9), Operand("a[4]", 4)],
-                        {"dt": 0.5}.get)
+                        {"dt": 0.5}.get, likely)
 
 
 class Tests(unittest.TestCase):
@@ -21,6 +21,10 @@ class Tests(unittest.TestCase):
     def test_values(self):
         self.assertEqual(taken(1, "o[i] = a[i] + a[i + 1];", "o[i] = a[i + 1] - std::sqrt(a[i]);"), 2)
         self.assertEqual(taken(17, "o(i) = a(i) + 1.d0 * dt * a(j)**2", "o(i) = a(i) * a(j)"), 1)
+
+    def test_only_the_value_overrules_a_likely_line(self):
+        self.assertEqual(taken(13, "o[i] = t;", "o[i] = a[i] * a[j];", likely=1), 1)
+        self.assertEqual(taken(13, "o[i] = a[i] * a[j];", "o[i] = a[i] + a[j];", likely=1), 2)
 
     def test_undecided(self):
         self.assertEqual(taken(13, "o[i] = a[i] + a[j];", "o[i] = a[j] + a[i];"), 0)

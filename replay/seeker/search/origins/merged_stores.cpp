@@ -118,6 +118,14 @@ bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine&
            StoreSource(maker.file, source::readText(maker.file)).mayShareStore(maker.line);
 }
 
+std::vector<int> alternativeAssignments(const std::string& file, int line) {
+    const StoreSource source(file, source::readText(file));
+    const source::Statement* own = source.assignmentAt(line);
+    std::vector<int> lines = own != nullptr ? source.rivalsOf(*own) : std::vector<int>();
+    std::erase_if(lines, [&](int other) { return !source.areAlternatives(line, other); });
+    return lines;
+}
+
 std::vector<int> possibleAssignments(const StoreLines& store) {
     using expression::Construct;
     const StoreSource source(store.file, source::readText(store.file));

@@ -21,6 +21,8 @@ struct StoreLines {
 /// The store has the line of a later statement without an assignment, but its value was made in one of
 /// several branches that assign to an element.
 [[nodiscard]] bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine& maker);
+/// The assignments to the same left side in the other branches.
+[[nodiscard]] std::vector<int> alternativeAssignments(const std::string& file, int line);
 /// The statements that may have stored the value, the likeliest first. Never empty.
 [[nodiscard]] std::vector<int> possibleAssignments(const StoreLines& store);
 

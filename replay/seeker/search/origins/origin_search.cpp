@@ -347,6 +347,12 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
     for (std::size_t i = 1; i < lines.size() && !m_compares; ++i) {
         m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, lines[i]});
     }
+    if (isOptimised && lines.size() == 1 &&
+        !m_compares) { // GCC 15 can give a whole branch the line of another
+        for (const int line : alternativeAssignments(spot.file, spot.line)) {
+            m_answer.computation.statements.push_back({spot.moment, spot.event, 0, spot.file, line});
+        }
+    }
     return false;
 }
 

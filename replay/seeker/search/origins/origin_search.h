@@ -40,6 +40,7 @@ class OriginSearch {
     /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
     /// link.
     /// Outside a comparison, Computation::statements gets the other lines that may share the store.
+    /// They have no pc if the line table speaks against them.
     bool settleStore(const StackFrame& frame, Address code);
 
     [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);

@@ -124,9 +124,10 @@ def _scalar(name: str) -> Optional[float]:
 
 
 def explain(path: str, line: int, cells: List[Optional[List[int]]],
-            rivals: Optional[List[int]] = None, value: str = "") -> Dict[str, Any]:
+            rivals: Optional[List[int]] = None, value: str = "", is_likely: bool = False) -> Dict[str, Any]:
     """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
-    name is needed. `rivals` are the lines of other branches that share the store of `value`."""
+    name is needed. `rivals` are the lines of other branches that share the store of `value`. If `line`
+    `is_likely`, only the value can overrule it."""
     source = source_file(path, in_fortran())
     codes = {at: " ".join(one.code for one in source.at(at)) for at in [line, *(rivals or [])] if source}
     asked = [names.Cell(cell[0], cell[1], bool(cell[2])) if cell else None for cell in cells]
@@ -135,6 +136,7 @@ def explain(path: str, line: int, cells: List[Optional[List[int]]],
     if rivals:
         target = Operand(found[asked[0]].text if asked[0] and asked[0] in found else "", _number(value))
         operands = [_operand(cell, found[cell]) for cell in asked[1:] if cell and cell.is_needed and cell in found]
-        taken = taken_branch(codes, target, operands, functools.lru_cache(maxsize=None)(_scalar))
+        taken = taken_branch(codes, target, operands, functools.lru_cache(maxsize=None)(_scalar),
+                             line if is_likely else 0)
     return {"statement": source.text_at(taken or line) if source else "", "taken": taken,
             "names": [_described(found[cell]) if cell and cell in found else {} for cell in asked]}

@@ -69,14 +69,14 @@ def _gives(formula: str, operands: List[Operand], value: float, scalar: Callable
 
 
 def taken_branch(codes: Dict[int, str], target: Operand, operands: List[Operand],
-                 scalar: Callable[[str], Optional[float]]) -> int:
-    """The line of the only statement that fits, or 0. `scalar` reads a variable that is no operand."""
+                 scalar: Callable[[str], Optional[float]], likely: int = 0) -> int:
+    """The line of the only statement that fits, or else `likely`. `scalar` reads a variable that is no operand."""
     sides = {line: code.rpartition("=") for line, code in codes.items()}
     formulas = {line: right for line, (left, _, right) in sides.items()
                 if _variable(target.name) in re.findall(r"\w+", left)} or {line: sides[line][2] for line in sides}
     wanted = {word for one in operands for word in re.findall(r"[A-Za-z_]\w*", one.name)}
     named = {line: wanted & set(re.findall(r"\w+", formula)) for line, formula in formulas.items()}
     fitting = [line for line in formulas if named[line] == set().union(*named.values())]
-    if len(fitting) > 1:
+    if len(fitting) > 1 or likely:
         fitting = [line for line in fitting if _gives(formulas[line], operands, target.value, scalar)]
-    return fitting[0] if len(fitting) == 1 else 0
+    return fitting[0] if len(fitting) == 1 else likely

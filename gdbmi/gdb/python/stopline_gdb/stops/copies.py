@@ -157,6 +157,17 @@ def _unrolled(file: str, line: int, stops: List[int]) -> Unrolled:
     return Unrolled(line, stops, {row: begins for row, begins in rows.items() if _shows(row, file, line)})
 
 
+def _doubt_if_moved(place: Any, line: int) -> List[str]:
+    """gdb takes the next line for an assignment whose code the compiler has merged with another."""
+    is_fortran = bool(re.search(r"(?i)\.f(or|\d\d)?$", place.symtab.filename))
+    source = source_file(place.symtab.fullname(), is_fortran) if place.line != line else None
+    if source is None or not any(re.search(r"[\])]\s*=[^=]", one.code) and one not in source.at(place.line)
+                                 for one in source.at(line)):
+        return []
+    return [f"line {line} of {os.path.basename(place.symtab.filename)} has no code, so it stops at line {place.line}",
+            "Choose another line, or compile the file with -O0."]
+
+
 def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str, Any]:
     """An address in each further copy of a line. `instead`: they replace gdb's own places. `counts`: the number of
     stops matters."""
@@ -184,7 +195,8 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
     stops, doubt = kept + inside, []
     if places and may_be_optimised(places[0].symtab):
         unrolled = _unrolled(places[0].symtab.filename, places[0].line, stops)
-        stops, doubt = stops if pieces and unrolled.doubt else unrolled.stops, unrolled.doubt * counts
+        stops = stops if pieces and unrolled.doubt else unrolled.stops
+        doubt = (_doubt_if_moved(places[0], line) or unrolled.doubt) if counts else []
     stops = _after_calls(places, stops)
     instead = stops[:len(places)] != known[:len(places)]
     return {"addresses": stops if instead else stops[len(places):], "instead": instead,
