@@ -5,9 +5,9 @@
 #pragma push_macro("slots") // Qt's keyword is a member of DataControl
 #undef slots
 #include "tracelib/format/control/checkpoint_control.h"
+#pragma pop_macro("slots")
 
 #include <algorithm>
-#pragma pop_macro("slots")
 
 namespace stopline::replay {
 

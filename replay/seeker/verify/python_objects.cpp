@@ -4,6 +4,8 @@
 #include "replay/seeker/verify/python_reader.h"
 #include "replay/seeker/verify/variable_names.h"
 
+#include <algorithm>
+
 namespace stopline::verify {
 
 namespace {
