@@ -35,8 +35,8 @@ std::vector<races::Watch> doubtfulLoads(CheckedReplay& replay, std::span<const r
         const flow::Instruction* load =
             access.writes || access.isAtomic || site.range.pointer != 0 ? nullptr : code.at(memory, pc);
         if (load != nullptr && load->access() != nullptr &&
-            seek::mayBeDiscarded(layout.image().functionAt(layout.liveAddress(pc)), memory, *load,
-                                 loadedBy(*load, flow::BlankMachine()))) {
+            seek::isOptimisedAt(layout.image().files(), layout.liveAddress(pc)) &&
+            seek::mayBeDiscarded(memory, *load, loadedBy(*load, flow::BlankMachine()))) {
             loads.push_back({pc, 0, 0, access.thread, access.steps, verdict.conflict.address});
         }
     }

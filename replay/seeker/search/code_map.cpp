@@ -1,5 +1,7 @@
 #include "replay/seeker/search/code_map.h"
 
+#include "replay/seeker/expression/scope.h"
+#include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/probe/detour_view.h"
 
 #include <algorithm>
@@ -94,6 +96,12 @@ Address CodeMap::storeBefore(const ProcessMemory& memory, const Function& functi
 Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {
     const Address size = processor::kLongestInstruction;
     return m_decoder.callBefore(memory.read(returnAddress - size, size), returnAddress);
+}
+
+bool isOptimisedAt(debuginfo::ProcessImage& image, Address code) try {
+    return expression::Scope::ofCondition(image, code).optimised;
+} catch (const expression::Unsupported&) {
+    return false;
 }
 
 Address statementStart(const Function& function, Address code) {

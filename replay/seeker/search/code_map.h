@@ -29,6 +29,9 @@ class CodeMap {
     std::map<Address, std::optional<flow::Instruction>> m_instructions;
 };
 
+/// False also for code without debug information.
+[[nodiscard]] bool isOptimisedAt(debuginfo::ProcessImage& image, Address code);
+
 /// Where the statement of an instruction starts in code that is not optimised. A statement's later lines
 /// count as part of it.
 [[nodiscard]] Address statementStart(const Function& function, Address code);

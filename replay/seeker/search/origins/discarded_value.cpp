@@ -17,12 +17,11 @@ bool isParallelRuntime(ProgramImage& image, Address pc) {
 
 } // namespace
 
-bool mayBeDiscarded(const Function* function, const ProcessMemory& memory,
-                    const flow::Instruction& instruction, const flow::Part& bytes) {
+bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
+                    const flow::Part& bytes) {
     CodeMap code;
     const auto read = [&](Address address) { return code.at(memory, address); };
-    return function != nullptr && function->body == function->begin &&
-           std::uint64_t(std::popcount(
+    return std::uint64_t(std::popcount(
                flow::usesOf(instruction, bytes, flow::BlankMachine(), read).certain)) < bytes.size;
 }
 

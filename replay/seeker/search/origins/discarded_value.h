@@ -5,9 +5,9 @@
 
 namespace stopline::seek {
 
-/// The instruction is optimised code, and some of these bytes may get no use. `bytes` as for flow::usesOf().
-[[nodiscard]] bool mayBeDiscarded(const Function* function, const ProcessMemory& memory,
-                                  const flow::Instruction& instruction, const flow::Part& bytes);
+/// Some of these bytes may get no use. `bytes` as for flow::usesOf().
+[[nodiscard]] bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
+                                  const flow::Part& bytes);
 
 /// Steps the probe until these parts, which its next instruction loads or computes, are used or gone. False
 /// if that takes too long. The probe is spent afterwards.

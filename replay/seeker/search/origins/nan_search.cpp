@@ -152,7 +152,8 @@ bool NanSearch::discards(const flow::Instruction& instruction, const std::vector
                                 "; only the first ones were followed");
         return true;
     }
-    const bool isGone = mayBeDiscarded(function, probe.memory(), instruction, results.front()) &&
+    const bool isGone = function != nullptr && isOptimisedAt(m_search.image().files(), instruction.address) &&
+                        mayBeDiscarded(probe.memory(), instruction, results.front()) &&
                         isDiscarded(m_search.image(), *m_search.replays().reach(spot.moment), results);
     count += isGone ? 1 : 0;
     return isGone;

@@ -1,7 +1,5 @@
 #include "replay/seeker/search/origins/origin_search.h"
 
-#include "replay/seeker/expression/scope.h"
-#include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/probe/relocation.h"
@@ -27,12 +25,6 @@ constexpr const char* kNoInstruction =
 /// Python's pickles hold a float with its bytes in the opposite order.
 bool isReversed(const std::string& bytes, const std::string& value) {
     return value.size() == sizeof(double) && std::ranges::equal(bytes, std::views::reverse(value));
-}
-
-bool isOptimisedAt(debuginfo::ProcessImage& image, Address code) try {
-    return expression::Scope::ofCondition(image, code).optimised;
-} catch (const expression::Unsupported&) {
-    return false;
 }
 
 } // namespace
