@@ -12,6 +12,7 @@ from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, register, 
 from stopline_gdb.searches.libraries import load_described_libraries
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
+from stopline_gdb.stops import breakpoints
 
 _MOST_CELLS = 32
 _WORD = 4
