@@ -178,11 +178,14 @@ LineCopies::Addresses LineCopies::anchorsIn(std::uint64_t start, const Addresses
     // All operations of a Fortran statement have one column.
     const bool isSingle =
         key.kind == Call || isResult(key) || (key.kind != Store && !m_fortran && key.column != 0);
-    if (m_text.repeats && m_text.isPlain && !key.isInlined && isSingle) {
-        return anchors;
+    // So have those that -ffast-math has regrouped.
+    const bool mayBeRegrouped = key.kind == Arithmetic && instances.size() == 1;
+    const bool splits =
+        m_text.repeats && m_text.isPlain && !key.isInlined && isSingle && !(mayBeRegrouped && m_text.choice);
+    if (!splits || mayBeRegrouped) {
+        note("may be unrolled, and its copies cannot be told apart");
     }
-    note("may be unrolled, and its copies cannot be told apart");
-    return {start};
+    return splits ? anchors : Addresses{start};
 }
 
 LineCopies::Copy LineCopies::copyAt(std::uint64_t anchor, const Addresses& anchors) const {

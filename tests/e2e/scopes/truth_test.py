@@ -90,13 +90,13 @@ class Tests(Case):
         print(*agreement.remarks, sep="\n", flush=True)
         return agreement.totals
 
-    def check_loops(self, family, *options, languages=(LoopsInC, LoopsInFortran)):
-        first, last = map(int, os.environ.get("LOOP_SEEDS", "20-45").split("-"))
+    def check_loops(self, family, *options, languages=(LoopsInC, LoopsInFortran), seeds="20-45"):
+        first, last = map(int, os.environ.get("LOOP_SEEDS", seeds).split("-"))
         totals = collections.Counter()
         for number, language in enumerate(languages):
-            seeds = [seed for seed in range(first, last + 1) if seed % len(languages) == number]
-            for start in range(0, len(seeds), KERNELS_IN_PROGRAM):
-                totals += self.ask_about_loops(language(seeds[start:start + KERNELS_IN_PROGRAM]), family, options)
+            own = [seed for seed in range(first, last + 1) if seed % len(languages) == number]
+            for start in range(0, len(own), KERNELS_IN_PROGRAM):
+                totals += self.ask_about_loops(language(own[start:start + KERNELS_IN_PROGRAM]), family, options)
         for verb in ("origin", "log"):
             print(f"{family} {verb}: {totals[verb, 'complete']} complete, {totals[verb, 'marked']} marked, "
                   f"{totals[verb, 'wrong']} unmarked wrong", flush=True)
@@ -108,6 +108,10 @@ class Tests(Case):
 
     def test_loops_of_gcc15(self):
         self.check_loops("gcc15", "-Ofast", "-flto", "-march=native")
+
+    def test_rare_loops(self):
+        for seeds in ("1030-1030", "1039-1039", "2004-2004"):  # branches with one line, and regrouped products
+            self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds=seeds)
 
     def test_loops_of_clang(self):
         self.check_loops("clang", "-O3", "-march=native")
