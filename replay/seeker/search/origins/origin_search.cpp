@@ -537,7 +537,8 @@ void OriginSearch::passLibraryBuffers(const Found& line) {
     int searches = 0;
     for (std::size_t i = 0; i < operands.size() && searches < kMostSearches;) {
         const Operand own = operands[i];
-        const bool mayBeBuffer = own.role == Operand::Role::Value && !own.copied &&
+        // The integer state of a random generator would lead through all its earlier steps.
+        const bool mayBeBuffer = own.role == Operand::Role::Value && own.real && !own.copied &&
                                  !flow::isRegister(own.cell.address) && own.cell.address != m_address &&
                                  own.moment.calls == line.moment().calls;
         searches += mayBeBuffer ? 1 : 0;
@@ -580,10 +581,12 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) 
     const std::string name = routineName(caller, called);
     const Module module = m_search.image().moduleAt(called);
     const bool calledDirectly = &caller == &write.stack[1];
-    // Input functions would lead into their own buffers.
+    // Input functions would lead into their own buffers, and random generators through all their states.
     const bool reads = module == Module::Stopline || (module == Module::C && !calledDirectly) ||
                        name.starts_with("_gfortran_transfer") || name.starts_with("_gfortran_st_") ||
-                       name.starts_with("_FortranAio") || name.find("stream") != std::string::npos;
+                       name.starts_with("_gfortran_arandom") || name.starts_with("_gfortran_random") ||
+                       name.starts_with("_FortranARandom") || name.starts_with("_FortranAio") ||
+                       name.find("stream") != std::string::npos;
     if (const auto source = reads ? std::nullopt : sourceOfMemoryCopy(write, {m_address, m_value})) {
         m_moment = source->moment;
         m_address = source->cell.address;
