@@ -332,7 +332,7 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
                               m_search.image().functionAt(m_makers.front()) == frame.function
                           ? files.lineAt(m_makers.front())
                           : std::nullopt;
-    if (last && last->line != own.line && hasLostItsLine(own, *last)) {
+    if (last && (last->line != own.line || last->file != own.file) && hasLostItsLine(own, *last)) {
         std::tie(spot.file, spot.line, spot.function) = std::tie(last->file, last->line, last->function);
     }
     StoreLines store{spot.file, spot.line, own.line == 0, isOptimised, m_isSelected};
