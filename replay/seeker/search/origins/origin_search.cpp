@@ -530,9 +530,10 @@ void OriginSearch::passLibraryBuffers(const Found& line) {
     for (std::size_t i = 0; i < operands.size() && searches < kMostSearches;) {
         const Operand own = operands[i];
         // The integer state of a random generator would lead through all its earlier steps.
-        const bool mayBeBuffer = own.role == Operand::Role::Value && own.real && !own.copied &&
-                                 !flow::isRegister(own.cell.address) && own.cell.address != m_address &&
-                                 own.moment.calls == line.moment().calls;
+        // Integers are the state of a parser or a generator, which can go back a long way.
+        const bool isData = own.role == Operand::Role::Value && own.real;
+        const bool mayBeBuffer = isData && own.real && !own.copied && !flow::isRegister(own.cell.address) &&
+                                 own.cell.address != m_address && own.moment.calls == line.moment().calls;
         searches += mayBeBuffer ? 1 : 0;
         const auto write =
             mayBeBuffer
@@ -540,7 +541,8 @@ void OriginSearch::passLibraryBuffers(const Found& line) {
                                   {{{line.stack.front().pc},
                                     {writeTriggers(own.cell.address, own.cell.bytes.size()).front()}}})
                 : std::nullopt;
-        const bool isPartial = own.role == Operand::Role::Value && flow::isRegister(own.cell.address) &&
+        const bool isPartial = isData && m_answer.computation.terms != 0 &&
+                               flow::isRegister(own.cell.address) &&
                                m_search.at(own.moment).stack.front().function == nullptr;
         searches += isPartial ? 1 : 0;
         if (!isPartial &&
