@@ -103,7 +103,7 @@ class Tests(Case):
                                                    rf"{self.at('PRODUCT').split(':')[1]} instead: .* cannot tell")
 
     def test_eigen(self):
-        self.build("gcc", "eigen_origin.cpp", "-O2", "-DNDEBUG", "-isystem", toolchain("eigen") / "include/eigen3")
+        self.build("gcc", "eigen_origin.cpp", "-O2", "-DNDEBUG", "-isystem", toolchain("eigen") / "include")
         output = self.origin("out[37]")
         self.assertIn(f"{self.at('COMBINE')}  45632  assigned to out[37]", output)
         self.assertCountEqual(re.findall(r"operand \d: (.*)", output), ["a[37] = 137", "b[37] = 337", "c[37] = 537"])

@@ -217,11 +217,8 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     result.fallsThrough = result.name != "jmp" && result.branch != Instruction::Branch::Return;
     result.repeated =
         (decoded.attributes & (ZYDIS_ATTRIB_HAS_REP | ZYDIS_ATTRIB_HAS_REPE | ZYDIS_ATTRIB_HAS_REPNE)) != 0;
-    // Zydis 4.0 has the wrong mask mode for vpcompressd.
     result.zeroesMasked =
-        decoded.encoding == ZYDIS_INSTRUCTION_ENCODING_EVEX &&
-        (decoded.raw.evex.z != 0 || (operands[0].type == ZYDIS_OPERAND_TYPE_REGISTER &&
-                                     ZydisRegisterGetClass(operands[0].reg.value) == ZYDIS_REGCLASS_MASK));
+        isAmong(decoded.avx.mask.mode, {ZYDIS_MASK_MODE_ZEROING, ZYDIS_MASK_MODE_CONTROL_ZEROING});
     result.vectorBytes = std::max(decoded.avx.vector_length / 8U, 16U);
     addArguments(decoded, {operands, decoded.operand_count}, result);
     addFlags(decoded, result);

@@ -261,7 +261,7 @@ bool addPermutations(FlowBuilder& b) {
 
 bool addPacking(FlowBuilder& b) {
     const bool expands = b.startsWith({"expand", "pexpand"});
-    const std::uint64_t size = namedBytes(b.name());
+    const std::uint64_t size = b.maskedBytes();
     if (size == 0 || (!expands && !b.startsWith({"compress", "pcompress"}))) {
         return false;
     }

@@ -1,6 +1,6 @@
 // The statement is a deep nest of inlined templates.
 #define OMPI_SKIP_MPICXX
-#include <Eigen/Core>
+#include <eigen3/Eigen/Core>
 #include <mpi.h>
 double a[103], b[103], c[103], out[103];
 __attribute__((noinline)) void combine(int n) {
