@@ -39,7 +39,8 @@ std::string compute(const Flow& flow) {
     case Operation::Root:
         return bytes(std::sqrt(a));
     case Operation::MultiplyAdd:
-        return bytes(std::fma(flow.negatesProduct ? -a : a, b, flow.negatesAddend ? -c : c));
+        return bytes(std::fma(flow.negatesProduct && !std::isnan(a) ? -a : a, b,
+                              flow.negatesAddend && !std::isnan(c) ? -c : c));
     case Operation::Minimum:
     case Operation::Maximum:
         return bytes(chosenSource(flow) == 0 ? a : b);

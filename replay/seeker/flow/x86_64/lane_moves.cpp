@@ -63,7 +63,7 @@ std::uint64_t namedBytes(std::string_view name) {
 bool addWholeMoves(FlowBuilder& b) {
     if (b.startsWith({"mova", "movu", "movdq", "movnt", "lddqu"})) {
         if (b.instruction().mask == 0) {
-            b.copy(b.part(0), b.part(1));
+            b.copy(b.part(0), b.part(1).piece(0, b.part(0).size));
             return true;
         }
         return permute(b, b.maskedBytes(), [](std::uint64_t i) { return Pick{1, i}; });

@@ -202,7 +202,8 @@ bool addPackedIntegers(FlowBuilder& b) {
 
 /// Between vectors and their bits in a mask, the flags or a general register.
 bool addSummary(FlowBuilder& b) {
-    const bool toMask = b.part(0).at >= kFirstMask && !isVector(b.part(0).at);
+    const bool toMask =
+        b.part(0).at >= kFirstMask && !isVector(b.part(0).at) && !b.startsWith({"p2intersect"});
     if (toMask && b.is({"cmpss", "cmpsd"})) {
         const std::uint64_t size = elementBytes(b.name());
         b.addLane(0, {b.part(0), Operation::Compare, {b.lane(1, 0, size), b.lane(2, 0, size)}, true});
