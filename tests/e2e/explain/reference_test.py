@@ -99,9 +99,8 @@ class Tests(Case):
 
     def test_missing_good_program(self):
         self.record("result_with_unit.c")[0].unlink()
-        output = self.stopline("explain", "--reference", "good.stopline", *job(*self.build("result_with_unit.c")),
-                               code=2)
-        self.assertIn("the good run cannot be replayed", output)
+        output = self.stopline("explain", "--reference", "good.stopline", *job(*self.build("result_with_unit.c")))
+        self.assertIn("Ruled out: Other results in the output of ranks 0,1.", output)  # from the recording's copy
 
     def test_thread_pool(self):
         self.expect_clean(self.record("pool.c"))
