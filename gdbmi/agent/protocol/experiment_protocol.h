@@ -36,8 +36,6 @@ struct Witness {
     [[nodiscard]] static Witness of(const seek::Query& query) { return {query.mark, query.cell, query.sent}; }
 };
 
-inline constexpr std::size_t kMostEntries = 20'000;
-
 struct Request {
     enum class Kind : std::uint8_t {
         // The data of these four is a Trial.
@@ -54,9 +52,7 @@ struct Request {
         /// A link just after the first store of a NaN or an infinity to the change's cell by the function at
         /// `until`.
         FirstBadStore,
-        /// The marks of the first entries of the function at `until`, from the witness's call to that of the
-        /// change's `event`.
-        Entries,
+        Numbers, ///< the change's `value` is a request of number_protocol.h
         Loop,    ///< around the witness's call, or around `until` in the witness's segment
         Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
         Memory,  ///< the program's memory at the witness, as cells; the spot has the moment

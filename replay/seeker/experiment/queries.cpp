@@ -1,6 +1,7 @@
 #include "replay/seeker/experiment/queries.h"
 
 #include "replay/seeker/experiment/program_state.h"
+#include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
 
 namespace stopline::experiment {
@@ -15,22 +16,6 @@ void readMemory(const Setup& setup, seek::Answer& answer) {
     const auto probe = setup.search.replays().reach(answer.spot.moment);
     const ProgramState state(setup.search.image(), *probe, seek::kMostPayloadBytes);
     answer.data = wire::encode(state.cells);
-}
-
-std::vector<seek::Mark> findEntries(const Setup& setup) {
-    const seek::CallLog log(setup.inquiry, setup.search.replays());
-    const seek::Function* function = setup.search.image().functionAt(setup.request.until);
-    const seek::Mark from{log.callOfEvent(setup.request.witness.sent.event)};
-    const std::uint64_t last = log.callOfEvent(setup.request.change.event) - 1;
-    std::vector<seek::Mark> entries;
-    if (function != nullptr && from.calls <= last) {
-        setup.search.forEach({seek::Position::on(from), seek::Mark::endOf(last)}, {{{function->begin}}},
-                             [&entries](const seek::Hit& hit, seek::Probe&) {
-                                 entries.push_back(hit.position.at);
-                                 return entries.size() < kMostEntries;
-                             });
-    }
-    return entries;
 }
 
 } // namespace
@@ -58,8 +43,8 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::FirstBadStore:
         answer.links = {findFirstBadStore(setup)};
         break;
-    case Request::Kind::Entries:
-        answer.data = wire::encode(findEntries(setup));
+    case Request::Kind::Numbers:
+        answer.data = numbers::answerRequest(inquiry, search, request->change.value);
         break;
     case Request::Kind::Loop:
         answer.data = wire::encode(examineLoop(setup));

@@ -1,9 +1,10 @@
 #include "replay/seeker/path/recording_replay.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
+#include "replay/seeker/translation/cache_mapping.h"
 
 #include <algorithm>
-#include <cstring>
+#include <utility>
 
 namespace stopline::path {
 
@@ -26,27 +27,7 @@ void store(const seek::ProcessMemory& memory, Address address, T value) {
 
 RecordingReplay::RecordingReplay(seek::Inquiry& inquiry, const seek::Replays& replays, std::uint64_t segment)
     : m_probe(inquiry, *replays.rootOf(segment).slot), m_at{replays.rootOf(segment).firstSegment} {
-    trace::ProbeControl& probe = m_probe.replay().probe;
-    const auto runToTrap = [&](trace::ProbeTrap trap) {
-        if (m_probe.run({}).kind != seek::Trap::Kind::Library ||
-            std::exchange(probe.trap, trace::ProbeTrap::None) != trap) {
-            m_probe.fail();
-        }
-    };
-    // The library maps the code cache. Without the wish it leaves its allocator as it is.
-    const Address wanted = probe.memoryCheck + offsetof(trace::MemoryControl, wanted);
-    store(m_probe.memory(), wanted, std::uint32_t{1});
-    runToTrap(trace::ProbeTrap::Memory);
-    store(m_probe.memory(), wanted, std::uint32_t{0});
-    m_probe.memory()
-        .read(probe.memoryCheck, sizeof m_control)
-        .copy(reinterpret_cast<char*>(&m_control), sizeof m_control);
-    if (m_control.error != 0) {
-        throw SearchError(std::string("cannot reserve the address space for translated code (") +
-                          std::strerror(m_control.error) + "); it needs ulimit -v unlimited");
-    }
-    probe.afterCalls = m_at.calls;
-    runToTrap(trace::ProbeTrap::AfterCall);
+    m_control = translation::mapCodeCache(m_probe, m_at.calls);
     runTo({segment});
 }
 

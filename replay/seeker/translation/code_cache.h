@@ -5,11 +5,13 @@
 #include "gdbmi/base/processor/registers.h"
 #include "replay/seeker/probe/process_memory.h"
 #include "replay/seeker/translation/array_check.h"
+#include "replay/seeker/translation/sampling.h"
 #include "replay/seeker/translation/thread_stream.h"
 #include "tracelib/format/control/memory_control.h"
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 
 namespace stopline::translation {
@@ -22,6 +24,7 @@ enum class Checks : std::uint8_t {
     Bounds,     ///< of accesses, by the shadow
     UnsetReads, ///< loads of trace::kUnsetByte
     Threads,    ///< each thread writes a ThreadStream
+    Samples,    ///< each thread writes a SampleStream
 };
 
 enum class CodeKind : std::uint8_t {
@@ -66,6 +69,8 @@ struct Host {
     std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
     std::function<Logging(const InstructionFacts&)> loggingOf = {}; ///< for Checks::Threads
     std::function<const ArrayChecks*(Address)> arrayChecksAt = {};  ///< for Checks::Bounds
+    std::function<std::optional<Sampling>(Address)> samplingOf =
+        {}; ///< for Checks::Samples; no branch is asked for
 };
 
 /// A check that has failed. The instruction has not been executed yet.
@@ -128,7 +133,7 @@ class CodeCache {
     /// Sets the window of an ArrayCheck in this probe.
     void grant(const Alarm& alarm, const Window& window);
 
-    /// These two are for Checks::Threads, after enter().
+    /// These two are for Checks::Threads and Checks::Samples, after enter().
     static void setStream(Registers& registers, Address stream);
     [[nodiscard]] static Address streamOf(const Registers& registers);
 

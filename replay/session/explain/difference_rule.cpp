@@ -4,7 +4,7 @@
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
-#include "replay/session/explain/wrong_element.h"
+#include "replay/session/explain/wrong_operand.h"
 
 #include <QRegularExpression>
 
@@ -136,6 +136,8 @@ class DifferenceRule {
     }
 
   private:
+    using Pair = parting::Both<OriginChoice>;
+
     [[nodiscard]] bool hasFinished() const {
         for (int rank = 0; rank < m_inquest.session.ranks.rankCount(); ++rank) {
             if (const RankView view = m_inquest.session.ranks.live(RankId(rank));
@@ -192,23 +194,14 @@ class DifferenceRule {
         if (m_report.sameRanks && (differs || m_comparison.pausedRank())) {
             co_return co_await followMessage();
         }
-        std::optional<CallRef> latest;
         if (differs) {
-            const compare::Difference& first = m_report.differences.front();
-            setSymptom(first);
-            latest = m_inquest.timeline().callAt(first.call.rank, first.call.event);
+            setSymptom(m_report.differences.front());
         }
-        const Result<WrongElement> printed = co_await attempt(locateSymptom());
-        if (!m_report.restart && (m_symptom || !m_report.sameRanks)) {
-            const Status compared = co_await attempt(compareArrays(latest));
+        if (m_symptom || !m_report.sameRanks) {
+            const Status compared = co_await attempt(compareNumbers());
             if (!compared) {
                 m_inquest.note(compared.error().text);
             }
-        }
-        if (printed && m_inquest.verdicts.empty()) {
-            co_await followElement(printed.value());
-        } else if (m_symptom && m_inquest.verdicts.empty()) {
-            m_inquest.note(u"The result was not followed: "_s + printed.error().text);
         }
         if (m_inquest.verdicts.empty() && m_report.sameRanks && m_given.tolerance.exact()) {
             m_options.tolerance = {};
@@ -363,74 +356,95 @@ class DifferenceRule {
         co_return Unit{};
     }
 
-    Task<> followElement(const WrongElement& element) {
+    Task<> followPair(const Pair& values) {
         m_inquest.endQueries();
         m_inquest.setActivity(u"following the difference"_s);
         const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
-                                               element.choices.bad, element.choices.good, good));
+                                               values.bad, values.good, good));
     }
 
-    /// Contributions differ with the layout in any case. Their terms are elements that were wrong earlier.
-    Task<> followPastReductions(WrongElement& element, ElementScope scope) {
-        constexpr int kMostReductions = 4;
-        const QStringList notes = m_inquest.result.notes;
-        co_await followElement(element);
-        scope.mayBeLater = false;
-        for (int count = 0; count < kMostReductions; ++count) {
-            const OriginChain& chain = m_inquest.session.origin.chain();
-            const OriginLink& end = chain.links.last();
-            scope.latest = m_inquest.timeline().callAt(end.rank, end.event);
-            if (chain.verdict || end.kind != seek::Link::Kind::Received || !scope.latest) {
-                break;
+    /// The earliest wrong number that is known: in a message, or else in the output.
+    Task<std::vector<SuspectNumber>> suspectNumbers(const Result<Pair>& printed) {
+        std::vector<SuspectNumber> suspects;
+        const compare::Difference* first =
+            m_report.differences.empty() ? nullptr : &m_report.differences.front();
+        if (first != nullptr && first->values && first->values->first.isReal()) {
+            for (const Sender& sender : first->senders) {
+                const SuspectNumber one = co_await m_numbers.sentBy(sender, first->values->first.bad.size());
+                suspects.push_back(one);
             }
-            const QVector<OriginLink>& theirs = m_inquest.searches.originCommands().goodChain().links;
-            scope.inGoodRun = !theirs.isEmpty() && theirs.last().kind == seek::Link::Kind::Assigned
-                                  ? std::optional(theirs.last().moment)
-                                  : std::nullopt;
-            const std::optional<WrongElement> earlier = co_await findWrongElement(m_inquest, scope);
-            if (!earlier) {
-                break;
-            }
-            element = *earlier;
-            m_inquest.verdicts.pop_back();
-            m_inquest.result.notes = notes;
-            co_await followElement(element);
+        } else if (printed && printed.value().bad.scalar.kind == u"real") {
+            suspects = co_await m_numbers.sourcesOf(printed.value().bad);
         }
-        co_return Unit{};
+        co_return suspects;
     }
 
-    /// Memory also has local sums and work space. Without another symptom, only a faulty exchange counts.
-    Task<> compareArrays(std::optional<CallRef> latest) {
-        constexpr double kLeastTolerance = 1e-14;
-        const double tolerance = std::max(m_options.tolerance.relative, kLeastTolerance);
-        const ElementScope scope{tolerance, latest, latest.has_value(), {}, m_inquest.result.hasSymptom()};
-        std::optional<WrongElement> element = co_await findWrongElement(m_inquest, scope);
-        if (!element) {
+    /// Correct runs also compute numbers that depend on the layout. Without another symptom, only a faulty
+    /// exchange counts.
+    Task<> followWrongNumber(const WrongNumber& wrong) {
+        const Pair results = wrong.results();
+        co_await followPair(results);
+        const std::optional<FaultVerdict> fault = m_inquest.session.origin.chain().verdict;
+        const bool isExplained =
+            co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
+        const QVector<OriginLink>& links = m_inquest.session.origin.chain().links;
+        const QString text = u"at %1, rank %2 computes %3 instead of %4"_s.arg(
+            links.first().placeText(), rankText(wrong.rank), results.bad.scalar.text(),
+            results.good.scalar.text());
+        if (!m_inquest.result.hasSymptom() && !isExplained &&
+            (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
+            m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
+                text, links.last().placeText()));
+            m_inquest.verdicts.clear();
             co_return Unit{};
         }
-        co_await followPastReductions(*element, scope);
-        const auto& fault = m_inquest.session.origin.chain().verdict;
-        if (fault && fault->basis == FaultVerdict::Basis::None && !fault->certain &&
-            (element->isDoubtful || std::ranges::count(m_inquest.session.origin.chain().links,
-                                                       seek::Link::Kind::Assigned, &OriginLink::kind) <= 1)) {
-            m_inquest.note(
-                u"The element was paired with one of the good run by its neighbours. That one can "
-                u"belong to another array or place with equal values; `--section` names the array"_s);
-        }
-        const QString text = u"at %1, an element has %2 instead of %3"_s.arg(
-            lineText(element->before), element->choices.bad.scalar.text(),
-            element->choices.good.scalar.text());
-        if (!m_inquest.result.hasSymptom() && (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
-            m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
-                text, m_inquest.session.origin.chain().links.last().placeText()));
-            m_inquest.verdicts.clear();
-        } else if (!m_inquest.result.hasSymptom()) {
+        if (!m_inquest.result.hasSymptom()) {
             setSymptom(text);
+        } else if (wrong.root.reachesWanted) {
+            m_inquest.note(u"The first differing result descends from this computation: "_s + text);
         } else {
             m_inquest.note(
                 u"The steps explain an earlier difference, and the symptom can have further causes: "_s +
                 text);
+        }
+        if (wrong.counterpart.isAmbiguous) {
+            m_inquest.note(
+                u"Several computations of the good run fit that one equally well, so the good values may be those of another element"_s);
+        }
+        co_return Unit{};
+    }
+
+    Task<> followFirstNumber(const Result<Pair>& printed) {
+        co_await m_numbers.open(m_report.restart.has_value());
+        const std::vector<SuspectNumber> suspects = co_await suspectNumbers(printed);
+        const WrongNumber wrong = co_await m_numbers.findFirst(suspects, m_options.tolerance.relative);
+        if (wrong.counterpart.score != 0 && (wrong.root.reachesWanted || !printed || wrong.root.depth > 1)) {
+            co_await followWrongNumber(wrong);
+        } else if (wrong.root.kind == numbers::Root::Kind::Sum && wrong.root.reachesWanted &&
+                   wrong.root.execution.spot.line != 0) {
+            m_inquest
+                .addLead(
+                    u"The good run also has each term of this sum, but the result differs. Check which terms each rank adds, and how the partial sums are combined."_s)
+                .add(m_inquest.stepAt(wrong.rank, wrong.root.execution.spot, Step::Role::Cause,
+                                      u"adds the terms"_s));
+        }
+        co_return Unit{};
+    }
+
+    Task<> compareNumbers() {
+        constexpr double kShareOfBudget = 0.8;
+        const Result<Pair> printed = co_await attempt(locateSymptom());
+        const Status followed = co_await m_inquest.within(kShareOfBudget, followFirstNumber(printed));
+        if (!followed) {
+            m_inquest.note(u"The comparison of the computed numbers is incomplete: "_s +
+                           followed.error().text);
+        }
+        if (printed && m_inquest.verdicts.empty()) {
+            co_await followPair(printed.value());
+            co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
+        } else if (m_symptom && m_inquest.verdicts.empty()) {
+            m_inquest.note(u"The result was not followed: "_s + printed.error().text);
         }
         co_return Unit{};
     }
@@ -447,7 +461,7 @@ class DifferenceRule {
         return failure(u"the difference is in no whole line of the output"_s);
     }
 
-    Task<WrongElement> locateSymptom() {
+    Task<Pair> locateSymptom() {
         if (!m_symptom || m_symptom->difference.number.isEmpty()) {
             co_return failure(u"it is no number"_s);
         }
@@ -459,7 +473,7 @@ class DifferenceRule {
         const PrintedValue bad = co_await locatePrinted(m_inquest, m_symptom->rank, own, one.number);
         const PrintedValue good =
             co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, true);
-        co_return WrongElement{{bad.choice, good.choice}};
+        co_return Pair{bad.choice, good.choice};
     }
 
     Task<> showPrintingStatement() {
@@ -537,6 +551,7 @@ class DifferenceRule {
     const compare::Options m_given;
     compare::Options m_options;
     compare::Report m_report;
+    NumberComparison m_numbers{m_inquest};
     std::optional<ResultComparison> m_results;
     std::optional<DifferingResult> m_symptom;
     std::map<QString, int> m_excuses; ///< by site

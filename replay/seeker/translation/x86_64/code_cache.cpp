@@ -339,6 +339,8 @@ Served CodeCache::serve(Registers& registers) {
         return beforeClone(registers, memory);
     case TrapSite::Kind::AfterClone:
         return {Served::Kind::AfterClone, {}, {.id = int(registers.words[RAX])}};
+    case TrapSite::Kind::FullStream:
+        return {Served::Kind::Stream};
     case TrapSite::Kind::Untranslatable:
         return {Served::Kind::Untranslatable};
     case TrapSite::Kind::Alarm:

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/translation/x86_64/lane_writer.h"
+#include "replay/seeker/translation/x86_64/sample_writer.h"
 
 #include <algorithm>
 #include <bit>
@@ -97,7 +98,7 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         if (const seek::DetourView::Patch* patch = patchOfCurrent()) {
             enterDetour(*patch);
         } else if (one.flow == Transfer::Plain) {
-            copy();
+            checks == Checks::Samples ? copySampled() : copy();
             m_stream.after(logging);
             checkArrays(true);
         } else {
@@ -255,7 +256,7 @@ void TraceWriter::instrumentEntry() {
     }
     const auto* function = std::ranges::find(control.functions, address, &trace::CheckedFunction::address);
     if (function == std::end(control.functions) || m_translation.plan.checks == Checks::None ||
-        m_translation.plan.checks == Checks::Threads) {
+        m_translation.plan.checks >= Checks::Threads) {
         return;
     }
     if (m_translation.plan.checks == Checks::UnsetReads) {
@@ -537,6 +538,25 @@ void TraceWriter::copy() {
     }
 }
 
+void TraceWriter::copySampled() {
+    const std::optional<Sampling> sampling = m_host.samplingOf(current().address);
+    if (!sampling && !current().isLocked) {
+        return copy();
+    }
+    acquireScratch();
+    SampleWriter writer(m_translation, current(), m_scratch);
+    if (current().isLocked) {
+        writer.advanceEpoch();
+    }
+    if (sampling) {
+        writer.before(*sampling);
+    }
+    copy();
+    if (sampling) {
+        writer.after(*sampling);
+    }
+}
+
 void TraceWriter::branch() {
     const SourceInstruction& one = current();
     switch (one.flow) {
@@ -598,7 +618,7 @@ void TraceWriter::systemCall() {
         trap(TrapSite::Kind::SignalReturn);
     }
     const bool clones = m_systemCall == SYS_clone || m_systemCall == kClone3;
-    if (clones && m_translation.plan.checks == Checks::Threads) {
+    if (clones && m_translation.plan.checks >= Checks::Threads) {
         trap(TrapSite::Kind::BeforeClone);
         m_code.emit(one.bytes);
         m_code.move(Rcx, Rax);

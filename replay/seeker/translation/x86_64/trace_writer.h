@@ -29,6 +29,7 @@ struct TrapSite {
         Unload,
         BeforeClone,
         AfterClone,
+        FullStream,
         Untranslatable
     };
     Kind kind = Kind::Link;
@@ -130,6 +131,7 @@ class TraceWriter {
     void writeStub(const Stub& stub);
 
     void copy();
+    void copySampled();
     void branch();
     void systemCall();
     void indirectBranch();

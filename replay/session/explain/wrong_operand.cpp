@@ -1,0 +1,192 @@
+#include "replay/session/explain/wrong_operand.h"
+
+#include "replay/describe/words.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+/// The last links of a chain, which have one value. The first one has written the operand.
+QVector<OriginLink> wayOfLastValue(const QVector<OriginLink>& links) {
+    qsizetype first = links.size();
+    while (first > 0 && links[first - 1].value == links.last().value) {
+        --first;
+    }
+    return links.mid(first);
+}
+
+bool isSameLine(const OriginLink& one, const OriginLink& other) {
+    return one.placeText() == other.placeText();
+}
+
+class WrongOperand {
+  public:
+    WrongOperand(Inquest& inquest, explain::Verdict& verdict)
+        : m_inquest(inquest), m_verdict(verdict), m_links(inquest.session.origin.chain().links),
+          m_bad(wayOfLastValue(m_links)),
+          m_good(wayOfLastValue(inquest.searches.originCommands().goodChain().links)) {
+        m_links.resize(m_links.size() - m_bad.size());
+    }
+
+    [[nodiscard]] bool exists() const {
+        return !m_links.isEmpty() && !m_good.isEmpty() && m_bad.last().value != m_good.last().value;
+    }
+
+    void addWriters() {
+        const auto isShown = [this](const OriginLink& link) {
+            return std::ranges::any_of(m_verdict.steps, [&link](const Step& one) {
+                return link.location.known() && one.location.line == link.location.line &&
+                       one.location.file == link.location.file;
+            });
+        };
+        const auto writerOf = [](const OriginLink& link) {
+            return u"%1, %2%3"_s.arg(link.value, link.what.section(u": "_s, 0, 0),
+                                     link.location.known() ? u" at "_s + link.placeText() : QString());
+        };
+        m_verdict.claim += u" The statement at %1 reads %2. In the good run it reads %3."_s.arg(
+            m_links.last().placeText(), writerOf(m_bad.first()), writerOf(m_good.first()));
+        if (!isShown(m_bad.first()) && m_bad.first().location.known()) {
+            m_verdict.add(Step::of(m_bad.first(), Step::Role::Input));
+        }
+    }
+
+    Task<bool> blameOtherMessage() {
+        const auto received = std::ranges::find(m_bad, seek::Link::Kind::Received, &OriginLink::kind);
+        if (m_bad.end() - received < 2) {
+            co_return false;
+        }
+        const Timeline& timeline = m_inquest.timeline();
+        const std::vector<MessageIndex> messages = deliveriesAround(*received);
+        const auto send = timeline.callAt(received[1].rank, received[1].event);
+        const auto own = std::ranges::find_if(
+            messages, [&](MessageIndex one) { return send && messageAt(one).send == MaybeCall(*send); });
+        if (own == messages.end()) {
+            co_return false;
+        }
+        const std::string& good = m_good.last().cell.bytes;
+        const std::string data = co_await dataOf(*own);
+        const std::size_t offset = data.find(received->cell.bytes);
+        for (const MessageIndex other : messages) {
+            if (other == *own || offset == std::string::npos || messageAt(other).bytes != data.size()) {
+                continue;
+            }
+            const std::string rival = co_await dataOf(other);
+            if (rival.size() == data.size() && good.find_first_not_of('\0') != std::string::npos &&
+                experiment::areClose(good, rival.substr(offset, good.size()))) {
+                blameReceives(messageAt(*own), messageAt(other));
+                co_return true;
+            }
+        }
+        co_return false;
+    }
+
+    Task<bool> blameRareStore(NumberComparison& numbers) {
+        constexpr qsizetype kMostStatements = 3;
+        const QVector<OriginLink> stores = m_good.mid(0, kMostStatements);
+        for (const OriginLink& store : stores) {
+            if (store.kind < seek::Link::Kind::Copied || store.kind > seek::Link::Kind::Assigned ||
+                store.cell.bytes.empty() || std::ranges::any_of(m_bad, std::bind_front(isSameLine, store))) {
+                continue;
+            }
+            const parting::Both<numbers::Stores> counted = co_await numbers.countStores(store);
+            if (counted.bad.isExact && counted.good.isExact && counted.bad.bytes != 0 &&
+                counted.bad.bytes < counted.good.bytes) {
+                restate(
+                    u"This statement leaves out elements: all ranks together store %1 here, and the good run %2 in the same stretch. Check its loop bounds and conditions."_s
+                        .arg(counted.bad.bytes / store.cell.bytes.size())
+                        .arg(counted.good.bytes / store.cell.bytes.size()),
+                    Blame::Cause);
+                m_verdict.add({.role = Step::Role::Cause,
+                               .rank = m_links.last().rank,
+                               .location = store.location,
+                               .text = u"stores %1 only in the good run"_s.arg(store.value)});
+                co_return true;
+            }
+        }
+        co_return false;
+    }
+
+  private:
+    [[nodiscard]] Message messageAt(MessageIndex index) const {
+        return m_inquest.timeline().messages()[index.value()];
+    }
+
+    /// Those of the same exchange, which the rank has before it reads the operand.
+    [[nodiscard]] std::vector<MessageIndex> deliveriesAround(const OriginLink& received) const {
+        constexpr std::uint64_t kNearEvents = 16;
+        const Timeline& timeline = m_inquest.timeline();
+        const std::uint64_t own = received.event.value();
+        std::vector<MessageIndex> found;
+        for (std::uint64_t event = std::max(own, kNearEvents + 2) - kNearEvents;
+             event <= std::min(own + kNearEvents, m_links.last().event.value()); event += 2) {
+            if (const auto call = timeline.callAt(received.rank, EventIndex(event))) {
+                for (const MessageIndex index : timeline.messagesOf(*call)) {
+                    const Message one = messageAt(index);
+                    found.insert(found.end(), one.send && one.post && one.done == MaybeCall(*call) ? 1 : 0,
+                                 index);
+                }
+            }
+        }
+        return found;
+    }
+
+    Task<std::string> dataOf(MessageIndex message) {
+        const Sender sender = senderOf(m_inquest.timeline(), message);
+        const seek::Query query{.kind = seek::Query::Kind::Payload, .sent = sender.element};
+        const seek::Answer answer = co_await m_inquest.ask(sender.rank, query);
+        std::string bytes = answer.parts.empty() ? std::string() : answer.parts.front().bytes;
+        co_return bytes;
+    }
+
+    void blameReceives(const Message& own, const Message& other) {
+        QString claim =
+            u"The wrong value comes from the first of these receives. The second gets the good value, at the same position of its message."_s;
+        if (own.sender == other.sender && own.tag == other.tag && own.commId == other.commId) {
+            claim += u" Both messages come from rank %1 with tag %2, so only their order tells them apart."_s
+                         .arg(rankText(own.sender))
+                         .arg(own.tag);
+        }
+        restate(claim, Blame::Either);
+        for (const auto& [message, value] :
+             {std::pair(&own, m_bad.last().value), {&other, m_good.last().value}}) {
+            m_verdict.add(m_inquest.stepAt(*message->post, Step::Role::Cause, u"receives "_s + value));
+            m_verdict.add(m_inquest.stepAt(*message->send, Step::Role::Input, u"sends "_s + value));
+        }
+    }
+
+    void restate(const QString& claim, Blame blame) {
+        m_verdict = {.claim = claim, .blame = blame};
+        for (const OriginLink& link : std::views::reverse(m_links)) {
+            m_verdict.add(Step::of(link, Step::Role::Effect));
+        }
+    }
+
+    Inquest& m_inquest;
+    explain::Verdict& m_verdict;
+    QVector<OriginLink> m_links; ///< up to the reader
+    const QVector<OriginLink> m_bad;
+    const QVector<OriginLink> m_good;
+};
+
+} // namespace
+
+Task<bool> explainWrongOperand(Inquest& inquest, NumberComparison& numbers, explain::Verdict& verdict) {
+    WrongOperand operand(inquest, verdict);
+    if (!operand.exists()) {
+        co_return false;
+    }
+    bool isExplained = false;
+    if (verdict.evidence.isEmpty() && verdict.blame == Blame::None) {
+        isExplained = co_await operand.blameOtherMessage();
+        if (!isExplained) {
+            isExplained = co_await operand.blameRareStore(numbers);
+        }
+    }
+    operand.addWriters();
+    co_return isExplained;
+}
+
+} // namespace stopline::replay
