@@ -31,6 +31,12 @@ def line(marker: str, source: str = "late.c") -> str:
     return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*#] {marker}', text))}"
 
 
+def with_cause(failure: str) -> tuple[object, ...]:
+    """A job whose saved time covers the three steps from the fault to the failure on a busy host too. It pauses in
+    its early steps, so their history is still dropped."""
+    return ("--last", "2s", *job(LATE, STEPS, failure, 1, 100, ranks=3))
+
+
 class Tests(Case):
     def record(self, *arguments: object, code: int | None = None) -> str:
         output = self.stopline("record", "--last", "100ms", *arguments, code=code)
@@ -81,13 +87,14 @@ class Tests(Case):
         return output
 
     def test_crash(self) -> None:
-        output = self.record(*job(LATE, STEPS, "crash", ranks=3), code=139 if MPI == "openmpi" else 11)
+        output = self.record(*with_cause("crash"), code=139 if MPI == "openmpi" else 11)
         self.assertIn("Rank 2 was killed by SIGSEGV (Segmentation fault). Saving the recent past.", output)
         self.assertIn("To debug the saved ranks: stopline open run.stopline", output)
         self.assertEqual((self.folder / "run.stopline").stat().st_mode & 0o777, 0o600)
         saved = self.saved()
         self.assertEqual(list(saved), [2, 1, 0])
         self.assertEqual(saved[2][-1], LAST_EVENT)
+        self.assertGreater(saved[2].start, 2)
         self.environment["PATH"] = str(self.gates)  # no launcher
         self.environment["STOPLINE_GDB"] = str(shutil.which("gdb"))
         self.expect_chain(self.script(
@@ -97,7 +104,7 @@ class Tests(Case):
             f"expect print step rank 2 = {STEPS + 2}; continue; wait; expect where 2 {line('CRASH')}", *OPEN))
 
     def test_abort(self) -> None:
-        output = self.record("--save", 1, *job(LATE, STEPS, "abort", ranks=3), code=7)
+        output = self.record("--save", 1, *with_cause("abort"), code=7)
         self.assertIn("Rank 2 called MPI_Abort. Saving the recent past.", output)
         self.assertEqual(list(self.saved()), [2, 1])
         output = self.script(f"expect where 2 {line('ABORT')}; expect state 0 not started; origin index rank 2; "
@@ -113,11 +120,11 @@ class Tests(Case):
         self.script("expect print is_upward = 1; expect print rounded = 1", *OPEN)
 
     def test_mpi_error(self) -> None:
-        self.assertIn("Rank 2 got a fatal MPI error.", self.record(*job(LATE, STEPS, "error", ranks=3)))
+        self.assertIn("Rank 2 got a fatal MPI error.", self.record(*with_cause("error")))
         self.expect_failure("ERROR")
 
     def test_exit(self) -> None:
-        output = self.record(*job(LATE, STEPS, "exit", ranks=3), code=5)
+        output = self.record(*with_cause("exit"), code=5)
         self.assertIn("Rank 2 exited with code 5 without MPI_Finalize.", output)
         self.expect_failure("EXIT")
 
@@ -164,7 +171,7 @@ class Tests(Case):
         self.expect_true_crash("handled", "CRASH")
 
     def test_first_nan(self) -> None:
-        self.record(*job(LATE, STEPS, "nan", ranks=3), code=134)
+        self.record(*with_cause("nan"), code=134)
         self.script(f"expect where 2 {line('NAN_SEEN')}; expect print step rank 2 = {STEPS + 3}; first-nan; "
                     f"expect where 2 {line('ROOT')}; expect print step rank 2 = {STEPS}", *OPEN)
 
@@ -215,7 +222,7 @@ class Tests(Case):
         self.script("expect state 9 stopped; expect state 2 not started", "--rank", 9, *OPEN)
 
     def test_hang(self) -> None:
-        output = self.record("--hang", 3, *job(LATE, STEPS, "hang", ranks=3))
+        output = self.record("--hang", 3, *with_cause("hang"))
         self.assertIn("No rank has begun or ended an MPI call for 3 s. Saving the recent past.", output)
         self.assertIn("error: Deadlock", output)
         self.assertIn("[deadlock]", self.expect_failure("HANG", "findings"))
@@ -240,7 +247,7 @@ class Tests(Case):
         self.assertEqual(output.count(" total "), 3)
 
     def test_polling_hang(self) -> None:
-        self.record("--last", "400ms", "--hang", 3, *job(LATE, STEPS, "poll", ranks=3))
+        self.record("--hang", 3, *with_cause("poll"))
         self.expect_failure("POLL")
 
     def test_terminated(self) -> None:
@@ -326,7 +333,7 @@ class Tests(Case):
         for pattern in ("stopline", "stopline-*", "libstopline-*"):
             for file in STOPLINE.parent.glob(pattern):
                 shutil.copy(file, old)
-        with self.recording(*job(LATE, STEPS, "spin", ranks=3), stopline=old / "stopline") as process:
+        with self.recording(*with_cause("spin"), stopline=old / "stopline") as process:
             self.wait_until(lambda: "spins" in self.printed())
             shutil.rmtree(old)
             process.terminate()
@@ -420,7 +427,7 @@ class Tests(Case):
 
     def test_openmp(self) -> None:
         self.environment.update(OMP_NUM_THREADS="3", OMP_WAIT_POLICY="passive")
-        self.record(*job(LATE, STEPS, "crash", ranks=3))
+        self.record(*with_cause("crash"))
         self.assertEqual(len(re.findall(r"^\[2\] [* ] \d ", self.expect_failure("CRASH", "focus 2; threads"), re.M)), 3)
 
     def test_order_of_threads_after_the_last_call(self) -> None:
@@ -434,7 +441,7 @@ class Tests(Case):
 
     def test_shadow_checkpoints(self) -> None:
         self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
-        self.record(*job(LATE, STEPS, "crash", ranks=3))
+        self.record(*with_cause("crash"))
         self.expect_failure("CRASH")
 
     def test_python(self) -> None:

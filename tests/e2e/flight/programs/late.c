@@ -1,6 +1,6 @@
 /* Ranks 0 to 2 pass an index around a ring. Rank 0 spoils it after STEPS steps, and rank 2 fails three steps
  * later. Further ranks only compute.
- * usage: late STEPS crash|abort|error|exit|nan|overrun|hang|spin|poll|timer|well [MEGABYTES] */
+ * usage: late STEPS crash|abort|error|exit|nan|overrun|hang|spin|poll|timer|well [MEGABYTES [PAUSE_MS]] */
 #include <math.h>
 #include <mpi.h>
 #include <signal.h>
@@ -97,6 +97,9 @@ int main(int argc, char** argv) {
                 fail(argv[2], due, step); /* FAIL */
             }
             MPI_Send(&index, 1, MPI_LONG, 0, 0, MPI_COMM_WORLD); /* REPLY */
+        }
+        if (argc > 4 && step < steps / 2) {
+            nanosleep(&(struct timespec){.tv_nsec = atol(argv[4]) * 1000000}, NULL);
         }
         if (rank == 0 && step == steps / 2) {
             printf("half way\n");
