@@ -21,7 +21,6 @@ struct Pattern {
     static constexpr std::size_t kRadius = 15;
     std::vector<Operation> operations = {};
     int line = 0;
-    [[nodiscard]] const Operation& centre() const { return operations.at(kRadius); }
     auto fields() { return std::tie(operations, line); }
 };
 
@@ -43,9 +42,8 @@ struct Request {
     enum class Kind : std::uint8_t {
         Summary,     ///< of the good run
         Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
-        Pattern,     ///< around the first execution of its centre
         Counterpart, ///< of the pattern's centre
-        Stores,      ///< of the `statement`
+        Stores,      ///< a vector of them, in the order of each line's first store
     };
     Kind kind = Kind::Summary;
     std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint
@@ -56,10 +54,9 @@ struct Request {
     std::string known = {};                 ///< the union of the summaries' numbers
     double wanted = 0;
     Pattern pattern = {};
-    seek::Spot statement = {}; ///< its file, by the base name, and its line
     auto fields() {
         return std::tie(kind, fromEvent, toEvent, mostOperations, mostNumbers, isCoarse, known, wanted,
-                        pattern, statement);
+                        pattern);
     }
 
     [[nodiscard]] seek::Query query() const {
@@ -89,10 +86,11 @@ struct Root {
     bool reachesWanted = false;
     Execution execution = {};
     Held foreignOperand = {}; ///< from another rank, an earlier time, a constant or an input
+    Pattern pattern = {};
     [[nodiscard]] auto weight() const {
         return std::tuple(kind > Kind::Rounding, reachesWanted, depth, kind);
     }
-    auto fields() { return std::tie(kind, depth, reachesWanted, execution, foreignOperand); }
+    auto fields() { return std::tie(kind, depth, reachesWanted, execution, foreignOperand, pattern); }
 };
 
 struct Counterpart {
@@ -102,10 +100,13 @@ struct Counterpart {
     auto fields() { return std::tie(score, isAmbiguous, execution); }
 };
 
+/// Of one source line in one function.
 struct Stores {
+    seek::Spot spot = {};
+    std::uint64_t functionBytes = 0; ///< tells most versions of the function apart
     std::uint64_t bytes = 0;
     bool isExact = true;
-    auto fields() { return std::tie(bytes, isExact); }
+    auto fields() { return std::tie(spot, functionBytes, bytes, isExact); }
 };
 
 /// Unites two NumberSets. Their sizes are powers of two, and the smaller one repeats.

@@ -14,6 +14,31 @@ namespace stopline::experiment {
 
 namespace {
 
+/// The exits after which the function can return, and then the branches that decide about those, the nearest
+/// first. The other exits lead to an abort.
+std::vector<seek::Address> guardsOfExits(const expression::FlowGraph& graph,
+                                         const expression::FlowGraph::Loop& loop,
+                                         const seek::ProcessMemory& memory) {
+    seek::CodeMap code;
+    const auto returns = [&](seek::Address address) {
+        const flow::Instruction* one = code.at(memory, address);
+        return one != nullptr && one->branch == flow::Instruction::Branch::Return;
+    };
+    const auto staysOutside = [&loop](seek::Address, seek::Address to) { return !loop.body.contains(to); };
+    std::vector<seek::Address> found;
+    std::ranges::copy_if(loop.exits, std::back_inserter(found), [&](seek::Address exit) {
+        return std::ranges::any_of(graph.reachedFrom(exit, staysOutside), returns);
+    });
+    std::multimap<int, seek::Address> guards;
+    for (const auto& [address, distances] : graph.branchesDeciding(found)) {
+        if (loop.body.contains(address) && std::ranges::count(loop.exits, address) == 0) {
+            guards.emplace(std::ranges::min(distances), address);
+        }
+    }
+    std::ranges::copy(guards | std::views::values, std::back_inserter(found));
+    return found;
+}
+
 class LoopExamination {
   public:
     explicit LoopExamination(const Setup& setup)
@@ -125,6 +150,7 @@ class LoopExamination {
     void findExits() {
         const seek::ProcessMemory memory(m_setup.search.replays().roots().back().slot->pid.load());
         std::vector<expression::FlowGraph::Loop> loops; // the outermost first
+        std::vector<std::vector<seek::Address>> guards; // of each loop
         std::set<seek::Address> code;
         // A loop that the rank has left since does not count.
         const seek::Mark last{m_setup.inquiry.context.end.calls};
@@ -144,6 +170,8 @@ class LoopExamination {
                 };
                 if (isInside(frame) && std::ranges::any_of(latest, isInside)) {
                     loops.push_back(loop);
+                    guards.push_back(guardsOfExits(graph, loop, memory));
+                    code.insert(guards.back().begin(), guards.back().end());
                     code.insert(loop.header);
                     code.insert(loop.exits.begin(), loop.exits.end());
                 }
@@ -165,7 +193,16 @@ class LoopExamination {
             throw seek::SearchError("is in no loop that has source lines");
         }
         m_loop.head = visited[running->header];
-        for (const seek::Address exit : running->exits) {
+        // If the rank comes to no normal exit, the branch that keeps it away from one takes its place.
+        const std::vector<seek::Address>& ways = guards[std::size_t(running - loops.begin())];
+        const auto nearest =
+            std::ranges::find_if(ways, [&visited](seek::Address one) { return visited.contains(one); });
+        std::vector<seek::Address> exits = running->exits;
+        if (nearest != ways.end()) {
+            std::erase_if(exits, [&ways](seek::Address one) { return std::ranges::count(ways, one) == 0; });
+            exits.insert(exits.end(), std::ranges::count(exits, *nearest) == 0 ? 1 : 0, *nearest);
+        }
+        for (const seek::Address exit : exits) {
             if (visited.contains(exit)) {
                 m_loop.exits.push_back({visited[exit], latestVisits(visited[exit], end)});
             }

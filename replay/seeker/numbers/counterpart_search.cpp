@@ -16,7 +16,8 @@ void PatternSearch::look(const Neighbourhoods::Window& window) {
     const Operation& centre = window.centre().operation;
     if (magnitudeOf(centre.result) == magnitudeOf(m_wanted.result) && centre.kind == m_wanted.kind &&
         magnitudeOf(centre.first) == magnitudeOf(m_wanted.first) && !hasEnough()) {
-        m_found.line = window.centre().source.line;
+        m_source = window.centre().source;
+        m_found.line = m_source.line;
         for (std::size_t i = 0; i < Neighbourhoods::kLength; ++i) {
             m_found.operations.push_back(window[i].operation);
         }

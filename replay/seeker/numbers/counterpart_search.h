@@ -61,6 +61,7 @@ class PatternSearch {
     [[nodiscard]] bool hasEnough() const { return !m_found.operations.empty(); }
     /// Empty if the operation has not occurred.
     [[nodiscard]] Pattern finish();
+    [[nodiscard]] const Source& source() const { return m_source; }
 
   private:
     void look(const Neighbourhoods::Window& window);
@@ -68,6 +69,7 @@ class PatternSearch {
     Operation m_wanted;
     Neighbourhoods m_windows;
     Pattern m_found;
+    Source m_source;
 };
 
 class CounterpartSearch {

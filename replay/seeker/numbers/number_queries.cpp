@@ -59,17 +59,22 @@ class NumberQuery {
         if (!found) {
             return {};
         }
-        return {found->kind, found->depth, found->reachesWanted,
-                reader.describe(found->operation, found->source),
-                found->isFirstForeign || found->isSecondForeign
-                    ? reader.operandOf(found->operation, found->source, found->isSecondForeign)
-                    : Held()};
-    }
-
-    Pattern pattern() {
-        PatternSearch search(m_request.pattern.centre());
-        feed(search);
-        return search.finish();
+        Root root{found->kind, found->depth, found->reachesWanted,
+                  reader.describe(found->operation, found->source)};
+        // Marks and addresses hold only in the replays of their own checkpoint.
+        const std::uint64_t segment = root.execution.spot.moment.calls;
+        PatternSearch around(found->operation);
+        Feeder again(m_search.image(), around, UINT64_MAX);
+        replaySampled(m_inquiry, m_search, segment, segment + 1, again);
+        root.pattern = around.finish();
+        if (root.pattern.operations.empty()) { // threads can race
+            return {};
+        }
+        root.execution = again.describe(found->operation, around.source());
+        if (found->isFirstForeign || found->isSecondForeign) {
+            root.foreignOperand = again.operandOf(found->operation, around.source(), found->isSecondForeign);
+        }
+        return root;
     }
 
     Counterpart counterpart() {
@@ -81,8 +86,8 @@ class NumberQuery {
                                               reader.describe(found.item.operation, found.item.source)};
     }
 
-    Stores stores() {
-        StoreCounter counter(m_search.image(), m_request.statement);
+    std::vector<Stores> stores() {
+        StoreCounter counter(m_search.image());
         replay(counter);
         return counter.stores();
     }
@@ -124,8 +129,6 @@ std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& sea
             return wire::encode(query.summary());
         case Request::Kind::Root:
             return wire::encode(query.root());
-        case Request::Kind::Pattern:
-            return wire::encode(query.pattern());
         case Request::Kind::Counterpart:
             return wire::encode(query.counterpart());
         case Request::Kind::Stores:

@@ -9,8 +9,9 @@ namespace stopline::numbers {
 std::optional<translation::Sampling> OperationReader::samplingOf(const seek::ProcessMemory& memory,
                                                                  Address code) {
     const std::string bytes = memory.read(code, processor::kLongestInstruction);
-    const auto instruction = m_decoder.decode(bytes, code);
-    std::optional<OperationSite> site = instruction ? OperationSite::of(*instruction) : std::nullopt;
+    auto instruction = m_decoder.decode(bytes, code);
+    std::optional<OperationSite> site =
+        instruction ? OperationSite::of(*std::move(instruction)) : std::nullopt;
     if (!site || m_image.moduleAt(code) == seek::Module::Stopline ||
         m_image.moduleAt(code) == seek::Module::C) {
         return std::nullopt;
@@ -20,6 +21,7 @@ std::optional<translation::Sampling> OperationReader::samplingOf(const seek::Pro
     if (isNew) {
         const seek::Function* function = m_image.functionAt(code);
         site->line = function != nullptr ? function->rowAt(code).line : 0;
+        site->isInMathLibrary = m_image.moduleAt(code) == seek::Module::Math;
         site->sampling.site = known->second;
         m_sites.push_back(*std::move(site));
     }

@@ -29,6 +29,11 @@ class OperationReader : public SampleReader {
     std::size_t decode(std::uint32_t number, const char* parts, Search& search) {
         const OperationSite& site = m_sites.at(number);
         Source source = visit(number);
+        if constexpr (requires { search.addCall(parts, source); }) {
+            if (site.lanes.empty() && !site.isInMathLibrary) {
+                search.addCall(parts, source);
+            }
+        }
         std::uint16_t mask = UINT16_MAX;
         if (site.isMasked) {
             std::memcpy(&mask, parts, sizeof mask);
@@ -73,7 +78,16 @@ class OperationReader : public SampleReader {
         const auto segment = std::uint32_t(m_segments.size() - 1);
         Visits& visits = m_threads[m_thread].visits[site];
         visits = {segment, visits.segment == segment ? visits.count + 1 : 1};
-        return {site, 0, false, m_thread, m_sites[site].line, segment, visits.count};
+        return {site,
+                0,
+                false,
+                m_thread,
+                m_sites[site].line,
+                segment,
+                visits.count,
+                0,
+                0,
+                m_sites[site].isInMathLibrary};
     }
     [[nodiscard]] seek::Mark momentOf(const Source& source) const;
 

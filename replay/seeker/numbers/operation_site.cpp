@@ -96,6 +96,14 @@ seek::Cell OperationSite::Field::cellOf(double value, seek::Address address) con
 
 std::optional<OperationSite> OperationSite::of(flow::Instruction instruction) {
     constexpr flow::Location kAnyAddress = 0x1000;
+    if (const flow::Argument* entry = instruction.access();
+        instruction.branch != flow::Instruction::Branch::None && entry != nullptr && entry->base == 0 &&
+        entry->index == 0) {
+        return OperationSite{.code = instruction.address,
+                             .next = instruction.next,
+                             .sampling = {0, {{flow::vectorRegister(0), 8}, {flow::vectorRegister(1), 8}}},
+                             .bytes = 16};
+    }
     const std::string_view name = instruction.name;
     const bool makesIntegers = name.find("cvt") != std::string_view::npos && name.ends_with('q');
     if (instruction.arguments.empty() || !flow::isVector(instruction.arguments.front().base) ||

@@ -40,12 +40,14 @@ struct OperationSite {
         [[nodiscard]] bool isFused() const { return sources[2].type != Field::Type::None; }
     };
 
-    /// Nothing if it only moves, chooses or compares numbers.
+    /// A call into another library has no lanes, and logs its first two floating-point arguments. Nothing if
+    /// it only moves, chooses or compares numbers.
     [[nodiscard]] static std::optional<OperationSite> of(flow::Instruction instruction);
 
     seek::Address code = 0;
     seek::Address next = 0;
     int line = 0;
+    bool isInMathLibrary = false;
     translation::Sampling sampling = {};
     std::vector<Lane> lanes = {};
     std::uint32_t bytes = 0;                  ///< of all parts

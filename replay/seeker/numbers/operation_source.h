@@ -15,6 +15,7 @@ struct Source {
     std::uint64_t visit = 0;   ///< of the site by that thread in that segment, from 1
     std::uint64_t memory = 0;  ///< the address of its operand
     double result = 0;         ///< of the instruction
+    bool isInMathLibrary = false;
 };
 
 } // namespace stopline::numbers

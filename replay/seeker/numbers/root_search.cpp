@@ -1,6 +1,7 @@
 #include "replay/seeker/numbers/root_search.h"
 
 #include <algorithm>
+#include <cstring>
 
 namespace stopline::numbers {
 
@@ -40,6 +41,23 @@ RootSearch::Label RootSearch::labelOf(double value, const Operation& user, const
         root.kind = Root::Kind::Sum;
     }
     return entry.label;
+}
+
+void RootSearch::addCall(const char* arguments, const Source& source) {
+    m_arguments.resize(std::max<std::size_t>(m_arguments.size(), source.thread + 1U));
+    std::memcpy(m_arguments[source.thread].data(), arguments, 2 * sizeof(double));
+}
+
+RootSearch::Label RootSearch::labelOfArguments(const Source& source) {
+    for (const double whole :
+         source.thread < m_arguments.size() ? m_arguments[source.thread] : std::array<double, 2>()) {
+        for (const double value : {whole, double(std::bit_cast<std::array<float, 2>>(whole).front())}) {
+            if (const Label label = labelOf(value, {Operation::Kind::Unary}, source); label.root != 0) {
+                return label;
+            }
+        }
+    }
+    return {};
 }
 
 /// Harmless foreign numbers, such as the offset of a subdomain, soon vanish in a known result. A fault lasts.
@@ -103,10 +121,11 @@ void RootSearch::add(const Operation& operation, const Source& source) {
     if (mayGoOn && !isInLongSum && isKnown(operation)) {
         return;
     }
-    Label label = stronger(first, second);
+    Label label = source.isInMathLibrary ? labelOfArguments(source) : Label();
+    label = label.root != 0 ? label : stronger(first, second);
     if (label.root == 0) {
         label = addRoot(operation, source);
-    } else if (!adds && label.depth < kMostDepth) {
+    } else if (!adds && !source.isInMathLibrary && label.depth < kMostDepth) {
         ++label.depth;
     }
     label.additions = additions & UINT8_MAX;

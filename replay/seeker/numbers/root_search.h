@@ -3,6 +3,7 @@
 #include "replay/seeker/numbers/number_set.h"
 #include "replay/seeker/numbers/operation_source.h"
 
+#include <array>
 #include <optional>
 
 namespace stopline::numbers {
@@ -24,6 +25,9 @@ class RootSearch {
     RootSearch(NumberSet known, double wanted);
 
     void add(const Operation& operation, const Source& source);
+    /// The math library takes numbers apart as integers, so what it computes descends from its arguments.
+    /// These are the low halves of two vector registers.
+    void addCall(const char* arguments, const Source& source);
     /// That of the wanted number if it is foreign, or else that with the longest chain.
     [[nodiscard]] std::optional<Found> best() const;
 
@@ -45,6 +49,7 @@ class RootSearch {
         return m_foreign[mixed(magnitude) & (m_foreign.size() - 1)];
     }
     [[nodiscard]] Label labelOf(double value, const Operation& user, const Source& source);
+    [[nodiscard]] Label labelOfArguments(const Source& source);
     [[nodiscard]] Label stronger(Label one, Label other) const;
     [[nodiscard]] bool isKnown(const Operation& operation) const;
     [[nodiscard]] Label addRoot(const Operation& operation, const Source& source);
@@ -54,7 +59,8 @@ class RootSearch {
     std::uint64_t m_wanted; ///< its magnitude
     std::vector<Found> m_roots;
     std::vector<Site> m_sites;
-    std::vector<Entry> m_foreign; ///< a number replaces any other in its place
+    std::vector<std::array<double, 2>> m_arguments; ///< of each thread's last call
+    std::vector<Entry> m_foreign;                   ///< a number replaces any other in its place
     std::size_t m_used = 0;
     Label m_ofWanted;
     Label m_deepest;

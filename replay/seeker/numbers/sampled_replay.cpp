@@ -8,7 +8,6 @@ namespace stopline::numbers {
 
 namespace {
 
-/// Serves the segments of one checkpoint, since marks hold only in its replays.
 class SampledReplay {
   public:
     SampledReplay(seek::Inquiry& inquiry, const seek::Root& root, std::uint64_t segment, SampleReader& reader)
@@ -97,9 +96,10 @@ class SampledReplay {
 void replaySampled(seek::Inquiry& inquiry, const seek::HistorySearch& search, std::uint64_t first,
                    std::uint64_t end, SampleReader& reader) {
     std::optional<SampledReplay> replay;
+    std::uint64_t assignments = 0; // only a checkpoint has those of the user
     for (std::uint64_t segment = first; segment < end && !reader.hasEnough(); ++segment) {
         if (const seek::Root& root = search.replays().rootOf(segment);
-            !replay || root.firstSegment == segment) {
+            std::exchange(assignments, root.info.assignments) != root.info.assignments || !replay) {
             replay.emplace(inquiry, root, segment, reader);
         }
         inquiry.tick();

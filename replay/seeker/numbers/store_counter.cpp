@@ -2,18 +2,14 @@
 
 #include "replay/seeker/flow/instruction.h"
 
-#include <filesystem>
+#include <map>
 
 namespace stopline::numbers {
 
-/// The number of a site is the size of its store, or 0 if that varies.
 std::optional<translation::Sampling> StoreCounter::samplingOf(const seek::ProcessMemory& memory,
                                                               Address code) {
-    using std::filesystem::path;
     const seek::Function* function = m_image.functionAt(code);
-    const seek::Row* row = function != nullptr ? &function->rowAt(code) : nullptr;
-    if (row == nullptr || row->line != m_statement.line ||
-        path(*row->file).filename() != path(m_statement.file).filename()) {
+    if (function == nullptr || !function->isAuthors()) {
         return std::nullopt;
     }
     const auto instruction = flow::Decoder().decode(memory.read(code, processor::kLongestInstruction), code);
@@ -27,13 +23,32 @@ std::optional<translation::Sampling> StoreCounter::samplingOf(const seek::Proces
     if (isInFrame && access->index == 0) {
         return std::nullopt;
     }
-    return translation::Sampling{instruction->lanes || instruction->repeated ? 0
-                                                                             : std::uint32_t(access->size)};
+    m_sites.push_back({code, instruction->lanes || instruction->repeated ? 0 : access->size});
+    return translation::Sampling{std::uint32_t(m_sites.size() - 1)};
 }
 
 std::size_t StoreCounter::read(std::uint32_t site, const char* /*parts*/) {
-    m_stores = {m_stores.bytes + site, m_stores.isExact && site != 0};
+    if (m_sites.at(site).visits++ == 0) {
+        m_visited.push_back(site);
+    }
     return 0;
+}
+
+std::vector<Stores> StoreCounter::stores() const {
+    std::vector<Stores> lines;
+    std::map<std::pair<Address, std::string>, std::size_t> indices;
+    for (const std::uint32_t number : m_visited) {
+        const Site& site = m_sites[number];
+        const seek::Function& function = *m_image.functionAt(site.code);
+        const debuginfo::CodeLine line = m_image.files().lineAt(site.code).value_or(debuginfo::CodeLine());
+        const seek::Spot spot{{}, 0, 0, line.file, line.line, line.function};
+        const auto [known, isNew] = indices.try_emplace({function.begin, spot.place()}, lines.size());
+        Stores& sum =
+            isNew ? lines.emplace_back(Stores{spot, function.end - function.begin}) : lines[known->second];
+        sum.bytes += site.bytes * site.visits;
+        sum.isExact = sum.isExact && site.bytes != 0 && line.line != 0;
+    }
+    return lines;
 }
 
 } // namespace stopline::numbers

@@ -6,21 +6,25 @@
 
 namespace stopline::numbers {
 
-/// Adds up the bytes that a source line stores, apart from the scalars of its frame.
+/// Adds up the bytes that each source line stores, apart from the scalars of its frame.
 class StoreCounter final : public SampleReader {
   public:
-    StoreCounter(seek::ProgramImage& image, seek::Spot statement)
-        : m_image(image), m_statement(std::move(statement)) {}
+    explicit StoreCounter(seek::ProgramImage& image) : m_image(image) {}
 
     [[nodiscard]] std::optional<translation::Sampling> samplingOf(const seek::ProcessMemory& memory,
                                                                   Address code) override;
     std::size_t read(std::uint32_t site, const char* parts) override;
-    [[nodiscard]] const Stores& stores() const { return m_stores; }
+    [[nodiscard]] std::vector<Stores> stores() const;
 
   private:
+    struct Site {
+        Address code = 0;
+        std::uint64_t bytes = 0; ///< 0: they vary
+        std::uint64_t visits = 0;
+    };
     seek::ProgramImage& m_image;
-    seek::Spot m_statement;
-    Stores m_stores;
+    std::vector<Site> m_sites;
+    std::vector<std::uint32_t> m_visited; ///< in the order of their first visits
 };
 
 } // namespace stopline::numbers

@@ -2,6 +2,7 @@
 // run.
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/omissions.h"
+#include "replay/session/explain/parted_values.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 #include <ranges>
@@ -102,6 +103,12 @@ Task<bool> addWaitersBranch(Inquest& inquest, explain::Verdict& verdict, const O
             if (origin.end().location.line == line) {
                 co_return false;
             }
+        }
+    }
+    if (same != guards.end()) {
+        const Status followed = co_await attempt(addPartingOfValues(inquest, verdict, own, theirs));
+        if (!followed) {
+            inquest.note(u"The deciding value was not followed on both ranks: "_s + followed.error().text);
         }
     }
     co_return true;

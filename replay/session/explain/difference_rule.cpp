@@ -415,6 +415,27 @@ class DifferenceRule {
         co_return Unit{};
     }
 
+    /// In a field with equal values, a fault may only change how often each of them occurs.
+    Task<> explainSum(const WrongNumber& wrong) {
+        const seek::Spot& sum = wrong.root.execution.spot;
+        const std::vector<RareStore> rare =
+            co_await m_numbers.findRareStores(parting::Run::Bad, wrong.rank, sum.event, true);
+        if (!rare.empty()) {
+            m_inquest
+                .addLead(rare.front().claim() +
+                         u" It is the first such statement before the differing sum."_s)
+                .add({.role = Step::Role::Cause,
+                      .rank = wrong.rank,
+                      .location = rare.front().location,
+                      .text = u"on all ranks"_s});
+        }
+        m_inquest
+            .addLead(
+                u"Each term of this sum also occurs in the good run, but the result differs. Terms may be missing or repeated, or the partial sums are combined wrongly."_s)
+            .add(m_inquest.stepAt(wrong.rank, sum, Step::Role::Cause, u"adds the terms"_s));
+        co_return Unit{};
+    }
+
     Task<> followFirstNumber(const Result<Pair>& printed) {
         co_await m_numbers.open(m_report.restart.has_value());
         const std::vector<SuspectNumber> suspects = co_await suspectNumbers(printed);
@@ -423,11 +444,7 @@ class DifferenceRule {
             co_await followWrongNumber(wrong);
         } else if (wrong.root.kind == numbers::Root::Kind::Sum && wrong.root.reachesWanted &&
                    wrong.root.execution.spot.line != 0) {
-            m_inquest
-                .addLead(
-                    u"The good run also has each term of this sum, but the result differs. Check which terms each rank adds, and how the partial sums are combined."_s)
-                .add(m_inquest.stepAt(wrong.rank, wrong.root.execution.spot, Step::Role::Cause,
-                                      u"adds the terms"_s));
+            co_await explainSum(wrong);
         }
         co_return Unit{};
     }

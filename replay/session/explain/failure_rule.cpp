@@ -1,4 +1,5 @@
 // A crash, an abort, an exception or an error exit.
+#include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
@@ -29,6 +30,11 @@ Cure passesCrash() {
 
 Task<> followBadAddress(Inquest& inquest, RankId rank) {
     constexpr int kMostSearches = 10;
+    const bool isForbidden = co_await blameBadOperand(inquest, rank);
+    if (isForbidden) {
+        inquest.keepsFirstLead = true;
+        co_return Unit{};
+    }
     inquest.setActivity(u"following the bad address"_s);
     const Status possible = inquest.prepareSearch();
     co_await possible;
@@ -70,6 +76,18 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         }
         Step use = Step::of(trail.chain.links.first(), Step::Role::Cause);
         use.callers = inquest.failedStack().mid(1);
+        if (const seek::Link& end = trail.chain.answer.links.back();
+            end.kind == seek::Link::Kind::Unset && !end.by.empty()) {
+            verdict = {
+                .claim =
+                    u"`%1` is never set on the way that rank %2 takes through %3. Its register still has a value of a caller."_s
+                        .arg(QString::fromStdString(end.by), rankText(trail.end().rank),
+                             trail.end().location.function),
+                .steps = {use, Step::of(trail.end(), Step::Role::Input)},
+                .blame = Blame::Cause};
+            inquest.keepsFirstLead = true;
+            co_return Unit{};
+        }
         co_return co_await testSkippedAssignments(inquest, trail, cure, use);
     }
     verdict.claim =

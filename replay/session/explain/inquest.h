@@ -38,6 +38,7 @@ class Inquest : public ExplainAccess {
     Ending ending; ///< it is the symptom if no rule finds another
     bool hasFacts = false;
     bool sawThreads = false;
+    bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
 
     /// The first one counts.
     void setSymptom(explain::Symptom kind, const QString& text);

@@ -105,6 +105,24 @@ QString suspicionOf(const RankLoop& found, const LoopProgress& progress) {
         progress.text.isEmpty() ? QString() : u": its condition "_s + progress.text, data);
 }
 
+/// The branch that keeps the loop from changing the only variable of its condition.
+Task<> addSkippedUpdate(Inquest& inquest, explain::Verdict& verdict, OriginChoice variable, seek::Mark from) {
+    const experiment::Request request{experiment::Request::Kind::SkippedStores,
+                                      {experiment::Change::Kind::Store, from, variable.query.cell},
+                                      {variable.query.mark}};
+    const seek::Query query = request.query();
+    const seek::Answer answer = co_await inquest.ask(variable.rank, query);
+    if (answer.links.size() == 2) {
+        const Step branch =
+            inquest.stepAt(variable.rank, answer.links[0].spot, Step::Role::Input,
+                           u"skips the assignment in line %1"_s.arg(answer.links[1].spot.line));
+        verdict.claim += u" `%1` stays %2, because the branch at %3 skips its assignment."_s.arg(
+            variable.scalar.expression, variable.scalar.text(), lineText(branch.location));
+        verdict.add(branch);
+    }
+    co_return Unit{};
+}
+
 Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop& found,
                     const experiment::LoopExit* exit) {
     constexpr int kMostSearches = 4;
@@ -114,7 +132,12 @@ Task<> addCondition(Inquest& inquest, explain::Verdict& verdict, const RankLoop&
         co_return Unit{};
     }
     const seek::Mark moment = exit->latest.empty() ? exit->first.moment : exit->latest.back();
-    co_await blameBranch(inquest, verdict, found.rank, moment, kMostSearches);
+    const Trail branch = co_await blameBranch(inquest, verdict, found.rank, moment, kMostSearches);
+    const QVector<OriginChoice> operands = branch.values();
+    if (operands.size() == 1 && found.callsMpi && found.loop.repeats && exit->latest.size() == 2 &&
+        !verdict.contributor) {
+        co_await attempt(addSkippedUpdate(inquest, verdict, operands.first(), exit->latest.front()));
+    }
     if (verdict.contributor) {
         verdict.claim +=
             u" The contribution of rank %1 keeps it going."_s.arg(rankText(*verdict.contributor));

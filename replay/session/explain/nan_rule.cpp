@@ -1,6 +1,7 @@
 // A NaN or an infinity in the output.
 #include "replay/explanation/written_nans.h"
 #include "replay/files/file_check.h"
+#include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
@@ -80,6 +81,36 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
     co_return true;
 }
 
+/// A constant NaN can stand for those that a comparison has seen, as in MAXVAL. The chain then goes on with
+/// one of them.
+Task<> passComparison(Inquest& inquest, Trail& trail) {
+    constexpr std::size_t kMostBranches = 6;
+    const OriginLink end = trail.end();
+    const std::vector<seek::Operand>& operands = trail.chain.answer.computation.operands;
+    const auto constant = std::ranges::find(operands, seek::Operand::Role::Constant, &seek::Operand::role);
+    if (!trail.values().isEmpty() || constant == operands.end()) {
+        co_return Unit{};
+    }
+    const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, constant->moment);
+    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(end.rank, query);
+    const std::vector<Guard> guards = co_await guardsOf(inquest, place, end.rank, place.stretch.event, true);
+    for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
+        const seek::Mark moment = co_await momentOf(inquest, guards[i]);
+        const OriginChoice jump{end.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+        Trail branch;
+        co_await extend(inquest, branch, jump);
+        const QVector<OriginChoice> compared = branch.values();
+        const auto nan = std::ranges::find_if(
+            compared, [](const OriginChoice& one) { return one.scalar.text().contains(u"nan"); });
+        if (nan != compared.end()) {
+            trail.chain.links.last().what = u"chosen after a comparison with a NaN"_s;
+            trail.chain.choices = {*nan};
+            break;
+        }
+    }
+    co_return Unit{};
+}
+
 } // namespace
 
 Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
@@ -96,12 +127,14 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
         verdict.add(printed.step);
     };
     co_await extend(inquest, trail, printed.choice);
+    co_await attempt(passComparison(inquest, trail));
     bool hasSkipped = false;
     std::ptrdiff_t visits = 5;
     for (update(); trail.suspect() && !patience.hasExpired(); update()) {
         co_await extendFurther(inquest, trail, 1);
         const bool skips = co_await skipIterations(inquest, trail, visits);
         hasSkipped = hasSkipped || skips;
+        co_await attempt(passComparison(inquest, trail));
     }
     if (trail.suspect() || trail.end().kind > seek::Link::Kind::Initial || !trail.chain.listsAll) {
         co_return co_await blameFirstNan(inquest);

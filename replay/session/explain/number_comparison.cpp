@@ -3,6 +3,8 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/session/explain/trail.h"
 
+#include <ranges>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -42,7 +44,49 @@ bool isDrift(const WrongNumber& wrong, double tolerance) {
                 scale * (bad.isSingle ? kFloatDrift : tolerance));
 }
 
+/// A line that the bad run never executes is taken for the good run's special case, such as that of one rank.
+std::vector<RareStore> rareAmong(const parting::Both<std::vector<numbers::Stores>>& all) {
+    struct Sum {
+        parting::Both<std::uint64_t> bytes;
+        bool isOpen = true;
+    };
+    std::map<std::pair<std::string, std::uint64_t>, std::map<int, Sum>> functions;
+    const auto linesAround = [&functions](const numbers::Stores& one) -> std::map<int, Sum>& {
+        return functions[{one.spot.function, one.functionBytes}];
+    };
+    for (const Run run : parting::kRuns) {
+        for (const numbers::Stores& one : all[run]) {
+            Sum& sum = linesAround(one)[one.spot.line];
+            sum.bytes[run] += one.bytes;
+            sum.isOpen = sum.isOpen && one.isExact;
+        }
+    }
+    std::vector<RareStore> rare;
+    for (const numbers::Stores& one : all.bad) {
+        Sum& sum = linesAround(one)[one.spot.line];
+        // The remainder of a vector loop can have another line than its body.
+        const auto makesUp = [&sum](const auto& other) {
+            return other.second.bytes.bad + sum.bytes.bad == other.second.bytes.good + sum.bytes.good;
+        };
+        if (std::exchange(sum.isOpen, false) && sum.bytes.bad < sum.bytes.good &&
+            std::ranges::none_of(linesAround(one), makesUp)) {
+            rare.push_back({{QString::fromStdString(one.spot.file),
+                             one.spot.line,
+                             QString::fromStdString(one.spot.function),
+                             {}},
+                            sum.bytes});
+        }
+    }
+    return rare;
+}
+
 } // namespace
+
+QString RareStore::claim() const {
+    return u"This statement stores less than in the good run: %1 bytes on all ranks together, against %2 in the same stretch. Check its loop bounds and conditions."_s
+        .arg(bytes.bad)
+        .arg(bytes.good);
+}
 
 parting::Both<OriginChoice> WrongNumber::results() const {
     return {choiceOfHeld(rank, root.execution.result), choiceOfHeld(goodRank, counterpart.execution.result)};
@@ -74,7 +118,7 @@ Task<T> NumberComparison::ask(Run run, RankId rank, numbers::Request request) {
 Task<> NumberComparison::open(bool isRestart) {
     m_inquest.setActivity(u"comparing the numbers of both runs"_s);
     const numbers::Request nothing{.kind = NumberKind::Stores, .fromEvent = 1, .toEvent = 1};
-    co_await ask<numbers::Stores>(Run::Good, RankId(0), nothing); // this opens the good run
+    co_await ask<std::vector<numbers::Stores>>(Run::Good, RankId(0), nothing); // this opens the good run
     if (rankCount(Run::Good) > kMostComparedRanks) {
         co_return failure(u"computed numbers are compared only with a good run of up to %1 ranks"_s.arg(
             kMostComparedRanks));
@@ -233,14 +277,11 @@ Task<WrongNumber> NumberComparison::findRoot(std::vector<SuspectNumber> suspects
 
 Task<> NumberComparison::findCounterpart(WrongNumber& wrong) {
     const numbers::Execution& at = wrong.root.execution;
-    numbers::Request around{NumberKind::Pattern, at.spot.event, at.spot.event + 1};
-    around.pattern.operations.assign(numbers::Pattern::kRadius + 1, at.operation);
-    const numbers::Pattern pattern = co_await ask<numbers::Pattern>(Run::Bad, wrong.rank, around);
     const std::size_t next = m_meetings.firstAfter(Run::Bad, wrong.rank, at.spot.event);
     for (int number = 0; number < rankCount(Run::Good); ++number) {
         numbers::Request request =
             requestFor(NumberKind::Counterpart, {next - 1, next}, Run::Good, RankId(number));
-        request.pattern = pattern;
+        request.pattern = wrong.root.pattern;
         request.mostOperations = m_cutAfter.value_or(UINT64_MAX);
         const numbers::Counterpart found =
             co_await ask<numbers::Counterpart>(Run::Good, RankId(number), request);
@@ -274,19 +315,20 @@ Task<WrongNumber> NumberComparison::findFirst(std::vector<SuspectNumber> suspect
     co_return found;
 }
 
-Task<parting::Both<numbers::Stores>> NumberComparison::countStores(OriginLink store) {
-    const std::size_t next = m_meetings.firstAfter(Run::Good, store.rank, store.event.value());
-    parting::Both<numbers::Stores> sums;
-    for (const Run run : parting::kRuns) {
-        for (int rank = 0; rank < rankCount(run); ++rank) {
-            numbers::Request request = requestFor(NumberKind::Stores, {next - 1, next}, run, RankId(rank));
-            request.statement.file = store.location.file.toStdString();
-            request.statement.line = store.location.line;
-            const numbers::Stores own = co_await ask<numbers::Stores>(run, RankId(rank), request);
-            sums[run] = {sums[run].bytes + own.bytes, sums[run].isExact && own.isExact};
+Task<std::vector<RareStore>> NumberComparison::findRareStores(Run run, RankId rank, std::uint64_t event,
+                                                              bool fromSpan) {
+    const std::size_t next = m_meetings.firstAfter(run, rank, event);
+    const Span span{fromSpan ? std::min(m_span.from, next - 1) : next - 1, next};
+    parting::Both<std::vector<numbers::Stores>> all;
+    for (const Run each : parting::kRuns) {
+        for (int number = 0; number < rankCount(each); ++number) {
+            const numbers::Request request = requestFor(NumberKind::Stores, span, each, RankId(number));
+            const std::vector<numbers::Stores> own =
+                co_await ask<std::vector<numbers::Stores>>(each, RankId(number), request);
+            all[each].insert(all[each].end(), own.begin(), own.end());
         }
     }
-    co_return sums;
+    co_return rareAmong(all);
 }
 
 } // namespace stopline::replay

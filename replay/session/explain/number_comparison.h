@@ -22,6 +22,13 @@ struct WrongNumber {
     [[nodiscard]] parting::Both<OriginChoice> results() const;
 };
 
+struct RareStore {
+    SourceLocation location;
+    parting::Both<std::uint64_t> bytes; ///< of all ranks
+
+    [[nodiscard]] QString claim() const;
+};
+
 class NumberComparison {
   public:
     explicit NumberComparison(Inquest& inquest) : m_inquest(inquest) {}
@@ -33,8 +40,11 @@ class NumberComparison {
     Task<SuspectNumber> sentBy(Sender sender, std::size_t bytes);
     /// Without suspects, it takes the longest chain of foreign numbers. Its root can be of the kind None.
     Task<WrongNumber> findFirst(std::vector<SuspectNumber> suspects, double tolerance);
-    /// Of all ranks, between the meetings around a store of the good run.
-    Task<parting::Both<numbers::Stores>> countStores(OriginLink store);
+    /// The lines that store less than in the good run between two meetings, in the order of their first
+    /// stores. That is up to the meeting after the event, and from the one before it or from the start of the
+    /// compared span.
+    Task<std::vector<RareStore>> findRareStores(parting::Run run, RankId rank, std::uint64_t event,
+                                                bool fromSpan);
 
   private:
     /// Between two meetings.

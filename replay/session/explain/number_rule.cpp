@@ -1,6 +1,7 @@
 // A number in the output that the user knows to be wrong.
 #include "replay/explanation/printed_numbers.h"
 #include "replay/reverse/good_operands.h"
+#include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
 
@@ -50,17 +51,17 @@ Task<bool> findStaleGhost(Inquest& inquest, const Trail& trail, qsizetype reader
     co_return true;
 }
 
-QString defectAtEnd(const Trail& trail) {
-    using enum seek::Link::Kind;
-    const seek::Link& last = trail.chain.answer.links.back();
-    const std::string& overflow = trail.chain.answer.computation.overflow;
-    return last.kind == Unset || last.kind == Allocated
-               ? u"The number depends on memory that was never set."_s
-           : last.kind == Assigned && !last.by.empty()
-               ? u"The number depends on memory that a store outside its array has overwritten."_s
-           : !overflow.empty() ? u"The number depends on %1, which overflows a 32-bit integer."_s.arg(
-                                     QString::fromStdString(overflow))
-                               : QString();
+/// A value of another type is right where it is stored, so the cause is its first reader.
+explain::Verdict verdictOnAbnormal(const Trail& trail) {
+    explain::Verdict verdict{.claim = u"The number depends on %1."_s.arg(abnormalityAt(trail)),
+                             .blame = Blame::Cause};
+    QVector<OriginLink> links = trail.chain.links;
+    while (isReadAsOtherType(trail) && links.size() > 1 && links.last().value == trail.end().value &&
+           links.last().kind != seek::Link::Kind::Sent) {
+        verdict.add(Step::of(links.takeLast(), Step::Role::Input));
+    }
+    verdict.addEffects(links);
+    return verdict;
 }
 
 /// Adds the statements that compute, and leaves out those that only move a value. The first one is the cause.
@@ -86,7 +87,8 @@ Task<int> extendPastCopies(Inquest& inquest, Trail& trail, const OriginChoice& c
     constexpr int kMostCopies = 12;
     co_await extend(inquest, trail, choice);
     int searches = 1;
-    for (; searches < kMostCopies && defectAtEnd(trail).isEmpty() && trail.chain.copiedChoice(); ++searches) {
+    for (; searches < kMostCopies && abnormalityAt(trail).isEmpty() && trail.chain.copiedChoice();
+         ++searches) {
         co_await extendFurther(inquest, trail, 1);
     }
     co_return searches;
@@ -123,9 +125,8 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
     std::map<QString, int> seen;
     int searches = 0;
     for (; !open.empty() && searches < kMostSearches && !patience.hasExpired(); open.pop_front()) {
-        if (const QString defect = defectAtEnd(open.front()); !defect.isEmpty()) {
-            inquest.verdicts = {{.claim = defect, .blame = Blame::Cause}};
-            inquest.verdicts.front().addEffects(open.front().chain.links);
+        if (!abnormalityAt(open.front()).isEmpty()) {
+            inquest.verdicts = {verdictOnAbnormal(open.front())};
             inquest.verdicts.front().add(printed);
             co_return Unit{};
         }
@@ -140,7 +141,7 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
                 inquest.verdicts.resize(1);
                 co_return Unit{};
             }
-            if (!defectAtEnd(trail).isEmpty()) {
+            if (!abnormalityAt(trail).isEmpty()) {
                 open.insert(open.begin() + 1, trail);
                 break;
             }

@@ -90,8 +90,12 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
     const auto firstLead = inquest.verdicts.begin();
     for (std::size_t i = 0; i < std::min(found.size(), kMostFindings); ++i) {
         const bool isTied = i < found.size() - others.size();
+        if (isTied && inquest.keepsFirstLead && found[i].kind == FindingKind::UninitialisedValue) {
+            continue;
+        }
         addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
-        if (isTied || (hasCrashed && damagesMemory(found[i]))) {
+        const bool mayFollow = inquest.keepsFirstLead && (isTied || !damagesMemory(found[i]));
+        if (!mayFollow && (isTied || (hasCrashed && damagesMemory(found[i])))) {
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
         }
     }

@@ -1,6 +1,9 @@
 #include "replay/session/explain/wrong_operand.h"
 
 #include "replay/describe/words.h"
+#include "replay/session/explain/trail.h"
+
+#include <ranges>
 
 namespace stopline::replay {
 
@@ -18,21 +21,17 @@ QVector<OriginLink> wayOfLastValue(const QVector<OriginLink>& links) {
     return links.mid(first);
 }
 
-bool isSameLine(const OriginLink& one, const OriginLink& other) {
-    return one.placeText() == other.placeText();
-}
-
 class WrongOperand {
   public:
-    WrongOperand(Inquest& inquest, explain::Verdict& verdict)
-        : m_inquest(inquest), m_verdict(verdict), m_links(inquest.session.origin.chain().links),
-          m_bad(wayOfLastValue(m_links)),
+    WrongOperand(Inquest& inquest, explain::Verdict& verdict, QVector<OriginLink> links)
+        : m_inquest(inquest), m_verdict(verdict), m_links(std::move(links)), m_bad(wayOfLastValue(m_links)),
           m_good(wayOfLastValue(inquest.searches.originCommands().goodChain().links)) {
         m_links.resize(m_links.size() - m_bad.size());
     }
 
     [[nodiscard]] bool exists() const {
-        return !m_links.isEmpty() && !m_good.isEmpty() && m_bad.last().value != m_good.last().value;
+        return !m_links.isEmpty() && !m_good.isEmpty() && !m_bad.last().isReduction &&
+               m_bad.last().value != m_good.last().value;
     }
 
     void addWriters() {
@@ -68,45 +67,42 @@ class WrongOperand {
         }
         const std::string& good = m_good.last().cell.bytes;
         const std::string data = co_await dataOf(*own);
-        const std::size_t offset = data.find(received->cell.bytes);
         for (const MessageIndex other : messages) {
-            if (other == *own || offset == std::string::npos || messageAt(other).bytes != data.size()) {
+            if (other == *own || good.empty() || messageAt(other).bytes != data.size()) {
                 continue;
             }
             const std::string rival = co_await dataOf(other);
-            if (rival.size() == data.size() && good.find_first_not_of('\0') != std::string::npos &&
-                experiment::areClose(good, rival.substr(offset, good.size()))) {
-                blameReceives(messageAt(*own), messageAt(other));
-                co_return true;
+            for (std::size_t at = 0; at < std::min(data.size(), rival.size()); at += good.size()) {
+                if (data.compare(at, good.size(), received->cell.bytes) == 0 &&
+                    good.find_first_not_of('\0') != std::string::npos &&
+                    experiment::areClose(good, rival.substr(at, good.size()))) {
+                    blameReceives(messageAt(*own), messageAt(other));
+                    co_return true;
+                }
             }
         }
         co_return false;
     }
 
     Task<bool> blameRareStore(NumberComparison& numbers) {
-        constexpr qsizetype kMostStatements = 3;
-        const QVector<OriginLink> stores = m_good.mid(0, kMostStatements);
-        for (const OriginLink& store : stores) {
-            if (store.kind < seek::Link::Kind::Copied || store.kind > seek::Link::Kind::Assigned ||
-                store.cell.bytes.empty() || std::ranges::any_of(m_bad, std::bind_front(isSameLine, store))) {
-                continue;
-            }
-            const parting::Both<numbers::Stores> counted = co_await numbers.countStores(store);
-            if (counted.bad.isExact && counted.good.isExact && counted.bad.bytes != 0 &&
-                counted.bad.bytes < counted.good.bytes) {
-                restate(
-                    u"This statement leaves out elements: all ranks together store %1 here, and the good run %2 in the same stretch. Check its loop bounds and conditions."_s
-                        .arg(counted.bad.bytes / store.cell.bytes.size())
-                        .arg(counted.good.bytes / store.cell.bytes.size()),
-                    Blame::Cause);
-                m_verdict.add({.role = Step::Role::Cause,
-                               .rank = m_links.last().rank,
-                               .location = store.location,
-                               .text = u"stores %1 only in the good run"_s.arg(store.value)});
-                co_return true;
-            }
+        const OriginLink& writer = m_good.first();
+        if (writer.kind < seek::Link::Kind::Copied || writer.kind > seek::Link::Kind::Assigned ||
+            std::ranges::count(m_bad, writer.placeText(), &OriginLink::placeText) != 0) {
+            co_return false;
         }
-        co_return false;
+        const std::vector<RareStore> rare =
+            co_await numbers.findRareStores(parting::Run::Good, writer.rank, writer.event.value(), false);
+        const auto same = std::ranges::find(rare, writer.placeText(),
+                                            [](const RareStore& one) { return lineText(one.location); });
+        if (same == rare.end()) {
+            co_return false;
+        }
+        restate(same->claim(), Blame::Cause);
+        m_verdict.add({.role = Step::Role::Cause,
+                       .rank = m_links.last().rank,
+                       .location = same->location,
+                       .text = u"stores %1 only in the good run"_s.arg(writer.value)});
+        co_return true;
     }
 
   private:
@@ -174,7 +170,20 @@ class WrongOperand {
 } // namespace
 
 Task<bool> explainWrongOperand(Inquest& inquest, NumberComparison& numbers, explain::Verdict& verdict) {
-    WrongOperand operand(inquest, verdict);
+    constexpr int kMostCopies = 8;
+    Trail trail{inquest.session.origin.chain()};
+    trail.chain.compares = false;
+    for (int copies = 0; copies < kMostCopies;
+         ++copies) { // a factor of 1 or an operand of 0 also passes a value on
+        QVector<OriginChoice> sources = trail.values();
+        sources.removeIf(
+            [&trail](const OriginChoice& one) { return one.scalar.text() != trail.end().value; });
+        if (sources.size() != 1 || trail.end().isReduction) {
+            break;
+        }
+        co_await extend(inquest, trail, sources.first());
+    }
+    WrongOperand operand(inquest, verdict, trail.chain.links);
     if (!operand.exists()) {
         co_return false;
     }

@@ -1,6 +1,7 @@
 #include "replay/seeker/search/origins/crash_cause.h"
 
 #include "replay/seeker/search/code_map.h"
+#include "replay/seeker/search/origins/unset_register.h"
 
 #include <algorithm>
 #include <sstream>
@@ -169,6 +170,9 @@ class CrashSearch {
                   address - registers.argument(1 - number) >= length))) {
                 return cause(number, "the pointer in argument " + std::to_string(number + 1));
             }
+        }
+        if (findUnsetRegister(m_search, before, flow::generalRegister(processor::kFirstArgument))) {
+            return cause(0, "the pointer in argument 1");
         }
         for (const unsigned number : {0, 1}) {
             const Address pointer = registers.argument(number);

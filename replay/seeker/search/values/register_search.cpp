@@ -3,6 +3,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/seeker/search/origins/crash_cause.h"
 #include "replay/seeker/search/origins/origin_search.h"
+#include "replay/seeker/search/origins/unset_register.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
 #include "replay/seeker/search/values/last_value_search.h"
@@ -33,6 +34,12 @@ class HeldValueSearch {
             addLink(value, "not stored; derived from these operands at");
             std::ranges::transform(value.cells, std::back_inserter(m_answer.computation.operands),
                                    [&](const Cell& cell) { return operandOf(cell, value.moment); });
+            return;
+        }
+        if (auto unset = throughCopies
+                             ? findUnsetRegister(m_search, value.moment, value.cells.front().address)
+                             : std::nullopt) {
+            m_answer.links.push_back(*std::move(unset));
             return;
         }
         m_origin.followOperand(value.moment, throughCopies ? beforeWidening(value) : value.cells.front());

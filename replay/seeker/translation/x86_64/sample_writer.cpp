@@ -105,7 +105,8 @@ void SampleWriter::writeMemory(std::uint32_t bytes) {
 /// It stores at least 16 bytes. The next part overwrites the surplus.
 void SampleWriter::writeVector(int number, std::uint32_t bytes) {
     const int length = bytes <= 16 ? 0 : bytes <= 32 ? 1 : 2;
-    if (length == 0 && number < 16 && m_instruction.bytes[m_instruction.opcodeOffset] == 0x0f) {
+    if (length == 0 && number < 16 &&
+        (m_instruction.opcode >= 0 || m_instruction.bytes[m_instruction.opcodeOffset] == 0x0f)) {
         m_code.withMemory(false, {0x0f, 0x11}, number, next()); // movups
         return;
     }

@@ -102,6 +102,9 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
             m_stream.after(logging);
             checkArrays(true);
         } else {
+            if (checks == Checks::Samples) {
+                copySampled();
+            }
             releaseScratch();
             branch();
         }
@@ -538,22 +541,25 @@ void TraceWriter::copy() {
     }
 }
 
+/// A branch is logged, but not copied.
 void TraceWriter::copySampled() {
     const std::optional<Sampling> sampling = m_host.samplingOf(current().address);
-    if (!sampling && !current().isLocked) {
-        return copy();
+    std::optional<SampleWriter> writer;
+    if (sampling || current().isLocked) {
+        acquireScratch();
+        writer.emplace(m_translation, current(), m_scratch);
     }
-    acquireScratch();
-    SampleWriter writer(m_translation, current(), m_scratch);
     if (current().isLocked) {
-        writer.advanceEpoch();
+        writer->advanceEpoch();
     }
     if (sampling) {
-        writer.before(*sampling);
+        writer->before(*sampling);
     }
-    copy();
+    if (current().flow == Transfer::Plain) {
+        copy();
+    }
     if (sampling) {
-        writer.after(*sampling);
+        writer->after(*sampling);
     }
 }
 

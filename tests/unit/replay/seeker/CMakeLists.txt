@@ -12,6 +12,8 @@ target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_ra
     FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/search/fake_rank.cpp")
 add_dependencies(seeker_tests fake_rank stopline-agent)
 
+stopline_unit_tests(numbers_tests FOLDERS numbers LIBRARIES stopline_numbers)
+
 stopline_unit_tests(decoder_tests FOLDERS decoder LIBRARIES stopline_probe)
 target_compile_definitions(decoder_tests PRIVATE VECTOR_SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}/decoder/vector_samples.txt")
 

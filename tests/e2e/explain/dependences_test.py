@@ -1,0 +1,117 @@
+"""`explain` follows what a symptom depends on: the numbers of a good run, other ranks, and abnormal values."""
+import re
+import unittest
+
+from explain_case import REFERENCE, ExplainCase, job
+
+PLATE = "dependences/plate.c"
+STALE = ("exchange(u);", "if (step != 2) exchange(u);")
+SHORT_WALL = ("row <= rows;", "row <= rows - (rank + 1 < ranks);")
+NATIVE = "-O3 -march=native"
+
+
+class Tests(ExplainCase):
+    def layouts(self, source, *edits, options="-O2", good=1, bad=2):
+        program = self.build(source, *edits, options=options)
+        (self.folder / "good.stopline").unlink(missing_ok=True)
+        self.record(program, ranks=good)
+        return *REFERENCE, *job(program, ranks=bad)
+
+    def expect_stale_row(self, *edits, options=NATIVE):
+        self.explain(*self.layouts(PLATE, STALE, *edits, options=options))
+        self.assertRegex(self.expect("lead", "RELAX", "MPI_Sendrecv")["claim"], "The ghost cell .* is stale")
+        self.assertIn("The first differing result descends from", "".join(self.reply["notes"]))
+
+    def test_stale_row(self):
+        self.expect_stale_row()
+
+    def test_stale_row_of_floats(self):
+        self.expect_stale_row(("double real", "float real"))
+
+    def test_stale_row_of_tiny_numbers(self):
+        self.expect_stale_row(("kScale = 1", "kScale = 1e-70"), options="-O0")
+
+    def test_stale_row_with_wide_vectors(self):
+        self.expect_stale_row(options="-Ofast -march=native -mprefer-vector-width=512")
+
+    def test_stale_row_with_threads(self):
+        self.environment["OMP_WAIT_POLICY"] = "passive"
+        self.expect_stale_row(options="-O2 -fopenmp")
+
+    def test_correct_plate(self):
+        self.expect_no_symptom(*self.layouts(PLATE, options=NATIVE))
+        self.expect_no_symptom(*self.layouts(PLATE, ('printf("energy %.8e', 'printf("%d %.8e'),
+                                             (", energy);", ", ranks, energy);"), bad=3))
+
+    def test_setting_of_one_rank(self):
+        self.explain(*self.layouts(PLATE, ("/* SETTING */", "if (rank == 2) rate = 0.125; /* SETTING */"),
+                                   options="-O0", good=2, bad=3))
+        verdict = self.expect_traced("SETTING")
+        self.assertEqual(verdict["steps"][0]["rank"], 2)
+        self.assertRegex(verdict["claim"], "reads 0.125, assigned to rate .* In the good run it reads 0.15, assigned")
+
+    def test_loop_leaves_out_a_row(self):
+        self.explain(*self.layouts(PLATE, SHORT_WALL))
+        self.assertIn("184 bytes on all ranks together, against 192", self.expect("lead", "WALL")["claim"])
+
+    def test_row_left_out_of_a_uniform_field(self):
+        self.explain(*self.layouts(PLATE, SHORT_WALL, ("kScale * (2 +", "0 * (2 +")))
+        self.assertIn("184 bytes on all ranks together, against 192", self.expect_traced("WALL")["claim"])
+
+    def test_sum_counts_terms_twice(self):
+        twice = "for (int n = 0; n <= (rank > 0 && k == 1); ++n) part +="
+        self.explain(*self.layouts(PLATE, ("part +=", twice), options="-O0"))
+        self.assertIn("Terms may be missing or repeated", self.expect_traced("SUM")["claim"])
+
+    def test_two_faces_share_a_tag(self):
+        self.explain(*self.layouts("dependences/two_faces_share_a_tag.c"))
+        claim = self.expect_either("MPI_Irecv(in[0]", "MPI_Isend(out[0]", "MPI_Isend(out[1]")["claim"]
+        self.assertIn("MPI_Irecv(in[1]", self.lines("either"))
+        self.assertIn("Both messages come from rank 1 with tag 5", claim)
+        self.assertEqual([float(one) for one in re.findall(r"reads ([\d.]+),", claim)], [23 ** 0.5, 41 ** 0.5])
+
+    def test_four_ranks_need_no_second_tag(self):
+        self.expect_no_symptom(*self.layouts("dependences/two_faces_share_a_tag.c", bad=4))
+
+    def case(self, source, *edits, options="-O2"):
+        return job(self.build(f"dependences/{source}", *edits, options=options))
+
+    def test_flag_set_on_root_only(self):
+        self.explain(*self.case("flag_set_on_root_only.f90", options="-O2 -fno-inline"))
+        claim = self.expect_either("if (with_summary)", "BUG", "if (rank /= 0) verbosity = 0")["claim"]
+        self.assertRegex(claim, "The deciding values part at app.f90:11: rank 0 stores .* rank 1 skips")
+
+    def test_error_check_is_no_loop_condition(self):
+        self.explain("--timeout", 4, *self.case("error_check_taken_for_loop_condition.c"))
+        self.assertIn("`left` stays 1", self.expect("confirmed", "left == 0", "left > 1", role="traced")["claim"])
+
+    def test_nan_through_maxval(self):
+        self.explain(*self.case("nan_through_maxval.f90"))
+        self.assertEqual(self.expect("lead", "BUG")["steps"][0]["rank"], 1)
+
+    def test_unset_local(self):
+        self.explain(*self.case("unset_local_has_stale_pointer.c"))
+        self.assertIn("`log` is never set on the way that rank 1 takes", self.expect("lead", "BUG")["claim"])
+        self.assertEqual(len(self.reply["verdicts"]), 1)
+
+    def test_index_beyond_vector_size(self):
+        for options in ("-O0", "-O2"):
+            self.explain(*self.case("index_beyond_vector_size.cpp", options=options))
+            self.assertEqual(self.expect("lead", "BUG", "global_of.push_back(k + 3)")["claim"],
+                             "The index `cell` is 5000, but `rows` has the size 5000.")
+
+    def test_absent_optional(self):
+        for options in ("-O0", "-O2 -fno-inline -fno-ipa-cp -fno-ipa-sra"):
+            self.explain(*self.case("absent_optional_passed_on.f90", options=options))
+            self.assertRegex(self.expect("lead", "BUG")["claim"], "`ceiling` is absent in .*search, which passes it on")
+
+    def test_pointer_reduced_as_double(self):
+        source = "pointer_reduced_as_double.c"
+        self.explain("--number", "cost =", *self.case(source))
+        self.assertIn("a pointer or an integer that is read here as", self.expect("lead", "BUG")["claim"])
+        self.explain("--number", "cost =", *self.case(source, ("(&x,", "(x,"), ("0.25 + me", "1e-310 * (1 + me)")))
+        self.assertEqual(self.reply["verdicts"][0]["claim"], "The number is computed here, from these inputs.")
+
+
+if __name__ == "__main__":
+    unittest.main()
