@@ -42,7 +42,7 @@ struct Request {
     enum class Kind : std::uint8_t {
         Summary,     ///< of the good run
         Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
-        Counterpart, ///< of the pattern's centre
+        Counterpart, ///< a vector of those that fit the pattern's centre, with different results
         Stores,      ///< a vector of them, in the order of each line's first store
     };
     Kind kind = Kind::Summary;
@@ -95,9 +95,8 @@ struct Root {
 
 struct Counterpart {
     int score = 0;
-    bool isAmbiguous = false; ///< an operation with another result has the same score
     Execution execution = {};
-    auto fields() { return std::tie(score, isAmbiguous, execution); }
+    auto fields() { return std::tie(score, execution); }
 };
 
 /// Of one source line in one function.

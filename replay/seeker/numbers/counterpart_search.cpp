@@ -1,5 +1,6 @@
 #include "replay/seeker/numbers/counterpart_search.h"
 
+#include <algorithm>
 #include <stdexcept>
 
 namespace stopline::numbers {
@@ -39,17 +40,17 @@ CounterpartSearch::CounterpartSearch(Pattern pattern, bool isCoarse)
         const Grid grid(one.isSingle, isCoarse);
         for (const double operand : {one.first, one.second}) {
             if (operand != 0) {
-                slotOf(one.kind, grid.cellOf(operand), true).matches |= bit;
-                slotOf(one.kind, grid.nearCellOf(operand), true).matches |= bit;
+                slotOf(one.kind, operand, grid.cellOf(operand), true).matches |= bit;
+                slotOf(one.kind, operand, grid.nearCellOf(operand), true).matches |= bit;
             }
             bit <<= 1;
         }
     }
 }
 
-inline CounterpartSearch::Slot& CounterpartSearch::slotOf(Operation::Kind kind, std::uint64_t cell,
-                                                          bool claims) {
-    const std::uint64_t key = cell * 8 + std::uint64_t(kind) + 1;
+inline CounterpartSearch::Slot& CounterpartSearch::slotOf(Operation::Kind kind, double operand,
+                                                          std::uint64_t cell, bool claims) {
+    const std::uint64_t key = cell * 16 + (operand < 0 ? 8 : 0) + std::uint64_t(kind) + 1;
     std::size_t index = mixed(key) % m_slots.size();
     while (m_slots[index].key != key && m_slots[index].key != 0) {
         index = (index + 1) % m_slots.size();
@@ -62,14 +63,16 @@ inline CounterpartSearch::Slot& CounterpartSearch::slotOf(Operation::Kind kind, 
 
 void CounterpartSearch::add(const Operation& operation, const Source& source) {
     const Grid grid(operation.isSingle, m_isCoarse);
-    look(m_windows.push({operation, source,
-                         slotOf(operation.kind, grid.cellOf(operation.first)).matches |
-                             slotOf(operation.kind, grid.cellOf(operation.second)).matches}));
+    look(m_windows.push(
+        {operation, source,
+         slotOf(operation.kind, operation.first, grid.cellOf(operation.first)).matches |
+             slotOf(operation.kind, operation.second, grid.cellOf(operation.second)).matches}));
 }
 
 /// An equal operand counts most at the same distance from the centre, and within the centre's statement.
 /// Another version of a loop can have it at another distance.
 void CounterpartSearch::look(const Neighbourhoods::Window& window) {
+    constexpr std::size_t kMostFound = 4;
     constexpr int kCentreWeight = 6;
     constexpr std::uint64_t kNear = std::uint64_t{0x3ffff} << 2 * (Pattern::kRadius - 4);
     const Neighbourhoods::Item& centre = window.centre();
@@ -87,19 +90,23 @@ void CounterpartSearch::look(const Neighbourhoods::Window& window) {
     }
     const int score = std::popcount(anywhere) + std::popcount(inPlace) + 2 * std::popcount(inPlace & kNear) +
                       kCentreWeight * (shared + (isAtLine ? 1 : 0));
-    if (score > m_best.score) {
-        m_best = {centre, score};
-    } else if (score == m_best.score) {
-        const Grid grid(root.isSingle, true);
-        const double rival = m_best.item.operation.result;
-        m_best.isAmbiguous = m_best.isAmbiguous || grid.cellOf(centre.operation.result) != grid.cellOf(rival);
-        m_best.item = std::abs(centre.operation.result - root.result) < std::abs(rival - root.result)
-                          ? centre
-                          : m_best.item;
+    if (m_best.size() == kMostFound && score <= m_best.back().score) {
+        return;
     }
+    const auto same = std::ranges::find(m_best, centre.operation.result,
+                                        [](const Found& one) { return one.item.operation.result; });
+    if (same == m_best.end()) {
+        m_best.push_back({centre, score});
+    } else if (score > same->score) {
+        *same = {centre, score};
+    } else {
+        return;
+    }
+    std::ranges::stable_sort(m_best, std::greater(), &Found::score);
+    m_best.resize(std::min(m_best.size(), kMostFound));
 }
 
-CounterpartSearch::Found CounterpartSearch::finish() {
+std::vector<CounterpartSearch::Found> CounterpartSearch::finish() {
     m_windows.flush([this](const Neighbourhoods::Window& window) { look(window); });
     return m_best;
 }

@@ -77,27 +77,27 @@ class CounterpartSearch {
     struct Found {
         Neighbourhoods::Item item;
         int score = 0;
-        bool isAmbiguous = false;
     };
 
     CounterpartSearch(Pattern pattern, bool isCoarse);
 
     void add(const Operation& operation, const Source& source);
-    [[nodiscard]] Found finish();
+    /// The best few with different results, the best first.
+    [[nodiscard]] std::vector<Found> finish();
 
   private:
     struct Slot {
         std::uint64_t key = 0;
         std::uint64_t matches = 0;
     };
-    [[nodiscard]] Slot& slotOf(Operation::Kind kind, std::uint64_t cell, bool claims = false);
+    [[nodiscard]] Slot& slotOf(Operation::Kind kind, double operand, std::uint64_t cell, bool claims = false);
     void look(const Neighbourhoods::Window& window);
 
     Pattern m_pattern;
     bool m_isCoarse;
     std::array<Slot, 1024> m_slots;
     Neighbourhoods m_windows;
-    Found m_best;
+    std::vector<Found> m_best;
 };
 
 } // namespace stopline::numbers

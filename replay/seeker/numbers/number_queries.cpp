@@ -77,13 +77,14 @@ class NumberQuery {
         return root;
     }
 
-    Counterpart counterpart() {
+    std::vector<Counterpart> counterparts() {
         CounterpartSearch search(m_request.pattern, m_request.isCoarse);
         const auto reader = feed(search);
-        const CounterpartSearch::Found found = search.finish();
-        return found.score == 0 ? Counterpart()
-                                : Counterpart{found.score, found.isAmbiguous,
-                                              reader.describe(found.item.operation, found.item.source)};
+        std::vector<Counterpart> all;
+        for (const CounterpartSearch::Found& one : search.finish()) {
+            all.push_back({one.score, reader.describe(one.item.operation, one.item.source)});
+        }
+        return all;
     }
 
     std::vector<Stores> stores() {
@@ -130,7 +131,7 @@ std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& sea
         case Request::Kind::Root:
             return wire::encode(query.root());
         case Request::Kind::Counterpart:
-            return wire::encode(query.counterpart());
+            return wire::encode(query.counterparts());
         case Request::Kind::Stores:
             return wire::encode(query.stores());
         }

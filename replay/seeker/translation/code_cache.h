@@ -67,10 +67,9 @@ struct Host {
     const seek::ProcessMemory* memory = nullptr;
     std::function<CodeFacts(Address)> factsAt;
     std::function<bool(Address function)> isSelected; ///< its frames get MemoryArea::selectedFrame
-    std::function<Logging(const InstructionFacts&)> loggingOf = {}; ///< for Checks::Threads
-    std::function<const ArrayChecks*(Address)> arrayChecksAt = {};  ///< for Checks::Bounds
-    std::function<std::optional<Sampling>(Address)> samplingOf =
-        {}; ///< for Checks::Samples; no branch is asked for
+    std::function<Logging(const InstructionFacts&)> loggingOf = {};  ///< for Checks::Threads
+    std::function<const ArrayChecks*(Address)> arrayChecksAt = {};   ///< for Checks::Bounds
+    std::function<std::optional<Sampling>(Address)> samplingOf = {}; ///< for Checks::Samples
 };
 
 /// A check that has failed. The instruction has not been executed yet.

@@ -380,19 +380,37 @@ class DifferenceRule {
         co_return suspects;
     }
 
+    /// True if the chains lead to evidence of a fault, and not only to another value.
+    Task<bool> followCounterpart(const WrongNumber& wrong, std::size_t counterpart,
+                                 const QStringList& notes) {
+        m_inquest.verdicts.clear();
+        m_inquest.result.notes = notes;
+        const Pair results = wrong.results(counterpart);
+        co_await followPair(results);
+        co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
+        co_return m_inquest.verdicts.back().blame != Blame::None;
+    }
+
     /// Correct runs also compute numbers that depend on the layout. Without another symptom, only a faulty
     /// exchange counts.
     Task<> followWrongNumber(const WrongNumber& wrong) {
-        const Pair results = wrong.results();
-        co_await followPair(results);
-        const std::optional<FaultVerdict> fault = m_inquest.session.origin.chain().verdict;
-        const bool isExplained =
-            co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
+        const QStringList notes = m_inquest.result.notes;
+        std::size_t chosen = 0;
+        bool isExplained = co_await followCounterpart(wrong, chosen, notes);
+        // Without evidence for any of them, the first one is followed again.
+        for (std::size_t next = 1; !isExplained && m_inquest.result.hasSymptom() &&
+                                   wrong.counterparts.size() > 1 && next <= wrong.counterparts.size();
+             ++next) {
+            chosen = next % wrong.counterparts.size();
+            isExplained = co_await followCounterpart(wrong, chosen, notes);
+        }
+        const Pair results = wrong.results(chosen);
+        const std::optional<FaultVerdict>& fault = m_inquest.session.origin.chain().verdict;
         const QVector<OriginLink>& links = m_inquest.session.origin.chain().links;
         const QString text = u"at %1, rank %2 computes %3 instead of %4"_s.arg(
             links.first().placeText(), rankText(wrong.rank), results.bad.scalar.text(),
             results.good.scalar.text());
-        if (!m_inquest.result.hasSymptom() && !isExplained &&
+        if (!m_inquest.result.hasSymptom() && m_inquest.verdicts.back().blame != Blame::Either &&
             (!fault || fault->basis < FaultVerdict::Basis::StaleGhost)) {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, links.last().placeText()));
@@ -408,27 +426,32 @@ class DifferenceRule {
                 u"The steps explain an earlier difference, and the symptom can have further causes: "_s +
                 text);
         }
-        if (wrong.counterpart.isAmbiguous) {
+        if (wrong.counterparts.size() > 1 && !isExplained) {
             m_inquest.note(
-                u"Several computations of the good run fit that one equally well, so the good values may be those of another element"_s);
+                u"Several computations of the good run fit that one about equally well, so the good values may be those of another element"_s);
         }
         co_return Unit{};
     }
 
-    /// In a field with equal values, a fault may only change how often each of them occurs.
-    Task<> explainSum(const WrongNumber& wrong) {
-        const seek::Spot& sum = wrong.root.execution.spot;
+    /// Among integers, and in a field with equal values, a fault may only change how often each value occurs.
+    Task<> addRareStore(RankId rank, std::uint64_t event) {
         const std::vector<RareStore> rare =
-            co_await m_numbers.findRareStores(parting::Run::Bad, wrong.rank, sum.event, true);
+            co_await m_numbers.findRareStores(parting::Run::Bad, rank, event, true);
         if (!rare.empty()) {
             m_inquest
                 .addLead(rare.front().claim() +
-                         u" It is the first such statement before the differing sum."_s)
+                         u" It is the first such statement before the differing result."_s)
                 .add({.role = Step::Role::Cause,
-                      .rank = wrong.rank,
+                      .rank = rank,
                       .location = rare.front().location,
                       .text = u"on all ranks"_s});
         }
+        co_return Unit{};
+    }
+
+    Task<> explainSum(const WrongNumber& wrong) {
+        const seek::Spot& sum = wrong.root.execution.spot;
+        co_await addRareStore(wrong.rank, sum.event);
         m_inquest
             .addLead(
                 u"Each term of this sum also occurs in the good run, but the result differs. Terms may be missing or repeated, or the partial sums are combined wrongly."_s)
@@ -440,11 +463,14 @@ class DifferenceRule {
         co_await m_numbers.open(m_report.restart.has_value());
         const std::vector<SuspectNumber> suspects = co_await suspectNumbers(printed);
         const WrongNumber wrong = co_await m_numbers.findFirst(suspects, m_options.tolerance.relative);
-        if (wrong.counterpart.score != 0 && (wrong.root.reachesWanted || !printed || wrong.root.depth > 1)) {
+        if (!wrong.counterparts.empty() && (wrong.root.reachesWanted || !printed || wrong.root.depth > 1)) {
             co_await followWrongNumber(wrong);
         } else if (wrong.root.kind == numbers::Root::Kind::Sum && wrong.root.reachesWanted &&
                    wrong.root.execution.spot.line != 0) {
             co_await explainSum(wrong);
+        } else if (!m_report.differences.empty() && !m_report.restart) {
+            const compare::CallSpot& call = m_report.differences.front().call;
+            co_await addRareStore(call.rank, call.event.value() - 1);
         }
         co_return Unit{};
     }

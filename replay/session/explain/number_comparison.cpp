@@ -39,9 +39,21 @@ bool isDrift(const WrongNumber& wrong, double tolerance) {
                              ? std::abs(bad.first) + std::abs(bad.second)
                              : std::abs(bad.result);
     return wrong.root.kind == numbers::Root::Kind::Rounding ||
-           (wrong.counterpart.score != 0 &&
-            std::abs(bad.result - wrong.counterpart.execution.operation.result) <=
+           (!wrong.counterparts.empty() &&
+            std::abs(bad.result - wrong.counterparts.front().second.execution.operation.result) <=
                 scale * (bad.isSingle ? kFloatDrift : tolerance));
+}
+
+void keepLikely(std::vector<std::pair<RankId, numbers::Counterpart>>& all) {
+    constexpr std::size_t kMost = 3;
+    constexpr double kLeastShare = 0.75;
+    std::ranges::stable_sort(all, std::greater(), [](const auto& one) { return one.second.score; });
+    const double least = all.empty() ? 0 : all.front().second.score * kLeastShare;
+    std::set<std::string> results;
+    std::erase_if(all, [&](const auto& one) {
+        return one.second.score < least || results.size() == kMost ||
+               !results.insert(one.second.execution.result.cell.bytes).second;
+    });
 }
 
 /// A line that the bad run never executes is taken for the good run's special case, such as that of one rank.
@@ -88,8 +100,9 @@ QString RareStore::claim() const {
         .arg(bytes.good);
 }
 
-parting::Both<OriginChoice> WrongNumber::results() const {
-    return {choiceOfHeld(rank, root.execution.result), choiceOfHeld(goodRank, counterpart.execution.result)};
+parting::Both<OriginChoice> WrongNumber::results(std::size_t counterpart) const {
+    const auto& [goodRank, good] = counterparts.at(counterpart);
+    return {choiceOfHeld(rank, root.execution.result), choiceOfHeld(goodRank, good.execution.result)};
 }
 
 int NumberComparison::rankCount(Run run) const {
@@ -283,17 +296,16 @@ Task<> NumberComparison::findCounterpart(WrongNumber& wrong) {
             requestFor(NumberKind::Counterpart, {next - 1, next}, Run::Good, RankId(number));
         request.pattern = wrong.root.pattern;
         request.mostOperations = m_cutAfter.value_or(UINT64_MAX);
-        const numbers::Counterpart found =
-            co_await ask<numbers::Counterpart>(Run::Good, RankId(number), request);
-        const numbers::Operation& good = found.execution.operation;
-        STOPLINE_LOG("counterpart with score ", found.score, found.isAmbiguous ? ", ambiguous" : "", " at ",
-                     found.execution.spot.place(), ": ", good.first, " and ", good.second, " give ",
-                     good.result);
-        if (found.score > wrong.counterpart.score) {
-            wrong.counterpart = found;
-            wrong.goodRank = RankId(number);
+        const std::vector<numbers::Counterpart> found =
+            co_await ask<std::vector<numbers::Counterpart>>(Run::Good, RankId(number), request);
+        for (const numbers::Counterpart& one : found) {
+            const numbers::Operation& good = one.execution.operation;
+            STOPLINE_LOG("counterpart with score ", one.score, " at ", one.execution.spot.place(), ": ",
+                         good.first, " and ", good.second, " give ", good.result);
+            wrong.counterparts.emplace_back(RankId(number), one);
         }
     }
+    keepLikely(wrong.counterparts);
     co_return Unit{};
 }
 

@@ -16,10 +16,10 @@ struct SuspectNumber {
 struct WrongNumber {
     RankId rank{0};
     numbers::Root root = {}; ///< `reachesWanted` holds for the whole way to the symptom
-    RankId goodRank{0};
-    numbers::Counterpart counterpart = {};
+    /// With their ranks in the good run, the best first. There are several if others fit nearly as well.
+    std::vector<std::pair<RankId, numbers::Counterpart>> counterparts = {};
 
-    [[nodiscard]] parting::Both<OriginChoice> results() const;
+    [[nodiscard]] parting::Both<OriginChoice> results(std::size_t counterpart) const;
 };
 
 struct RareStore {

@@ -169,7 +169,7 @@ class WrongOperand {
 
 } // namespace
 
-Task<bool> explainWrongOperand(Inquest& inquest, NumberComparison& numbers, explain::Verdict& verdict) {
+Task<> explainWrongOperand(Inquest& inquest, NumberComparison& numbers, explain::Verdict& verdict) {
     constexpr int kMostCopies = 8;
     Trail trail{inquest.session.origin.chain()};
     trail.chain.compares = false;
@@ -185,17 +185,16 @@ Task<bool> explainWrongOperand(Inquest& inquest, NumberComparison& numbers, expl
     }
     WrongOperand operand(inquest, verdict, trail.chain.links);
     if (!operand.exists()) {
-        co_return false;
+        co_return Unit{};
     }
-    bool isExplained = false;
-    if (verdict.evidence.isEmpty() && verdict.blame == Blame::None) {
-        isExplained = co_await operand.blameOtherMessage();
-        if (!isExplained) {
-            isExplained = co_await operand.blameRareStore(numbers);
+    if (verdict.blame == Blame::None) {
+        const bool isSwapped = co_await operand.blameOtherMessage();
+        if (!isSwapped) {
+            co_await operand.blameRareStore(numbers);
         }
     }
     operand.addWriters();
-    co_return isExplained;
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

@@ -48,7 +48,7 @@ class Tests(ExplainCase):
                                    options="-O0", good=2, bad=3))
         verdict = self.expect_traced("SETTING")
         self.assertEqual(verdict["steps"][0]["rank"], 2)
-        self.assertRegex(verdict["claim"], "reads 0.125, assigned to rate .* In the good run it reads 0.15, assigned")
+        self.assertRegex(verdict["claim"], "reads 0.125, passed to relax .* In the good run it reads 0.15, passed")
 
     def test_loop_leaves_out_a_row(self):
         self.explain(*self.layouts(PLATE, SHORT_WALL))
@@ -56,6 +56,12 @@ class Tests(ExplainCase):
 
     def test_row_left_out_of_a_uniform_field(self):
         self.explain(*self.layouts(PLATE, SHORT_WALL, ("kScale * (2 +", "0 * (2 +")))
+        self.assertIn("184 bytes on all ranks together, against 192", self.expect_traced("WALL")["claim"])
+
+    def test_row_left_out_of_integers(self):
+        self.explain(*self.layouts(PLATE, SHORT_WALL, ("double real", "long real"), ("(real)0.15", "2"),
+                                   ("double part", "long part"), ("double energy", "long energy"), ("(double)v", "v"),
+                                   ("1, MPI_DOUBLE", "1, MPI_LONG"), ("%.8e", "%ld")))
         self.assertIn("184 bytes on all ranks together, against 192", self.expect_traced("WALL")["claim"])
 
     def test_sum_counts_terms_twice(self):

@@ -50,6 +50,11 @@ class CrashSearch {
                 return *std::move(cause);
             }
         }
+        if (const StackFrame* caller = programFrame(stack); caller != nullptr && caller != &stack.front()) {
+            if (auto cause = ofUnsetArgument(*caller, address)) {
+                return *std::move(cause);
+            }
+        }
         const std::string what =
             " of an access to " + addressText(address) +
             (stack.front().function != nullptr ? "" : " in " + m_search.image().nameAt(pc));
@@ -145,6 +150,19 @@ class CrashSearch {
         return {"the address of a called function", true, heldIn(at, before)};
     }
 
+    /// An unset pointer can be valid by chance, so that the library crashes at what it finds there.
+    std::optional<CrashCause> ofUnsetArgument(const StackFrame& caller, Address address) {
+        const flow::Location first = flow::generalRegister(processor::kFirstArgument);
+        const Address call = m_code.callBefore(m_probe->memory(), caller.pc);
+        const auto entry =
+            call != 0 ? m_search.last(m_crash, m_search.inFrame(caller, {call})) : std::nullopt;
+        if (!entry || !findUnsetRegister(m_search, entry->moment(), first)) {
+            return std::nullopt;
+        }
+        return CrashCause{"argument 1 of a call of a library, which accessed " + addressText(address), true,
+                          heldIn(first, entry->moment())};
+    }
+
     /// The functions for strings and memory change their registers on the way, but their arguments tell all:
     /// one or two pointers, and perhaps a length.
     std::optional<CrashCause> ofArgument(const StackFrame& caller, Address address) {
@@ -170,9 +188,6 @@ class CrashSearch {
                   address - registers.argument(1 - number) >= length))) {
                 return cause(number, "the pointer in argument " + std::to_string(number + 1));
             }
-        }
-        if (findUnsetRegister(m_search, before, flow::generalRegister(processor::kFirstArgument))) {
-            return cause(0, "the pointer in argument 1");
         }
         for (const unsigned number : {0, 1}) {
             const Address pointer = registers.argument(number);

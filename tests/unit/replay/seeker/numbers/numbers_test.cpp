@@ -94,8 +94,7 @@ TEST(Numbers, LeadFromASumToThePlantedReadAndItsCounterpart) {
         bad.feed(around);
         CounterpartSearch counterparts(around.finish(), false);
         good.feed(counterparts);
-        const CounterpartSearch::Found twin = counterparts.finish();
-        EXPECT_FALSE(twin.isAmbiguous);
+        const CounterpartSearch::Found twin = counterparts.finish().at(0);
         EXPECT_EQ(std::pair(twin.item.source.site, twin.item.source.visit), std::pair(0U, visit));
 
         RootSearch harmless(known, 0);
