@@ -28,6 +28,7 @@
 #include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/data/send_sampler.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
+#include "tracelib/preload/logs/data/stdout_buffering.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/library_work.h"
@@ -335,6 +336,9 @@ bool ReplayLayer::beginCall() {
 }
 
 void ReplayLayer::replayCall() {
+    if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
+        exchangeStdoutBuffering();
+    }
     while (true) {
         const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call);
         dataLog.replayer.adoptSite(threadCall.call);
@@ -379,6 +383,9 @@ void ReplayLayer::end(Word result) {
         threadLog.flush(); // a stored log, which lacks the rings, then has the steps before each event
     }
     m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
+    if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
+        exchangeStdoutBuffering();
+    }
     const bool replayable = dataLog.logger.after(threadCall.call, result);
     const bool sentNan = watchesNans(*m_control) && result == MPI_SUCCESS &&
                          lookForNanAfter(threadCall.call, threadCall.eventAtEntry);
