@@ -1,5 +1,6 @@
 #include "replay/findings/analysis.h"
 
+#include "replay/findings/evidence/unrecorded_calls.h"
 #include "replay/findings/hangs/deadlocks.h"
 #include "replay/findings/hangs/unbuffered_run.h"
 #include "replay/findings/messages/collective_check.h"
@@ -144,6 +145,7 @@ class FindingAnalysis::Passes {
         if (!m_variables->finish(std::chrono::milliseconds(2), m_findings)) {
             return false;
         }
+        allowForUnrecordedCalls(m_results, m_findings);
         findFailures(m_evidence, m_results, m_findings);
         for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
             if (const RankId rank(i); m_timeline.firstEvent(rank).value() > 1 || m_timeline.brokenOff(rank)) {

@@ -12,7 +12,8 @@ using trace::CallClass;
 RankScan::RankScan(const Evidence& evidence, RankId rank, const CheckResults& results)
     : m_evidence(evidence), m_rank(rank), m_next(evidence.timeline.firstEvent(rank).value()),
       m_threads(evidence.timeline.hasThreads(rank)),
-      m_hiddenCalls(!results.notes(trace::CheckRecord::Kind::Hidden).empty()),
+      m_hiddenCalls(std::ranges::any_of(results.notes(trace::CheckRecord::Kind::Hidden),
+                                        [](const CheckResults::Note& note) { return note.text.empty(); })),
       m_leavesRequests(evidence.timeline.callCount(rank) + std::size_t{1}) {
     for (const CheckResults::Note& released : results.notes(trace::CheckRecord::Kind::Released)) {
         m_freedInCallbacks.insert(CommIndex(std::uint32_t(released.count)));

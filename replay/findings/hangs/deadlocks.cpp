@@ -3,6 +3,7 @@
 #include "replay/describe/argument_words.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/words.h"
+#include "replay/findings/evidence/unrecorded_calls.h"
 #include "replay/findings/hangs/wait_graph.h"
 #include "replay/findings/messages/collective_check.h"
 #include "replay/timeline/waits/deadlock_search.h"
@@ -122,6 +123,9 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
     // Waiting in MPI_Finalize for a rank that skips it is no second defect.
     if (std::ranges::all_of(found.ranks, [&](RankId rank) { return evidence.finalizes(rank); })) {
         return {};
+    }
+    if (hasUnrecordedCalls(evidence)) {
+        return {}; // the awaited calls may have been made
     }
     for (const RankId rank : graph.awaited()) {
         if (search.gone(rank)) {

@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/libc/programs.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
+#include "tracelib/preload/features/checks/bypass_watch.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/logged_library.h"
@@ -75,7 +76,10 @@ void* openLibraryAt(const char* name, int flags) {
 
 /// Returns the function to which dlopen jumps. The loader needs the caller for a name that it has to search
 /// or to expand.
-extern "C" __attribute__((used)) decltype(&openLibraryAt) stoplineChooseDlopen(const char* name) {
+extern "C" __attribute__((used)) decltype(&openLibraryAt) stoplineChooseDlopen(const char* name, int flags) {
+    if ((flags & RTLD_DEEPBIND) != 0) {
+        bypassWatch.expectDeepBinding();
+    }
     const bool isPath =
         name != nullptr && std::strchr(name, '/') != nullptr && std::strchr(name, '$') == nullptr;
     return isPath ? openLibraryAt : STOPLINE_NEXT(dlopen);

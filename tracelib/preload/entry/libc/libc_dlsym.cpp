@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/entry/libc/memory_hooks.h"
+#include "tracelib/preload/features/checks/bypass_watch.h"
 #include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/rank/mpi/dialect.h"
 
@@ -38,8 +39,36 @@ void* lookUpGlobally(void*, const char* name) {
 
 /// MPI_X and PMPI_X are the same function.
 void* lookUpWrapper(void*, const char* name) {
+    lookUpGlobally(nullptr, "dlsym"); // like every lookup that succeeds, it clears dlerror()
     const DynamicModule& library = exportedNames.library();
     return fromWord<void*>(library.addressOf(*library.find({name})));
+}
+
+/// PMPI_X, for either C name of a wrapper.
+struct ProfilingName {
+    explicit ProfilingName(std::string_view name) {
+        name.remove_prefix(name.starts_with('P') ? 1 : 0);
+        name.copy(text + 1, sizeof text - 2);
+    }
+    [[nodiscard]] SymbolName profiling() const { return {text}; }
+    [[nodiscard]] SymbolName plain() const { return {text + 1}; }
+
+    char text[64] = {'P'};
+};
+
+/// The first definition in a module that was loaded after this one, or 0.
+Word definitionBehind(const LoadedModule& start, const SymbolName& name) {
+    Word found = 0;
+    bool behind = false;
+    forEachModule([&](const LoadedModule& loaded) {
+        const DynamicModule module(loaded);
+        if (const Symbol* symbol = behind ? module.find(name) : nullptr) {
+            found = module.addressOf(*symbol);
+        }
+        behind = behind || loaded.base == start.base;
+        return found != 0 ? -1 : 0;
+    });
+    return found;
 }
 
 bool dependsOnDefinition(const LoadedModule& module, const char* name) {
@@ -53,16 +82,45 @@ bool dependsOnDefinition(const LoadedModule& module, const char* name) {
     return found;
 }
 
-/// A profiling tool has its own MPI_X, and asks for the function behind it. The call must still be traced.
-bool passesOnCall(const LoadedModule& caller, std::string_view name) {
+/// The result depends on the caller's place among the modules, so only libc can find it.
+Lookup chooseForNext(const LoadedModule& caller, const ProfilingName& name) {
     const DynamicModule& library = exportedNames.library();
-    name.remove_prefix(name.starts_with('P') ? 1 : 0);
-    char text[64] = {'P'};
-    const SymbolName profiling({text, name.copy(text + 1, sizeof text - 1) + 1});
     const DynamicModule tool(caller);
-    return !isFortranName(name) && ExportedNames::isExported(library.find(profiling)) &&
-           !ExportedNames::isExported(library.find(name)) && tool.find(name) != nullptr &&
-           tool.find(profiling) == nullptr;
+    if (tool.find(name.profiling()) != nullptr) {
+        return nextLookup(); // the wrapper calls this layer
+    }
+    // A profiling tool has its own MPI_X, and asks for the function behind it. The call must still be traced.
+    if (tool.find(name.plain()) != nullptr && !ExportedNames::isExported(library.find(name.plain()))) {
+        return lookUpWrapper;
+    }
+    if (belongsToMpi(tool, name.plain().text)) {
+        return nextLookup();
+    }
+    const Word next = definitionBehind(caller, name.profiling());
+    // In a plug-in it searches the dependencies, which may have been loaded earlier.
+    if (next != 0 ? library.loaded().segmentAt(next) == nullptr : dependsOnDefinition(caller, name.text)) {
+        bypassWatch.note(caller, name.text);
+    }
+    return nextLookup();
+}
+
+/// A library's handle does not lead to this library. The wrapper stands in for `found` only if it calls that
+/// very function. So a layer that forwards to MPI never gets the wrapper that has called it.
+Lookup chooseForHandle(Word found, const LoadedModule& caller, const ProfilingName& name) {
+    // Loaders ask several libraries for their versions before they choose one. A wrapper would keep the
+    // first.
+    if (name.plain().text.ends_with("_version") || belongsToMpi(DynamicModule(caller), name.plain().text)) {
+        return nextLookup();
+    }
+    const Word global = toWord(lookUpGlobally(nullptr, name.text));
+    if (found == definitionBehind(exportedNames.library().loaded(), name.profiling()) &&
+        (global == 0 || global == found)) {
+        return lookUpWrapper;
+    }
+    if (DynamicModule(moduleAt(found)).find(name.profiling()) != nullptr) {
+        bypassWatch.note(caller, name.text);
+    }
+    return nextLookup();
 }
 
 [[gnu::noinline]] Lookup chooseForMpiName(void* handle, const char* name, Word caller) {
@@ -73,12 +131,18 @@ bool passesOnCall(const LoadedModule& caller, std::string_view name) {
     if (own == nullptr || library.loaded().segmentAt(caller) != nullptr) {
         return nextLookup();
     }
+    // The Fortran layers call the C functions, so their calls are recorded in any case.
+    const ProfilingName names(name);
+    const bool isWrapped = !isFortranName(name) && ExportedNames::isExported(library.find(names.profiling()));
     if (handle == RTLD_NEXT) {
-        return passesOnCall(moduleAt(caller), name) ? lookUpWrapper : nextLookup();
+        return isWrapped ? chooseForNext(moduleAt(caller), names) : nextLookup();
+    }
+    const Word found = toWord(nextLookup()(handle, name));
+    if (isWrapped && handle != RTLD_DEFAULT && found != 0 && found != library.addressOf(*own)) {
+        return chooseForHandle(found, moduleAt(caller), names);
     }
     // The wrapper is global even if MPI is private to a plug-in.
-    const bool findsWrapper =
-        ExportedNames::isExported(own) && toWord(nextLookup()(handle, name)) == library.addressOf(*own);
+    const bool findsWrapper = ExportedNames::isExported(own) && found == library.addressOf(*own);
     const bool plainRunFails = findsWrapper && lookUpGlobally(nullptr, name) == nullptr &&
                                !(handle == RTLD_DEFAULT && dependsOnDefinition(moduleAt(caller), name));
     return plainRunFails ? lookUpGlobally : nextLookup();
@@ -117,6 +181,9 @@ extern "C" __attribute__((used)) Lookup stoplineChooseDlsym(void* handle, const 
     // A sanitizer may not be ready to serve libc's functions then.
     if (&sanitizerMark == nullptr && caller >= toWord(__ehdr_start) && caller < toWord(__etext)) {
         exportedNames.start(kMpiFamily);
+    }
+    if (handle != RTLD_NEXT) {
+        bypassWatch.examineDeepBindings();
     }
     const bool patches = patchesFunction(handle, name, caller);
     if (patches && std::string_view(name) == "mmap") {

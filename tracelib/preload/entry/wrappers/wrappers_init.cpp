@@ -6,6 +6,7 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/features/python/script_end.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
+#include "tracelib/preload/features/checks/bypass_watch.h"
 
 #include <cerrno>
 #include <cstdlib>
@@ -41,6 +42,7 @@ bool startRecording() {
     }
     const int savedErrno = errno;
     const bool ours = claim();
+    bypassWatch.report();
     errno = savedErrno;
     if (!ours) {
         return false;

@@ -64,7 +64,9 @@ void PythonCallSites::logException(const char* text, const ScriptStack& stack) {
 std::uint64_t PythonCallSites::siteOf(std::uint64_t native, std::uint16_t function) {
     const std::uint64_t installed = m_installedCallers.get(mixKey(1, Word(native)), [native] {
         const char* path = moduleAt(Word(native)).path;
-        return path != nullptr && (isInstalledPath(path) || std::strstr(path, "/mpi4py/") != nullptr);
+        // ctypes calls through libffi, and the code of a JIT compiler has no file.
+        return path == nullptr || isInstalledPath(path) || std::strstr(path, "/mpi4py/") != nullptr ||
+               std::strstr(path, "/libffi") != nullptr;
     });
     const Line line = installed != 0 ? callingLine() : Line();
     if (line.code == nullptr) {
