@@ -1,5 +1,6 @@
 #include "replay/findings/evidence/call_stack.h"
 
+#include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/symbols/function_label.h"
@@ -65,6 +66,15 @@ int placeRank(const FindingSource& frame) {
     return frame.line == 0 ? 2 : QFileInfo::exists(frame.file) ? 0 : 1;
 }
 
+/// `caf` links the runtime into the program. Its entry points reach finalize_internal by tail calls.
+bool isInCoarrayRuntime(const CallStack& frames) {
+    return std::ranges::any_of(frames, [](const FindingSource& frame) {
+        return frame.function.startsWith(u"_gfortran_caf_") ||
+               (frame.function.startsWith(u"finalize_internal") &&
+                debuginfo::ElfFile(frame.module.toStdString()).definesFunction("_gfortran_caf_init"));
+    });
+}
+
 } // namespace
 
 QString FindingSource::shortText() const {
@@ -119,6 +129,8 @@ UserStack userStackOf(const CallStack& frames, const FrameResolver& resolve) {
         first.owner == CodeOwner::Library &&
         (first.address.value() == 0 || ownerOfModule(first.module) == first.owner)) {
         stack.library = (first.module.isEmpty() ? first.file : first.module).section(u'/', -1);
+    } else if (isInCoarrayRuntime(stack.frames)) {
+        stack.library = u"OpenCoarrays"_s;
     }
     return stack;
 }

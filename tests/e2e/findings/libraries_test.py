@@ -22,6 +22,13 @@ class Tests(MarkedCase):
         self.assertLessEqual({"write", "close"}, {line.partition(":")[0] for line in found})
         self.assertIn("array: warning: MPI_Bcast uses MPI_INT for an array of int64. [buffer-type]", found)
 
+    def test_coarrays(self):
+        """The runtime is linked statically."""
+        self.call("caf.openmpi", "-g", self.sources / "coarray_hello.f90", "-o", "app")
+        for options, level, code in (([], "note", 0), (["--strict"], "warning", 1)):
+            text = self.call(self.stopline, "check", *options, "-n", 2, "./app", code=code)
+            self.assertRegex(text, rf"{level}: .* This happens inside OpenCoarrays.*\[message-leak\]")
+
     def test_scalapack(self):
         """BLACS passes overlapping buffers to MPI."""
         tests = next(Path("/usr/lib").glob("*/scalapack/openmpi-tests"))
