@@ -28,7 +28,8 @@ bool isRuntimeFile(const std::string& path) {
                        "lib@(mpi|mpicxx|mpifort|mpi_@(mpifh|usempi*|cxx|abi)|mpich*|ompi*).*",
                        "lib@(open-pal|open-rte|prrte|pmi*|hwloc|fabric|uc[cmpst]?(_*)|ibverbs|cuda*).*"}) ||
            matchesAny(path,
-                      {"*/@(gconv|libibverbs|libfabric|ucx|hwloc|pmix|lib-dynload|mpi4py|numpy|scipy)/*"});
+                      {"*/@(gconv|libibverbs|libfabric|ucx|hwloc|pmix|lib-dynload|mpi4py|numpy|scipy)/*",
+                       "*-packages/@(jaxlib|llvmlite)/*"});
 }
 
 /// The preloaded library only passes requests on.

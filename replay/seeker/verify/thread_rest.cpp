@@ -32,6 +32,22 @@ bool canWait(const std::string& call) {
     return std::ranges::any_of(kWaits, [&call](int number) { return call == std::to_string(number); });
 }
 
+/// A thread that has just been created waits at its first stop, and the tracee does not list it before that.
+void admitNewThreads(seek::Tracee& tracee, const seek::Inquiry& inquiry) {
+    constexpr int kMostRounds = 2000;
+    const auto isKnown = [&tracee](const auto& entry) {
+        const int thread = entry.first;
+        return thread == tracee.pid() || thread == tracee.followed() || tracee.isStuck(thread) ||
+               std::ranges::count(tracee.otherThreads(), thread) != 0;
+    };
+    for (int round = 0; round < kMostRounds && !std::ranges::all_of(callsOfThreads(tracee.pid()), isKnown);
+         ++round) {
+        inquiry.tick();
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+        tracee.serveOtherThreads();
+    }
+}
+
 bool awaitRest(seek::Tracee& tracee, const seek::Inquiry& inquiry) {
     constexpr std::chrono::milliseconds kSpin(8);
     constexpr std::chrono::milliseconds kLongestNap(6); // a thread that sleeps no longer may go on
@@ -54,6 +70,7 @@ bool awaitRest(seek::Tracee& tracee, const seek::Inquiry& inquiry) {
 
 RestingProbe bringToRest(std::unique_ptr<seek::Probe> probe, const seek::Inquiry& inquiry) {
     seek::Tracee& tracee = probe->tracee();
+    admitNewThreads(tracee, inquiry);
     const bool rests = !tracee.hasThreads() || awaitRest(tracee, inquiry);
     std::vector<RegisterSet> threads{tracee.registers().inDwarfOrder()};
     for (const int thread : tracee.otherThreads()) {

@@ -1,11 +1,11 @@
 #include "replay/seeker/verify/verifier.h"
 
-#include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/probe/python_memory.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/verify/frame_filler.h"
+#include "replay/seeker/verify/likely_causes.h"
 #include "replay/seeker/verify/passing_values.h"
 #include "replay/seeker/verify/python_objects.h"
 #include "replay/seeker/verify/thread_rest.h"
@@ -81,29 +81,6 @@ struct Sides {
     std::vector<Root> roots;
     std::optional<PythonComparison> python;
 };
-
-/// What the differences may be, if they need not be the program's data. Otherwise it is empty.
-std::string privateStateOf(const std::vector<Variable>& variables, const MemoryDifferences& differences,
-                           const LoadedFiles& files, bool isPython) {
-    if (variables.empty()) {
-        return {};
-    }
-    if (const std::string collector = files.collector();
-        !collector.empty() && std::ranges::all_of(variables, &std::string::empty, &Variable::live)) {
-        return "the private state of " + collector;
-    }
-    // Unset memory is filled after logged calls, but later code can leave other bytes on the stack.
-    const auto mayBeNumber = [](const Variable& one) { return !one.live.empty() || isUntyped(one.name); };
-    if (!std::ranges::all_of(variables, isUntyped, &Variable::name)) {
-        return !isPython && std::ranges::all_of(variables, mayBeNumber) && differences.areRemainsOfAddresses()
-                   ? "what an address has left in unset memory, such as the unused part of a union"
-                   : "";
-    }
-    return isPython                         ? "the private state of Python"
-           : differences.areCounters(false) ? "counters of a library without debug information"
-           : differences.areCounters(true)  ? "an unset value that code without debug information has copied"
-                                            : "";
-}
 
 /// A walk ends with the thread that has made the last call, but the interval goes on in the others.
 void passEndOfThread(seek::Probe& probe) {
@@ -379,11 +356,13 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     debuginfo::ProcessImage image;
     image.map(view.pid);
-    const bool rests = !m_region && replayed.rests && live.rests &&
-                       (truth == nullptr || !trace::isLastResort(truth->info)) &&
-                       (truth != nullptr || !replayed.probe->tracee().hasThreads() ||
-                        (otherThreadsRest(view, m_inquiry.control) &&
-                         !isInParallelRegion(view, view.threads.front(), image)));
+    const bool hasThreads = replayed.probe->tracee().hasThreads();
+    // A thread that is still at work in the live rank may have ended in the replay.
+    const bool rests =
+        !m_region && replayed.rests && live.rests &&
+        (truth != nullptr ? !trace::isLastResort(truth->info)
+                          : otherThreadsRest(view, m_inquiry.control) &&
+                                !(hasThreads && isInParallelRegion(view, view.threads.front(), image)));
 
     Sides sides(view, *replayed.view, image, m_pythonModules, m_inquiry.tick);
     UnstableMemory unstable(view, control.verify.tables, start.firstSegment);
@@ -392,7 +371,6 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     unstable.addOpenCalls(*replayed.view, sides.roots);
     MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
-    const bool hasThreads = replayed.probe->tracee().hasThreads();
     replayed = {};
     if (m_region && m_region->isParallel && !differences.entries().empty()) {
         differences.excuseEqual(runTo(start, m_region->end, {})->memory());
@@ -450,18 +428,19 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         verdict.moreVariables = false;
         return false;
     }
-    if (const std::string owner =
-            privateStateOf(verdict.variables, differences, view.files, sides.python.has_value());
+    if (const std::string owner = privateStateOf(verdict.variables, differences, view.files,
+                                                 sides.python ? &sides.python->variables() : nullptr);
         !owner.empty()) {
         const std::string first = std::exchange(verdict.variables, {}).front().name;
         verdict.moreVariables = false;
         throw SearchError("has other bytes in " + first + ", which may be " + owner);
     }
-    verdict.reason =
-        !verdict.variables.empty()
-            ? (hasThreads ? "has several threads, so look for a data race with `check-threads`" : "")
-        : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
-                        : view.files.blindSpot();
+    verdict.reason = !verdict.variables.empty()
+                         ? (hasThreads && startsOwnThreads(view.files)
+                                ? "has several threads, so look for a data race with `check-threads`"
+                                : "")
+                     : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
+                                     : view.files.blindSpot();
     verdict.state = !verdict.variables.empty() ? State::Differs
                     : verdict.reason.empty()   ? State::Verified
                                                : State::Impossible;

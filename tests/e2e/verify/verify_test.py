@@ -1,6 +1,7 @@
 """Replays are compared with the live run. The programs differ through the processor's random numbers."""
 import json
 import re
+import shutil
 import sys
 import unittest
 from pathlib import Path
@@ -127,6 +128,13 @@ class Tests(Case):
                          r"\[0\] is verified between events 0 and \d\d")
         self.assertIn("u[0]", self.script(verbs, *NEVER, *job(PROGRAMS / "paused", "chance", ranks=1), code=1))
 
+    def test_thread_that_ends_in_the_replay(self) -> None:
+        """The rank is verified only if the live worker happens to have ended too."""
+        for stop in f"break {line('JOIN', 'joining.c')}; run; wait", "run; wait events 0 4; pause":
+            output = self.script(f"{stop}; -verify all", *NEVER, *job(PROGRAMS / "joining", ranks=1))
+            self.assertRegex(output, r"\[0\] (cannot be|is) verified")
+            self.assertNotIn("differs", output)
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"
@@ -180,6 +188,21 @@ class Tests(Case):
     def test_scipy(self) -> None:
         """Its extension modules keep private state."""
         self.expect_names(set(), TO_EXIT, *NEVER, *self.python_job("nowhere"), "scipy.stats")
+
+    def test_private_state_of_packages(self) -> None:
+        def verify(folder: str, *arguments: str, code: int = 1) -> str:
+            (self.gates / folder).mkdir(parents=True, exist_ok=True)
+            library = shutil.copy(PROGRAMS / "libpackage.so", self.gates / folder)
+            return self.script(f"break {line('LAST', 'package.py')}; run; wait; verify all", *NEVER,
+                               *job(self.python(), SOURCES / "package.py", library, *arguments, ranks=1), code=code)
+
+        self.assertIn("[0] is verified", verify("site-packages/jaxlib", code=0))
+        self.assertRegex(verify("site-packages/other"), "cannot be verified .* the private state of libpackage.so")
+        for arguments, expected, race in ((("site-packages/jaxlib", "keep"), {"kept"}, False),
+                                          (("site-packages/other", "keep"), {"kept", "table"}, False),
+                                          (("own",), {"table"}, True)):
+            output = verify(*arguments)
+            self.assertEqual((names(output), "data race" in output), (expected, race), output)
 
     def test_caches_of_cython(self) -> None:
         programs = toolchain("python_cython") / "bin"
