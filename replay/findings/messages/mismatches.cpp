@@ -84,12 +84,11 @@ typeDifference(const trace::TypeSignature& one, const trace::TypeSignature& othe
 
 void compareTransfer(const Evidence& evidence, const CheckResults& results, CallRef call,
                      FindingList& findings) {
-    const trace::CallClass kind = evidence.classOf(call);
-    if ((kind != trace::CallClass::Rma && kind != trace::CallClass::RmaRequest) || results.rejected(call)) {
+    const CheckResults::Types& types = results.typesOf(call);
+    if (types.sent == types.received || results.rejected(call)) {
         return;
     }
     const trace::EventDetails arguments = evidence.arguments(call);
-    const CheckResults::Types& types = results.typesOf(call);
     if (const auto runs =
             typeDifference(types.sent, types.received, std::max(arguments.sendBytes, arguments.recvBytes))) {
         findings.add(

@@ -10,7 +10,7 @@ namespace stopline::replay {
 [[nodiscard]] std::optional<std::pair<trace::TypeSignature::Run, trace::TypeSignature::Run>>
 typeDifference(const trace::TypeSignature& one, const trace::TypeSignature& other, std::uint64_t bytes);
 
-/// Does nothing unless the call is a one-sided transfer.
+/// For a one-sided transfer.
 void compareTransfer(const Evidence& evidence, const CheckResults& results, CallRef call,
                      FindingList& findings);
 

@@ -22,10 +22,10 @@ RankEvent CallEdges::beginOf(CallRef call) const {
 }
 
 std::vector<RankId> CallEdges::groupOf(CallRef call) const {
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const DetailsPtr arguments = m_details.arguments(call);
     std::vector<RankId> ranks;
-    for (const std::int32_t peer : arguments.peers) {
-        if (const std::int32_t world = worldRank(m_evidence.timeline, call.rank, arguments.comm, peer);
+    for (const std::int32_t peer : arguments->peers) {
+        if (const std::int32_t world = worldRank(m_evidence.timeline, call.rank, arguments->comm, peer);
             world >= 0) {
             ranks.emplace_back(world);
         }
@@ -43,8 +43,8 @@ void CallEdges::begin(CallRef call) {
             m_collectives.emplace(*collective.finished[position], *index);
         }
     }
-    const trace::FunctionId function = m_evidence.arguments(call).function;
-    if (m_evidence.classOf(call) != trace::CallClass::WinSync) {
+    const trace::FunctionId function = m_details.arguments(call)->function;
+    if (m_details.classOf(call) != trace::CallClass::WinSync) {
         return;
     }
     const std::uint64_t window = windowIdOf(m_evidence, call);
@@ -62,7 +62,7 @@ void CallEdges::begin(CallRef call) {
 }
 
 std::vector<CallEdges::Link> CallEdges::awaitedLinks(CallRef call) const {
-    const trace::FunctionId function = m_evidence.arguments(call).function;
+    const trace::FunctionId function = m_details.arguments(call)->function;
     const bool starts = function == trace::FunctionId::Win_start;
     const bool waits = function == trace::FunctionId::Win_wait ||
                        (function == trace::FunctionId::Win_test && m_evidence.results(call).flag);
@@ -83,9 +83,9 @@ std::vector<CallEdges::Link> CallEdges::awaitedLinks(CallRef call) const {
 MaybeCall CallEdges::probedSend(CallRef call) const {
     constexpr std::uint32_t kMostCalls = 4096;
     const Timeline& timeline = m_evidence.timeline;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const DetailsPtr arguments = m_details.arguments(call);
     const trace::EventDetails& results = m_evidence.results(call);
-    const RankId sender(results.flag ? worldRank(timeline, call.rank, arguments.comm, results.status.source)
+    const RankId sender(results.flag ? worldRank(timeline, call.rank, arguments->comm, results.status.source)
                                      : -1);
     const std::uint32_t last = std::min(timeline.callCount(call.rank), call.call.value() + kMostCalls);
     for (std::uint32_t next = call.call.value(); sender.value() >= 0 && next < last; ++next) {
@@ -94,7 +94,7 @@ MaybeCall CallEdges::probedSend(CallRef call) const {
             const Message message = timeline.messages()[index.value()];
             if (message.post == MaybeCall(receive) && message.sender == sender &&
                 message.tag == results.status.tag &&
-                message.commId == timeline.comm(call.rank, arguments.comm).id) {
+                message.commId == timeline.comm(call.rank, arguments->comm).id) {
                 return message.send;
             }
         }
@@ -105,7 +105,7 @@ MaybeCall CallEdges::probedSend(CallRef call) const {
 std::vector<RankEvent> CallEdges::messageSources(CallRef call) const {
     using trace::CallClass;
     using enum trace::FunctionId;
-    const CallClass kind = m_evidence.classOf(call);
+    const CallClass kind = m_details.classOf(call);
     std::vector<RankEvent> sources;
     if (kind == CallClass::Probe || kind == CallClass::Iprobe || kind == CallClass::Mprobe ||
         kind == CallClass::Improbe) {
@@ -162,7 +162,7 @@ bool CallEdges::canEnd(CallRef call) const {
         }
     }
     const auto& queues =
-        m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
+        m_details.arguments(call)->function == trace::FunctionId::Win_start ? m_posts : m_completes;
     const auto hasNews = [&queues](const Link& link) {
         const auto queue = queues.find(link);
         return queue != queues.end() && !queue->second.empty();
@@ -200,7 +200,7 @@ void CallEdges::end(CallRef call) {
     m_collectives.erase(call);
     std::vector<RankEvent> sources = messageSources(call);
     auto& queues =
-        m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
+        m_details.arguments(call)->function == trace::FunctionId::Win_start ? m_posts : m_completes;
     for (const Link& link : awaitedLinks(call)) {
         if (std::deque<RankEvent>& queue = queues[link]; !queue.empty()) {
             sources.push_back(queue.front());

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/findings/evidence/evidence.h"
+#include "replay/findings/one_sided/call_details.h"
 #include "replay/findings/one_sided/rank_clocks.h"
 
 #include <deque>
@@ -37,6 +38,7 @@ class CallEdges {
     [[nodiscard]] std::vector<RankId> groupOf(CallRef call) const;
 
     const Evidence& m_evidence;
+    CallDetails m_details{m_evidence.timeline};
     RankClocks& m_clocks;
     std::multimap<CallRef, CollectiveIndex> m_collectives; ///< by the call that completes them
     std::map<CollectiveIndex, Meeting> m_meetings;

@@ -24,8 +24,12 @@ void OneSidedCheck::checkEpochs(FindingList& findings) {
     const std::uint32_t count = timeline.startsLate() ? 0 : timeline.callCount(rank);
     const std::uint32_t stop = std::min(count, m_next.call.value() + kCallsAtOnce);
     for (std::uint32_t i = m_next.call.value(); i < stop; ++i) {
-        m_epochs->examine({rank, CallIndex(i)}, findings);
-        compareTransfer(m_evidence, m_results[std::size_t(rank.value())], {rank, CallIndex(i)}, findings);
+        const CallRef call{rank, CallIndex(i)};
+        m_epochs->examine(call, findings);
+        if (const trace::CallClass kind = m_epochs->details().classOf(call);
+            kind == trace::CallClass::Rma || kind == trace::CallClass::RmaRequest) {
+            compareTransfer(m_evidence, m_results[std::size_t(rank.value())], call, findings);
+        }
     }
     m_next = stop < count ? CallRef{rank, CallIndex(stop)} : CallRef{RankId(rank.value() + 1), CallIndex(0)};
 }

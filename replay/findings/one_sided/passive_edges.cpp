@@ -6,16 +6,16 @@ namespace stopline::replay {
 
 std::vector<PassiveEdges::Target> PassiveEdges::targetsOf(CallRef call) const {
     const Timeline& timeline = m_evidence.timeline;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const DetailsPtr arguments = m_details.arguments(call);
     std::vector<Target> targets;
-    if (arguments.comm == kNoComm) {
+    if (arguments->comm == kNoComm) {
         return targets;
     }
-    const trace::CommInfo& window = timeline.comm(call.rank, arguments.comm);
-    const bool all = arguments.sendPeer == kNoPeer;
+    const trace::CommInfo& window = timeline.comm(call.rank, arguments->comm);
+    const bool all = arguments->sendPeer == kNoPeer;
     for (std::int32_t i = 0; i < (all ? std::ssize(window.members) : 1); ++i) {
         if (const std::int32_t rank =
-                worldRank(timeline, call.rank, arguments.comm, all ? i : arguments.sendPeer);
+                worldRank(timeline, call.rank, arguments->comm, all ? i : arguments->sendPeer);
             rank >= 0) {
             targets.emplace_back(window.id, RankId(rank));
         }
@@ -59,7 +59,7 @@ void PassiveEdges::begin(CallRef call) {
     } else {
         own.polled.reset();
     }
-    const trace::FunctionId function = m_evidence.arguments(call).function;
+    const trace::FunctionId function = m_details.arguments(call)->function;
     if (function == Win_unlock || function == Win_unlock_all) {
         for (const Target& target : targetsOf(call)) {
             TargetState& unlocks = m_targets[target];
@@ -93,8 +93,8 @@ void PassiveEdges::end(CallRef call) {
     }
     own.fetches.erase(call.call);
 
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
-    const trace::FunctionId function = arguments.function;
+    const DetailsPtr arguments = m_details.arguments(call);
+    const trace::FunctionId function = arguments->function;
     if (function == Win_sync) {
         own.polled = windowIdOf(m_evidence, call);
         learnWrites(call.rank, *own.polled);
@@ -102,7 +102,7 @@ void PassiveEdges::end(CallRef call) {
         // MPI may take a lock as late as at the first flush or at the unlock.
         for (const Target& target : targetsOf(call)) {
             if (function == Win_lock || function == Win_lock_all) {
-                own.locks[target] = function == Win_lock && arguments.mode == trace::kLockExclusive
+                own.locks[target] = function == Win_lock && arguments->mode == trace::kLockExclusive
                                         ? HeldLock::Exclusive
                                         : HeldLock::Shared;
             }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/findings/one_sided/call_details.h"
 #include "replay/findings/one_sided/window_access.h"
 
 namespace stopline::replay {
@@ -45,6 +46,7 @@ class PassiveEdges {
     RankState& state(RankId rank) { return m_ranks[std::size_t(rank.value())]; }
 
     const Evidence& m_evidence;
+    CallDetails m_details{m_evidence.timeline};
     const std::vector<WindowFacts>& m_facts;
     RankClocks& m_clocks;
     std::vector<RankState> m_ranks;

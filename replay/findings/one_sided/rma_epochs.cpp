@@ -9,29 +9,28 @@ using namespace Qt::StringLiterals;
 
 void RmaEpochs::examine(CallRef call, FindingList& findings) {
     using trace::CallClass;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
-    const CallClass kind = m_evidence.classOf(call);
+    const DetailsPtr arguments = m_details.arguments(call);
+    const CallClass kind = m_details.classOf(call);
     if (kind == CallClass::Finalize) {
         for (const auto& [index, window] : m_windows) {
             reportIncomplete(call, window, findings);
         }
     }
     // MPI_PROC_NULL needs no epoch, and a rank outside the window is an invalid argument.
-    if (kind < CallClass::WinFree || kind > CallClass::RmaRequest || arguments.comm == kNoComm ||
-        (arguments.sendPeer != kNoPeer &&
-         worldRank(m_evidence.timeline, call.rank, arguments.comm, arguments.sendPeer) < 0)) {
+    if (kind < CallClass::WinFree || kind > CallClass::RmaRequest || arguments->comm == kNoComm ||
+        (arguments->sendPeer != kNoPeer &&
+         worldRank(m_evidence.timeline, call.rank, arguments->comm, arguments->sendPeer) < 0)) {
         return;
     }
-    Window& window = m_windows[arguments.comm];
+    Window& window = m_windows[arguments->comm];
     const Verdict verdict = judge(call, window);
     if (verdict) {
         report(call, *verdict, findings);
     }
     if (kind == CallClass::WinFree) {
         reportIncomplete(call, window, findings);
-        m_windows.erase(arguments.comm);
-    } else if (m_evidence.results(call).error == trace::ErrorClass::Success &&
-               (!verdict || kind < CallClass::Rma)) {
+        m_windows.erase(arguments->comm);
+    } else if (!m_details.failed(call) && (!verdict || kind < CallClass::Rma)) {
         apply(call, window);
     }
 }
@@ -57,7 +56,7 @@ RmaEpochs::Verdict RmaEpochs::whilePending(const Window& window) const {
 
 RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     using enum trace::FunctionId;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const DetailsPtr arguments = m_details.arguments(call);
     const auto firstOf = [](const Verdict& one, const Verdict& other) { return one ? one : other; };
     const auto unless = [](bool fine, const QString& text) {
         return fine ? Verdict() : Verdict(Violation{text});
@@ -67,9 +66,9 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
         return found != window.locks.end() ? MaybeCall(found->second) : MaybeCall();
     };
     const QString noLock = u"is called without a lock on target %1"_s;
-    switch (arguments.function) {
+    switch (arguments->function) {
     case Win_fence:
-        if ((arguments.mode & trace::kNoPrecede) != 0 && window.pending) {
+        if ((arguments->mode & trace::kNoPrecede) != 0 && window.pending) {
             return Violation{u"asserts MPI_MODE_NOPRECEDE, but it has to complete %1"_s.arg(
                                  m_evidence.nameOf(*window.pending)),
                              window.pending};
@@ -78,7 +77,7 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     case Win_free:
         return firstOf(whileAccessing(window), whileOpen(window.post));
     case Win_lock:
-        return firstOf(firstOf(whileOpen(lockOn(arguments.sendPeer)), whileOpen(lockOn(kAllTargets))),
+        return firstOf(firstOf(whileOpen(lockOn(arguments->sendPeer)), whileOpen(lockOn(kAllTargets))),
                        firstOf(whileOpen(window.start), whilePending(window)));
     case Win_lock_all:
     case Win_start:
@@ -86,13 +85,13 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     case Win_post:
         return whileOpen(window.post);
     case Win_unlock:
-        return unless(window.locks.contains(arguments.sendPeer),
-                      u"has no MPI_Win_lock on target %1"_s.arg(arguments.sendPeer));
+        return unless(window.locks.contains(arguments->sendPeer),
+                      u"has no MPI_Win_lock on target %1"_s.arg(arguments->sendPeer));
     case Win_unlock_all:
         return unless(window.locks.contains(kAllTargets), u"has no MPI_Win_lock_all"_s);
     case Win_flush:
     case Win_flush_local:
-        return unless(lockOn(arguments.sendPeer) || lockOn(kAllTargets), noLock.arg(arguments.sendPeer));
+        return unless(lockOn(arguments->sendPeer) || lockOn(kAllTargets), noLock.arg(arguments->sendPeer));
     case Win_flush_all:
     case Win_flush_local_all:
         return unless(!window.locks.empty(), u"is called without a lock"_s);
@@ -102,12 +101,12 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     case Win_test:
         return unless(window.post.has_value(), u"has no MPI_Win_post"_s);
     default:
-        return m_evidence.classOf(call) >= trace::CallClass::Rma ? judgeTransfer(call, window) : std::nullopt;
+        return m_details.classOf(call) >= trace::CallClass::Rma ? judgeTransfer(call, window) : std::nullopt;
     }
 }
 
 RmaEpochs::Verdict RmaEpochs::judgeTransfer(CallRef call, const Window& window) const {
-    const std::int32_t target = m_evidence.arguments(call).sendPeer;
+    const std::int32_t target = m_details.arguments(call)->sendPeer;
     if (window.locks.contains(target) || window.locks.contains(kAllTargets)) {
         return {};
     }
@@ -128,17 +127,16 @@ RmaEpochs::Verdict RmaEpochs::judgeTransfer(CallRef call, const Window& window) 
             u"is called while no epoch is open, because the last fence asserted MPI_MODE_NOSUCCEED"_s,
             window.fence};
     }
-    if (m_evidence.classOf(call) == trace::CallClass::RmaRequest) {
+    if (m_details.classOf(call) == trace::CallClass::RmaRequest) {
         return Violation{u"is not portable here, because the standard allows it only under a lock"_s,
                          window.start ? window.start : window.fence,
-                         m_evidence.finished(call) &&
-                             m_evidence.results(call).error == trace::ErrorClass::Success};
+                         m_evidence.finished(call) && !m_details.failed(call)};
     }
     return judgeAssertion(call);
 }
 
 RmaEpochs::Verdict RmaEpochs::judgeAssertion(CallRef call) const {
-    const trace::FunctionId function = trace::plainFunction(m_evidence.arguments(call).function);
+    const trace::FunctionId function = trace::plainFunction(m_details.arguments(call)->function);
     const auto index = m_evidence.timeline.transferOf(call);
     if (!index || (function != trace::FunctionId::Put && function != trace::FunctionId::Accumulate)) {
         return {};
@@ -153,9 +151,9 @@ RmaEpochs::Verdict RmaEpochs::judgeAssertion(CallRef call) const {
 
 void RmaEpochs::apply(CallRef call, Window& window) const {
     using enum trace::FunctionId;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
-    const std::int32_t target = arguments.sendPeer == kNoPeer ? kAllTargets : arguments.sendPeer;
-    switch (arguments.function) {
+    const DetailsPtr arguments = m_details.arguments(call);
+    const std::int32_t target = arguments->sendPeer == kNoPeer ? kAllTargets : arguments->sendPeer;
+    switch (arguments->function) {
     case Win_fence:
         window.fence = call;
         window.pending = {};
@@ -182,7 +180,7 @@ void RmaEpochs::apply(CallRef call, Window& window) const {
         window.post = m_evidence.results(call).flag ? MaybeCall() : window.post;
         break;
     default:
-        if (m_evidence.classOf(call) == trace::CallClass::Rma && window.locks.empty() && !window.start &&
+        if (m_details.classOf(call) == trace::CallClass::Rma && window.locks.empty() && !window.start &&
             !window.pending) {
             window.pending = call;
         }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/findings/evidence/evidence.h"
+#include "replay/findings/one_sided/call_details.h"
 
 namespace stopline::replay {
 
@@ -12,6 +13,7 @@ class RmaEpochs {
 
     /// For each call of the rank, in order.
     void examine(CallRef call, FindingList& findings);
+    [[nodiscard]] const CallDetails& details() const { return m_details; }
 
   private:
     static constexpr std::int32_t kAllTargets = INT32_MIN;
@@ -40,6 +42,7 @@ class RmaEpochs {
     void reportIncomplete(CallRef call, const Window& window, FindingList& findings) const;
 
     const Evidence& m_evidence;
+    CallDetails m_details{m_evidence.timeline};
     std::map<CommIndex, Window> m_windows;
 };
 

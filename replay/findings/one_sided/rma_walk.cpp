@@ -134,7 +134,7 @@ void RmaWalk::end(CallRef call, FindingList& findings) {
         m_planner.end(call, m_passive.ownLockOf(call.rank));
     }
     // A receive writes only after its message was sent, which is certain at the end of a blocking call.
-    const trace::CallClass kind = m_evidence.classOf(call);
+    const trace::CallClass kind = m_details.classOf(call);
     for (const WindowFacts::Use& use : m_facts[std::size_t(call.rank.value())].usesOf(call.call)) {
         if (use.local && use.writes && kind != trace::CallClass::Rma && !trace::createsRequest(kind)) {
             addBuffer(call, use, eventOf(call, true), findings);
@@ -152,10 +152,10 @@ void RmaWalk::addBuffer(CallRef call, const WindowFacts::Use& use, RankEvent don
 
 void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList& findings) {
     using enum trace::FunctionId;
-    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const DetailsPtr arguments = m_details.arguments(call);
     WindowAccess access;
     access.call = call;
-    access.owner = RankId(worldRank(m_evidence.timeline, call.rank, arguments.comm, arguments.sendPeer));
+    access.owner = RankId(worldRank(m_evidence.timeline, call.rank, arguments->comm, arguments->sendPeer));
     access.lockedWindow = access.window = windowIdOf(m_evidence, call);
     access.use = &use;
     const bool isKnown = access.owner.value() >= 0 && access.owner.value() < std::ssize(m_facts);
@@ -178,7 +178,7 @@ void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList
     if (transfer.target != access.owner || (transfer.epoch == Epoch::Fence && !transfer.local)) {
         return; // MPI has refused it, or it has no epoch
     }
-    const trace::FunctionId function = trace::plainFunction(arguments.function);
+    const trace::FunctionId function = trace::plainFunction(arguments->function);
     access.atomic = function != Put && function != Rput && function != Get && function != Rget;
     access.lock = m_passive.lockOf(call.rank, access.window, access.owner);
     access.begin = eventOf(call, false);

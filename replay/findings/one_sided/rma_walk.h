@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/findings/one_sided/call_details.h"
 #include "replay/findings/one_sided/call_edges.h"
 #include "replay/findings/one_sided/passive_edges.h"
 #include "replay/findings/one_sided/rma_conflicts.h"
@@ -32,6 +33,7 @@ class RmaWalk {
     void noteIncomplete(RankId rank, const QString& text, FindingList& findings) const;
 
     const Evidence& m_evidence;
+    CallDetails m_details{m_evidence.timeline};
     bool m_plans;
     std::vector<WindowFacts> m_facts;
     bool m_oneClock;
