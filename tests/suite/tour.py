@@ -4,12 +4,18 @@
 Every run starts in a fresh copy of the input directory. Its result must pass the check, and its files must equal
 those of the plain run. The parts are:
 
-  plain   the job without Stopline
-  record  `stopline record --data=all`
-  check   `stopline check`; findings are reported, and are no failure
-  debug   pause, stacks, three rollbacks, undo, stoplines, steps backwards, verify, present, finish, undo
-  alone   `stopline replay --rank`
-  verify  `stopline verify`
+  plain      the job without Stopline
+  record     `stopline record --data=all`
+  check      `stopline check`; findings are reported, and are no failure
+  debug      pause, stacks, save, three rollbacks, undo, stoplines, steps backwards, verify, present, finish, undo;
+             then the saved run is opened and rolled back
+  alone      `stopline replay --rank`
+  verify     `stopline verify`
+  explain    `stopline explain`, which must find no symptom
+  reference  the same with the job's own recording as the good run; skip it if the job is not deterministic
+  flight     `stopline record --last`; with --save-at its ranks are also restored and rolled back
+
+The further programs of an MPMD job follow a colon: -n 1 -- ./ocean : -n 3 ./atmosphere
 
 Prints a line with the time of each stage, and a summary. Marks and verdicts are reported, and are no failures,
 because a job need not be deterministic. Exit code: 0 the tour is complete without a re-execution, 1 it is not,
@@ -34,9 +40,9 @@ from pathlib import Path
 
 from compare_replays import RANK
 from compare_runs import OPEN_MPI
-from tour_moves import EARLY_EVENT, DebuggingRun, Stage
+from tour_moves import EARLY_EVENT, DebuggingRun, RestoredRun, Stage
 
-PARTS = ("check", "debug", "alone", "verify")
+PARTS = ("check", "debug", "alone", "verify", "explain", "reference", "flight")
 
 
 class Job:
@@ -157,7 +163,7 @@ class Tour:
                                                 *self.options.option)
             _, summary = self.job.run("info", self.stopline, "info", self.recording)
             self.events = [int(found[2]) for found in map(RANK.match, summary.splitlines()) if found]
-            recorded = len(self.events) == self.options.ranks and min(self.events) > EARLY_EVENT
+            recorded = len(self.events) == self.options.all_ranks and min(self.events) > EARLY_EVENT
             stage.require(recorded, f"the ranks were not recorded: {last_line(summary)}")
             stage.notes.append(f"{sum(self.events)} events")
         return recorded
@@ -171,10 +177,12 @@ class Tour:
     def debug(self) -> None:
         """A script cannot react to the job, so a job that ends before the pause gets an earlier one."""
         begin = time.monotonic()
-        log = self.job.work / "debugger.log"
+        log, saved = self.job.work / "debugger.log", self.job.work / "saved.stopline"
         for share in (0.5, 0.1, 0):
             log.write_text("")
-            moves = DebuggingRun([max(EARLY_EVENT, int(events * share)) for events in self.events])
+            saved.unlink(missing_ok=True)
+            moves = DebuggingRun([max(EARLY_EVENT, int(events * share)) for events in self.events],
+                                 save=f"../{saved.name}")
             (self.job.work / "script").write_text(moves.script())
             self.job.reset()
             ending = Stage("debug")
@@ -190,6 +198,34 @@ class Tour:
         ending.notes.append(f"{time.monotonic() - begin:.1f} s in the debugger")
         for stage in (*moves.stages.values(), ending):
             self.report(stage)
+        self.restore("open", saved)
+
+    def restore(self, name: str, recording: Path) -> None:
+        with self.stage(name) as stage:
+            moves, before, script = RestoredRun(stage), self.job.files(), self.job.work / f"{name}.script"
+            script.write_text(moves.script())
+            moves.judge(self.run(stage, self.stopline, "--batch", script, "--json", "--verbose",
+                                 "--wait", self.options.seconds // 3 + 1, "open", recording))
+            stage.require(self.job.files() == before, "it has changed files")
+
+    def explain(self, name: str = "explain", *options: object) -> None:
+        with self.stage(name) as stage:
+            output = self.run_job(stage, self.stopline, "explain", *options, "--input", self.options.stdin,
+                                  *self.options.option)
+            if stage.failures:
+                stage.failures += re.findall(r"^Symptom: .*", output, re.MULTILINE)
+
+    def reference(self) -> None:
+        self.explain("reference", "--reference", self.recording)
+
+    def flight(self) -> None:
+        recording = self.job.work / "flight.stopline"
+        trigger = ("--save", "all", "--save-on-output", self.options.save_at) if self.options.save_at else ()
+        with self.stage("flight") as stage:
+            self.run_job(stage, self.stopline, "record", "--last", "60s", *trigger, "-o", recording,
+                         *self.options.option)
+        if trigger:
+            self.restore("open-flight", recording)
 
     def alone(self) -> None:
         for rank in self.options.alone or [0]:
@@ -207,7 +243,7 @@ class Tour:
         with self.stage("verify-recording") as stage:
             output = self.run(stage, self.stopline, "verify", self.recording, codes=(0, 1))
             verdicts = re.findall(r"^\[(\d+)\] (\S.*)", output, re.MULTILINE)
-            stage.require(len(verdicts) == self.options.ranks, f"not every rank has a verdict: {last_line(output)}")
+            stage.require(len(verdicts) == len(self.events), f"not every rank has a verdict: {last_line(output)}")
             for rank, text in verdicts:
                 listed = (stage.notes if text.startswith("is verified") else
                           stage.differences if text.startswith("differs") else stage.unverified)
@@ -230,11 +266,18 @@ class Tour:
         return not failed and not repeated
 
 
+def further_ranks(command: list[str]) -> int | None:
+    """Of the programs after the colons of an MPMD job. None if one has no count."""
+    counts = [re.fullmatch(r"--?np? (\d+)", " ".join(command[at + 1:at + 3]))
+              for at, word in enumerate(command) if word == ":"]
+    return sum(int(count[1]) for count in counts) if all(counts) else None
+
+
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", required=True, type=lambda path: Path(path).resolve(), help="folder with stopline")
     parser.add_argument("--name", help="of the job in the summary (default: the program's)")
-    parser.add_argument("-n", "--ranks", type=int, default=2, help="(default 2)")
+    parser.add_argument("-n", "--ranks", type=int, default=2, help="of the first program (default 2)")
     parser.add_argument("--threads", type=int, default=1, help="value of OMP_NUM_THREADS (default 1)")
     parser.add_argument("--launcher", default="mpirun", help="with its options")
     parser.add_argument("--option", action="append", default=[], help="of Stopline, as in --option=--serial-threads")
@@ -249,6 +292,8 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--varying", action="append", default=[], metavar="GLOB",
                         help="files whose contents differ between plain runs, such as logs with times")
     parser.add_argument("--alone", action="append", type=int, metavar="RANK", help="rank to replay alone (default 0)")
+    parser.add_argument("--save-at", metavar="REGEX",
+                        help="line of output, well before the job's end, at which the flight recorder saves the ranks")
     parser.add_argument("--skip", action="append", default=[], choices=PARTS)
     parser.add_argument("--plain-only", action="store_true", help="test these options by two runs without Stopline")
     parser.add_argument("--seconds", type=int, default=600, help="that each run may take (default 600)")
@@ -256,6 +301,9 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("command", nargs="+", help="the program and its arguments, after --")
     options = parser.parse_args()
     options.name = options.name or Path(options.command[0]).name
+    if (further := further_ranks(options.command)) is None:
+        parser.error("each colon of an MPMD job must be followed by -n COUNT")
+    options.all_ranks = options.ranks + further
     if not options.expect and not options.check:
         parser.error("the result needs a check: give --expect or --check")
     if options.input and not options.input.is_dir():

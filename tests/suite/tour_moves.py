@@ -34,7 +34,7 @@ def places_of(states: list[dict]) -> list[tuple[int, str, int]]:
 class DebuggingRun:
     """Pauses when each rank has made its number of events, and visits places before that."""
 
-    def __init__(self, pause_events: list[int], random_stoplines: int = 2, seed: object = 1):
+    def __init__(self, pause_events: list[int], random_stoplines: int = 2, seed: object = 1, save: str = ""):
         self.ranks = len(pause_events)
         self.stages: dict[str, Stage] = {}
         self.output = ""
@@ -50,6 +50,8 @@ class DebuggingRun:
         self._add("pause", "run", *(f"wait events {rank} {events}" for rank, events in enumerate(pause_events)),
                   "pause", "ranks")
         self._add("stacks", "stacks", "threads")
+        if save:
+            self._add("save", f"save {save}")
         self._add("rollback", "rollback", "rollback", "ranks", "rollback")
         self._add("undo", "undo")
         points = [(0, EARLY_EVENT, "past")]
@@ -180,3 +182,29 @@ class DebuggingRun:
     @staticmethod
     def _require_places(stage: Stage, states: list[dict], wanted: list[tuple[int, str, int]]) -> None:
         stage.require(places_of(states) == wanted, f"the ranks are at {places_of(states)} instead of {wanted}")
+
+
+class RestoredRun:
+    """Inspects the images of a recording, and takes rank 0 back by one message."""
+    VERBS = ("wait stopped 0", "focus 0", "stack 0", "ranks", "rollback")
+
+    def __init__(self, stage: Stage):
+        self.stage = stage
+
+    def script(self) -> str:
+        return "".join(f"{verb}\n" for verb in self.VERBS)
+
+    def judge(self, transcript: str) -> None:
+        stage = self.stage
+        stage.re_executions += RE_EXECUTION.findall(transcript)
+        replies = [json.loads(text) for text in transcript.splitlines() if text.startswith('{"')]
+        stage.failures += [reply["error"]["message"] for reply in replies if not reply["ok"]]
+        stage.require(len(replies) == len(self.VERBS), "the script did not finish")
+        if stage.failures:
+            return
+        stack, before, after = (reply["data"]["ranks"] for reply in replies[-3:])
+        stage.require(stack[0]["frames"], "rank 0 has no stack")
+        stage.require(after[0]["event"] <= before[0]["event"] and places_of(after[:1]) != places_of(before[:1]),
+                      f"the rollback led from {places_of(before)} to {places_of(after)}")
+        stage.marks += [f"rank {state['rank']} {state['difference']}" for state in before + after
+                        if "difference" in state]

@@ -11,6 +11,11 @@ import unittest
 from pathlib import Path
 
 BIN, PROGRAM = sys.argv[1:3]
+PARTS = {"check", "debug", "alone", "verify", "explain", "reference", "flight"}
+
+
+def only(*parts):
+    return [f"--skip={part}" for part in PARTS - set(parts)]
 
 
 class Tests(unittest.TestCase):
@@ -23,25 +28,36 @@ class Tests(unittest.TestCase):
 
     def test_complete(self):
         stages = self.tour("--expect", "total 300", "--check", "grep -qx 300 total.txt", "--", PROGRAM, code=0)
-        self.assertEqual(list(stages), ["plain", "record", "check", "pause", "stacks", "rollback", "undo", "stoplines",
-                                        "backwards", "verify", "present", "finish", "undo-finish", "quit", "alone-0",
-                                        "verify-recording", "toured:"])
+        self.assertEqual(list(stages), ["plain", "record", "check", "pause", "stacks", "save", "rollback", "undo",
+                                        "stoplines", "backwards", "verify", "present", "finish", "undo-finish", "quit",
+                                        "open", "alone-0", "verify-recording", "explain", "reference", "flight",
+                                        "toured:"])
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
         self.assertRegex(stages["undo-finish"], r"^ok +\d+\.\d s, the longest verb \d+\.\d s$")
 
     def test_re_execution(self):
-        stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip",
-                           "alone",
-                           "--skip", "verify", "--", PROGRAM, code=1)
+        stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", *only("debug"), "--", PROGRAM,
+                           code=1)
         self.assertIn("`rollback` did not use a checkpoint", stages["rollback"])
         self.assertIn("RE-EXECUTED in rollback", stages["toured:"])
 
     def test_other_files(self):
-        options = ("--expect", "total 300", "--skip", "check", "--skip", "debug", "--skip", "alone")
+        options = ("--expect", "total 300", *only("verify"))
         stages = self.tour(*options, "--", PROGRAM, "pid", code=1)
         self.assertRegex(stages["record"], "^FAILED files differ from the plain run: total.txt")
         stages = self.tour(*options, "--varying", "*.txt", "--", PROGRAM, "pid", code=0)
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; DIFFERS in verify-recording")
+
+    def test_several_programs(self):
+        stages = self.tour("--expect", "total 600", "-n", "1", "--", PROGRAM, ":", "-n", "2", PROGRAM, code=0)
+        self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
+        self.assertIn("rank 2 is verified", stages["verify-recording"])
+
+    def test_symptom(self):
+        stages = self.tour("--expect", "total 300", "--varying", "*.txt", *only("explain", "reference"), "--",
+                           PROGRAM, "pid", "printed", code=1)
+        self.assertRegex(stages["explain"], "^ok")
+        self.assertRegex(stages["reference"], "^FAILED exit code 1.*Symptom: ")
 
     def test_invalid_job(self):
         stages = self.tour("--expect", "total 7", "--check", "echo wrong; false", "--", PROGRAM, code=2)

@@ -1,5 +1,5 @@
-/* usage: toured [pid]. Two ranks sum up in 100 steps. With the argument, a variable and the file of results differ
-   in each run. */
+/* usage: toured [pid [printed]]. The ranks sum up in 100 steps. With `pid`, a variable and the file of results differ
+   in each run, and with `printed` also a message and the output. */
 #include <mpi.h>
 #include <stdio.h>
 #include <sys/syscall.h>
@@ -22,6 +22,11 @@ int main(int argc, char** argv) {
         total += step(rank);
     }
     written = argc > 1 ? syscall(SYS_getpid) : total;
+    if (argc > 2) {
+        int shared = written;
+        MPI_Bcast(&shared, 1, MPI_INT, 0, MPI_COMM_WORLD);
+        printf("energy = %d\n", shared);
+    }
     if (rank == 0) {
         FILE* file = fopen("total.txt", "w");
         fprintf(file, "%d\n", written);
