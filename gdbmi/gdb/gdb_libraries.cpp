@@ -153,7 +153,8 @@ bool LibraryList::symbolsLoaded(const QString& path) const {
 }
 
 bool LibraryList::isUsers(const QString& path) const {
-    return !isRuntimeLibrary(path);
+    // These JIT compilers have up to 600,000 symbols, which gdb would read again after each move.
+    return !isRuntimeLibrary(path) && !path.contains(u"-packages/jaxlib/") && !path.contains(u"-packages/llvmlite/");
 }
 
 QStringList LibraryList::usersWithoutSymbols() const {
