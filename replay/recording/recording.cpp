@@ -262,7 +262,16 @@ bool Recording::same(RankFeed& feed, EventIndex event, const trace::EventDetails
         const auto by = madeBy(*m_timeline, feed.rank, event, ref);
         return !by || mayShareHandle(*m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, *by)));
     };
-    return feed.names.same(executed, *m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, event)), shares);
+    const DetailsPtr recorded = m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, event));
+    // Releases up to 0.4 also counted the blocks of neighbours that are MPI_PROC_NULL.
+    if (const trace::CallClass kind = trace::functionClass(executed.function);
+        kind == trace::CallClass::Neighbor || kind == trace::CallClass::Ineighbor || kind == trace::CallClass::NeighborInit) {
+        trace::EventDetails counted = executed;
+        counted.sendBytes = std::max(counted.sendBytes, recorded->sendBytes);
+        counted.recvBytes = std::max(counted.recvBytes, recorded->recvBytes);
+        return feed.names.same(counted, *recorded, shares);
+    }
+    return feed.names.same(executed, *recorded, shares);
 }
 
 /// Whether the call site of a details of the reader may be the recorded one, moved: neither is known to be another one's.

@@ -2,6 +2,7 @@
 
 The sample's source lies beside it. The log fits only that code, compiled in /tmp/sample, so it must not change.
 """
+import os
 import re
 import shutil
 import subprocess
@@ -15,6 +16,8 @@ SKIPPED = 77
 EXPECTED = {"ring": ("rank 1 sum 5790\n", 79, "step = 4"), "reader": ("total 104, first 11\n", 26, "total = 63"),
             "seeded": ("rank 1 total 64\n", 18, "total = 48"),
             "threaded": ("rank 1 hash 1646989789\n", 35, "total = 2335414268"),
+            "neighbours": ("rank 1 total 27\n", 18, "total = 16"),
+            "neighbours-present": ("rank 1 total 27\n", 18, "total = 16"),
             "posting": ("rank 1 total 14\n", 23, "total = 14"),
             "atomics": ("rank 1 hash 3876183320\n", 24, "total = 3876183320"),
             "draws": ("rank 1 hash 283091402\n", 23, "total = 283091402"),
@@ -49,3 +52,7 @@ with tempfile.TemporaryDirectory() as folder:
                         f"expect print {earlier}\nexpect checkpoints 1 contains in the past\n")
     assert "may differ" not in output, output
     assert {path.name for path in Path(folder).iterdir()} == {source.name, "program"}
+    if source.stem == "neighbours":  # the older trace counts the bytes of MPI_PROC_NULL, unlike a re-execution
+        Path("/tmp/sample").mkdir(exist_ok=True)
+        os.environ["PATH"] = f"{folder}:{os.environ['PATH']}"
+        run(stopline, "--batch", "-", "open", sample, script="replay\nwait\nexpect state all exited\n")

@@ -1,5 +1,6 @@
 #include "replay/seeker/search/replayed_call.h"
 
+#include "tracelib/format/logs/neighbor_log.h"
 #include "tracelib/format/logs/window_log.h"
 
 #include <algorithm>
@@ -73,7 +74,8 @@ void ReplayedCall::readEffects(std::span<const std::byte> effects) {
             const auto split = ranks.begin() + std::clamp<std::int64_t>(effect.offset, 0, std::ssize(ranks));
             m_sources.assign(ranks.begin(), split);
             m_destinations.assign(split, ranks.end());
-            m_cartesian = effect.base != 0;
+            m_cartesian = (effect.base & trace::kCartesianNeighbors) != 0;
+            m_onlyPresent = (effect.base & trace::kOnlyPresentNeighbors) != 0;
         } else if (effect.kind == EffectKind::Remember && isCollective(facts().movement) &&
                    effect.base == facts().receive.argument) {
             if (const auto* completion =
@@ -129,6 +131,13 @@ std::uint64_t ReplayedCall::countFor(const trace::CallFacts::Buffer& buffer, int
                                         facts().countBytes);
 }
 
+bool ReplayedCall::hasPiece(const trace::CallFacts::Buffer& buffer, const std::vector<int>& neighbors,
+                            int peer) const {
+    const bool isAbsent =
+        m_onlyPresent && peer < std::ssize(neighbors) && neighbors[static_cast<std::size_t>(peer)] < 0;
+    return !isAbsent && countFor(buffer, peer) != 0;
+}
+
 int ReplayedCall::blockFor(const SentElement& element) const {
     switch (facts().movement) {
     case Movement::Gather:
@@ -161,9 +170,9 @@ Address ReplayedCall::sentAddress(const SentElement& element) const {
         }
     }
     for (int peer = 0, block = blockFor(element); peer < block; ++peer) {
-        if (buffer.counts == 0) {
+        if (buffer.counts == 0 && !m_onlyPresent) {
             offset += element.blockBytes;
-        } else if (countFor(buffer, peer) != 0) { // empty blocks are not logged
+        } else if (hasPiece(buffer, m_cartesian ? m_sources : m_destinations, peer)) {
             ++piece;
         }
     }
@@ -177,9 +186,9 @@ std::optional<ReceivedElement> ReplayedCall::receivedElement(std::size_t index, 
                                                              std::uint64_t bytes) const {
     constexpr int kMostPeers = 1 << 24;
     ReceivedElement element{facts().movement, m_endEvent, -1, 0, offset, bytes};
-    if (facts().receive.counts != 0 && element.movement != Movement::ReduceScatter) {
+    if ((facts().receive.counts != 0 || m_onlyPresent) && element.movement != Movement::ReduceScatter) {
         for (std::size_t left = index + 1; left > 0 && element.peer < kMostPeers;) {
-            left -= countFor(facts().receive, ++element.peer) != 0 ? 1 : 0;
+            left -= hasPiece(facts().receive, m_sources, ++element.peer) ? 1 : 0;
         }
     }
     if (element.movement != Movement::NeighborGather && element.movement != Movement::NeighborAlltoall) {

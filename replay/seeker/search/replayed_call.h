@@ -42,6 +42,9 @@ class ReplayedCall {
     void readEffects(std::span<const std::byte> effects);
     void addUnloggedData();
     [[nodiscard]] std::uint64_t countFor(const trace::CallFacts::Buffer& buffer, int peer) const;
+    /// For a buffer with one piece per peer. The log lacks empty blocks and those of absent neighbours.
+    [[nodiscard]] bool hasPiece(const trace::CallFacts::Buffer& buffer, const std::vector<int>& neighbors,
+                                int peer) const;
     [[nodiscard]] int blockFor(const SentElement& element) const;
 
     const CallLog& m_log;
@@ -53,6 +56,7 @@ class ReplayedCall {
     std::vector<int> m_sources; ///< of a neighbourhood collective, as the next two
     std::vector<int> m_destinations;
     bool m_cartesian = false;
+    bool m_onlyPresent = false; ///< see trace::kOnlyPresentNeighbors
 };
 
 } // namespace stopline::seek

@@ -1,5 +1,7 @@
 #include "tracelib/preload/entry/wrappers/wrappers.h"
 
+#include "tracelib/preload/rank/mpi/neighbors.h"
+
 namespace stopline::preload {
 
 using trace::CommKind;
@@ -157,33 +159,22 @@ bool isRooted(FunctionId function) {
     }
 }
 
-/// How many neighbours a topology gives this rank.
-struct Neighbors {
-    int sources = 0;
-    int destinations = 0;
-};
+/// A function has either a count or counts, and either a type or types.
+std::uint64_t neighborBytes(const Neighbors::Side& side, MPI_Count count, Counts counts, MPI_Datatype type,
+                            const MPI_Datatype* types) {
+    std::int64_t elements = 0;
+    std::uint64_t bytes = 0;
+    for (int i = 0; i < side.count; ++i) {
+        const std::int64_t own = !side.has(i) ? 0 : counts.isNull() ? count : counts[i];
+        elements += own;
+        bytes += types != nullptr && own != 0 ? bytesOf(own, types[i]) : 0;
+    }
+    return types != nullptr ? bytes : bytesOf(elements, type);
+}
 
 Neighbors neighborsIn(MPI_Comm comm) {
     const Asking asking;
-    Neighbors n;
-    int topology = MPI_UNDEFINED;
-    if (!isSome(comm) || mpi.real.Topo_test(comm, &topology) != MPI_SUCCESS) {
-        return n;
-    }
-    if (topology == MPI_CART && mpi.real.Cartdim_get(comm, &n.sources) == MPI_SUCCESS) {
-        n.sources *= 2;
-        n.destinations = n.sources;
-    } else if (topology == MPI_GRAPH) {
-        int own = 0;
-        if (mpi.real.Comm_rank(comm, &own) == MPI_SUCCESS &&
-            mpi.real.Graph_neighbors_count(comm, own, &n.sources) == MPI_SUCCESS) {
-            n.destinations = n.sources;
-        }
-    } else if (topology == MPI_DIST_GRAPH) {
-        int weighted = 0;
-        mpi.real.Dist_graph_neighbors_count(comm, &n.sources, &n.destinations, &weighted);
-    }
-    return n;
+    return Neighbors(comm);
 }
 
 CommKind kindOf(FunctionId function) {
@@ -239,33 +230,15 @@ void fillCollective(DetailsView& d, FunctionId named, const Args& a) {
 void fillNeighbor(DetailsView& d, FunctionId named, const Args& a) {
     const FunctionId function = trace::plainFunction(named);
     d.comm = commIndex(a.comm);
-    const Neighbors n = neighborsIn(a.comm);
-    switch (function) {
-    case FunctionId::Neighbor_allgather:
-    case FunctionId::Ineighbor_allgather:
-        d.sendBytes = bytesOf(a.sendcount, a.sendtype);
-        d.recvBytes = bytesOf(std::int64_t{a.recvcount} * n.sources, a.recvtype);
-        break;
-    case FunctionId::Neighbor_allgatherv:
-    case FunctionId::Ineighbor_allgatherv:
-        d.sendBytes = bytesOf(a.sendcount, a.sendtype);
-        d.recvBytes = sumOf(a.recvcounts, n.sources, a.recvtype);
-        break;
-    case FunctionId::Neighbor_alltoall:
-    case FunctionId::Ineighbor_alltoall:
-        d.sendBytes = bytesOf(std::int64_t{a.sendcount} * n.destinations, a.sendtype);
-        d.recvBytes = bytesOf(std::int64_t{a.recvcount} * n.sources, a.recvtype);
-        break;
-    case FunctionId::Neighbor_alltoallv:
-    case FunctionId::Ineighbor_alltoallv:
-        d.sendBytes = sumOf(a.sendcounts, n.destinations, a.sendtype);
-        d.recvBytes = sumOf(a.recvcounts, n.sources, a.recvtype);
-        break;
-    default: // alltoallw
-        d.sendBytes = sumOf(a.sendcounts, n.destinations, a.sendtypes);
-        d.recvBytes = sumOf(a.recvcounts, n.sources, a.recvtypes);
-        break;
+    if (!isSome(a.comm)) {
+        return;
     }
+    const Neighbors n = neighborsIn(a.comm);
+    const bool gathers = function == FunctionId::Neighbor_allgather || function == FunctionId::Ineighbor_allgather ||
+                         function == FunctionId::Neighbor_allgatherv || function == FunctionId::Ineighbor_allgatherv;
+    d.sendBytes = gathers ? bytesOf(n.destinations().present() > 0 ? a.sendcount : 0, a.sendtype)
+                          : neighborBytes(n.destinations(), a.sendcount, a.sendcounts, a.sendtype, a.sendtypes);
+    d.recvBytes = neighborBytes(n.sources(), a.recvcount, a.recvcounts, a.recvtype, a.recvtypes);
 }
 
 void fillNewComm(DetailsView& d, FunctionId function, const Args& a, int code) {

@@ -1,10 +1,10 @@
 #include "tracelib/preload/logs/data/annotations.h"
 
+#include "tracelib/format/logs/neighbor_log.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
-
-#include <algorithm>
+#include "tracelib/preload/rank/mpi/neighbors.h"
 
 namespace stopline::preload {
 
@@ -29,41 +29,13 @@ void annotateInPlaceType(const LoggedCall& call, EffectList& effects) {
 }
 
 void annotateNeighbors(const LoggedCall& call, EffectList& effects) {
-    constexpr int kMostNeighbors = 256; // sources and destinations together
-    int ranks[kMostNeighbors];
-    int weights[kMostNeighbors];
-    const auto comm = call.get<MPI_Comm>(Role::Comm);
-    int topology = MPI_UNDEFINED;
-    int sources = 0;
-    int destinations = 0;
-    mpi.real.Topo_test(comm, &topology);
-    if (topology == MPI_CART) {
-        mpi.real.Cartdim_get(comm, &sources);
-        sources = std::min(2 * sources, kMostNeighbors);
-        for (int i = 0; i < sources; i += 2) {
-            STOPLINE_LOCAL_MPI(Cart_shift)(comm, i / 2, 1, &ranks[i], &ranks[i + 1]);
-        }
-    } else if (topology == MPI_GRAPH) {
-        int self = 0;
-        mpi.real.Comm_rank(comm, &self);
-        mpi.real.Graph_neighbors_count(comm, self, &sources);
-        if (2 * sources > kMostNeighbors) {
-            return;
-        }
-        STOPLINE_LOCAL_MPI(Graph_neighbors)(comm, self, sources, ranks);
-        std::copy_n(ranks, destinations = sources, ranks + sources);
-    } else {
-        int weighted = 0;
-        mpi.real.Dist_graph_neighbors_count(comm, &sources, &destinations, &weighted);
-        if (sources + destinations > kMostNeighbors) {
-            return;
-        }
-        STOPLINE_LOCAL_MPI(Dist_graph_neighbors)
-        (comm, sources, ranks, weights, destinations, ranks + sources, weights + sources);
+    const Neighbors neighbors(call.get<MPI_Comm>(Role::Comm));
+    if (const std::span ranks = neighbors.listed(); !ranks.empty()) {
+        const std::uint32_t form = (neighbors.isCartesian() ? trace::kCartesianNeighbors : 0) |
+                                   (neighbors.anyAbsent() ? trace::kOnlyPresentNeighbors : 0);
+        effects.add(EffectKind::Neighbors, form, neighbors.sources().count, ranks.size_bytes());
+        effects.append(ranks.data(), ranks.size_bytes());
     }
-    const std::size_t bytes = sizeof(int) * static_cast<std::size_t>(sources + destinations);
-    effects.add(EffectKind::Neighbors, topology == MPI_CART ? 1 : 0, sources, bytes);
-    effects.append(ranks, bytes);
 }
 
 } // namespace stopline::preload

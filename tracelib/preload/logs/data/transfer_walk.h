@@ -3,6 +3,7 @@
 
 #include "tracelib/preload/logs/data/effects.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
+#include "tracelib/preload/rank/mpi/neighbors.h"
 
 #include <algorithm>
 
@@ -119,23 +120,28 @@ class TransferWalk {
         blocks(kRecvRoles, received);
     }
 
-    void neighbors(MPI_Comm comm, int self) {
-        int topology = MPI_UNDEFINED;
-        int sources = 0;
-        int destinations = 0;
-        mpi.real.Topo_test(comm, &topology);
-        if (topology == MPI_CART) {
-            mpi.real.Cartdim_get(comm, &sources);
-            destinations = sources *= 2;
-        } else if (topology == MPI_GRAPH) {
-            mpi.real.Graph_neighbors_count(comm, self, &sources);
-            destinations = sources;
-        } else {
-            int weighted = 0;
-            mpi.real.Dist_graph_neighbors_count(comm, &sources, &destinations, &weighted);
+    void presentBlocks(const BufferRoles& roles, const Neighbors::Side& side) {
+        for (int i = 0; i < side.count && hasArrays(roles); ++i) {
+            if (side.has(i) && m_call.has(roles.counts)) {
+                add(roles, m_call.element(roles.counts, i), m_call.element(roles.offsets, i), i);
+            } else if (side.has(i)) {
+                add(roles, m_call.get(roles.count), m_call.get(roles.count) * i, i);
+            }
         }
-        exchange(m_call.spec->action == Action::NeighborGather ? std::min(destinations, 1) : destinations,
-                 sources);
+    }
+
+    /// Not inlined, so that other calls do not need the stack for the list.
+    [[gnu::noinline]] void neighbors(MPI_Comm comm) {
+        const Neighbors peers(comm);
+        const auto visit = [&](const BufferRoles& roles, const Neighbors::Side& side) {
+            peers.anyAbsent() ? presentBlocks(roles, side) : blocks(roles, side.count);
+        };
+        if (m_call.spec->action == Action::NeighborGather) {
+            blocks(kSendRoles, std::min(peers.destinations().present(), 1));
+        } else {
+            visit(kSendRoles, peers.destinations());
+        }
+        visit(kRecvRoles, peers.sources());
     }
 
     void reduceScatter(MPI_Comm comm, int self) {
@@ -187,7 +193,7 @@ class TransferWalk {
         case Action::ReduceScatter:
             return reduceScatter(comm, self);
         default:
-            return neighbors(comm, self);
+            return neighbors(comm);
         }
     }
 
