@@ -25,9 +25,9 @@ EXTRA_STACK = 384  # for each level of tasks
 VERIFIED = "[0] is verified between event 0 and the exit\n"
 
 
-def line(marker):
-    lines = (SOURCES / "long_region.c").read_text().splitlines()
-    return f"long_region.c:{next(i for i, text in enumerate(lines, 1) if f'/* {marker} */' in text)}"
+def line(marker, source="long_region.c"):
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if f'/* {marker} */' in text)}"
 
 
 class Tests(Case):
@@ -162,6 +162,15 @@ class Tests(Case):
     def test_stops_in_tasks_of_libomp(self):
         self.expect_stops_in_tasks(CLANG)
         self.expect_stops_in_tasks(GCC_ON_LIBOMP)
+
+    def test_stacks_of_a_new_team_of_libomp(self):
+        """A replay starts these threads again, and must put their stacks at the same addresses."""
+        steps = "".join(f"; print stacks[{me}]; origin stacks[{me}]; print (unsigned long)&me; reverse-next; "
+                        f"reverse-next; expect where 0 {line('ASK', 'large_team.c')}; present" for me in (7, 15))
+        output = self.script(f"break {line('END', 'large_team.c')}; run; wait; focus 0{steps}", *NO_RERUN,
+                             *self.build("large_team.c", CLANG, "-O0"))
+        self.assertEqual(values(output, "(unsigned long)&me"),
+                         values(output, "stacks[7]") + values(output, "stacks[15]"), output)
 
     def test_origin_of_private_data(self):
         for toolchain in GCC, CLANG:

@@ -1,15 +1,52 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 
+#include "tracelib/preload/base/dynamic_module.h"
+#include "tracelib/preload/base/keep_errno.h"
+#include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/threads/atomic_patches.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/thread_order.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
+#include <pthread.h>
 
 namespace stopline::preload {
 
 constinit ThreadSlots threadSlots{};
+
+namespace {
+
+// A thread's first allocation maps a malloc arena. If that races with the start of the next thread, the next
+// stack lies elsewhere in each replay, and so does the thread pointer that names its thread. The workers of
+// libomp allocate at once, so they can do that first. Any other thread might get an arena that it never
+// needs.
+bool allocatesAtOnce(ThreadSlots::Function function) {
+    const LoadedModule module = moduleAt(toWord(reinterpret_cast<const void*>(function)));
+    return module.path != nullptr && DynamicModule(module).find({"__kmpc_fork_call"}) != nullptr;
+}
+
+/// libomp's workers begin with the same calls.
+[[gnu::noinline]] void takeArena(std::atomic<std::uint32_t>& needsArena) {
+    const KeepErrno keep;
+    if (pthread_attr_t attributes; pthread_getattr_np(pthread_self(), &attributes) == 0) {
+        pthread_attr_destroy(&attributes);
+    }
+    needsArena = 0;
+    futexWake(needsArena);
+}
+
+/// It gives up in the end, because gdb can hold the new thread alone.
+void awaitArena(std::atomic<std::uint32_t>& needsArena) {
+    constexpr int kMostRounds = 250;
+    constexpr std::int64_t kRoundNs = 20'000'000;
+    const KeepErrno keep;
+    for (int round = 0; round < kMostRounds && needsArena != 0; ++round) {
+        futexWait(needsArena, 1, kRoundNs);
+    }
+}
+
+} // namespace
 
 /// The slot of a thread that has ended is used again, and its stream goes on.
 ThreadSlots::Slot* ThreadSlots::claim() {
@@ -76,9 +113,12 @@ int ThreadSlots::start(const void* caller, Function function, void* argument, Ca
     slot->function = function;
     slot->argument = argument;
     slot->phase = workerRest.noteThread(caller);
+    slot->needsArena = threadLog.isOpen() && allocatesAtOnce(function) ? 1 : 0;
     const auto error = static_cast<int>(create(run, slot));
     if (error != 0) {
         slot->tid = 0;
+    } else {
+        awaitArena(slot->needsArena);
     }
     return error;
 }
@@ -89,6 +129,9 @@ void* ThreadSlots::run(void* slot) {
     threadPhase = own.phase;
     thread.slot = static_cast<std::uint16_t>(&own - threadSlots.m_slots + 1);
     own.tid = static_cast<int>(kernel(SYS_gettid));
+    if (own.needsArena != 0) {
+        takeArena(own.needsArena);
+    }
     return own.function(own.argument); // a jump, so the thread's stack has no frame of ours
 }
 

@@ -23,6 +23,7 @@ class ThreadSlots {
         void* argument;
         StepCursor cursor;
         trace::ThreadPhase phase;
+        std::atomic<std::uint32_t> needsArena; ///< futex word; the creating thread waits while it is 1
     };
 
     Slot* claim();
