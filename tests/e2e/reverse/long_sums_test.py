@@ -76,13 +76,20 @@ class Tests(ReverseCase):
             self.skipTest("the processor has no AVX-512")
         self.expect_sums_of_threads("team_sums_avx512", "")
 
-    def test_reduction_of_a_team(self):
+    def expect_reduction(self, late_thread=""):
         """The threads add their parts in any order. Each link has one part, and leads to those before it."""
         lasts = ["reduced; operand 1" + "; operand 1" * earlier for earlier in range(4)]
-        parts = self.answers("team_sums_O2", lasts, "team_sums.c")
+        parts = self.answers(f"team_sums_O2 {late_thread}", lasts, "team_sums.c")
         self.assertEqual(sorted(max(map(int, terms(part).values())) for part in parts), [1, 70, 900, 4096])
-        part, = self.answers("team_sums_c", ["reduced; operand 1; operand 1; operand 2"], "team_sums.c")
+        part, = self.answers(f"team_sums_c {late_thread}", ["reduced; operand 1; operand 1; operand 2"], "team_sums.c")
         self.assertRegex(part, r"sum \+= values\[i\];\n +a sum of 300000 terms")
+
+    def test_reduction_of_a_team(self):
+        self.expect_reduction()
+
+    def test_reduction_that_the_main_thread_ends(self):
+        """The shared sum lies on that thread's stack, where it looks like a spilled register."""
+        self.expect_reduction(late_thread="0")
 
     def test_vector_lanes(self):
         if not {"avx2", "fma"} <= set(Path("/proc/cpuinfo").read_text().split()):

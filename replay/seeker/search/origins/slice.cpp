@@ -245,7 +245,9 @@ void Slice::passInstruction(const Step& step) {
     for (std::size_t i = taken.size(); i-- > 0;) {
         ++m_executions;
         for (const Want& want : taken[i]) {
-            passFlow(step, i, want);
+            // An atomic update is a link of its own, whichever thread has made it.
+            const bool isShared = step.turn && want.pc != 0 && !flow::isRegister(want.part.at);
+            isShared ? giveUp(want) : passFlow(step, i, want);
         }
     }
 }
@@ -385,7 +387,7 @@ void Slice::request(const Step& step, Want want) {
                   step.frame.code});
         }
     }
-    want.isSpill = onFrame && part.index == 0;
+    want.isSpill = onFrame && part.index == 0 && !step.turn;
     if (want.leaf.operand.cell.bytes.size() < part.size) {
         if (!isIndex(want)) {
             noteGap("the value that was read at " + hexText(part.at) + " is unknown");
@@ -455,6 +457,9 @@ bool Slice::requestLocal(const Step& step, Want& want) {
                                        .stackPointer = frame->sp,
                                        .framePointer = frame->cfa - processor::kFrameRecord})
             : std::nullopt;
+    if (!variable && step.turn) { // other threads have written it while this one waited
+        return false;
+    }
     const bool hasReturned = std::ranges::none_of(
         m_frames, [&](const StackFrame& one) { return one.cfa == frame->cfa && one.function == function; });
     Operand& operand = want.leaf.operand;

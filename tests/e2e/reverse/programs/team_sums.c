@@ -2,6 +2,9 @@
 #include <mpi.h>
 #include <pthread.h>
 #include <stdio.h>
+#include <omp.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 enum { THREADS = 4, SHARE = 300000, COUNT = THREADS * SHARE };
 double values[COUNT];
@@ -48,7 +51,7 @@ __attribute__((noinline)) static void relay(volatile double* sum) {
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     for (int i = 0; i < COUNT; ++i) {
-        values[i] = argc;
+        values[i] = argc > 0;
     }
     values[1234] = 900;
     values[SHARE + 56] = 70;
@@ -59,10 +62,17 @@ int main(int argc, char** argv) {
         parts[part] = partOf(&values[part * SHARE]);
     }
     MPI_Barrier(MPI_COMM_WORLD);
+    const int late = argc > 1 ? atoi(argv[1]) : -1; // this thread probably adds its part last
     double sum = 0;
-#pragma omp parallel for num_threads(THREADS) schedule(static) reduction(+ : sum)
-    for (int i = 0; i < COUNT; ++i) {
-        sum += values[i];
+#pragma omp parallel num_threads(THREADS) reduction(+ : sum)
+    {
+        if (omp_get_thread_num() == late) {
+            usleep(200000);
+        }
+#pragma omp for schedule(static) nowait
+        for (int i = 0; i < COUNT; ++i) {
+            sum += values[i];
+        }
     }
     reduced = sum;
     MPI_Barrier(MPI_COMM_WORLD);
