@@ -26,13 +26,28 @@ std::uint64_t bytesStoredBy(const flow::Instruction& instruction) {
                                : instruction.arguments.front().size;
 }
 
+bool isArithmetic(const flow::Flow& one) {
+    return one.operation > flow::Operation::Bitwise && one.operation != flow::Operation::Unknown &&
+           (one.real || flow::isVector(one.to.at));
+}
+
+std::vector<flow::Flow> unmaskedFlows(flow::Instruction instruction) {
+    instruction.mask = 0;
+    return flow::flowsOf(instruction);
+}
+
+bool accessesLanes(const flow::Instruction& instruction) {
+    return instruction.lanes && instruction.lanes->count > 1;
+}
+
 } // namespace
 
 LineCopies::LineCopies(const StatementOrder& order, const Scope& scope)
     : m_order(order), m_graph(order.graph()), m_text(order, scope), m_fortran(scope.fortran) {
     findWork(scope);
     const bool loopsItself = m_text.beginsLoop || hasOwnLoop();
-    if ((!m_vectorised.empty() || isVectorisedUnderOtherLine()) && (m_text.beginsLoop || !loopsItself)) {
+    if ((!m_vectorised.empty() || isVectorisedUnderOtherLine() || isChoiceVectorised()) &&
+        (m_text.beginsLoop || !loopsItself)) {
         note("is vectorised, so one stop stands for several iterations");
     }
     if (!loopsItself) {
@@ -56,14 +71,8 @@ void LineCopies::findWork(const Scope& scope) {
              m_graph.isReachable(step.instruction.target()))) {
             continue;
         }
-        flow::Instruction unmasked = step.instruction;
-        unmasked.mask = 0;
-        const std::vector<flow::Flow> flows = flow::flowsOf(unmasked);
-        const auto computes = [](const flow::Flow& one) {
-            return one.operation > flow::Operation::Bitwise && one.operation != flow::Operation::Unknown &&
-                   (one.real || flow::isVector(one.to.at));
-        };
-        const auto lanes = std::ranges::count_if(flows, computes);
+        const std::vector<flow::Flow> flows = unmaskedFlows(step.instruction);
+        const auto lanes = std::ranges::count_if(flows, isArithmetic);
         const std::uint64_t stored = bytesStoredBy(step.instruction);
         const bool tests = isFork(step.instruction) ||
                            std::ranges::count(flows, flow::Operation::Compare, &flow::Flow::operation) != 0;
@@ -71,12 +80,11 @@ void LineCopies::findWork(const Scope& scope) {
         work.kind = step.calls ? Call : stored != 0 ? Store : tests ? Test : lanes != 0 ? Arithmetic : Other;
         work.detail = work.kind == Call ? step.instruction.target()
                       : work.kind == Arithmetic
-                          ? std::uint64_t(std::ranges::find_if(flows, computes)->operation)
+                          ? std::uint64_t(std::ranges::find_if(flows, isArithmetic)->operation)
                           : std::uint64_t(isFork(step.instruction));
         dwarf_linecol(dwarf_getsrc_die(&unit, address - scope.point.bias), &work.column);
         m_work.emplace(address, work);
-        const bool isMasked = step.instruction.lanes && step.instruction.lanes->count > 1;
-        if (isMasked || lanes > (m_text.assignsComplex ? 2 : 1) ||
+        if (accessesLanes(step.instruction) || lanes > (m_text.assignsComplex ? 2 : 1) ||
             (m_text.assignsNumber && stored >= 2 * sizeof(double))) {
             m_vectorised.insert(m_graph.loopAround(address));
         }
@@ -95,6 +103,32 @@ bool LineCopies::isVectorisedUnderOtherLine() const {
                               m_text.choice->firstLine <= line && line <= m_text.choice->lastLine;
         return (line == m_text.loops.front().firstLine || isMasked) &&
                bytesStoredBy(one.second.instruction) >= 2 * sizeof(double);
+    });
+}
+
+bool LineCopies::isChoiceVectorised() const {
+    if (!m_text.choice || !m_text.repeats) {
+        return false;
+    }
+    const Construct& choice = *m_text.choice;
+    Addresses tests;
+    Addresses vectorWork;
+    for (const auto& [address, step] : m_order.steps()) {
+        const int line = m_order.lineInFunction(address);
+        if (line < choice.firstLine || line > choice.lastLine || !m_graph.isReachable(address)) {
+            continue;
+        }
+        const bool isHead = line <= choice.endOfHead;
+        if (isHead && isFork(step.instruction)) {
+            tests.push_back(address);
+        } else if (accessesLanes(step.instruction) ||
+                   (!isHead && std::ranges::count_if(unmaskedFlows(step.instruction), isArithmetic) > 1)) {
+            vectorWork.push_back(address);
+        }
+    }
+    return std::ranges::any_of(vectorWork, [&](std::uint64_t work) {
+        return std::ranges::none_of(
+            tests, [&](std::uint64_t test) { return m_graph.commonDominator(test, work) == test; });
     });
 }
 

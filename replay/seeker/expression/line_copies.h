@@ -51,6 +51,8 @@ class LineCopies {
     void dropInvariants();
     /// GCC can give masked code the line of its loop or of another branch.
     [[nodiscard]] bool isVectorisedUnderOtherLine() const;
+    /// Vector code of some branch runs without a jump for the condition, so it does the work of all branches.
+    [[nodiscard]] bool isChoiceVectorised() const;
     [[nodiscard]] bool hasOwnLoop() const;
     /// The work that follows an instruction, up to a branch of another line or the next iteration.
     [[nodiscard]] Addresses runFrom(std::uint64_t start) const;

@@ -159,6 +159,15 @@ std::vector<int> possibleAssignments(const StoreLines& store) {
         }
     } else if (isWhere || (isHead && store.isOptimised && (store.isGuessed || store.isSelected))) {
         lines = source.assignmentsIn(around.front().firstLine, around.front().lastLine);
+    } else if (isHead && store.isOptimised && around.front().kind == Construct::Kind::Choice) {
+        // A condition stores nothing. The store belongs to a branch, or has been delayed from an earlier
+        // line.
+        lines = source.assignmentsIn(around.front().firstLine, around.front().lastLine);
+        if (!makers.empty() && std::ranges::count(lines, makers.front()) == 0) {
+            lines.insert(lines.begin(), makers.front());
+        } else if (lines.size() == 1) {
+            lines.push_back(store.line); // the answer stays marked unless the operands confirm it
+        }
     }
     return lines.empty() ? std::vector{store.line} : lines;
 }
