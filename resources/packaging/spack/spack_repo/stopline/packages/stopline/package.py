@@ -2,7 +2,7 @@
 # mypy: ignore-errors
 from pathlib import Path
 
-from spack.package import depends_on, license, requires, version
+from spack.package import depends_on, license, requires, variant, version
 from spack_repo.builtin.build_systems.cmake import CMakePackage, generator
 
 
@@ -16,6 +16,8 @@ class Stopline(CMakePackage):
     version("main", branch="main")
     generator("ninja")
     requires("platform=linux target=x86_64:")
+    # Spack removes Zydis_ROOT from the environment of a build.
+    variant("zydis", default="/usr", values=str, description="Prefix of Zydis 4 and Zycore")
 
     depends_on("c", type="build")
     depends_on("cxx", type="build")
@@ -34,6 +36,7 @@ class Stopline(CMakePackage):
     def cmake_args(self) -> list:
         mpicc = self.spec["mpi"].mpicc
         return [
+            self.define_from_variant("Zydis_ROOT", "zydis"),
             self.define("STOPLINE_GUI", False),
             self.define("STOPLINE_DIAGRAM", True),
             self.define("STOPLINE_TESTS", False),
