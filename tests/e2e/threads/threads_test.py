@@ -60,6 +60,9 @@ class Tests(Case):
         self.expect_same_alone(program)
         self.expect_serial(self.build("reductions", compiler="clang"))
 
+    def test_calls_between_turns(self):
+        self.expect_same_alone(self.build("timed_chunks"))
+
     def test_other_locks_keep_the_order(self):
         recorded = self.stopline("record", "--data=all", "-o", "run.stopline", *job(self.build("maximum")))
         alone = self.stopline("replay", "run.stopline", "--rank", 0)

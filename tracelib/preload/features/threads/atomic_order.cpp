@@ -220,8 +220,10 @@ bool AtomicOrder::putStep(const Attempt& attempt, AtomicDetails::End end) {
     m_gapBits.store(gapBits, std::memory_order_relaxed);
     const auto failures =
         std::uint16_t(std::min<std::uint32_t>(std::exchange(atomicFailures, 0), UINT16_MAX));
-    threadLog.put({ThreadStep::Kind::Atomic, 0, siteOf(fromWord<const void*>(attempt.site.update.resume())),
-                   m_turns++});
+    const std::uint64_t calls = threadLog.completedCalls();
+    threadLog.put(
+        {ThreadStep::Kind::Atomic, 0, siteOf(fromWord<const void*>(attempt.site.update.resume())), m_turns++},
+        calls);
     threadLog.put(std::bit_cast<std::uint64_t>(AtomicDetails{attempt.hash(), failures, end, gapBits}));
     this->end(end, attempt.site);
     return true;

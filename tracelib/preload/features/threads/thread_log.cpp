@@ -40,9 +40,8 @@ void ThreadLog::open(trace::DataControl& control) {
     thread.slot = thread.slot != 0 ? thread.slot : 1;
 }
 
-[[gnu::flatten]] void ThreadLog::put(ThreadStep step) {
-    if (const std::uint64_t calls = m_control->calls.load(std::memory_order_relaxed);
-        std::exchange(stepCursor.calls, calls) != calls) {
+[[gnu::flatten]] void ThreadLog::put(ThreadStep step, std::uint64_t calls) {
+    if (std::exchange(stepCursor.calls, calls) != calls) {
         put(std::bit_cast<std::uint64_t>(ThreadStep{ThreadStep::Kind::Calls}));
         put(calls);
     }

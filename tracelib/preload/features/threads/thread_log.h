@@ -72,7 +72,13 @@ class ThreadLog {
 
     // For the live rank, inside a StepScope.
     /// Its operands must follow.
-    void put(ThreadStep step);
+    void put(ThreadStep step) { put(step, completedCalls()); }
+    /// For a step with a turn, `calls` must be read before that is drawn. A later call can follow a later
+    /// turn, and a replay would then wait for both in a circle.
+    void put(ThreadStep step, std::uint64_t calls);
+    [[nodiscard]] std::uint64_t completedCalls() const {
+        return m_control->calls.load(std::memory_order_acquire);
+    }
     void put(std::uint64_t word);
     void put(std::span<const std::byte> bytes);
     /// Copies the new words of all threads to the call stream.

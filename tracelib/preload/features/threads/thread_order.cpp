@@ -96,7 +96,8 @@ bool ThreadOrder::log(ThreadStep step, std::span<const std::uint64_t> operands) 
     if (rank.replays()) {
         return false;
     }
-    threadLog.put({kind, group, siteOf(caller), m_groups[group].turns++});
+    const std::uint64_t calls = threadLog.completedCalls();
+    threadLog.put({kind, group, siteOf(caller), m_groups[group].turns++}, calls);
     return true;
 }
 
@@ -177,10 +178,11 @@ long ThreadOrder::share(const void* caller, Call<> call) {
         const StepScope scope;
         const bool live = !rank.replays();
         const long result = live ? call() : 0;
+        const std::uint64_t calls = threadLog.completedCalls();
         const std::uint32_t turn = live ? m_groups[kSharing].turns++ : 0;
         m_sharing.unlock();
         if (live) {
-            threadLog.put({Kind::Turn, kSharing, siteOf(caller), turn});
+            threadLog.put({Kind::Turn, kSharing, siteOf(caller), turn}, calls);
             return result;
         }
     }
@@ -220,9 +222,14 @@ bool ThreadOrder::changeTasks(std::uint16_t site, Call<> change) {
     const bool isStep = threadLog.servesProgram();
     if (const StepScope scope; !isStep || !rank.replays()) {
         std::uint32_t turn = 0;
-        const bool changed = changeTasksNow(change, isStep ? &turn : nullptr);
+        std::uint64_t calls = 0;
+        const auto changeAndCount = [&] {
+            calls = isStep ? threadLog.completedCalls() : 0;
+            return change();
+        };
+        const bool changed = changeTasksNow(changeAndCount, isStep ? &turn : nullptr);
         if (changed && isStep) {
-            threadLog.put({Kind::Turn, kSharing, site, turn});
+            threadLog.put({Kind::Turn, kSharing, site, turn}, calls);
         }
         return changed;
     }
@@ -250,8 +257,9 @@ std::optional<std::uint32_t> ThreadOrder::taskStep(Kind kind, std::uint16_t site
     const KeepErrno keep;
     ThreadStep own{kind, kSharing, site, 0};
     if (const StepScope scope; !rank.replays()) {
+        const std::uint64_t calls = threadLog.completedCalls();
         own.number = own.isTurn() ? m_groups[kSharing].turns++ : 0;
-        threadLog.put(own);
+        threadLog.put(own, calls);
         threadLog.put(std::as_bytes(operands));
         return own.number;
     }
@@ -299,7 +307,8 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
     long result = wasLive ? call() : 0;
     if (const StepScope scope; !rank.replays()) {
         const auto site = static_cast<std::uint16_t>(siteOf(caller) | (result == 0 ? kWon : 0));
-        threadLog.put({Kind::Turn, kElection, site, m_groups[kElection].turns++});
+        const std::uint64_t calls = threadLog.completedCalls();
+        threadLog.put({Kind::Turn, kElection, site, m_groups[kElection].turns++}, calls);
         return result;
     }
     const std::optional<ThreadStep> step = awaitTurn(caller, kElection);
