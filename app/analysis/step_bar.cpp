@@ -95,10 +95,12 @@ void StepBar::present() {
     const int step = int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
     const QSignalBlocker quietSlider(m_slider);
     const QSignalBlocker quietNumber(m_number);
-    setEnabled(loop != nullptr);
+    setEnabled(!steps.loops(m_look->rank()).empty());
+    m_slider->setEnabled(loop != nullptr);
+    m_number->setEnabled(loop != nullptr);
     m_loops->setText(loop != nullptr              ? tr("of %L1").arg(count)
                      : steps.busy(m_look->rank()) ? tr("of …")
-                                                  : tr("no loop"));
+                                                  : tr("none"));
     m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
     m_number->setMaximum(count);
     m_number->setValue(step <= count ? step : 0);

@@ -144,6 +144,7 @@ void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
     }
     m_entry->setText(m_expression = expression.trimmed());
     m_rankEntry->setText(m_ranks = ranks.trimmed());
+    m_isNew = true;
     invalidate();
 }
 
@@ -192,6 +193,12 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
+        if (std::exchange(m_isNew, false) && !m_reader->barePointers().empty() && !showsWhole()) {
+            // The verb finds the allocated length, and returns here with a slice.
+            emit look().commandWanted(u"array"_s, m_ranks.isEmpty()
+                                                      ? QStringList{m_expression}
+                                                      : QStringList{m_expression, u"rank"_s, m_ranks});
+        }
         if (showsWhole() && !m_arrays.isEmpty()) {
             noteScopes();
             assemble(ranks, function);

@@ -50,6 +50,7 @@ class ArrayDock : public FollowingDock {
     Access m_session;
     QString m_expression;
     QString m_ranks;
+    bool m_isNew = false; ///< the expression has not been read since the user gave it
     /// The stack from the selected frame outwards, when the whole array was first read. Later it is read
     /// in the innermost of these functions that is still active.
     QStringList m_scopes;

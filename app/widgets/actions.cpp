@@ -7,6 +7,7 @@
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
 #include "replay/describe/words.h"
+#include "app/widgets/history_name.h"
 
 #include <QActionGroup>
 #include <QWidget>
@@ -19,12 +20,6 @@ namespace {
 
 constexpr const char* kHelp = "stoplineHelp"; ///< property: what the action does, without key and reason
 constexpr const char* kWhyNot = "stoplineWhyNot";
-
-/// Explain is made of several such searches, whose names the user has never seen.
-QString historyName(Verb verb) {
-    return verb == Verb::Origin || verb == Verb::Values || verb == Verb::FirstNan ? Actions::tr("the search")
-                                                                                  : verbName(verb);
-}
 
 } // namespace
 

@@ -1,6 +1,7 @@
 #include "app/window/journey_words.h"
 
 #include "app/script/text.h"
+#include "app/widgets/history_name.h"
 
 #include <algorithm>
 
@@ -53,7 +54,7 @@ void JourneyWords::begin(Verb verb) {
     }
     m_verb = verb;
     // Of a choice its note says more than that the job ran.
-    m_command = !entry ? QString() : entry->verb == Verb::Run && !entry->note.isEmpty() ? entry->note : verbName(entry->verb);
+    m_command = !entry ? QString() : entry->verb == Verb::Run && !entry->note.isEmpty() ? tr("the choice that %1").arg(entry->note) : historyName(entry->verb);
     m_execution = shownExecution();
     m_before = stands();
     m_begun = false;
@@ -84,15 +85,12 @@ QString JourneyWords::end() {
         return {};
     }
     const Verb verb = *std::exchange(m_verb, std::nullopt);
-    QString text = verb == Verb::Undo       ? tr("Undone")
-                   : verb == Verb::Redo     ? tr("Done again")
+    QString text = verb == Verb::Undo       ? tr("Undid %1").arg(m_command).trimmed()
+                   : verb == Verb::Redo     ? tr("Redid %1").arg(m_command).trimmed()
                    : verb == Verb::Rollback ? tr("Rolled back")
                    : verb == Verb::Forward  ? tr("Gone forward")
                    : verb == Verb::Present  ? tr("In the present")
                                             : tr("At the stopline");
-    if (!m_command.isEmpty()) {
-        text += QStringLiteral(" (%1)").arg(m_command);
-    }
     if (const int now = shownExecution(); now != m_execution) {
         return tr("%1: execution %2 is on show").arg(text).arg(now); // its ranks are not those that were
     }

@@ -40,6 +40,24 @@ Loop withSteadiestMarker(const Loop& top, const std::vector<Loop>& candidates) {
     return loop;
 }
 
+/// A function that each iteration calls several times cuts it into unequal parts, and the longest can look
+/// like a loop. This finds the earliest cut into whole iterations, or returns null.
+const Loop* wholeOf(const Loop& part, const std::vector<Loop>& candidates, std::uint32_t calls) {
+    constexpr double kSlack = 2; // iterations at the ends of the run
+    const double typical = part.coverage * calls / part.length;
+    const Loop* whole = nullptr;
+    for (const Loop& other : candidates) {
+        const double parts = std::round(double(part.iterations) / other.iterations);
+        if (parts >= 2 && std::abs(part.iterations / parts - other.iterations) <= kSlack &&
+            typical <= other.iterations + kSlack && other.length > part.length &&
+            other.coverage >= part.coverage / 2 && other.firstCall < part.lastCall &&
+            part.firstCall < other.lastCall && (whole == nullptr || other.firstCall < whole->firstCall)) {
+            whole = &other;
+        }
+    }
+    return whole;
+}
+
 } // namespace
 
 std::uint64_t mixHash(std::uint64_t hash, std::uint64_t value) {
@@ -196,6 +214,13 @@ std::vector<Loop> LoopFinder::loops() const {
     std::vector<Loop> found;
     while (!candidates.empty() && found.size() < kMostLoops) {
         const Loop best = *std::ranges::max_element(candidates, {}, loopScore);
+        if (const Loop* whole = found.empty() ? wholeOf(best, candidates, m_calls) : nullptr) {
+            found.push_back(*whole);
+            std::erase_if(candidates, [&](const Loop& other) {
+                return sameLoop(best, other) || sameLoop(found.back(), other);
+            });
+            continue;
+        }
         // Of the cuts through one loop, the earliest is at the top of its body.
         const Loop* top = &best;
         for (const Loop& other : candidates) {

@@ -70,6 +70,13 @@ QString ArrayReader::doubtAbout(RankId rank) const {
 void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions) {
     const QString here = pidNamespace();
     for (const auto& [rank, description] : descriptions) {
+        if (description && description.value().toObject().contains(u"pointer")) {
+            const QJsonValue& bare = description.value();
+            m_barePointers.push_back(
+                {rank, quint64(bare[u"pointer"].toInteger()), quint64(std::max(1, bare[u"size"].toInt()))});
+            m_problems.append({rank, bare[u"problem"].toString(), true});
+            continue;
+        }
         const Result<ArrayLayout> layout =
             description ? ArrayLayout::fromJson(description.value().toObject()) : description.error();
         if (!layout) {

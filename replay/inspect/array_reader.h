@@ -6,6 +6,7 @@
 #include <QObject>
 
 #include <deque>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -15,6 +16,12 @@ class InspectorApi;
 class ArrayReader : public QObject {
     Q_OBJECT
   public:
+    struct BarePointer {
+        RankId rank;
+        quint64 address = 0;
+        quint64 elementBytes = 1;
+    };
+
     /// `function` selects each rank's frame, as for evaluateAcross().
     ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                 const QString& expression);
@@ -26,6 +33,8 @@ class ArrayReader : public QObject {
     /// The ranks whose arrays may lack a store, with the reason.
     [[nodiscard]] QStringList doubts() const { return answerLines(groupAnswers(m_doubts)); }
     [[nodiscard]] QString doubtAbout(RankId rank) const;
+    /// The ranks whose only problem is a pointer without a range.
+    [[nodiscard]] const std::vector<BarePointer>& barePointers() const { return m_barePointers; }
 
   signals:
     void progressed(int percent);
@@ -45,6 +54,7 @@ class ArrayReader : public QObject {
     Arrays m_arrays;
     QVector<RankAnswer> m_problems;
     QVector<RankAnswer> m_doubts;
+    std::vector<BarePointer> m_barePointers;
     qint64 m_totalBytes = 0;
     qint64 m_readBytes = 0;
     bool m_done = false;

@@ -1,6 +1,7 @@
 #include "replay/steps/loop_nest.h"
 
 #include <algorithm>
+#include <iterator>
 #include <span>
 #include <tuple>
 
@@ -51,6 +52,18 @@ void addHiddenIterations(NestedLoop& outer, const NestedLoop& inner) {
     std::ranges::sort(outer.starts);
 }
 
+/// The outer loop runs a fixed number of time steps at a time, as between two outputs.
+bool runsInBlocks(const NestedLoop& outer, const NestedLoop& inner) {
+    constexpr std::size_t kMostStages = 7; // of an integrator, whose counter may be called a step too
+    if (outer.counts != SourceLoop::Counts::Unknown) {
+        return outer.counts == SourceLoop::Counts::Blocks && inner.counts == SourceLoop::Counts::Steps;
+    }
+    const std::size_t length = inner.entries.size() > 1 ? inner.entries[1] : inner.starts.size();
+    const auto isUneven = [length](std::size_t first, std::size_t next) { return next - first != length; };
+    return inner.counts == SourceLoop::Counts::Steps && length > kMostStages &&
+           std::ranges::adjacent_find(inner.entries, isUneven) == inner.entries.end();
+}
+
 } // namespace
 
 std::vector<std::size_t> LoopNest::loopsAround(const seek::SourceStack& stack) {
@@ -68,7 +81,8 @@ std::vector<std::size_t> LoopNest::loopsAround(const seek::SourceStack& stack) {
             head.back().line = loop.first;
             const auto [known, isNew] = m_numbers.try_emplace(head, m_loops.size());
             if (isNew) {
-                m_loops.push_back({head.back(), loop.last, {frame.line, frame.line}, around.size()});
+                m_loops.push_back(
+                    {head.back(), loop.last, {frame.line, frame.line}, around.size(), loop.counts});
             }
             SourceLoop& lines = m_loops[known->second].callLines;
             lines = {std::min(lines.first, frame.line), std::max(lines.last, frame.line)};
@@ -119,28 +133,45 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
     ++m_calls;
 }
 
-std::vector<NestedLoop> LoopNest::loops() const {
+std::vector<NestedLoop> LoopNest::loops(bool isOver) const {
     constexpr double kLeastShare = 0.05;
     constexpr std::size_t kMostLoops = 12;
     std::vector<NestedLoop> all = m_loops;
+    const auto fillsParent = [this](const NestedLoop& inner) {
+        return inner.depth > 0 && inner.calls > m_loops[inner.parent].calls / 2;
+    };
     for (const NestedLoop& inner : m_loops) {
-        if (inner.depth > 0 && inner.calls > m_loops[inner.parent].calls / 2) {
+        if (fillsParent(inner) && inner.counts != SourceLoop::Counts::Steps) {
             addHiddenIterations(all[inner.parent], inner);
         }
     }
-    std::vector<NestedLoop> found;
-    for (std::size_t i = 0; i < m_loops.size(); ++i) {
-        const NestedLoop& loop = all[i];
-        const bool hasJustBegun = loop.hasOwnCalls && std::ranges::count(m_last->second.loops, i) != 0;
-        if (loop.calls >= kLeastShare * m_calls &&
-            (loop.starts.size() > loop.entries.size() || hasJustBegun)) {
-            found.push_back(loop);
+    std::vector<bool> hasBlocks(all.size());
+    for (const NestedLoop& inner : all) {
+        if (fillsParent(inner) && runsInBlocks(all[inner.parent], inner)) {
+            hasBlocks[inner.parent] = true;
         }
     }
-    std::ranges::stable_sort(found, {}, [](const NestedLoop& loop) {
-        return std::tuple(isDriver(loop), ~loop.calls, loop.depth);
+    const auto isOpen = [this](std::size_t i) { return std::ranges::count(m_last->second.loops, i) != 0; };
+    // The first loop that counts steps follows the setup, however many calls that has made.
+    const auto named =
+        std::size_t(std::ranges::find(all, SourceLoop::Counts::Steps, &NestedLoop::counts) - all.begin());
+    const auto followsSetup = [&](std::size_t i) {
+        return !isOver && i == named && isOpen(i) && all[m_last->second.loops.front()].calls <= m_calls / 2;
+    };
+    std::vector<std::size_t> order;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const NestedLoop& loop = all[i];
+        const bool mayRepeat = loop.starts.size() > loop.entries.size() || (loop.hasOwnCalls && isOpen(i));
+        if (followsSetup(i) || (mayRepeat && loop.calls >= kLeastShare * m_calls)) {
+            order.push_back(i);
+        }
+    }
+    std::ranges::stable_sort(order, {}, [&](std::size_t i) {
+        return std::tuple(!followsSetup(i), hasBlocks[i] || isDriver(all[i]), ~all[i].calls, all[i].depth);
     });
-    found.resize(std::min(found.size(), kMostLoops));
+    order.resize(std::min(order.size(), kMostLoops));
+    std::vector<NestedLoop> found;
+    std::ranges::transform(order, std::back_inserter(found), [&all](std::size_t i) { return all[i]; });
     return found;
 }
 

@@ -19,8 +19,9 @@ namespace stopline::replay {
 struct NestedLoop {
     seek::SourceFrame head;
     int lastLine = 0;
-    SourceLoop callLines = {};              ///< the first and last of its own lines that lead to calls
-    std::size_t depth = 0;                  ///< the loops around it
+    SourceLoop callLines = {}; ///< the first and last of its own lines that lead to calls
+    std::size_t depth = 0;     ///< the loops around it
+    SourceLoop::Counts counts = SourceLoop::Counts::Unknown;
     std::vector<std::uint32_t> starts = {}; ///< the first call of each iteration
     std::uint32_t end = 0;                  ///< after its last call
     std::uint32_t calls = 0;
@@ -40,8 +41,9 @@ class LoopNest {
     /// Takes the calls in their order. `site` tells calls on one line apart. It is 0 if a library makes the
     /// call.
     void add(std::uint32_t call, const seek::SourceStack& stack, std::uint64_t site, std::uint64_t peers = 0);
-    /// Those that hold a fair share of the calls. The likely time loop comes first.
-    [[nodiscard]] std::vector<NestedLoop> loops() const;
+    /// Those that hold a fair share of the calls. The likely time loop comes first. Unless the run
+    /// `isOver`, that one may have only begun.
+    [[nodiscard]] std::vector<NestedLoop> loops(bool isOver = true) const;
 
   private:
     struct Place {

@@ -1,6 +1,7 @@
 #include "replay/steps/source_loops.h"
 
 #include "gdbmi/source/source_file.h"
+#include "replay/steps/loop_counters.h"
 
 #include <QRegularExpression>
 
@@ -112,8 +113,11 @@ std::vector<SourceLoop> loopsOfFortran(const source::SourceFile& file) {
 
 std::vector<SourceLoop> sourceLoops(std::string_view path, std::string_view text) {
     const source::Form form = source::formOf(path, text);
-    return form == source::Form::C ? LoopsOfC(source::scanC(text)).loops()
-                                   : loopsOfFortran(source::SourceFile(text, form));
+    const source::SourceFile file(text, form);
+    std::vector<SourceLoop> loops =
+        form == source::Form::C ? LoopsOfC(source::scanC(text)).loops() : loopsOfFortran(file);
+    readCounters(file, loops);
+    return loops;
 }
 
 } // namespace stopline::replay

@@ -28,6 +28,24 @@ bool looksLikeSolver(const Timeline& timeline, const Iterations& inner) {
            inner.difference(*number)->call.call.value() - inner.calls(*number).first >= loop.length;
 }
 
+/// The loop only sends or only receives, whereas time steps exchange data.
+bool isOneWay(const Timeline& timeline, const Iterations& steps) {
+    constexpr std::uint32_t kMostCalls = 10'000; // a longer one is the program's work, as in a pipeline
+    const std::uint32_t first = steps.calls(1).first;
+    const std::uint32_t end = steps.calls(steps.count()).end;
+    CallReader reader(timeline, steps.rank());
+    bool sends = false;
+    bool receives = false;
+    for (std::uint32_t call = first; call < end && !(sends && receives); ++call) {
+        if (end - first > kMostCalls || timeline.collectiveOf({steps.rank(), CallIndex{call}})) {
+            return false;
+        }
+        sends = sends || reader.details(call).sendPeer != kNoPeer;
+        receives = receives || reader.details(call).recvPeer != kNoPeer;
+    }
+    return sends != receives;
+}
+
 } // namespace
 
 bool StepLoop::holds(const QString& file, int line) const {
@@ -157,7 +175,7 @@ std::vector<SourceLoop> StepSearch::loopsOfFile(const std::string& file) const {
 std::vector<StepLoop> StepSearch::loopsOfSource() const {
     std::vector<StepLoop> loops;
     CallReader reader(timeline(), m_rank);
-    for (const NestedLoop& loop : m_nest.loops()) {
+    for (const NestedLoop& loop : m_nest.loops(isOver())) {
         std::uint32_t end = loop.end;
         while (end < m_read && !reader.details(end).requests.empty()) { // waits are listed without a stack
             ++end;
@@ -168,6 +186,8 @@ std::vector<StepLoop> StepSearch::loopsOfSource() const {
                                   {}};
         loops.push_back({std::make_shared<Iterations>(timeline(), m_rank, loop.starts, end), head,
                          loop.lastLine, loop.hasInner, loop.callLines});
+        loops.back().isSetup = !isOver() && loop.counts == SourceLoop::Counts::Unknown &&
+                               isOneWay(timeline(), *loops.back().steps);
     }
     return loops;
 }
@@ -186,7 +206,8 @@ Task<std::vector<StepLoop>> StepSearch::loopsOfSequence() {
         }
         const bool leads = loop.varies && looksLikeSolver(timeline(), *loops.front().steps);
         const SourceLocation first = m_session.recording().sourceOf({m_rank, CallIndex{loop.firstCall}});
-        loops.insert(leads ? loops.begin() : loops.end(), {steps, first, 0, loop.varies});
+        const bool isSetup = !isOver() && isOneWay(timeline(), *steps);
+        loops.insert(leads ? loops.begin() : loops.end(), {steps, first, 0, loop.varies, {}, isSetup});
     }
     co_return loops;
 }
@@ -212,6 +233,7 @@ Task<std::vector<StepLoop>> StepSearch::run(bool readsStacks) {
             same->steps = other.steps; // these also tell which steps differ
         }
     }
+    std::ranges::stable_sort(loops, {}, &StepLoop::isSetup);
     co_return loops;
 }
 

@@ -18,6 +18,7 @@ struct StepLoop {
     int lastLine = 0;     ///< 0: only its calls are known
     bool hasInner = false;
     SourceLoop callLines = {}; ///< as in NestedLoop
+    bool isSetup = false;      ///< it seems to deal out data before the time loop, so it is no default
 
     [[nodiscard]] bool holds(const QString& file, int line) const;
     /// "12 steps of the loop at heat.c:55 in main"
@@ -43,6 +44,7 @@ class StepSearch {
     [[nodiscard]] const Timeline& timeline() const { return m_session.recording().timeline(); }
     /// The calls before MPI_Finalize.
     [[nodiscard]] std::uint32_t endOfCalls() const;
+    [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
     template <typename Data>
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
     Task<> readStacks();

@@ -96,7 +96,8 @@ const StepLoop* TimeSteps::chosen(RankId rank) const {
         return (samePlace ? 2 : 0) + (loop.steps->count() == m_choice->count ? 1 : 0);
     };
     const std::span<const StepLoop> all = loops(rank);
-    return all.empty() ? nullptr : &*std::ranges::max_element(all, {}, likeness);
+    const auto best = std::ranges::max_element(all, {}, likeness);
+    return best == all.end() || (best->isSetup && likeness(*best) == 0) ? nullptr : &*best;
 }
 
 void TimeSteps::choose(const StepLoop* loop) {

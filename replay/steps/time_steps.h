@@ -34,7 +34,7 @@ class TimeSteps : public QObject {
 
     /// As of the last update.
     [[nodiscard]] std::span<const StepLoop> loops(RankId rank) const;
-    /// Null if the rank has no loop.
+    /// Null if the rank has no loop, or only those of its setup.
     [[nodiscard]] const StepLoop* chosen(RankId rank) const;
     /// The choice holds for all ranks and later runs that have this loop. Null returns to the default.
     void choose(const StepLoop* loop);

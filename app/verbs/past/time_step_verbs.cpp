@@ -30,7 +30,7 @@ Task<TimeSteps*> awaitSteps(Context& c, RankId rank, TimeSteps::Effort effort) {
     c.progress(u"Finding the time steps"_s);
     co_await c.until([&] { return !steps.busy(rank); });
     c.progress({});
-    if (steps.chosen(rank) == nullptr) {
+    if (steps.loops(rank).empty()) {
         co_return failure(u"rank %1 has no loop with MPI calls so far"_s.arg(rankText(rank)));
     }
     co_return &steps;
@@ -103,6 +103,10 @@ Task<> gotoTimeStepVerb(Context& c) {
     const QString word = c.line.words.first();
     const QVector<mi::Frame> before = co_await framesIfStopped(c, rank);
     const TimeSteps* steps = co_await awaitSteps(c, rank, TimeSteps::Effort::Little);
+    if (steps->chosen(rank) == nullptr) {
+        co_return failure(
+            u"rank %1 has reached no time loop; `time-steps` lists its other loops"_s.arg(rankText(rank)));
+    }
     const StepLoop loop = *steps->chosen(rank);
     const std::uint32_t now = steps->stepOf(c.session.ranks().rank(rank), before);
     const std::uint32_t number = word == u"back" ? now - 1 : word == u"next" ? now + 1 : word.toUInt();

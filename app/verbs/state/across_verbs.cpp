@@ -3,6 +3,7 @@
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/state/block_slice.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
@@ -150,18 +151,16 @@ Task<> exportArrays(Context& c, Arrays arrays, QString path) {
     co_return status;
 }
 
-Task<> arrayVerb(Context& c) {
-    QString expression = c.line.rest.section(u" csv "_s, 0, 0);
-    const QStringList file = splitWords(c.line.rest.section(u" csv "_s, 1));
-    if (file.size() > 1) {
-        co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
-    }
-    const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
+Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QStringList file) {
     const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
     c.waiter.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
+    if (!reader.barePointers().empty() && reader.arrays().isEmpty()) {
+        const QString slice = co_await sliceOfBlock(c, reader, expression);
+        co_return co_await showArrays(c, slice, ranks, file);
+    }
     QJsonArray& list = c.reply.list(u"arrays");
     for (const auto& array : reader.arrays()) {
         c.print(array->rank(), u"%1 %2: %3"_s.arg(shortType(array->layout().type),
@@ -183,6 +182,16 @@ Task<> arrayVerb(Context& c) {
         co_await exportArrays(c, reader.arrays(), file.first());
     }
     co_return Unit{};
+}
+
+Task<> arrayVerb(Context& c) {
+    QString expression = c.line.rest.section(u" csv "_s, 0, 0);
+    const QStringList file = splitWords(c.line.rest.section(u" csv "_s, 1));
+    if (file.size() > 1) {
+        co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
+    }
+    const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
+    co_return co_await showArrays(c, expression, ranks, file);
 }
 
 Task<> modulesVerb(Context& c) {

@@ -24,6 +24,12 @@ Task<QString> nestedStepText(Inquest& inquest, RankId rank, EventIndex event, QV
     co_return isNested ? steps.text(rank, steps.stepAt(rank, event, stack)) : QString();
 }
 
+void addStepFact(Inquest& inquest, const QString& subject, const QString& step) {
+    if (!step.isEmpty()) {
+        inquest.result.facts.push_back({explain::Fact::Kind::Variables, u"%1 in %2."_s.arg(subject, step)});
+    }
+}
+
 } // namespace
 
 Task<> nameTimeSteps(Inquest& inquest) {
@@ -32,16 +38,14 @@ Task<> nameTimeSteps(Inquest& inquest) {
     if (report != nullptr && !report->differences.empty()) {
         const compare::CallSpot call = report->differences.front().call;
         const QString text = co_await nestedStepText(inquest, call.rank, call.event, stack);
-        if (!text.isEmpty()) {
-            inquest.note(u"The first differing call lies in "_s + text);
-        }
+        addStepFact(inquest, u"The first differing call lies"_s, text);
     }
     if (!inquest.verdicts.empty() && !inquest.verdicts.front().steps.isEmpty()) {
         const explain::Step first = inquest.verdicts.front().steps.first();
         stack << first.location << first.callers.value_or(QVector<SourceLocation>());
         const QString text = co_await nestedStepText(inquest, first.rank, first.event, stack);
-        if (!text.isEmpty() && first.location.known()) {
-            inquest.note(u"The place at %1 lies in %2"_s.arg(lineText(first.location), text));
+        if (first.location.known()) {
+            addStepFact(inquest, u"The place at %1 lies"_s.arg(lineText(first.location)), text);
         }
     }
     co_return Unit{};

@@ -4,8 +4,8 @@
 
 namespace stopline::replay {
 
-/// Tells the time steps of the first difference and of the cause, if the time loop has inner loops. The
-/// counts of calls and lines say little then.
+/// Adds facts with the time steps of the first difference and of the cause, if the time loop has inner loops.
+/// The counts of calls and lines say little then.
 Task<> nameTimeSteps(Inquest& inquest);
 
 } // namespace stopline::replay

@@ -56,7 +56,7 @@ class JourneyTest : public WindowFixture {
         rank(3).location.line = 99;
         finish();
         QCOMPARE(said(), QStringLiteral(
-                             "Undone (Step over): rank 3 is at solver.c:99; ranks 0,1 are at solver.c:117; "
+                             "Undid Step over: rank 3 is at solver.c:99; ranks 0,1 are at solver.c:117; "
                              "rank 2 stayed"));
     }
 
@@ -70,7 +70,7 @@ class JourneyTest : public WindowFixture {
             rank(i) = RankView{};
         }
         finish(true, QStringLiteral("not started"));
-        QCOMPARE(said(), QStringLiteral("Undone (Run): the job is not started"));
+        QCOMPARE(said(), QStringLiteral("Undid Run: the job is not started"));
     }
 
     void undoOfAChoiceNamesTheExecutionThatIsBack() {
@@ -85,7 +85,7 @@ class JourneyTest : public WindowFixture {
         m_window->actions()->undo->trigger();
         s.executions = {{1, 0, {}, 14, true}, {2, 1, choice, 12, false}};
         finish();
-        QCOMPARE(said(), QStringLiteral("Undone (rank 0's MPI_Recv at event 3 takes rank 2's message): execution 1 is on show"));
+        QCOMPARE(said(), QStringLiteral("Undid the choice that rank 0's MPI_Recv at event 3 takes rank 2's message: execution 1 is on show"));
     }
 
     void redoAfterNothingWasStarted() {
@@ -102,7 +102,7 @@ class JourneyTest : public WindowFixture {
             rank(i).place = Place{};
         }
         finish();
-        QCOMPARE(said(), QStringLiteral("Done again (Continue): ranks 0-3 are before MPI_Init"));
+        QCOMPARE(said(), QStringLiteral("Redid Continue: ranks 0-3 are before MPI_Init"));
     }
 
     /// Where ranks that ran were is known when the operation begins, not when it is asked for.

@@ -19,6 +19,10 @@ class NoArray(ValueError):
     """The value is something else."""
 
 
+class UnknownLength(ValueError):
+    """Neither the type nor the subscript gives an end."""
+
+
 class Axis(NamedTuple):
     first: int
     length: int
@@ -57,7 +61,7 @@ def select(reader: Reader, subscript: str, lower: int, upper: Optional[int], str
     elif not fortran:
         last -= 1
     if last is None:
-        raise ValueError(f"The length is unknown. Give a range, as in {'x(1:n)' if fortran else 'p[0:n]'}.")
+        raise UnknownLength(f"The length is unknown. Give a range, as in {'x(1:n)' if fortran else 'p[0:n]'}.")
     if step < 1:
         raise ValueError("The step must be positive.")
     if upper is not None and (first < lower or last > upper):

@@ -1,4 +1,5 @@
 """Describes where the elements of an array or slice are. Stopline reads the memory itself."""
+import contextlib
 import os
 import re
 from typing import Any, Dict, List, Optional, Tuple
@@ -7,7 +8,8 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import READER, evaluate, refuse_assignment
 from stopline_gdb.expressions.pointers import owned_pointer
-from stopline_gdb.expressions.slices import Axis, Shape, address_of, fortran_slice, last_group, member_of, select, split
+from stopline_gdb.expressions.slices import (Axis, Shape, UnknownLength, address_of, fortran_slice, last_group,
+                                             member_of, select, split)
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.source.statements import masked
@@ -126,11 +128,28 @@ def local_process() -> Dict[str, Any]:
     return {"pid": gdb.selected_inferior().pid, "host": host}
 
 
+def _bare_pointer(text: str) -> Optional[Dict[str, int]]:
+    """For a pointer to numbers, whose allocation may tell their count."""
+    with contextlib.suppress(gdb.error, ValueError):
+        value = evaluate(text)
+        if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR and int(value) != 0:
+            kind = value.dereference().type.strip_typedefs()
+            _element(kind)
+            return {"pointer": int(value), "size": kind.sizeof}
+    return None
+
+
 def describe(text: str) -> Dict[str, Any]:
     refuse_assignment(text)
     fortran, text = in_fortran(), text.strip()
     member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
-    blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)
+    try:
+        blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)
+    except UnknownLength as error:
+        pointer = None if fortran else _bare_pointer(text)
+        if pointer is None:
+            raise
+        return {"problem": str(error), **pointer}
     if not axes:
         raise ValueError(f"{text} is not an array.")
     for name in re.findall(r"\w+", member[2]) if member else ():
