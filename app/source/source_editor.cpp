@@ -4,6 +4,7 @@
 #include "app/widgets/theme.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/language/language.h"
 
 #include <QFrame>
@@ -80,13 +81,11 @@ void paint(QsciLexer* lexer, const QColor& colour, std::initializer_list<int> st
     }
 }
 
-QsciLexer* makeLexerFor(const QString& file, bool dark, QObject* parent) {
-    const QString suffix = QFileInfo(file).suffix().toLower();
+QsciLexer* makeLexerFor(const QString& file, const QString& text, bool dark, QObject* parent) {
     const SyntaxColours c = syntaxColours(dark);
     if (replay::languageOfFile(file) == replay::LanguageId::Fortran) {
         using L = QsciLexerFortran77;
-        const bool fixedForm = suffix == QLatin1StringView("f") || suffix == QLatin1StringView("for") ||
-                               suffix == QLatin1StringView("f77") || suffix == QLatin1StringView("ftn");
+        const bool fixedForm = source::formOf(file.toStdString(), text.toStdString(), true) == source::Form::FixedFortran;
         QsciLexer* lexer = fixedForm ? new QsciLexerFortran77(parent) : new QsciLexerFortran(parent);
         paint(lexer, c.keyword, {L::Keyword, L::DottedOperator});
         paint(lexer, c.comment, {L::Comment});
@@ -222,7 +221,7 @@ void SourceEditor::reload() {
 
 void SourceEditor::makeLexer() {
     QsciLexer* old = lexer();
-    QsciLexer* fresh = makeLexerFor(m_file.isEmpty() ? m_debugPath : m_file, isDark(palette()), this);
+    QsciLexer* fresh = makeLexerFor(m_file.isEmpty() ? m_debugPath : m_file, text(), isDark(palette()), this);
     const QPalette& p = palette();
     fresh->setDefaultPaper(p.color(QPalette::Base));
     fresh->setPaper(p.color(QPalette::Base));

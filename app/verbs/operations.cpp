@@ -41,8 +41,7 @@ Task<> performMove(Context& c, std::function<void()> request) {
     co_return Unit{};
 }
 
-Task<> awaitSearch(Context& c, Status begun) {
-    co_await begun;
+Task<> awaitEndOfSearch(Context& c) {
     const OperationWatch progress(c);
     c.onCancel([&c] { c.session.control().cancel(); });
     c.waiter.wakeOn(c.session.events(), &SessionEvents::originChanged);
@@ -54,6 +53,12 @@ Task<> awaitSearch(Context& c, Status begun) {
     if (!over) {
         co_return timeout(u"still under way (%1); `cancel` ends it"_s.arg(c.session.control().operation()));
     }
+    co_return Unit{};
+}
+
+Task<> awaitSearch(Context& c, Status begun) {
+    co_await begun;
+    co_await awaitEndOfSearch(c);
     co_return c.session.searches().searchResult();
 }
 

@@ -34,5 +34,7 @@ Task<QString> performOperation(Context& c, std::function<void()> request);
 Task<> performMove(Context& c, std::function<void()> request);
 /// Waits for the search of the past that has `begun`, and for the move to its result.
 Task<> awaitSearch(Context& c, Status begun);
+/// For a search whose failure is no error of the command.
+Task<> awaitEndOfSearch(Context& c);
 
 } // namespace stopline::app

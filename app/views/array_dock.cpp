@@ -49,7 +49,6 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     }
     buildContent(pages);
     connectWholePage();
-    m_notice = new MomentNotice(session, look, this);
     followValues();
     connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
         if (m_ranks.isEmpty() && !showsWhole()) {
@@ -107,6 +106,11 @@ void ArrayDock::buildContent(QWidget* pages) {
     column->setContentsMargins({});
     column->setSpacing(0);
     column->addLayout(row, 1);
+    m_notice = new MomentNotice(m_session, &look(), this);
+    column->removeWidget(m_notice);
+    qobject_cast<QBoxLayout*>(m_notice->layout())->setDirection(QBoxLayout::TopToBottom);
+    form->insertRow(3, m_notice);
+    m_notice->hide();
     setFocusProxy(m_entry);
 }
 

@@ -30,15 +30,29 @@ using namespace replay;
 
 namespace {
 
+/// Drops the listings among the facts if they would push the cause out of sight. Returns their number.
+std::size_t foldFacts(explain::Explanation& result) {
+    constexpr qsizetype kMostLines = 8;
+    if (result.verdicts.empty() || textLines(result, explain::Part::Facts).size() <= kMostLines) {
+        return 0;
+    }
+    return std::erase_if(
+        result.facts, [](const explain::Fact& one) { return !one.frames.isEmpty() || !one.lines.isEmpty(); });
+}
+
 /// A step's tooltip has all digits, and the Stack panel its callers.
-QString briefText(explain::Explanation result) {
+QString briefText(explain::Explanation result, bool showsAllFacts) {
     for (explain::Verdict& verdict : result.verdicts) {
         for (explain::Step& step : verdict.steps) {
             step.text = withShortNumbers(step.text);
             step.callers.reset();
         }
     }
-    return richText(result);
+    const std::size_t folded = showsAllFacts ? 0 : foldFacts(result);
+    const QString link =
+        QObject::tr("<p><a href='facts:all'>Show the facts with output and stacks (%1)</a></p>").arg(folded);
+    return richText(result).insert(richText(result, explain::Part::Facts).size(),
+                                   folded > 0 ? link : QString());
 }
 
 } // namespace
@@ -111,20 +125,24 @@ QString ExplanationDock::overview() const {
     } else if (const auto& saved = m_session.saving().savedChain(); !saved.empty()) {
         add(tr("Origin"), tr("The saved chain leads to %1.").arg(saved.back().where), u"origin"_s);
     }
+    const QString good = m_session.comparison().options().reference.isEmpty()
+                             ? tr("<a href='verb:keep-good'>Keep a run that is good</a>")
+                             : tr("<a href='verb:explain'><b>Compare with the good run</b></a>");
     return html +
            tr("<p><b>Ways to a cause</b></p>"
               "<p><a href='verb:explain'>Explain this run</a> if it hangs, crashes or prints a NaN.</p>"
               "<p>Right-click a variable to see where its value came from.</p>"
-              "<p>Did it work before your edit? <a href='verb:keep-good'>Keep a run that is good</a>, or <a "
-              "href='page:comparison'>choose a saved one</a>.</p>"
+              "<p>Did it work before your edit? %1, or <a href='page:comparison'>choose a saved one</a>.</p>"
               "<p>Search the run for <a href='verb:check-memory'>memory errors</a> or <a "
-              "href='verb:check-threads'>data races</a>.</p>");
+              "href='verb:check-threads'>data races</a>.</p>")
+               .arg(good);
 }
 
 void ExplanationDock::reload() {
     const ExplainApi& explainer = m_session.explainer();
     const explain::Explanation* result = explainer.explanation();
-    QString html = result != nullptr              ? briefText(*result) + u"<hr>"_s
+    m_showsAllFacts = m_showsAllFacts && !explainer.explaining();
+    QString html = result != nullptr              ? briefText(*result, m_showsAllFacts) + u"<hr>"_s
                    : explainer.facts() != nullptr ? richText(*explainer.facts(), explain::Part::Facts)
                                                   : QString();
     html += explainer.explaining() ? tr("<p><i>Searching the past for the cause…</i></p>") : overview();
@@ -179,6 +197,9 @@ void ExplanationDock::markEdit(const QString& bad, const QString& good) {
 void ExplanationDock::follow(const QUrl& link) {
     if (link.scheme() == u"page") {
         emit m_look->viewWanted(link.path(), {});
+    } else if (link.scheme() == u"facts") {
+        m_showsAllFacts = true;
+        reload();
     } else if (link.scheme() == u"verb") {
         if (link.path().startsWith(u"check-")) {
             emit m_look->viewWanted(u"findings"_s, {});
@@ -199,6 +220,7 @@ void ExplanationDock::follow(const QUrl& link) {
 QPushButton* newExplainButton(Look* look, QWidget* parent) {
     auto* button = new QPushButton(QObject::tr("Explain"), parent);
     button->setObjectName(u"explainButton"_s);
+    button->setFocusPolicy(Qt::TabFocus); // its banner goes, and would pass the focus on
     button->setToolTip(QObject::tr("Search the past for the cause, and test it in a replay"));
     QObject::connect(button, &QPushButton::clicked, look, [look] { emit look->commandWanted(u"explain"_s); });
     return button;

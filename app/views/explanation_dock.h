@@ -35,6 +35,7 @@ class ExplanationDock : public QDockWidget {
     Look* m_look;
     QTextBrowser* m_view = new QTextBrowser(this);
     QString m_html;
+    bool m_showsAllFacts = false;
 };
 
 /// For the banner of a failure.

@@ -152,8 +152,10 @@ void WholeArrayView::limitDepth() {
     const std::pair before(m_depth->minimum(), m_depth->maximum());
     m_depth->setRange(bounded(m_array->origin.at(axis)),
                       bounded(m_array->origin.at(axis) + m_array->extent.at(axis) - 1));
-    if (before != std::pair(m_depth->minimum(), m_depth->maximum())) { // the outer planes are often ghosts
-        m_depth->setValue(bounded(m_array->origin.at(axis) + m_array->extent.at(axis) / 2));
+    if (before != std::pair(m_depth->minimum(), m_depth->maximum())) {
+        // The outer planes of each block are often ghosts.
+        const ArrayBlock& block = m_array->blocks.at(m_array->blocks.size() / 2);
+        m_depth->setValue(bounded(block.origin.at(axis) + block.extent.at(axis) / 2));
     }
 }
 

@@ -64,7 +64,9 @@ void MainWindow::tickStyle() {
 }
 
 void MainWindow::splitAsDefault() {
-    m_splitter->setSizes({6000, 4000});
+    // Under a laptop's title bar, the source still has 22 lines and an array's picture 300 pixels.
+    const bool isLow = testAttribute(Qt::WA_Resized) && height() < 768;
+    m_splitter->setSizes(isLow ? QList<int>{6400, 3600} : QList<int>{6000, 4000});
 }
 
 void MainWindow::followPanelContents() {
@@ -101,6 +103,9 @@ void MainWindow::fitInto(const QRect& available) {
     if (!isMaximized() && (width() > room.width() || height() > room.height())) {
         resize(size().boundedTo(room.size()));
         move(available.topLeft());
+        if (m_debugSplit.isEmpty() && !QSettings().contains(QStringLiteral("window/splitter"))) {
+            splitAsDefault();
+        }
     }
 }
 

@@ -10,8 +10,28 @@
 #include <QAction>
 #include <QHeaderView>
 #include <QSettings>
+#include <QStyledItemDelegate>
 
 namespace stopline::app {
+
+namespace {
+
+/// Drops the class or module of a function whose name does not fit.
+class FunctionDelegate : public QStyledItemDelegate {
+  public:
+    using QStyledItemDelegate::QStyledItemDelegate;
+
+  protected:
+    void initStyleOption(QStyleOptionViewItem* option, const QModelIndex& index) const override {
+        constexpr int kMargins = 6;
+        QStyledItemDelegate::initStyleOption(option, index);
+        if (option->fontMetrics.horizontalAdvance(option->text) + kMargins > option->rect.width()) {
+            option->text = shortFunction(option->text);
+        }
+    }
+};
+
+} // namespace
 
 StackDock::StackDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Stack"), parent), m_session(session), m_look(look), m_model(new StackModel(this)),
@@ -20,6 +40,7 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
     setObjectName(QStringLiteral("stack"));
     setWidget(m_view);
     m_view->setModel(m_model);
+    m_view->setItemDelegateForColumn(StackModel::Function, new FunctionDelegate(this));
     m_view->header()->setSectionResizeMode(StackModel::Level, QHeaderView::ResizeToContents);
     m_view->header()->setStretchLastSection(false);
     m_view->header()->setSectionResizeMode(StackModel::Function, QHeaderView::Stretch);

@@ -124,7 +124,7 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
             return {};
         }
     case Qt::ToolTipRole:
-        if (index.column() == Function && replay::functionLabel(frame.function) != frame.function) {
+        if (index.column() == Function && (frame.function.contains(u"::") || replay::functionLabel(frame.function) != frame.function)) {
             return QStringLiteral("<p>%1</p>").arg(frame.function.toHtmlEscaped());
         }
         return frame.line > 0 ? QStringLiteral("%1:%2")

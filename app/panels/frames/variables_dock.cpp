@@ -12,6 +12,7 @@
 #include "app/widgets/value_actions.h"
 #include "replay/language/language.h"
 #include "replay/symbols/function_label.h"
+#include "app/script/text.h"
 
 #include <QAction>
 #include <QBoxLayout>
@@ -27,6 +28,8 @@ namespace {
 
 /// Sooner, "reading…" would flicker at every step.
 constexpr int kPatienceMs = 200;
+/// A method with so few works on its members, and there is room for them.
+constexpr int kFewVariables = 5;
 constexpr auto kEditTriggers = QAbstractItemView::DoubleClicked | QAbstractItemView::EditKeyPressed |
                                QAbstractItemView::SelectedClicked;
 
@@ -268,7 +271,7 @@ void VariablesDock::reload() {
     }
     const mi::Frame& frame = m_look->frames().at(level);
     const RankId rank = m_look->rank();
-    setWindowTitle(tr("Variables — rank %1, %2").arg(rankText(rank)).arg(replay::functionLabel(frame.function)));
+    setWindowTitle(tr("Variables — rank %1, %2").arg(rankText(rank)).arg(shortFunction(frame.function)));
     // The depth tells apart the calls of a function that calls itself.
     const QString function = QStringLiteral("%1 %2").arg(frame.function, frame.fullName);
     const QString scope =
@@ -292,6 +295,9 @@ void VariablesDock::reload() {
                     self->m_rank = rank;
                 }
                 self->m_scope = scope;
+                if (answer.value().size() <= kFewVariables && !self->m_opened.contains(function)) {
+                    self->m_opened[function].insert(QStringLiteral("this"));
+                }
                 // The opened values end with their process, and with their gdb.
                 const replay::RankView view = self->m_session.ranks().rank(rank);
                 self->m_model->setLineNames(self->m_lineNames.at(frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line));

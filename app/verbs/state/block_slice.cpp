@@ -1,7 +1,6 @@
 #include "app/verbs/state/block_slice.h"
 
 #include "app/verbs/operations.h"
-#include "replay/job/task_group.h"
 #include "replay/reverse/pointer_target.h"
 
 #include <QRegularExpression>
@@ -19,10 +18,12 @@ Task<QString> sliceOfBlock(Context& c, const ArrayReader& reader, QString pointe
         const auto target = std::make_shared<PointerTarget>();
         const OriginApi::TargetHandler keep = [target](const PointerTarget& found) { *target = found; };
         const Status begun = c.session.origin().findTarget(bare.rank, pointer, keep);
-        const Status found = co_await attempt(awaitSearch(c, begun));
+        if (begun) {
+            co_await awaitEndOfSearch(c);
+        }
         const seek::BlockFacts& block = target->facts;
         // Inside a block, a pointer can belong to any part of a pool or structure.
-        if (!found || target->address != bare.address || block.kind != seek::BlockFacts::Kind::Heap ||
+        if (target->address != bare.address || block.kind != seek::BlockFacts::Kind::Heap ||
             block.offset != 0 || !block.release.empty() || !target->notes.isEmpty()) {
             co_return failure(reader.problems().join(u'\n'));
         }

@@ -1,9 +1,11 @@
 #include "replay/session/explain/step_names.h"
 
-#include "replay/session/api/comparison_api.h"
 #include "replay/steps/time_steps.h"
 
 #include <QDeadlineTimer>
+
+#include <algorithm>
+#include <iterator>
 
 namespace stopline::replay {
 
@@ -21,7 +23,28 @@ Task<QString> nestedStepText(Inquest& inquest, RankId rank, EventIndex event, QV
     co_await Inquest::until(isOver);
     const StepLoop* loop = steps.chosen(rank);
     const bool isNested = !steps.busy(rank) && loop != nullptr && loop->hasInner && loop->steps->count() > 1;
-    co_return isNested ? steps.text(rank, steps.stepAt(rank, event, stack)) : QString();
+    if (!isNested) {
+        co_return QString();
+    }
+    const std::uint32_t step = steps.stepAt(rank, event, stack);
+    const bool isInLoop = std::ranges::any_of(
+        stack, [loop](const SourceLocation& frame) { return loop->holds(frame.file, frame.line); });
+    if (step > loop->steps->count() && isInLoop) { // that step has made no call
+        co_return u"time step %1"_s.arg(step);
+    }
+    // After the loop's last call, only the stack tells whether the loop has ended.
+    const bool mayHaveEnded = !isInLoop && event >= loop->steps->bounds(loop->steps->count()).second;
+    co_return mayHaveEnded ? QString() : steps.text(rank, step);
+}
+
+QVector<SourceLocation> failedStack(const Inquest& inquest) {
+    QVector<SourceLocation> stack;
+    for (const explain::Fact& fact : inquest.result.facts) {
+        if (fact.kind == explain::Fact::Kind::Stack) {
+            std::ranges::transform(fact.frames, std::back_inserter(stack), &explain::Fact::Frame::location);
+        }
+    }
+    return stack;
 }
 
 void addStepFact(Inquest& inquest, const QString& subject, const QString& step) {
@@ -33,15 +56,14 @@ void addStepFact(Inquest& inquest, const QString& subject, const QString& step) 
 } // namespace
 
 Task<> nameTimeSteps(Inquest& inquest) {
-    QVector<SourceLocation> stack;
-    const compare::Report* report = inquest.session.comparison.report();
-    if (report != nullptr && !report->differences.empty()) {
-        const compare::CallSpot call = report->differences.front().call;
-        const QString text = co_await nestedStepText(inquest, call.rank, call.event, stack);
-        addStepFact(inquest, u"The first differing call lies"_s, text);
+    if (const std::optional<RankView> failed = inquest.ending.failed) {
+        const QVector<SourceLocation> stack = failedStack(inquest);
+        const QString text = co_await nestedStepText(inquest, failed->rank, failed->place.event, stack);
+        addStepFact(inquest, u"Rank %1 has failed"_s.arg(rankText(failed->rank)), text);
     }
     if (!inquest.verdicts.empty() && !inquest.verdicts.front().steps.isEmpty()) {
         const explain::Step first = inquest.verdicts.front().steps.first();
+        QVector<SourceLocation> stack;
         stack << first.location << first.callers.value_or(QVector<SourceLocation>());
         const QString text = co_await nestedStepText(inquest, first.rank, first.event, stack);
         if (first.location.known()) {

@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// Adds facts with the time steps of the first difference and of the cause, if the time loop has inner loops.
+/// Adds facts with the time steps of the failure and of the cause, if the time loop has inner loops.
 /// The counts of calls and lines say little then.
 Task<> nameTimeSteps(Inquest& inquest);
 

@@ -1,14 +1,16 @@
 # Time steps, and the daily loop of edit, rebuild and compare.
 include(../case_tests.cmake)
-stopline_case_tests(daily daily openmpi ${MPIRUN_OPENMPI} . "time_steps|saved_run_as_reference|breakpoints_follow")
+stopline_case_tests(daily daily openmpi ${MPIRUN_OPENMPI} .
+    "time_steps|setup_and_blocks|length_of_a_pointer|saved_run_as_reference|breakpoints_follow")
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 add_executable(daily_window_test window_test.cpp)
 set_target_properties(daily_window_test PROPERTIES AUTOMOC ON)
 target_link_libraries(daily_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
 target_compile_definitions(daily_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs")
-add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime)
-add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory)
+add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime coloursFreeFormByItsText)
+add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
+    arraysKeepTheirShape comparesAFailedRun)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
 set_tests_properties(e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
     LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000")

@@ -1,4 +1,5 @@
 """Time steps, and good runs that outlast a rebuild."""
+import re
 import shutil
 import subprocess
 import sys
@@ -10,6 +11,7 @@ from checkpoint_case import MEANWHILE, Case, job  # noqa: E402
 
 TEXT = (Path(__file__).resolve().parent / "programs/nested_steps.c").read_text()
 BROKEN = "\n" * 4 + TEXT.replace("1.0 * step", "1.1 * step")
+BLOCKS = (Path(__file__).resolve().parent / "programs/blocks.c").read_text()
 JOB = job("./nested")
 
 
@@ -29,7 +31,7 @@ class Tests(Case):
     def expect_cause(self, output: str) -> None:
         self.assertRegex(output, rf"1\. cause +\[0\] {at('1.1 *', BROKEN)} .*\n +\| double load = 1\.1 \* step;")
         self.assertIn("| double load = 1.0 * step;", output)
-        self.assertIn(f"The place at {at('1.1 *', BROKEN)} lies in time step 1 of 12.", output)
+        self.assertIn(f"Fact: The place at {at('1.1 *', BROKEN)} lies in time step 1 of 12.", output)
 
     def explain(self) -> str:
         return self.script("run; wait exited; explain", "--reference", "good.stopline", *JOB)
@@ -54,6 +56,33 @@ class Tests(Case):
                              "continue; wait; time-steps; goto-time-step back; expect print step rank 0 = 2", *JOB)
         self.assertIn("[0] in time step 1 of 1\n", output)
         self.assertIn("[0] in time step 3 of 3\n", output)
+
+    def test_setup_and_blocks(self) -> None:
+        self.build(BLOCKS)
+        output = self.script(f"break advance; run; wait; time-steps; -goto-time-step 1; delete 1; "
+                             f"break {at('cells[0]++', BLOCKS)}; continue; wait; time-steps; delete 2; continue; "
+                             "wait exited; time-steps; goto-time-step 17; expect print cells[0] rank 0 = 16", *JOB)
+        for text in (f"  1: 21 steps of the loop at {at('for (int row', BLOCKS)}", "rank 0 has reached no time loop",
+                     f"* 1: 1 step of the loop at {at('for (int i', BLOCKS)}",
+                     f"* 1: 30 steps of the loop at {at('for (int i', BLOCKS)}"):
+            self.assertIn(text, output)
+
+    def test_length_of_a_pointer(self) -> None:
+        self.build(BLOCKS)
+        output = self.script(f"break {at('advance(table', BLOCKS)}; break {at('MPI_Finalize', BLOCKS)}; run; wait; "
+                             "expect array table contains [0:21]: 21 values; array table rank 1; "
+                             "-array table rank all; -array table+1; -array &rank; delete 1; continue; wait; "
+                             "-array table", *JOB)
+        self.assertIn("[1] int [0:22]: 22 values, min 0 at [0], max 20 at [20]", output)
+        self.assertIn("The allocated lengths differ: [0] 21, [1] 22.", output)
+        self.assertEqual(output.count("The length is unknown"), 3, output)
+
+    def test_step_of_a_failure(self) -> None:
+        for code, condition, facts in (("trade(field);", "step == 4", ["4 of 4"]), ("double load", "step == 4", ["4"]),
+                                       ("free(field)", "1", [])):
+            self.build(TEXT.replace(code, f"if (rank == 0 && {condition}) abort();\n{code}"))
+            output = self.script("run; wait; explain", *JOB)
+            self.assertEqual(re.findall(r"Fact: Rank 0 has failed in time step (.*)\.", output), facts, output)
 
     def test_steps_without_stacks(self) -> None:
         self.build()

@@ -35,6 +35,8 @@
 #include <QTextBrowser>
 #include <QTreeWidget>
 
+#include <QStatusBar>
+#include <Qsci/qscilexer.h>
 #include <memory>
 #include <optional>
 
@@ -101,7 +103,7 @@ class DailyWindowTest : public QObject {
         m_window.reset();
         m_session = std::make_unique<Session>();
         m_window = std::make_unique<MainWindow>(api(), MainWindow::Memory::None);
-        m_window->resize(1366, 768);
+        m_window->fitInto({0, 0, 1366, 768});
         m_window->show();
         m_window->activateWindow();
         QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
@@ -159,6 +161,7 @@ class DailyWindowTest : public QObject {
         QCOMPARE(m_window->rankStrip()->content().place, u"before MPI_Bcast"_s);
         const auto* output = in<QPlainTextEdit>(u"output"_s);
         SOON(output->extraSelections().value(0).cursor.selectedText().startsWith(u"[0] step 5 row 1:"));
+        QVERIFY(editor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN) >= 22);
         shoot(u"step"_s);
 
         start(u"goto-iteration 100"_s);
@@ -184,6 +187,61 @@ class DailyWindowTest : public QObject {
         in<QLineEdit>(u"origin"_s)->setFocus();
         QTest::keyClick(m_window->windowHandle(), Qt::Key_Z, Qt::ControlModifier);
         SOON(m_session->nextRedo().has_value() && isInStep(9));
+        SOON(m_window->statusBar()->currentMessage().startsWith(u"Undid the search: "));
+    }
+
+    void arraysKeepTheirShape() {
+        runToStep(3);
+        emit m_window->look()->viewWanted(u"array"_s, u"field"_s);
+        SOON(in<QLineEdit>(u"array"_s)->text() == u"field[0:160]" && idle());
+
+        // The values show the ghost cells after an exchange, but not at the start of a step.
+        start(u"break nested_steps.c:30"_s);
+        click(u"Continue"_s);
+        SOON(idle() && api().ranks().rank(RankId(0)).location.line == 30 &&
+             api().ranks().rank(RankId(1)).location.line == 30);
+        emit m_window->look()->viewWanted(u"whole-array"_s, u"field[0:10][0:16]"_s);
+        auto* picture = m_window->findChild<ArrayPicture*>();
+        SOON(picture->scan() != nullptr);
+        const WholeArray before = picture->scan()->array();
+        const double highest = picture->scan()->range().high;
+        QCOMPARE(before.extent[1], 16);
+        named<QSlider>(u"timeStep"_s)->setValue(9);
+        SOON(isInStep(9) && picture->scan() != nullptr && picture->scan()->range().high > highest);
+        QVERIFY(picture->scan()->array().extent == before.extent);
+    }
+
+    void comparesAFailedRun() {
+        run(u"springs.cpp"_s, u"mpicxx"_s);
+        click(u"Keep as the good run"_s);
+        SOON(named(u"goodRunOffer"_s)->isVisible());
+        edit(u"2 * m_x[i]"_s, u"3 * m_x[i]"_s);
+        edit(u"return sum;"_s, u"return MPI_Abort(MPI_COMM_WORLD, 1);"_s);
+        build();
+        click(u"Restart"_s);
+        auto* summary = in<QTextBrowser>(u"explanation"_s);
+        const auto placeOf = [summary](const QString& text) {
+            return summary->cursorRect(summary->document()->find(text)).center();
+        };
+        SOON(summary->isVisible() && idle() && api().ranks().rank(RankId(0)).phase == RankPhase::Stopped &&
+             api().ranks().rank(RankId(1)).phase == RankPhase::Stopped);
+        QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Compare with the good"_s));
+        SOON(api().explainer().explanation() != nullptr && idle() && currentLine().contains(u"3 * m_x"));
+        QVERIFY(summary->viewport()->rect().contains(placeOf(u"1. cause ["_s)));
+        QVERIFY(!summary->toPlainText().contains(u"has stopped here"));
+        QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, placeOf(u"Show the facts"_s));
+        QVERIFY(summary->toPlainText().contains(u"has stopped here"));
+        const VariablesModel* variables = m_window->findChild<VariablesDock*>()->model();
+        SOON(!variables->match(variables->index(0, 0), Qt::DisplayRole, u"m_left"_s, 1, Qt::MatchRecursive)
+                  .isEmpty());
+    }
+
+    void coloursFreeFormByItsText() {
+        const QString file = m_home.filePath(u"free.F"_s);
+        QVERIFY(QFile::copy(QStringLiteral(SOURCES "/seepage.f90"), file));
+        openWindow();
+        QCOMPARE(m_window->sourceView()->openFile(file, 1), QString());
+        QCOMPARE(editor()->lexer()->language(), "Fortran");
     }
 
     void anMpiErrorHasABanner() {

@@ -80,6 +80,12 @@ TEST(Iterations, ListTheLoopAroundASolver) {
     EXPECT_EQ(loopSummary(last, 1), "5x16@1");
 }
 
+TEST(Iterations, AreNotCutByAFunctionThatEachCallsTwice) {
+    const std::string step = "hbcdefgijh";
+    const std::string summary = loopSummary(repeated("xy" + repeated(step, 9) + 'z' + step, 6));
+    EXPECT_TRUE(summary.starts_with("60x10@")) << summary;
+}
+
 TEST(Iterations, FindExtraAndMissingCalls) {
     const std::string some = repeated("abcd", 10);
     EXPECT_EQ(loopSummary(some + "abcdx" + some + "abc" + some), "32x4@0 11:44 22:88");
