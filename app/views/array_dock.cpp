@@ -15,12 +15,14 @@
 #include <QFrame>
 #include <QHBoxLayout>
 #include <QHeaderView>
+#include <QPointer>
 #include <QRegularExpression>
 #include <QScrollArea>
 #include <QScrollBar>
 #include <QStackedWidget>
 #include <QTextDocument>
 #include <QVBoxLayout>
+#include <tuple>
 
 namespace stopline::app {
 
@@ -197,17 +199,25 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
-        if (std::exchange(m_isNew, false) && !m_reader->barePointers().empty() && !showsWhole()) {
-            // The verb finds the allocated length, and returns here with a slice.
-            emit look().commandWanted(u"array"_s, m_ranks.isEmpty()
-                                                      ? QStringList{m_expression}
-                                                      : QStringList{m_expression, u"rank"_s, m_ranks});
+        if (std::exchange(m_isNew, false) && ranks.size() == 1 && !m_reader->barePointers().empty()) {
+            findLength(m_reader->barePointers().front());
         }
         if (showsWhole() && !m_arrays.isEmpty()) {
             noteScopes();
             assemble(ranks, function);
         }
     });
+}
+
+void ArrayDock::findLength(const BarePointer& bare) {
+    const auto show = [self = QPointer(this), bare](const PointerTarget& target) {
+        if (const QString slice = bare.sliceOf(target);
+            self && self->m_expression == target.expression && !slice.isEmpty()) {
+            self->setSlice(slice, QString::number(bare.rank.value())); // other ranks have other lengths
+        }
+    };
+    // Without a replay, the request for a range stays.
+    std::ignore = m_session.origin().findTarget(bare.rank, m_expression, show);
 }
 
 void ArrayDock::noteScopes() {

@@ -21,9 +21,9 @@ class MomentNotice;
 /// A slice of an array on one or more ranks.
 class ArrayDock : public FollowingDock {
   public:
-    using Access =
-        replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi,
-                     replay::InspectorApi, replay::RecordingApi, replay::SearchApi, replay::FindingApi>;
+    using Access = replay::Uses<replay::OriginApi, replay::RankApi, replay::RankGroups, replay::ControlApi,
+                                replay::BreakpointApi, replay::InspectorApi, replay::RecordingApi,
+                                replay::SearchApi, replay::FindingApi>;
 
     ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
@@ -42,6 +42,7 @@ class ArrayDock : public FollowingDock {
     void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
     void trace(const replay::ArrayData& array, qint64 element);
+    void findLength(const replay::BarePointer& bare);
     void cancelOrExport();
     void readMessage(const QString& words);
     void traceElement();

@@ -39,7 +39,7 @@ std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype si
 } // namespace
 
 ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
-                         const QString& expression)
+                         const QString& expression, const OwnSlices& own)
     : m_inspector(inspector) {
     const auto descriptions = std::make_shared<std::map<RankId, Result<QJsonValue>>>();
     const Countdown described([self = QPointer(this), descriptions] {
@@ -49,15 +49,16 @@ ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, 
     });
     for (const RankId rank : ranks) {
         described.begin();
-        findFrame(inspector, rank, function,
-                  [&inspector, rank, expression, descriptions, described](FrameId frame) {
-                      inspector.describeArray(
-                          rank, frame, expression,
-                          [rank, descriptions, described](const Result<QJsonValue>& description) {
-                              descriptions->emplace(rank, description);
-                              described();
-                          });
-                  });
+        findFrame(
+            inspector, rank, function,
+            [&inspector, rank, slice = own.value(rank, expression), descriptions, described](FrameId frame) {
+                inspector.describeArray(
+                    rank, frame, slice,
+                    [rank, descriptions, described](const Result<QJsonValue>& description) {
+                        descriptions->emplace(rank, description);
+                        described();
+                    });
+            });
     }
     QTimer::singleShot(0, this, described);
 }

@@ -1,10 +1,12 @@
 #pragma once
 
 #include "replay/inspect/array_data.h"
+#include "replay/inspect/bare_pointer.h"
 #include "replay/inspect/rank_values.h"
 
 #include <QObject>
 
+#include <QMap>
 #include <deque>
 #include <vector>
 
@@ -16,15 +18,12 @@ class InspectorApi;
 class ArrayReader : public QObject {
     Q_OBJECT
   public:
-    struct BarePointer {
-        RankId rank;
-        quint64 address = 0;
-        quint64 elementBytes = 1;
-    };
+    /// Expressions that replace the common one on some ranks.
+    using OwnSlices = QMap<RankId, QString>;
 
     /// `function` selects each rank's frame, as for evaluateAcross().
     ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
-                const QString& expression);
+                const QString& expression, const OwnSlices& own = {});
 
     [[nodiscard]] bool done() const { return m_done; }
     [[nodiscard]] const Arrays& arrays() const { return m_arrays; }

@@ -2,8 +2,8 @@
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
-#include "app/verbs/state/block_slice.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
@@ -151,15 +151,35 @@ Task<> exportArrays(Context& c, Arrays arrays, QString path) {
     co_return status;
 }
 
-Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QStringList file) {
-    const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression);
+/// For the reader's bare pointers, as far as replays find their allocations.
+Task<ArrayReader::OwnSlices> allocatedSlices(Context& c, const ArrayReader& reader, QString pointer) {
+    const auto slices = std::make_shared<ArrayReader::OwnSlices>();
+    for (const BarePointer& bare : reader.barePointers()) {
+        const OriginApi::TargetHandler keep = [slices, bare](const PointerTarget& target) {
+            if (const QString slice = bare.sliceOf(target); !slice.isEmpty()) {
+                slices->insert(bare.rank, slice);
+            }
+        };
+        const Status begun = c.session.origin().findTarget(bare.rank, pointer, keep);
+        if (begun) {
+            co_await awaitEndOfSearch(c);
+        }
+    }
+    co_return *slices;
+}
+
+Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QStringList file,
+                  ArrayReader::OwnSlices own) {
+    const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression, own);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
     c.waiter.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
-    if (!reader.barePointers().empty() && reader.arrays().isEmpty()) {
-        const QString slice = co_await sliceOfBlock(c, reader, expression);
-        co_return co_await showArrays(c, slice, ranks, file);
+    if (own.isEmpty()) {
+        own = co_await allocatedSlices(c, reader, expression);
+        if (!own.isEmpty()) {
+            co_return co_await showArrays(c, expression, ranks, file, own);
+        }
     }
     QJsonArray& list = c.reply.list(u"arrays");
     for (const auto& array : reader.arrays()) {
@@ -177,7 +197,8 @@ Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QString
     }
     co_await failureIfAny(reader.problems().join(u'\n'));
     co_await noteIterations(c, ranks);
-    c.showPanel(u"array"_s, expression, ranks);
+    own.isEmpty() ? c.showPanel(u"array"_s, expression, ranks)
+                  : c.showPanel(u"array"_s, own.first(), {own.firstKey()});
     if (!file.isEmpty()) {
         co_await exportArrays(c, reader.arrays(), file.first());
     }
@@ -191,7 +212,8 @@ Task<> arrayVerb(Context& c) {
         co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
     }
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
-    co_return co_await showArrays(c, expression, ranks, file);
+    const ArrayReader::OwnSlices none;
+    co_return co_await showArrays(c, expression, ranks, file, none);
 }
 
 Task<> modulesVerb(Context& c) {

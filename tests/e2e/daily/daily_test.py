@@ -70,11 +70,10 @@ class Tests(Case):
     def test_length_of_a_pointer(self) -> None:
         self.build(BLOCKS)
         output = self.script(f"break {at('advance(table', BLOCKS)}; break {at('MPI_Finalize', BLOCKS)}; run; wait; "
-                             "expect array table contains [0:21]: 21 values; array table rank 1; "
-                             "-array table rank all; -array table+1; -array &rank; delete 1; continue; wait; "
-                             "-array table", *JOB)
+                             "array table; -array table+1 rank 0; -array &rank rank 0; delete 1; continue; wait; "
+                             "-array table rank 0", *JOB)
+        self.assertIn("[0] int [0:21]: 21 values", output)
         self.assertIn("[1] int [0:22]: 22 values, min 0 at [0], max 20 at [20]", output)
-        self.assertIn("The allocated lengths differ: [0] 21, [1] 22.", output)
         self.assertEqual(output.count("The length is unknown"), 3, output)
 
     def test_step_of_a_failure(self) -> None:

@@ -216,7 +216,8 @@ class DailyWindowTest : public QObject {
         click(u"Keep as the good run"_s);
         SOON(named(u"goodRunOffer"_s)->isVisible());
         edit(u"2 * m_x[i]"_s, u"3 * m_x[i]"_s);
-        edit(u"return sum;"_s, u"return MPI_Abort(MPI_COMM_WORLD, 1);"_s);
+        edit(u"MPI_Finalize();"_s,
+             u"std::fflush(stdout); MPI_Barrier(MPI_COMM_WORLD);\nMPI_Abort(MPI_COMM_WORLD, size);"_s);
         build();
         click(u"Restart"_s);
         auto* summary = in<QTextBrowser>(u"explanation"_s);

@@ -90,6 +90,8 @@ def pointer(text: str) -> Dict[str, int]:
         if value.is_optimized_out:
             raise ValueError(f"{text} is optimised out. Select another frame, or compile with -O0.")
         address, slot = int(value), int(value.address or 0)
+        if slot and int(gdb.Value(slot).cast(value.type.pointer()).dereference()) != address:
+            slot = 0  # gdb gives p + 1 the address of p
     elif "not allocated" in str(kind) or "not associated" in str(kind):
         address = slot = 0
     elif value.address is None:
