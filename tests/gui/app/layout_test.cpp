@@ -88,6 +88,10 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, lines);
         QFETCH(int, rowHeight);
         stopEightRanks(size);
+        TimeSteps& steps = TimeSteps::of(m_window->session()); // their ruler needs room too
+        QTRY_VERIFY(!steps.loops(RankId(0)).empty());
+        steps.choose(&steps.loops(RankId(0)).front());
+        settle();
         QCOMPARE(m_window->fontMetrics().height(), 14); // the figures are those of DejaVu Sans
         QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN),
                  lines);
@@ -344,3 +348,4 @@ class LayoutTest : public WindowFixture {
 
 STOPLINE_SUITE(LayoutTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "layout_test.moc"
+#include "replay/steps/time_steps.h"

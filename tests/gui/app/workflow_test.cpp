@@ -140,9 +140,9 @@ class WorkflowTest : public WindowFixture {
 
     void theWholeArrayKeepsAFoundLayoutAndShowsDoubts() {
         ArrayLayout layout;
-        layout.axes = {{.length = 1}};
+        layout.axes = {{.length = 5}};
         const auto data = std::make_shared<ArrayData>(RankId(0), layout);
-        data->append(std::array<char, 8>().data(), 1);
+        data->append(std::array<char, 40>().data(), 5);
         WholeArray whole;
         whole.blocks = {{data}};
         whole.found = {u"2x2"_s, {}, u"1"_s, true};
@@ -158,8 +158,9 @@ class WorkflowTest : public WindowFixture {
         QVERIFY(view.request() == typed);
         whole.dimensions = 3;
         whole.extent = {1, 1, 10};
+        whole.blocks = {{data, {}, {}, {1, 1, 5}}, {data, {}, {0, 0, 5}, {1, 1, 5}}};
         view.setArray(std::make_shared<WholeArray>(whole));
-        QCOMPARE(view.findChild<QSpinBox*>(u"arrayDepth"_s)->value(), 5); // plane 0 may hold ghosts
+        QCOMPARE(view.findChild<QSpinBox*>(u"arrayDepth"_s)->value(), 7); // 0 and 5 may hold ghosts
         view.setArray(nullptr);
         QVERIFY(!doubts->isVisibleTo(&view));
     }

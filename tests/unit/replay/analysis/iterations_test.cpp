@@ -82,7 +82,11 @@ TEST(Iterations, ListTheLoopAroundASolver) {
 
 TEST(Iterations, AreNotCutByAFunctionThatEachCallsTwice) {
     const std::string step = "hbcdefgijh";
-    const std::string summary = loopSummary(repeated("xy" + repeated(step, 9) + 'z' + step, 6));
+    std::string sites;
+    for (const std::size_t steps : {3U, 7U, 4U, 6U, 5U, 8U, 2U, 9U, 1U, 5U, 3U, 7U}) {
+        sites += "xy" + repeated(step, steps);
+    }
+    const std::string summary = loopSummary(sites);
     EXPECT_TRUE(summary.starts_with("60x10@")) << summary;
 }
 
