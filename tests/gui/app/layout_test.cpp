@@ -9,6 +9,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/palette_entries.h"
 #include "app/window/window_script.h"
+#include "replay/steps/time_steps.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
 #include "viewer/geometry/geometry.h"
@@ -88,7 +89,7 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, lines);
         QFETCH(int, rowHeight);
         stopEightRanks(size);
-        TimeSteps& steps = TimeSteps::of(m_window->session()); // their ruler needs room too
+        auto& steps = replay::TimeSteps::of(m_window->session()); // their ruler needs room too
         QTRY_VERIFY(!steps.loops(RankId(0)).empty());
         steps.choose(&steps.loops(RankId(0)).front());
         settle();
@@ -348,4 +349,3 @@ class LayoutTest : public WindowFixture {
 
 STOPLINE_SUITE(LayoutTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "layout_test.moc"
-#include "replay/steps/time_steps.h"
