@@ -15,12 +15,14 @@
 #include <QFrame>
 #include <QHBoxLayout>
 #include <QHeaderView>
+#include <QPointer>
 #include <QRegularExpression>
 #include <QScrollArea>
 #include <QScrollBar>
 #include <QStackedWidget>
 #include <QTextDocument>
 #include <QVBoxLayout>
+#include <tuple>
 
 namespace stopline::app {
 
@@ -49,7 +51,6 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     }
     buildContent(pages);
     connectWholePage();
-    m_notice = new MomentNotice(session, look, this);
     followValues();
     connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
         if (m_ranks.isEmpty() && !showsWhole()) {
@@ -107,6 +108,11 @@ void ArrayDock::buildContent(QWidget* pages) {
     column->setContentsMargins({});
     column->setSpacing(0);
     column->addLayout(row, 1);
+    m_notice = new MomentNotice(m_session, &look(), this);
+    column->removeWidget(m_notice);
+    qobject_cast<QBoxLayout*>(m_notice->layout())->setDirection(QBoxLayout::TopToBottom);
+    form->insertRow(3, m_notice);
+    m_notice->hide();
     setFocusProxy(m_entry);
 }
 
@@ -144,6 +150,7 @@ void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
     }
     m_entry->setText(m_expression = expression.trimmed());
     m_rankEntry->setText(m_ranks = ranks.trimmed());
+    m_isNew = true;
     invalidate();
 }
 
@@ -192,11 +199,25 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
             [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
     connect(m_reader.get(), &ArrayReader::finished, this, [this, ranks, function] {
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
+        if (std::exchange(m_isNew, false) && ranks.size() == 1 && !m_reader->barePointers().empty()) {
+            findLength(m_reader->barePointers().front());
+        }
         if (showsWhole() && !m_arrays.isEmpty()) {
             noteScopes();
             assemble(ranks, function);
         }
     });
+}
+
+void ArrayDock::findLength(const BarePointer& bare) {
+    const auto show = [self = QPointer(this), bare](const PointerTarget& target) {
+        if (const QString slice = bare.sliceOf(target);
+            self && self->m_expression == target.expression && !slice.isEmpty()) {
+            self->setSlice(slice, QString::number(bare.rank.value())); // other ranks have other lengths
+        }
+    };
+    // Without a replay, the request for a range stays.
+    std::ignore = m_session.origin().findTarget(bare.rank, m_expression, show);
 }
 
 void ArrayDock::noteScopes() {

@@ -39,7 +39,7 @@ std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype si
 } // namespace
 
 ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
-                         const QString& expression)
+                         const QString& expression, const OwnSlices& own)
     : m_inspector(inspector) {
     const auto descriptions = std::make_shared<std::map<RankId, Result<QJsonValue>>>();
     const Countdown described([self = QPointer(this), descriptions] {
@@ -49,15 +49,16 @@ ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, 
     });
     for (const RankId rank : ranks) {
         described.begin();
-        findFrame(inspector, rank, function,
-                  [&inspector, rank, expression, descriptions, described](FrameId frame) {
-                      inspector.describeArray(
-                          rank, frame, expression,
-                          [rank, descriptions, described](const Result<QJsonValue>& description) {
-                              descriptions->emplace(rank, description);
-                              described();
-                          });
-                  });
+        findFrame(
+            inspector, rank, function,
+            [&inspector, rank, slice = own.value(rank, expression), descriptions, described](FrameId frame) {
+                inspector.describeArray(
+                    rank, frame, slice,
+                    [rank, descriptions, described](const Result<QJsonValue>& description) {
+                        descriptions->emplace(rank, description);
+                        described();
+                    });
+            });
     }
     QTimer::singleShot(0, this, described);
 }
@@ -70,6 +71,13 @@ QString ArrayReader::doubtAbout(RankId rank) const {
 void ArrayReader::plan(const std::map<RankId, Result<QJsonValue>>& descriptions) {
     const QString here = pidNamespace();
     for (const auto& [rank, description] : descriptions) {
+        if (description && description.value().toObject().contains(u"pointer")) {
+            const QJsonValue& bare = description.value();
+            m_barePointers.push_back(
+                {rank, quint64(bare[u"pointer"].toInteger()), quint64(std::max(1, bare[u"size"].toInt()))});
+            m_problems.append({rank, bare[u"problem"].toString(), true});
+            continue;
+        }
         const Result<ArrayLayout> layout =
             description ? ArrayLayout::fromJson(description.value().toObject()) : description.error();
         if (!layout) {

@@ -9,6 +9,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/palette_entries.h"
 #include "app/window/window_script.h"
+#include "replay/steps/time_steps.h"
 #include "tests/gui/app/window_fixture.h"
 #include "tests/gui/suite.h"
 #include "viewer/geometry/geometry.h"
@@ -88,6 +89,10 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, lines);
         QFETCH(int, rowHeight);
         stopEightRanks(size);
+        auto& steps = replay::TimeSteps::of(m_window->session()); // their ruler needs room too
+        QTRY_VERIFY(!steps.loops(RankId(0)).empty());
+        steps.choose(&steps.loops(RankId(0)).front());
+        settle();
         QCOMPARE(m_window->fontMetrics().height(), 14); // the figures are those of DejaVu Sans
         QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN),
                  lines);
