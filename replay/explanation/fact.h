@@ -8,7 +8,7 @@ namespace stopline::explain {
 
 /// Something that was observed. It claims no cause.
 struct Fact {
-    enum class Kind : std::uint8_t { Message, Stack, Throw, Stacks, Parting, Variables, Nan };
+    enum class Kind : std::uint8_t { Message, Stack, Throw, Stacks, Parting, Variables, Nan, Step };
     struct Value {
         QString expression;
         QString text;

@@ -49,7 +49,7 @@ QVector<SourceLocation> failedStack(const Inquest& inquest) {
 
 void addStepFact(Inquest& inquest, const QString& subject, const QString& step) {
     if (!step.isEmpty()) {
-        inquest.result.facts.push_back({explain::Fact::Kind::Variables, u"%1 in %2."_s.arg(subject, step)});
+        inquest.result.facts.push_back({explain::Fact::Kind::Step, u"%1 in %2."_s.arg(subject, step)});
     }
 }
 
