@@ -15,11 +15,12 @@ HANDLES = {f"MPI_{kind}" for kind in "Comm Datatype Errhandler File Group Info M
 INTEGERS = {"int", "MPI_Fint", "MPI_Count", "MPI_Offset", "MPI_Aint"}
 
 # Local functions without a wrapper. The tool interface and the pure functions work without the log. Sessions
-# end the log when they are made. The functions that MPI 3.0 removed are not declared.
-UNWRAPPED = (r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Session_.*|Group_from_session_pset|Status_.*f08.*|"
-             r"Address|Errhandler_(create|get|set)|Type_(extent|hindexed|hvector|lb|ub|struct)")
+# end the log when they are made.
+UNWRAPPED = r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Session_.*|Group_from_session_pset|Status_.*f08.*"
 # These get a wrapper for the checks alone, which would take a handle that they reuse for a freed one.
-UNLOGGED = r"Group_from_session_pset|Errhandler_(create|get)|Type_(hindexed|hvector|struct)"
+UNLOGGED = r"Group_from_session_pset"
+# MPI 3.0 has removed these, but the libraries still have them. Older logs lack them.
+REMOVED = r"Address|Errhandler_(create|get|set)|Type_(extent|hindexed|hvector|lb|ub|struct)"
 
 ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 
@@ -59,11 +60,11 @@ ACTIONS = {
     r"keyval_create|.*_create_keyval": "CreateKey",
     r"buffer_attach": "AttachBuffer",
     r"buffer_detach": "DetachBuffer",
-    r".*_create_errhandler(_f)?|errhandler_create_f": "CreateErrorHandler",
+    r".*_create_errhandler(_f)?|errhandler_create(_f)?": "CreateErrorHandler",
     r".*_call_errhandler": "CallErrorHandler",
     r"file_set_errhandler": "SetFileErrorHandler",
     r"file_open|file_delete": "UseFileName",
-    r"get_address": "GetAddress",
+    r"(get_)?address": "GetAddress",
     r"alloc_mem": "Allocate",
     r"free_mem": "Deallocate",
     r"request_f2c": "RequestFromFortran",
@@ -123,7 +124,8 @@ LENGTHS = {
     "array_of_large_counts": ["max_large_counts"], "array_of_datatypes": ["max_datatypes"],
 }
 # Inputs that are not declared const, and outputs that the logger or the replayer handles itself.
-NOT_OUTPUTS = {"argc", "array_of_partitions", "array_of_errcodes", "indices", "requests", "address"}
+NOT_OUTPUTS = {"argc", "array_of_partitions", "array_of_errcodes", "indices", "requests", "address",
+               "array_of_blocklengths", "array_of_displacements", "array_of_types"}
 
 
 def read_role_names() -> list[str]:
@@ -208,7 +210,8 @@ def begin_lines(name: str, arguments: Arguments, result: str = "int") -> list[st
     """The part of an entry point that precedes the call. It returns if the call is replayed."""
     words = "".join(f", {argument}" for _, argument in arguments)
     concerns = "concernsAbort()" if name == "Abort" else f"concerns(kSpec_{name}.events)"
-    lines = [f"    const bool logged = replayLayer.{concerns};",
+    in_log = "InputCall::logHas(LogRevision::RemovedFunctions) && " if re.fullmatch(REMOVED, name) else ""
+    lines = [f"    const bool logged = {in_log}replayLayer.{concerns};",
              f"    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0){words})) {{",
              f"        return fromWord<{result}>(replayLayer.result());",
              "    }"]
@@ -256,7 +259,7 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
     names = ", ".join(argument for _, argument in arguments)
     lines.append(f"    const auto returned = reinterpret_cast<decltype(&local{name})>(next)({names});")
     lines += check_specs.after_local(name, arguments)
-    if name == "Comm_set_errhandler":
+    if name in ("Comm_set_errhandler", "Errhandler_set"):
         lines += ["    if (comm == mpi.predefined.world && returned == MPI_SUCCESS) {",
                   "        worldErrorHandler = toWord(errhandler);", "    }"]
     return "\n".join(lines + (END_LINES if logged else ["    return returned;"]) + ["}"])

@@ -33,7 +33,8 @@ enum class LogRevision : std::int32_t {
     AnySite,
     HookedMappings,
     SparedHeap,
-    Latest = SparedHeap
+    RemovedFunctions,
+    Latest = RemovedFunctions
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.
