@@ -37,16 +37,6 @@ Task<QString> nestedStepText(Inquest& inquest, RankId rank, EventIndex event, QV
     co_return mayHaveEnded ? QString() : steps.text(rank, step);
 }
 
-QVector<SourceLocation> failedStack(const Inquest& inquest) {
-    QVector<SourceLocation> stack;
-    for (const explain::Fact& fact : inquest.result.facts) {
-        if (fact.kind == explain::Fact::Kind::Stack) {
-            std::ranges::transform(fact.frames, std::back_inserter(stack), &explain::Fact::Frame::location);
-        }
-    }
-    return stack;
-}
-
 void addStepFact(Inquest& inquest, const QString& subject, const QString& step) {
     if (!step.isEmpty()) {
         inquest.result.facts.push_back({explain::Fact::Kind::Step, u"%1 in %2."_s.arg(subject, step)});
@@ -57,7 +47,7 @@ void addStepFact(Inquest& inquest, const QString& subject, const QString& step) 
 
 Task<> nameTimeSteps(Inquest& inquest) {
     if (const std::optional<RankView> failed = inquest.ending.failed) {
-        const QVector<SourceLocation> stack = failedStack(inquest);
+        const QVector<SourceLocation> stack = inquest.failedStack();
         const QString text = co_await nestedStepText(inquest, failed->rank, failed->place.event, stack);
         addStepFact(inquest, u"Rank %1 has failed"_s.arg(rankText(failed->rank)), text);
     }
