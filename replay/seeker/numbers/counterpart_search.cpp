@@ -73,7 +73,8 @@ void CounterpartSearch::add(const Operation& operation, const Source& source) {
 /// Another version of a loop can have it at another distance.
 void CounterpartSearch::look(const Neighbourhoods::Window& window) {
     constexpr std::size_t kMostFound = 4;
-    constexpr int kCentreWeight = 6;
+    constexpr int kLineWeight = 6;
+    constexpr int kSharedWeight = 40; // one of a root's operands is nearly always right
     constexpr std::uint64_t kNear = std::uint64_t{0x3ffff} << 2 * (Pattern::kRadius - 4);
     const Neighbourhoods::Item& centre = window.centre();
     const Operation& root = m_pattern.operations[Pattern::kRadius];
@@ -82,6 +83,10 @@ void CounterpartSearch::look(const Neighbourhoods::Window& window) {
     if (centre.operation.kind != root.kind || centre.source.visit == 0 || (!isAtLine && shared == 0)) {
         return;
     }
+    if (shared == 0 && m_hasShared) {
+        return;
+    }
+    m_hasShared = m_hasShared || (shared != 0 && isAtLine);
     std::uint64_t anywhere = 0;
     std::uint64_t inPlace = 0;
     for (std::size_t i = 0; i < Neighbourhoods::kLength; ++i) {
@@ -89,7 +94,7 @@ void CounterpartSearch::look(const Neighbourhoods::Window& window) {
         inPlace |= window[i].matches & bitsAt(i);
     }
     const int score = std::popcount(anywhere) + std::popcount(inPlace) + 2 * std::popcount(inPlace & kNear) +
-                      kCentreWeight * (shared + (isAtLine ? 1 : 0));
+                      (shared != 0 ? kSharedWeight : 0) + (isAtLine ? kLineWeight : 0);
     if (m_best.size() == kMostFound && score <= m_best.back().score) {
         return;
     }

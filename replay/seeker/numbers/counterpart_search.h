@@ -98,6 +98,7 @@ class CounterpartSearch {
     std::array<Slot, 1024> m_slots;
     Neighbourhoods m_windows;
     std::vector<Found> m_best;
+    bool m_hasShared = false; ///< an operation at the root's line has one of its operands
 };
 
 } // namespace stopline::numbers

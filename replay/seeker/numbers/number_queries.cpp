@@ -26,7 +26,9 @@ class Feeder final : public OperationReader {
     Feeder(seek::ProgramImage& image, Search& search, std::uint64_t most)
         : OperationReader(image), m_search(search), m_most(most) {}
 
-    std::size_t read(std::uint32_t site, const char* parts) override { return decode(site, parts, m_search); }
+    [[gnu::flatten]] std::size_t read(std::uint32_t site, const char* parts) override {
+        return decode(site, parts, m_search);
+    }
     [[nodiscard]] bool hasEnough() const override {
         if constexpr (requires { m_search.hasEnough(); }) {
             return count() >= m_most || m_search.hasEnough();

@@ -8,6 +8,7 @@ namespace stopline::numbers {
 namespace {
 
 constexpr std::size_t kRecentKeys = 2048;
+constexpr std::uint64_t kSpread = 0x9e3779b97f4a7c15;
 
 std::uint64_t bitsFor(std::uint64_t hash) {
     const auto bit = [hash](int shift) { return std::uint64_t{1} << (hash >> shift & 63); };
@@ -42,8 +43,8 @@ NumberSet::NumberSet(std::string_view bytes, bool isCoarse)
 }
 
 inline void NumberSet::insert(std::uint64_t key) {
-    const std::uint64_t hash = mixed(key);
-    if (std::exchange(m_recent[hash % kRecentKeys], key) != key) {
+    if (std::exchange(m_recent[key * kSpread >> (64 - std::countr_zero(kRecentKeys))], key) != key) {
+        const std::uint64_t hash = mixed(key);
         std::uint64_t& word = m_words[hash & (m_words.size() - 1)];
         const std::uint64_t bits = bitsFor(hash);
         m_size += (word & bits) != bits ? 1 : 0;

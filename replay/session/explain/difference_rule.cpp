@@ -463,7 +463,8 @@ class DifferenceRule {
         co_await m_numbers.open(m_report.restart.has_value());
         const std::vector<SuspectNumber> suspects = co_await suspectNumbers(printed);
         const WrongNumber wrong = co_await m_numbers.findFirst(suspects, m_options.tolerance.relative);
-        if (!wrong.counterparts.empty() && (wrong.root.reachesWanted || !printed || wrong.root.depth > 1)) {
+        if (!wrong.counterparts.empty() &&
+            (wrong.root.reachesWanted || (!printed && suspects.empty()) || wrong.root.depth > 1)) {
             co_await followWrongNumber(wrong);
         } else if (wrong.root.kind == numbers::Root::Kind::Sum && wrong.root.reachesWanted &&
                    wrong.root.execution.spot.line != 0) {
@@ -477,11 +478,20 @@ class DifferenceRule {
 
     Task<> compareNumbers() {
         constexpr double kShareOfBudget = 0.8;
-        const Result<Pair> printed = co_await attempt(locateSymptom());
+        // Finding the printed numbers takes several replays, and a differing message is the earlier start.
+        const bool startsAtMessage = !m_report.differences.empty() && m_report.differences.front().values &&
+                                     m_report.differences.front().values->first.isReal();
+        Result<Pair> printed = failure(u"it was not looked for"_s);
+        if (!startsAtMessage) {
+            printed = co_await attempt(locateSymptom());
+        }
         const Status followed = co_await m_inquest.within(kShareOfBudget, followFirstNumber(printed));
         if (!followed) {
             m_inquest.note(u"The comparison of the computed numbers is incomplete: "_s +
                            followed.error().text);
+        }
+        if (startsAtMessage && m_inquest.verdicts.empty()) {
+            printed = co_await attempt(locateSymptom());
         }
         if (printed && m_inquest.verdicts.empty()) {
             co_await followPair(printed.value());

@@ -46,7 +46,7 @@ bool isDrift(const WrongNumber& wrong, double tolerance) {
 
 void keepLikely(std::vector<std::pair<RankId, numbers::Counterpart>>& all) {
     constexpr std::size_t kMost = 3;
-    constexpr double kLeastShare = 0.75;
+    constexpr double kLeastShare = 0.8;
     std::ranges::stable_sort(all, std::greater(), [](const auto& one) { return one.second.score; });
     const double least = all.empty() ? 0 : all.front().second.score * kLeastShare;
     std::set<std::string> results;

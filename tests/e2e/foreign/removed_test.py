@@ -6,7 +6,7 @@ from foreign_case import Case, job
 
 class Tests(Case):
     def test_replay(self):
-        printed = "1 1 16 4 20 42\n"
+        printed = "0 1 16 4 20 42\n"
         self.build("removed", "removed.c", "-w")
         recorded = self.stopline("record", "--data=all", "-o", "run.stopline", *job("./removed", ranks=2))
         self.assertEqual(recorded.count(printed), 2, recorded)

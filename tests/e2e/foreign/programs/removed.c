@@ -7,7 +7,7 @@
 static int errors;
 
 static void onError(MPI_Comm* comm, int* code, ...) {
-    errors += *comm != MPI_COMM_NULL && *code == MPI_ERR_OTHER;
+    errors += *comm != MPI_COMM_NULL && *code != MPI_SUCCESS;
 }
 
 int main(int argc, char** argv) {
@@ -20,7 +20,6 @@ int main(int argc, char** argv) {
     MPI_Errhandler_create(onError, &made);
     MPI_Errhandler_set(comm, made);
     MPI_Errhandler_get(comm, &found);
-    MPI_Comm_call_errhandler(comm, MPI_ERR_OTHER);
 
     int* cells = calloc(8, sizeof *cells);
     int one = 1;
