@@ -1,10 +1,10 @@
 // Compares a rank's state between the iterations of a loop.
 #include "replay/seeker/experiment/free_replay.h"
+#include "replay/seeker/experiment/loop_exits.h"
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/expression/flow_graph.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/search/call_log.h"
-#include "replay/seeker/search/code_map.h"
 #include "replay/seeker/verify/memory_names.h"
 
 #include <ranges>
@@ -13,31 +13,6 @@
 namespace stopline::experiment {
 
 namespace {
-
-/// The exits after which the function can return, and then the branches that decide about those, the nearest
-/// first. The other exits lead to an abort.
-std::vector<seek::Address> guardsOfExits(const expression::FlowGraph& graph,
-                                         const expression::FlowGraph::Loop& loop,
-                                         const seek::ProcessMemory& memory) {
-    seek::CodeMap code;
-    const auto returns = [&](seek::Address address) {
-        const flow::Instruction* one = code.at(memory, address);
-        return one != nullptr && one->branch == flow::Instruction::Branch::Return;
-    };
-    const auto staysOutside = [&loop](seek::Address, seek::Address to) { return !loop.body.contains(to); };
-    std::vector<seek::Address> found;
-    std::ranges::copy_if(loop.exits, std::back_inserter(found), [&](seek::Address exit) {
-        return std::ranges::any_of(graph.reachedFrom(exit, staysOutside), returns);
-    });
-    std::multimap<int, seek::Address> guards;
-    for (const auto& [address, distances] : graph.branchesDeciding(found)) {
-        if (loop.body.contains(address) && std::ranges::count(loop.exits, address) == 0) {
-            guards.emplace(std::ranges::min(distances), address);
-        }
-    }
-    std::ranges::copy(guards | std::views::values, std::back_inserter(found));
-    return found;
-}
 
 class LoopExamination {
   public:
@@ -148,7 +123,8 @@ class LoopExamination {
     }
 
     void findExits() {
-        const seek::ProcessMemory memory(m_setup.search.replays().roots().back().slot->pid.load());
+        const int pid = m_setup.search.replays().roots().back().slot->pid.load();
+        const seek::ProcessMemory memory(pid);
         std::vector<expression::FlowGraph::Loop> loops; // the outermost first
         std::vector<std::vector<seek::Address>> guards; // of each loop
         std::set<seek::Address> code;
@@ -170,7 +146,7 @@ class LoopExamination {
                 };
                 if (isInside(frame) && std::ranges::any_of(latest, isInside)) {
                     loops.push_back(loop);
-                    guards.push_back(guardsOfExits(graph, loop, memory));
+                    guards.push_back(guardsOfExits(graph, loop, pid));
                     code.insert(guards.back().begin(), guards.back().end());
                     code.insert(loop.header);
                     code.insert(loop.exits.begin(), loop.exits.end());

@@ -61,30 +61,40 @@ def _names(statement: Statement, name: str) -> bool:
 def _absent_argument(unreadable: List[str]) -> Optional[Found]:
     """The innermost procedure that declares the missing argument as optional has failed to test for it."""
     frame, depth = gdb.selected_frame(), 0
-    names = [one for one in _null_arguments(frame) if one in unreadable]
+    used = [re.split(r"\W", one)[0].lower() for one in unreadable]
+    names = [one for one in _null_arguments(frame) if one in used]
     while names:
         place, function = frame.find_sal(), frame.function()
         source = source_file(place.symtab.fullname(), True)
         statements = [one for one in source.statements if one.first_line >= function.line] if source else []
+        declarations = [one for one in statements if one.last_line < place.line and _names(one, "optional")]
+        optional = [name for name in names if any(_names(one, name) for one in declarations)]
         # The line table can give a call the line of the statement before it.
         for use in [one for one in statements if one.last_line >= place.line][:2]:
-            for name in (one for one in names if _names(use, one)):
-                if any(_names(one, "optional") and _names(one, name) and one.last_line < place.line
-                       for one in statements):
-                    return {"absent": name, "function": function.name, "file": place.symtab.fullname(),
-                            "line": use.first_line, "depth": depth}
+            passed = [one for one in optional if _names(use, one)]
+            passed = [one for one in passed if one in used] or passed
+            if len(passed) == 1:
+                return {"absent": passed[0], "function": function.name, "file": place.symtab.fullname(),
+                        "line": use.first_line, "depth": depth}
+        if optional:
+            break
         frame, depth = frame.older(), depth + 1
         names = _null_arguments(frame) if frame is not None and frame.function() is not None else []
     return None
 
 
+def _unreadable(statements: List[Statement], fortran: bool) -> List[str]:
+    texts = [one.text for statement in statements for one in _all_references(statement.code, fortran)]
+    return [one for one in texts if (fortran or "(" not in one) and _is_unreadable(try_read(one))]
+
+
 def of_line(path: str, line: int) -> Found:
     """Empty if there is none."""
-    fortran = in_fortran()
-    source = source_file(path, fortran)
-    texts = [one.text for statement in (source.at(line) if source else [])
-             for one in _all_references(statement.code, fortran)]
-    unreadable = [one for one in texts if (fortran or "(" not in one) and _is_unreadable(try_read(one))]
-    if fortran:
-        return _absent_argument([re.split(r"\W", one)[0].lower() for one in unreadable]) or {}
-    return next(filter(None, map(_index_outside, unreadable)), {})
+    source = source_file(path, in_fortran())
+    if source is None:
+        return {}
+    if not in_fortran():
+        return next(filter(None, map(_index_outside, _unreadable(source.at(line), False))), {})
+    # Optimised code can read an operand under the next statement's line. But a test with PRESENT is no read.
+    earlier = _absent_argument(_unreadable([one for one in source.statements if one.last_line < line][-1:], True))
+    return _absent_argument(_unreadable(source.at(line), True)) or (earlier if earlier and earlier["depth"] else {})
