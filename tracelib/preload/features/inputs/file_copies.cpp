@@ -3,6 +3,7 @@
 #include "tracelib/files/store.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/data/copy_names.h"
 #include "tracelib/preload/logs/data/varied_replay.h"
 
 #include <algorithm>
@@ -19,27 +20,12 @@ bool mayHaveCopy(int fd) {
     return variedReplay.isOn() && fd >= 0 && loggedDescriptors.kindOf(fd) == LoggedDescriptors::Kind::File;
 }
 
-void addLink(files::Path copy, const char* suffix, const char* target) {
-    kernel(SYS_symlinkat, target, AT_FDCWD, (copy << suffix).c_str());
-}
-
 files::Path copyOf(files::At at) {
     const KeepErrno keep;
-    files::Path path;
-    if (at.path[0] == '/') {
-        path << at.path;
-    } else {
-        if (at.directory == AT_FDCWD) {
-            stopline::files::sys::readLink("/proc/self/cwd", path);
-        } else {
-            path = files::pathOfDescriptor(at.directory);
-        }
-        path.descend(at.path);
+    if (at.path[0] == '/' || at.directory == AT_FDCWD) {
+        return pathOf(numberOf(at.path));
     }
-    files::Path copy(variedReplay.folder());
-    copy.descend("").hex(files::hashOf(path));
-    addLink(copy, trace::varied::kPathSuffix, path.c_str());
-    return copy;
+    return pathOf(numberOf(files::pathOfDescriptor(at.directory).descend(at.path).c_str()));
 }
 
 [[gnu::noinline]] void attachCopy(int fd, files::At at, int flags) {

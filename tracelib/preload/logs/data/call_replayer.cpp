@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/mpi_file_copies.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
@@ -573,6 +574,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
     trace::forEachEffect(effects, [&](const Effect& effect) { apply(call, effect, result); });
     if (result == MPI_SUCCESS) {
         emulate(call);
+        if (variedReplay.isOn()) [[unlikely]] {
+            mpiFileCopies.note(call);
+        }
     }
     if (m_state->event + (ends ? 1 : 0) != m_eventAfter) {
         damaged();

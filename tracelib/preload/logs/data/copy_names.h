@@ -1,0 +1,13 @@
+// The places of the copies that a VariedReplay keeps of its files.
+#pragma once
+
+#include "tracelib/files/path.h"
+
+namespace stopline::preload::copies {
+
+/// Also notes the file's path beside its copy. A relative path begins at the current directory.
+[[nodiscard]] std::uint64_t numberOf(const char* path);
+[[nodiscard]] stopline::files::Path pathOf(std::uint64_t number);
+void addLink(stopline::files::Path copy, const char* suffix, const char* target);
+
+} // namespace stopline::preload::copies
