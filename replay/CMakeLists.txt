@@ -1,4 +1,5 @@
 find_package(PkgConfig REQUIRED)
+add_subdirectory(data_files)
 add_subdirectory(seeker)
 
 stopline_component(stopline_source_lines symbols QT core USES stopline_debuginfo stopline_gdb)

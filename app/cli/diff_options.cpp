@@ -25,8 +25,10 @@ QList<QCommandLineOption> diffOptions() {
 }
 
 QCommandLineOption referenceOption() {
-    return {u"reference"_s, u"A recording of a good run with --data=all, to compare this run with."_s,
-            u"file"_s};
+    return {
+        u"reference"_s,
+        u"A recording of a good run with --data=all, to compare this run with. For explain, a folder with its output files will do."_s,
+        u"file"_s};
 }
 
 QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options) {
@@ -47,7 +49,8 @@ QString readReferenceOptions(const QCommandLineParser& parser, compare::Options&
     options.reference = parser.value(referenceOption());
     for (const auto& [name, file] :
          {std::pair(u"reference"_s, options.reference), std::pair(u"noise"_s, options.noise)}) {
-        if (parser.isSet(name) && !QFileInfo(file).isFile()) {
+        if (parser.isSet(name) && !QFileInfo(file).isFile() &&
+            (name == u"noise" || !QFileInfo(file).isDir())) {
             return u"--%1 needs a recording, but `%2` is not a file. Make one with `stopline record "
                    u"--data=all`."_s.arg(name, file);
         }

@@ -38,7 +38,9 @@ QString readSeconds(const QCommandLineParser& parser, const QString& name, std::
 
 QList<QCommandLineOption> ExplainOptions::ofSearch() {
     return {
-        {u"number"_s, u"Explain the printed number at or after the end of this text."_s, u"text"_s},
+        {u"number"_s,
+         u"Explain the printed number at or after the end of this text, also in a log file, or an element such as out.nc:temp[3,10,7]."_s,
+         u"text"_s},
         {u"timeout"_s, u"Stop the job after this time, and explain why it still runs."_s, u"seconds"_s},
         {u"budget"_s, u"Time limit of the searches (default 120)."_s, u"seconds"_s},
         {u"json"_s, u"Print one JSON object. The job's output goes to standard error."_s},

@@ -281,12 +281,4 @@ OutputComparison GoodOutput::compare(const QByteArray& bad, const OutputRules& r
     return m_isBinary ? compareBytes(bad) : Comparer(*this, bad, rules).run();
 }
 
-QByteArray GoodOutput::tailOf(const QByteArray& bad) const {
-    if (m_isBinary) {
-        return bad.right(m_bytes.size());
-    }
-    const QByteArrayList lines = bad.split('\n');
-    return lines.last(std::min(lines.size(), m_bytes.count('\n') + 1)).join('\n');
-}
-
 } // namespace stopline::explain

@@ -1,6 +1,8 @@
 // One stream or file of a good run, and its parts that come from clocks, seeds and process ids.
 #pragma once
 
+#include "replay/explanation/data_file_protocol.h"
+
 #include <QBitArray>
 #include <QHash>
 #include <QSet>
@@ -21,6 +23,9 @@ struct OutputDifference {
     qsizetype column = 0; ///< among the numbers of the line
     QString number = {};
     QString goodNumber = {};
+    data_files::Answer data = {}; ///< of a binary file
+
+    [[nodiscard]] bool isReal() const { return kind == Kind::Real || data.element.isReal(); }
 };
 
 struct OutputRules {
@@ -36,11 +41,12 @@ struct OutputRules {
 };
 
 struct OutputComparison {
-    QVector<OutputDifference> differences; ///< the first ones of each kind, by kind and then by position
-    qsizetype unexplained = 0;             ///< the number of all
-    qsizetype agreeing = 0;                ///< lines or bytes
-    qsizetype varying = 0;                 ///< differences that are left out
-    QString firstVarying;                  ///< its line
+    QVector<OutputDifference> differences = {}; ///< the first ones of each kind, by kind and then by position
+    qsizetype unexplained = 0;                  ///< the number of all
+    qsizetype agreeing = 0;                     ///< lines or bytes
+    qsizetype varying = 0;                      ///< differences that are left out
+    QString firstVarying = {};                  ///< its line
+    QString gap = {};                           ///< why a file or a part of it was left out
 };
 
 class GoodOutput {
@@ -50,8 +56,6 @@ class GoodOutput {
     /// Adds the output of a replay with other readings. Unless it `isComplete`, it has ended early.
     void addVariant(const QByteArray& bytes, bool isComplete);
     [[nodiscard]] OutputComparison compare(const QByteArray& bad, const OutputRules& rules) const;
-    /// The end of a file that is as long as this output, to which both runs may have appended.
-    [[nodiscard]] QByteArray tailOf(const QByteArray& bad) const;
 
   private:
     class Comparer;

@@ -56,9 +56,11 @@ struct Request {
         Loop,    ///< around the witness's call, or around `until` in the witness's segment
         Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
         Memory,  ///< the program's memory at the witness, as cells; the spot has the moment
-        /// The first NaN that is formatted before the change's `event`, as an operand at the spot; or no
-        /// operand.
-        FormattedNan,
+        /// The first number that is formatted as the change's `value` before its `event`, as an operand at
+        /// the
+        /// spot; or no operand.
+        Formatted,
+        Written, ///< the same for the write that best fits a WrittenElement; the data is a WriteFit
     };
     Kind kind = Kind::ToEnd;
     Change change = {};
@@ -71,6 +73,25 @@ struct Request {
         query.text = wire::encode(*this);
         return query;
     }
+};
+
+/// A number in a binary file, with its neighbours.
+struct WrittenElement {
+    double value = 0;
+    double before = 0;
+    double after = 0;
+    bool isSingle = false;
+    std::uint64_t arrayLength = 0;
+    auto fields() { return std::tie(value, before, after, isSingle, arrayLength); }
+};
+
+/// The best one is the least.
+struct WriteFit {
+    int otherNeighbours = 0;
+    bool isIndirect = false;  ///< a library has made the call
+    std::uint64_t offset = 0; ///< in the buffer, whose end may be unknown
+    friend auto operator<=>(const WriteFit&, const WriteFit&) = default;
+    auto fields() { return std::tie(otherNeighbours, isIndirect, offset); }
 };
 
 struct Outcome {

@@ -242,14 +242,14 @@ seek::Operand findPrintedValue(const Setup& setup) {
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
 }
 
-void findFormattedNan(const Setup& setup, seek::Answer& answer) {
+void findFormattedNumber(const Setup& setup, seek::Answer& answer) {
     const seek::HistorySearch& search = setup.search;
     const seek::Mark begin{search.replays().roots().front().firstSegment};
     const std::uint64_t end =
         seek::CallLog(setup.inquiry, search.replays()).callOfEvent(setup.request.change.event);
     if (const auto found =
             end > begin.calls ? findFormatted(search, {seek::Position::on(begin), seek::Mark::endOf(end - 1)},
-                                              formattersOf(search.image()), "nan", true)
+                                              formattersOf(search.image()), setup.request.change.value, true)
                               : std::nullopt) {
         answer.computation.operands = {found->argument};
         answer.spot = seek::authorsSpot(search.image(), found->call);

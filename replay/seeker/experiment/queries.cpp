@@ -52,8 +52,11 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::Printed:
         answer.computation.operands = {findPrintedValue(setup)};
         break;
-    case Request::Kind::FormattedNan:
-        findFormattedNan(setup, answer);
+    case Request::Kind::Formatted:
+        findFormattedNumber(setup, answer);
+        break;
+    case Request::Kind::Written:
+        findWrittenElement(setup, answer);
         break;
     case Request::Kind::Memory:
         readMemory(setup, answer);

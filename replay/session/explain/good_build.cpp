@@ -3,6 +3,8 @@
 #include "replay/job/stored/recorded_build.h"
 #include "replay/session/api/comparison_api.h"
 
+#include <QFileInfo>
+
 #include <functional>
 
 namespace stopline::replay {
@@ -11,7 +13,7 @@ using namespace Qt::StringLiterals;
 
 Task<> requireGoodBuild(Inquest& inquest) {
     const QString path = inquest.session.comparison.options().reference;
-    if (path.isEmpty() || inquest.request.onlyEndless) {
+    if (path.isEmpty() || QFileInfo(path).isDir() || inquest.request.onlyEndless) {
         co_return Unit{};
     }
     const std::function<QString()> check = std::bind_front(whyNotRecordedBuild, path);

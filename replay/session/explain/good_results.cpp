@@ -1,9 +1,11 @@
 #include "replay/session/explain/good_results.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/explanation/output_files.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/session/explain/inquest.h"
+#include "tracelib/format/control/mpi_file_copy.h"
 #include "tracelib/format/control/varied_replay.h"
 
 #include <QDir>
@@ -19,34 +21,40 @@ namespace varied = trace::varied;
 
 namespace {
 
-/// Adds the contents of a replay's folder to `rank`, and removes the folder.
+void addFileCopy(GoodResults::Rank& rank, const QString& name, const QString& path, bool isComplete) {
+    const auto has = [&path](const char* suffix) {
+        return QFileInfo(path + QLatin1StringView(suffix)).isSymLink();
+    };
+    const auto known = rank.files.find(name);
+    if (rank.variants == 0) {
+        // Two spellings of a name give two copies, whose order is unknown.
+        rank.files[name] = {known == rank.files.end() ? path : QString(), has(varied::kWholeSuffix),
+                            has(varied::kOverlaySuffix)};
+    } else if (known != rank.files.end() && !explain::haveEqualBytes(path, known->second.path)) {
+        known->second.variants[rank.variants] = {{path}, isComplete};
+    } else {
+        QFile::remove(path);
+    }
+}
+
+/// Adds the contents of a replay's folder to `rank`. The copies of files stay there.
 GoodResults::Rank readReplayFolder(GoodResults::Rank rank, const QString& folder, const QString& directory,
                                    bool isComplete) {
-    std::map<OutputName, QString> copies{{{1}, folder + u"/1"_s}, {{2}, folder + u"/2"_s}};
     for (const QFileInfo& link : QDir(folder).entryInfoList({u'*' + QString::fromLatin1(varied::kPathSuffix)},
                                                             QDir::Files | QDir::System)) {
-        copies[OutputName::ofFile(link.symLinkTarget(), directory)] = folder + u'/' + link.baseName();
+        if (const QString path = folder + u'/' + link.baseName(); QFileInfo::exists(path)) {
+            addFileCopy(rank, OutputName::ofFile(link.symLinkTarget(), directory).file, path, isComplete);
+        }
     }
-    qint64 room = GoodResults::kMostOutputBytes;
-    for (const auto& [name, path] : copies) {
-        QFile file(path);
-        if (file.size() > room || !file.open(QIODevice::ReadOnly)) {
-            continue;
+    for (const int stream : {1, 2}) {
+        QFile file(folder + u'/' + QString::number(stream));
+        const bool isRead = file.size() <= GoodResults::kMostOutputBytes && file.open(QIODevice::ReadOnly);
+        if (isRead && rank.variants == 0) {
+            rank.streams.emplace(stream, file.readAll());
+        } else if (isRead && rank.streams.contains(stream)) {
+            rank.streams.at(stream).addVariant(file.readAll(), isComplete);
         }
-        room -= file.size();
-        QByteArray bytes = file.readAll();
-        if (name.stream == 0 && !QFileInfo(path + QLatin1StringView(varied::kWholeSuffix)).isSymLink()) {
-            rank.continued.insert(name);
-            // A rank that appends has left a hole. Binary data keeps the alignment of its numbers.
-            const qsizetype hole =
-                std::ranges::find_if(std::as_const(bytes), std::identity()) - bytes.cbegin();
-            bytes.remove(0, bytes.indexOf('\0', hole) < 0 ? hole : hole - hole % qsizetype(sizeof(double)));
-        }
-        if (rank.variants == 0) {
-            rank.outputs.emplace(name, bytes);
-        } else if (rank.outputs.contains(name)) {
-            rank.outputs.at(name).addVariant(bytes, isComplete);
-        }
+        file.remove();
     }
     if (QFile list(folder + u'/' + QLatin1StringView(varied::kChangedWords));
         list.open(QIODevice::ReadOnly)) {
@@ -55,7 +63,6 @@ GoodResults::Rank readReplayFolder(GoodResults::Rank rank, const QString& folder
             rank.varyingWords.emplace(word.event, word.offset);
         }
     }
-    QDir(folder).removeRecursively();
     return rank;
 }
 
@@ -76,6 +83,41 @@ Task<> GoodResults::open(QString recording) {
     m_file = file;
     co_return error.empty() ? Status(Unit{})
                             : failure(u"%1 cannot be opened: %2"_s.arg(recording, fromNative(error)));
+}
+
+std::map<QString, QVector<RankId>> GoodResults::writersByFile() const {
+    std::map<QString, QVector<RankId>> writers;
+    for (const auto& [rank, results] : m_ranks) {
+        for (const auto& [name, copy] : results.files) {
+            writers[name] << rank;
+        }
+    }
+    return writers;
+}
+
+explain::GoodFile GoodResults::goodFile(const QString& name, const QVector<RankId>& writers) const {
+    using enum data_files::Extent;
+    QStringList parts;
+    bool isWhole = false;
+    bool isOverlay = writers.size() > 1;
+    for (const RankId writer : writers) {
+        const Copy& copy = m_ranks.at(writer).files.at(name);
+        parts << copy.path;
+        isWhole = isWhole || copy.isWhole;
+        isOverlay = isOverlay || copy.isOverlay;
+    }
+    std::map<unsigned, explain::GoodFile::Version> versions{{0, {parts}}};
+    for (qsizetype i = 0; i < writers.size(); ++i) {
+        for (const auto& [number, own] : m_ranks.at(writers[i]).files.at(name).variants) {
+            explain::GoodFile::Version& joint = versions.try_emplace(number, versions.at(0)).first->second;
+            joint.parts[i] = own.parts.first();
+            joint.isComplete = joint.isComplete && own.isComplete;
+        }
+    }
+    explain::GoodFile file{{}, isOverlay ? (isWhole ? Created : Updated) : (isWhole ? Whole : Appended)};
+    std::ranges::transform(versions, std::back_inserter(file.versions),
+                           [](const auto& one) { return one.second; });
+    return file;
 }
 
 QString GoodResults::folderOf(RankId rank, unsigned number) const {
@@ -106,7 +148,7 @@ Task<> GoodResults::replay(RankId rank, unsigned number, QDeadlineTimer deadline
         co_return failure(u"running its command was declined"_s);
     }
     const QString folder = folderOf(rank, number);
-    if (!m_root.isValid() || !QDir().mkpath(folder) ||
+    if (!m_root.isValid() || !QDir(folder).removeRecursively() || !QDir().mkpath(folder) ||
         !QDir(folder).mkpath(QString::fromLatin1(varied::kMessages))) {
         co_return failure(
             u"no folder can be made in %1; set TMPDIR to another directory"_s.arg(QDir::tempPath()));

@@ -1,7 +1,7 @@
 // Recordings have no output and no written files. Replays of a good run's ranks supply them.
 #pragma once
 
-#include "replay/explanation/good_output.h"
+#include "replay/explanation/file_comparison.h"
 #include "replay/job/stored/stored_rank.h"
 #include "replay/job/task_group.h"
 
@@ -18,18 +18,23 @@ struct OutputName {
     QString file = {}; ///< relative to the job's directory, if it lies there
 
     [[nodiscard]] static OutputName ofFile(const QString& path, const QString& directory);
-    bool operator<(const OutputName& other) const {
-        return std::tie(file, stream) < std::tie(other.file, other.stream);
-    }
 };
 
 class GoodResults {
   public:
     static constexpr qint64 kMostOutputBytes = 64 << 20;
 
+    /// One rank's writes to a file.
+    struct Copy {
+        QString path;
+        bool isWhole = false;   ///< the rank has begun with an empty file
+        bool isOverlay = false; ///< as in mpi_file_copy.h
+        std::map<unsigned, explain::GoodFile::Version> variants = {}; ///< those that differ, by number
+    };
+
     struct Rank {
-        std::map<OutputName, explain::GoodOutput> outputs;
-        std::set<OutputName> continued;                     ///< files that may have had earlier contents
+        std::map<int, explain::GoodOutput> streams;
+        std::map<QString, Copy> files;                      ///< by their OutputName
         std::set<std::pair<quint64, quint64>> varyingWords; ///< as in trace::varied::ChangedWord
         unsigned variants = 0;
         bool hasLeftLog = false; ///< a variant has ended early
@@ -43,6 +48,9 @@ class GoodResults {
     /// Replays a loaded rank with its next variation of the readings.
     Task<> vary(RankId rank, QDeadlineTimer deadline);
     [[nodiscard]] const std::map<RankId, Rank>& ranks() const { return m_ranks; }
+    /// Among the loaded ranks, as for the next one.
+    [[nodiscard]] std::map<QString, QVector<RankId>> writersByFile() const;
+    [[nodiscard]] explain::GoodFile goodFile(const QString& name, const QVector<RankId>& writers) const;
 
   private:
     /// Fails unless the rank ends as it did live.

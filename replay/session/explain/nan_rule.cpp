@@ -1,11 +1,11 @@
 // A NaN or an infinity in the output.
-#include "replay/explanation/written_nans.h"
+#include "replay/explanation/written_numbers.h"
 #include "replay/files/file_check.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
-#include "replay/session/jobs/job_files.h"
+#include "replay/session/explain/written_values.h"
 
 #include <QFileInfo>
 
@@ -37,13 +37,13 @@ Task<> blameFirstNan(Inquest& inquest) {
     co_return Unit{};
 }
 
-Cure finiteWitness(const Trail& trail) {
+Cure finiteWitness(const Trail& trail, const QString& verb) {
     return {{experiment::Request::Kind::ToWitness, {}, trail.witness},
-            [sends = trail.witness.sent.event != 0](const experiment::Trial& trial) {
+            [verb, sends = trail.witness.sent.event != 0](const experiment::Trial& trial) {
                 const Scalar changed{{}, u"real"_s, {0, trial.changed.value}};
                 return trial.changed.ending == experiment::Outcome::Ending::Arrived && changed.isFinite()
                            ? u"%1 %2 instead of %3 in line %4"_s
-                                 .arg(sends ? u"sends"_s : u"prints"_s, changed.text(),
+                                 .arg(sends ? u"sends"_s : verb, changed.text(),
                                       changed.format(trial.control.value))
                                  .arg(trial.changed.spot.line)
                            : QString();
@@ -113,7 +113,7 @@ Task<> passComparison(Inquest& inquest, Trail& trail) {
 
 } // namespace
 
-Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
+Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     const QDeadlineTimer patience(inquest.deadline.remainingTime() / 2);
     explain::Verdict& verdict = inquest.addLead(u"The value was not finite here already."_s);
     Trail trail;
@@ -140,22 +140,22 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
         co_return co_await blameFirstNan(inquest);
     }
 
-    Cure cure = finiteWitness(trail);
+    Cure cure = finiteWitness(trail, isBinary ? u"writes"_s : u"prints"_s);
     if (hasSkipped || inquest.result.kind != explain::Symptom::Nan) { // no experiment leads to the symptom
         cure.judge = [](const experiment::Trial&) { return QString(); };
     }
     if (trail.values().isEmpty()) {
         verdict.claim = u"The value begins here, and no operation has made it."_s;
-        Step use = verdict.steps.value(1, printed.step);
-        use.role = Step::Role::Cause;
-        co_return co_await testSkippedAssignments(inquest, trail, cure, use);
+        Step reader = verdict.steps.value(1, printed.step);
+        reader.role = Step::Role::Cause;
+        co_return co_await testSkippedAssignments(inquest, trail, cure, reader);
     }
     co_await nameOperands(inquest, trail);
     update();
     const QString operation = QString::fromStdString(trail.chain.answer.computation.exception);
     verdict.blame = Blame::Cause;
     verdict.claim = u"The %1%2 comes from this statement, whose operands are finite%3."_s.arg(
-        inquest.result.kind == explain::Symptom::Nan ? u"printed "_s : QString(),
+        inquest.result.kind == explain::Symptom::Nan ? (isBinary ? u"written "_s : u"printed "_s) : QString(),
         printed.choice.scalar.text(),
         operation.isEmpty() ? QString() : u". It is computed from "_s + operation);
     verdict.steps.first().text += u", with "_s + trail.operandsText();
@@ -183,25 +183,6 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed) {
 }
 
 namespace {
-
-/// The first NaN that the lowest rank formats. The journal does not tell which rank has written a file.
-Task<PrintedValue> locateFormattedNan(Inquest& inquest) {
-    const Timeline& timeline = inquest.timeline();
-    for (int number = 0; number < timeline.rankCount(); ++number) {
-        const RankId rank(number);
-        const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
-        const seek::Query query = experiment::Request{
-            experiment::Request::Kind::FormattedNan,
-            {.event = last ? timeline.call(*last).begin.value()
-                           : 0}}.query();
-        const seek::Answer answer = co_await inquest.ask(rank, query);
-        if (!answer.computation.operands.empty()) {
-            co_return PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
-                                       u"nan"_s);
-        }
-    }
-    co_return failure(u"no rank passes a NaN to printf, a C++ stream or a Fortran unit"_s);
-}
 
 /// Keeps a text as the symptom for the case that no search can tell whether it is a number.
 class SuspectedNan {
@@ -231,18 +212,22 @@ class SuspectedNan {
     bool m_isRefuted = false;
 };
 
-explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::WrittenNans& found) {
+explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch& found) {
     explain::Coverage coverage{u"a NaN in the job's files so far"_s};
     if (!journal.listsAll) {
         coverage.gaps.push_back({u"the run has no complete list of its files"_s});
     }
-    for (const auto& [files, kind] :
-         {std::pair(&found.unread, u"binary or large files"_s),
-          std::pair(&journal.remoteOutputs, u"files on other hosts' own disks"_s)}) {
-        if (!files->isEmpty()) {
-            coverage.gaps.push_back({u"%1 were not read (%2, such as %3)"_s.arg(
-                kind, QString::number(files->size()), QFileInfo(files->first()).fileName())});
-        }
+    const auto addGap = [&coverage](qsizetype count, const explain::FileGap& first) {
+        coverage.gaps.push_back({u"%1%2 was not searched in full: %3"_s.arg(
+            QFileInfo(first.file).fileName(), count > 1 ? u", one of %1 such files,"_s.arg(count) : QString(),
+            first.reason)});
+    };
+    if (!found.gaps.empty()) {
+        addGap(std::ssize(found.gaps), found.gaps.front());
+    }
+    if (!journal.remoteOutputs.isEmpty()) {
+        addGap(journal.remoteOutputs.size(),
+               {journal.remoteOutputs.first(), u"it lies on another host's own disk"_s});
     }
     return coverage;
 }
@@ -258,22 +243,39 @@ explain::Coverage coverageOfOutput(const Inquest& inquest) {
     return coverage;
 }
 
+/// A constant NaN marks missing data, and the type of raw bytes is a guess. So the element counts only if the
+/// run computes a NaN.
+Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written) {
+    const Status made = co_await attempt(blameFirstNan(inquest));
+    const NanList& scanned = inquest.session.origin.nans();
+    const bool makesNone = scanned.complete && scanned.operations.isEmpty() && scanned.notes.isEmpty();
+    if (!made && (makesNone || written.element.name.empty())) {
+        inquest.note(
+            written.sentence() +
+            u" No operation is known to make a NaN, so it was taken for a mark of missing data or for another type, and no further file was searched"_s);
+        co_return Unit{};
+    }
+    inquest.setSymptom(explain::Symptom::Nan, written.sentence());
+    const PrintedValue printed = co_await locateWritten(inquest, written);
+    inquest.verdicts.clear();
+    co_return co_await followNan(inquest, printed, true);
+}
+
 Task<> explainWrittenNan(Inquest& inquest) {
-    constexpr qint64 kMostBytes = 256 << 20;
-    Future<FileFindings> listed;
-    inquest.files.listOutputs(listed.handler());
-    const FileFindings journal = co_await listed;
-    std::function<explain::WrittenNans()> work =
-        std::bind_front(explain::findWrittenNans, journal.outputs, kMostBytes);
-    const explain::WrittenNans found = co_await Inquest::inBackground(std::move(work));
+    const FileFindings journal = co_await listWrittenFiles(inquest);
+    const std::function<explain::FileSearch()> work = std::bind_front(
+        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 4));
+    const explain::FileSearch found = co_await Inquest::inBackground(work);
     if (!found.first) {
         inquest.result.coverage.push_back(coverageOfFiles(journal, found));
         co_return Unit{};
     }
-    SuspectedNan suspected(inquest, u"Line %1 of %2 has \"%3\"."_s.arg(
-                                        QString::number(found.first->number),
-                                        QFileInfo(found.first->file).fileName(), found.first->text));
-    const Result<PrintedValue> printed = co_await attempt(locateFormattedNan(inquest));
+    const explain::WrittenNumber& written = *found.first;
+    if (!written.isText()) {
+        co_return co_await explainBinaryNan(inquest, written);
+    }
+    SuspectedNan suspected(inquest, written.sentence());
+    const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
     if (!printed) {
         const QString why = printed.error().text;
         co_return co_await suspected.settleByFirstNan(why);

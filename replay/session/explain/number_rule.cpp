@@ -4,6 +4,9 @@
 #include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
+#include "replay/session/explain/written_values.h"
+
+#include <QFileInfo>
 
 namespace stopline::replay {
 
@@ -161,6 +164,30 @@ Task<> searchOperands(Inquest& inquest, const Trail& start, const Step& printed)
     co_return Unit{};
 }
 
+Task<> explainWrittenNumber(Inquest& inquest) {
+    const QString& wanted = inquest.request.output;
+    const FileFindings journal = co_await listWrittenFiles(inquest);
+    const std::function<explain::FileSearch()> work =
+        std::bind_front(explain::findWrittenNumber, journal.outputs, wanted,
+                        QDeadlineTimer(inquest.deadline.remainingTime() / 2));
+    const explain::FileSearch found = co_await Inquest::inBackground(work);
+    if (!found.first && found.gaps.empty()) {
+        co_return failure(
+            u"no line of the output has `%1` with a number at or after its end, and no file that the job has written has it"_s
+                .arg(wanted));
+    }
+    if (!found.first) {
+        const explain::FileGap& gap = found.gaps.front();
+        co_return failure(
+            u"`%1` was not found in %2: %3"_s.arg(wanted, QFileInfo(gap.file).fileName(), gap.reason));
+    }
+    const explain::WrittenNumber& written = *found.first;
+    inquest.setSymptom(explain::Symptom::Number, written.sentence());
+    inquest.setActivity(u"following the number"_s);
+    const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
+    co_return co_await followNumber(inquest, printed);
+}
+
 } // namespace
 
 Task<> explainNumber(Inquest& inquest) {
@@ -170,7 +197,7 @@ Task<> explainNumber(Inquest& inquest) {
         return explain::numberAt(QString::fromUtf8(one.text), part).has_value();
     });
     if (found == output.lines().end()) {
-        co_return failure(u"no line of the output has `%1` with a number at or after its end"_s.arg(part));
+        co_return co_await explainWrittenNumber(inquest);
     }
     const RankId rank = found->rank;
     const QString line = QString::fromUtf8(found->text);
@@ -180,6 +207,10 @@ Task<> explainNumber(Inquest& inquest) {
     inquest.setActivity(u"following the number"_s);
     const seek::Query query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
     const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
+    co_return co_await followNumber(inquest, printed);
+}
+
+Task<> followNumber(Inquest& inquest, const Result<PrintedValue>& printed) {
     if (printed) {
         Trail start;
         co_await extendPastCopies(inquest, start, printed.value().choice);

@@ -4,11 +4,10 @@
 #include "replay/files/file_check.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/jobs/job_files.h"
+#include "replay/session/explain/written_values.h"
 #include "tracelib/format/control/varied_replay.h"
 
-#include <QFile>
-#include <QFileInfo>
+#include <QMap>
 
 namespace stopline::replay {
 
@@ -17,6 +16,53 @@ using explain::OutputComparison;
 using explain::OutputDifference;
 using trace::varied::kVariations;
 
+namespace {
+
+QString binaryDifferenceText(const QString& subject, const OutputDifference& difference) {
+    const data_files::Element& element = difference.data.element;
+    const QString values =
+        u"%1 instead of %2"_s.arg(explain::elementValueText(element.type, element.value),
+                                  explain::elementValueText(element.type, difference.data.goodValue));
+    if (!element.name.empty()) {
+        return u"%1 is %2"_s.arg(explain::elementText(subject, element), values);
+    }
+    if (!difference.data.mismatch.empty()) {
+        return subject + u' ' + QString::fromStdString(difference.data.mismatch);
+    }
+    QString text = u"%1 differs from byte %2 on"_s.arg(subject, QString::number(difference.position));
+    if (element.isReal()) {
+        text += u". Read as a %1, byte %2 has %3"_s.arg(
+            element.type == data_files::Element::Type::Float ? u"float"_s : u"double"_s,
+            QString::number(element.offset), values);
+    }
+    return text;
+}
+
+} // namespace
+
+bool hasFinishedNormally(const Inquest& inquest) {
+    for (int rank = 0; rank < inquest.session.ranks.rankCount(); ++rank) {
+        if (const RankView view = inquest.session.ranks.live(RankId(rank));
+            view.phase != RankPhase::Exited || view.exitCode != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+compare::Tolerance withRounding(compare::Tolerance given) {
+    constexpr double kRounding = 1e-9;
+    return given.exact() ? compare::Tolerance{kRounding} : given;
+}
+
+explain::WrittenNumber DifferingResult::written() const {
+    const data_files::Element& element = difference.data.element;
+    return {output.file,
+            difference.number.isEmpty() ? explain::elementValueText(element.type, element.value)
+                                        : difference.number,
+            element};
+}
+
 QString DifferingResult::text() const {
     constexpr qsizetype kLongestQuote = 200;
     const auto quote = [](const QString& line) {
@@ -24,9 +70,8 @@ QString DifferingResult::text() const {
                                         : u"\"%1\""_s.arg(line.simplified().left(kLongestQuote));
     };
     if (difference.kind == OutputDifference::Kind::Bytes) {
-        return u"%1 differs from byte %2 on"_s.arg(
-            output.stream == 0 ? output.file : u"the output of rank "_s + rankText(rank),
-            QString::number(difference.position));
+        return binaryDifferenceText(
+            output.stream == 0 ? output.file : u"the output of rank "_s + rankText(rank), difference);
     }
     const QString subject =
         output.stream != 0
@@ -40,7 +85,7 @@ QString DifferingResult::text() const {
 
 ResultComparison::ResultComparison(Inquest& inquest, compare::Report messages, compare::Tolerance tolerance)
     : m_inquest(inquest), m_messages(std::move(messages)), m_deadline(inquest.deadline.remainingTime() / 2),
-      m_rules{{}, std::bind_front(&compare::Tolerance::isExceeded, tolerance)} {}
+      m_tolerance(tolerance), m_rules{{}, std::bind_front(&compare::Tolerance::isExceeded, tolerance)} {}
 
 Task<> ResultComparison::open() {
     co_await m_good.open(m_inquest.session.comparison.options().reference);
@@ -109,27 +154,34 @@ Task<> ResultComparison::varyPeers(RankId rank) {
     co_return Unit{};
 }
 
-Task<OutputComparison> ResultComparison::compareOutput(RankId rank, OutputName name, QByteArray bytes) {
+std::function<OutputComparison()> ResultComparison::comparisonOf(const QVector<RankId>& writers,
+                                                                 const OutputName& name,
+                                                                 const QByteArray& own) const {
+    if (name.stream != 0) {
+        return std::bind_front(&explain::GoodOutput::compare,
+                               m_good.ranks().at(writers.first()).streams.at(name.stream), own, m_rules);
+    }
+    // The replays may have used up their own time.
+    const explain::FileRules rules{m_rules, m_tolerance,
+                                   QDeadlineTimer(m_inquest.deadline.remainingTime() / 2)};
+    return std::bind_front(explain::compareFile, fromNative(own.toStdString()),
+                           m_good.goodFile(name.file, writers), rules);
+}
+
+Task<OutputComparison> ResultComparison::compareOutput(QVector<RankId> writers, OutputName name,
+                                                       QByteArray own) {
+    const auto variantsOf = [this](RankId one) { return m_good.ranks().at(one).variants; };
     constexpr unsigned kMostVariants = 6 * kVariations;
     OutputComparison found;
     for (qsizetype before = -1;;) {
-        const GoodResults::Rank& good = m_good.ranks().at(rank);
-        const std::function<OutputComparison()> work = [output = good.outputs.at(name), bytes,
-                                                        rules = m_rules,
-                                                        isContinued = good.continued.contains(name)] {
-            const QByteArray tail = isContinued ? output.tailOf(bytes) : bytes;
-            OutputComparison result = output.compare(tail, rules);
-            const QByteArray head = bytes.chopped(tail.size());
-            for (OutputDifference& one : result.differences) {
-                one.position += one.kind == OutputDifference::Kind::Bytes ? head.size() : head.count('\n');
-            }
-            return result;
-        };
+        const RankId rank = std::ranges::min(writers, {}, variantsOf);
+        const unsigned variants = variantsOf(rank);
+        const std::function<OutputComparison()> work = comparisonOf(writers, name, own);
         found = co_await Inquest::inBackground(work);
         dropExpected(found, name);
         // Rounded timers can keep their values by chance, so the rounds go on while they explain more.
-        const bool endsRound = good.variants != 0 && good.variants % kVariations == 0;
-        if (found.differences.isEmpty() || good.variants == kMostVariants ||
+        const bool endsRound = variants != 0 && variants % kVariations == 0;
+        if (found.differences.isEmpty() || variants == kMostVariants ||
             (endsRound && std::exchange(before, found.unexplained) == found.unexplained)) {
             break;
         }
@@ -137,12 +189,17 @@ Task<OutputComparison> ResultComparison::compareOutput(RankId rank, OutputName n
             m_coverage.mayVary = true;
             break;
         }
-        if (good.variants == kVariations) {
+        if (variants == kVariations) {
             co_await varyPeers(rank);
         }
-        co_await m_good.vary(rank, m_deadline);
+        for (const RankId writer : std::as_const(writers)) {
+            if (variantsOf(writer) == variants) {
+                co_await m_good.vary(writer, m_deadline);
+            }
+        }
     }
-    m_coverage.mayVary |= !found.differences.isEmpty() && m_good.ranks().at(rank).hasLeftLog;
+    const auto hasLeftLog = [this](RankId one) { return m_good.ranks().at(one).hasLeftLog; };
+    m_coverage.mayVary |= !found.differences.isEmpty() && std::ranges::any_of(writers, hasLeftLog);
     m_coverage.agreeing += found.agreeing;
     m_coverage.varying += found.varying;
     m_coverage.firstVarying =
@@ -169,12 +226,13 @@ Task<> ResultComparison::compareStreams(RankId rank) {
     for (int stream = 1; stream <= 2; ++stream) {
         const OutputName name{stream};
         if (output.droppedLines() != 0 || !m_good.ranks().contains(rank) ||
-            !m_good.ranks().at(rank).outputs.contains(name)) {
+            !m_good.ranks().at(rank).streams.contains(stream)) {
             m_coverage.otherRanks << rank;
             co_return Unit{};
         }
         const QByteArray bytes = streams[stream] + output.unfinishedLine(rank, stream);
-        const OutputComparison found = co_await compareOutput(rank, name, bytes);
+        const QVector<RankId> writers{rank};
+        const OutputComparison found = co_await compareOutput(writers, name, bytes);
         if (!found.differences.isEmpty()) {
             m_found.push_back({rank, name, found.differences.first()});
         }
@@ -183,42 +241,58 @@ Task<> ResultComparison::compareStreams(RankId rank) {
     co_return Unit{};
 }
 
-Task<> ResultComparison::compareFiles() {
-    Future<FileFindings> listed;
-    m_inquest.files.listOutputs(listed.handler());
-    const FileFindings journal = co_await listed;
-    m_coverage.otherFiles = journal.remoteOutputs;
+Task<QString> ResultComparison::loadAllRanks() {
     // The replay of a recording has private files, and the real ones may be those of any run.
-    const bool areOwn = m_inquest.session.recording.openedRecording().isEmpty();
-    const bool knowsWriters =
-        !m_messages.sameRanks || std::ssize(m_good.ranks()) == m_good.file().rankCount();
+    if (!m_inquest.session.recording.openedRecording().isEmpty()) {
+        co_return u"this run is a recording, and the file may be that of another run"_s;
+    }
+    for (int rank = 0; rank < m_good.file().rankCount(); ++rank) {
+        const Status loaded = co_await attempt(m_good.load(RankId(rank), m_deadline));
+        if (!loaded) {
+            co_return u"rank %1 of the good run cannot be replayed: %2"_s.arg(QString::number(rank),
+                                                                              loaded.error().text);
+        }
+    }
+    co_return QString();
+}
+
+Task<> ResultComparison::compareFiles() {
+    const FileFindings journal = co_await listWrittenFiles(m_inquest);
+    for (const QString& file : journal.remoteOutputs) {
+        m_coverage.otherFiles.push_back({file, u"it lies on another host's own disk"_s});
+    }
+    if (journal.outputs.isEmpty()) {
+        co_return Unit{};
+    }
+    const QString obstacle = co_await loadAllRanks();
+    const QMap<QString, QVector<RankId>> writersByFile(m_good.writersByFile());
+    QStringList names;
+    for (const QString& path : journal.outputs) {
+        names << OutputName::ofFile(path, m_directory).file;
+    }
+    const QSet<QString> uneven =
+        hasSameLayout() ? QSet<QString>() : explain::unevenSeries(names, writersByFile.keys());
     for (const QString& path : journal.outputs) {
         const OutputName name = OutputName::ofFile(path, m_directory);
-        const std::function<std::optional<QByteArray>()> read = [path]() -> std::optional<QByteArray> {
-            QFile file(path);
-            return QFileInfo(path).isFile() && file.open(QIODevice::ReadOnly)
-                       ? std::optional(file.read(GoodResults::kMostOutputBytes + 1))
-                       : std::nullopt;
-        };
-        const std::optional<QByteArray> bytes = co_await Inquest::inBackground(read);
-        const auto writes = [&name](const auto& one) { return one.second.outputs.contains(name); };
-        if (!bytes) {
-            continue;
+        const QVector<RankId> writers = writersByFile.value(name.file);
+        OutputComparison found{.gap = obstacle.isEmpty() ? u"the good run has not written it"_s : obstacle};
+        if (obstacle.isEmpty() && !writers.isEmpty()) {
+            const QByteArray own = QByteArray::fromStdString(toNative(path));
+            found = co_await compareOutput(writers, name, own);
         }
-        if (!areOwn || !knowsWriters || bytes->size() > GoodResults::kMostOutputBytes ||
-            std::ranges::count_if(m_good.ranks(), writes) != 1) {
-            m_coverage.otherFiles << name.file;
-            continue;
+        if (!found.differences.isEmpty() && (m_messages.restart || uneven.contains(name.file))) {
+            found = {.gap = m_messages.restart ? "it differs, but a restart writes other parts"_L1
+                                               : explain::kUnevenSeries};
         }
-        const RankId writer = std::ranges::find_if(m_good.ranks(), writes)->first;
-        const OutputComparison found = co_await compareOutput(writer, name, *bytes);
-        if (found.differences.isEmpty()) {
+        if (!found.differences.isEmpty()) {
+            m_found.push_back({writers.first(), name, found.differences.first()});
+            if (found.differences.first().isReal()) {
+                break;
+            }
+        } else if (found.gap.isEmpty()) {
             ++m_coverage.files;
-        } else if (m_messages.sameRanks && !m_messages.restart &&
-                   (hasSameLayout() || found.differences.first().kind != OutputDifference::Kind::Bytes)) {
-            m_found.push_back({writer, name, found.differences.first()});
-        } else { // its order and its parts can depend on the layout
-            m_coverage.otherFiles << name.file;
+        } else {
+            m_coverage.otherFiles.push_back({name.file, found.gap});
         }
     }
     co_return Unit{};
@@ -226,7 +300,9 @@ Task<> ResultComparison::compareFiles() {
 
 Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
     m_inquest.setActivity(u"comparing the results"_s);
-    const auto kindOf = [](const DifferingResult& one) { return one.difference.kind; };
+    const auto kindOf = [](const DifferingResult& one) {
+        return one.difference.isReal() ? OutputDifference::Kind::Real : one.difference.kind;
+    };
     const auto hasNumber = [&] {
         return !m_found.empty() &&
                kindOf(std::ranges::min(m_found, {}, kindOf)) < OutputDifference::Kind::Text;

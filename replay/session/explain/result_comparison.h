@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/compare/report.h"
+#include "replay/explanation/written_numbers.h"
 #include "replay/session/explain/good_results.h"
 #include "replay/session/explain/inquest.h"
 
@@ -14,7 +15,14 @@ struct DifferingResult {
 
     /// "rank 0 prints 2 instead of 1 in ..."
     [[nodiscard]] QString text() const;
+    /// For a number in a file.
+    [[nodiscard]] explain::WrittenNumber written() const;
 };
+
+/// All ranks have exited with code 0, so their results are final.
+[[nodiscard]] bool hasFinishedNormally(const Inquest& inquest);
+/// The user's tolerance, or else one for rounding errors.
+[[nodiscard]] compare::Tolerance withRounding(compare::Tolerance given);
 
 class ResultComparison {
   public:
@@ -26,12 +34,12 @@ class ResultComparison {
         QString firstVarying;
         QString firstCount;         ///< a line whose integer may differ because of the layout
         QVector<RankId> otherRanks; ///< whose output was not compared
-        QStringList otherFiles;
+        std::vector<explain::FileGap> otherFiles;
         QString error;        ///< of a replay
         bool mayVary = false; ///< a difference remains, but not all variations have run to the end
 
         [[nodiscard]] bool isComplete() const {
-            return agreeing + varying > 0 && otherRanks.isEmpty() && otherFiles.isEmpty();
+            return agreeing + varying > 0 && otherRanks.isEmpty() && otherFiles.empty();
         }
     };
 
@@ -48,8 +56,13 @@ class ResultComparison {
   private:
     Task<> compareStreams(RankId rank);
     Task<> compareFiles();
+    /// Returns why the files cannot be compared, or an empty text.
+    Task<QString> loadAllRanks();
+    /// `own` has the bytes of a stream, or the path of a file.
+    [[nodiscard]] std::function<explain::OutputComparison()>
+    comparisonOf(const QVector<RankId>& writers, const OutputName& name, const QByteArray& own) const;
     /// Varies the good run until that explains no further difference.
-    Task<explain::OutputComparison> compareOutput(RankId rank, OutputName name, QByteArray bytes);
+    Task<explain::OutputComparison> compareOutput(QVector<RankId> writers, OutputName name, QByteArray own);
     Task<> varyPeers(RankId rank);
     void dropExpected(explain::OutputComparison& found, const OutputName& name);
     [[nodiscard]] bool isReduced(const explain::OutputDifference& difference) const;
@@ -60,6 +73,7 @@ class ResultComparison {
     Inquest& m_inquest;
     const compare::Report m_messages;
     const QDeadlineTimer m_deadline;
+    const compare::Tolerance m_tolerance;
     explain::OutputRules m_rules;
     QString m_directory;
     GoodResults m_good;

@@ -7,6 +7,7 @@
 namespace stopline::replay {
 
 Task<> explainDifference(Inquest& inquest);
+Task<> explainAgainstFolder(Inquest& inquest);
 Task<> explainFailure(Inquest& inquest);
 Task<> explainDeadlock(Inquest& inquest);
 Task<> explainNan(Inquest& inquest);
@@ -15,6 +16,8 @@ Task<> explainLoop(Inquest& inquest);
 Task<> explainNumber(Inquest& inquest);
 
 /// Adds the origin of a NaN or an infinity that the program has printed or tested.
-Task<> followNan(Inquest& inquest, const PrintedValue& printed);
+Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary = false);
+/// Adds the computation of a wrong number, without a good run.
+Task<> followNumber(Inquest& inquest, const Result<PrintedValue>& printed);
 
 } // namespace stopline::replay

@@ -9,6 +9,7 @@
 #include "replay/session/search/origin_commands.h"
 
 #include <QFile>
+#include <QFileInfo>
 
 namespace stopline::replay {
 
@@ -34,7 +35,9 @@ void ReferenceComparison::setOptions(const compare::Options& options) {
 }
 
 QString ReferenceComparison::whyNot() const {
-    return m_options.reference.isEmpty()         ? tr("no recording of a good run has been chosen")
+    return m_options.reference.isEmpty() ? tr("no recording of a good run has been chosen")
+           : QFileInfo(m_options.reference).isDir()
+               ? tr("the reference is a folder, which only `explain` can compare with")
            : !m_record.recording.hasEvents()     ? tr("the job has made no MPI call yet")
            : m_record.opener.opened() != nullptr ? QString()
                                                  : m_search.whyNot();

@@ -19,6 +19,7 @@ build:
     binary_relocation:
       - bin/stopline
       - lib/stopline/stopline-agent
+      - lib/stopline/stopline-files
       - lib/stopline/stopline-seeker
 
 requirements:

@@ -50,7 +50,6 @@ TEST(GoodOutput, RandomTextEqualsItself) {
         good.addVariant(other, true);
         const OutputComparison found = comparedInOrder(good, other);
         ASSERT_LE(found.differences.size(), found.unexplained);
-        ASSERT_TRUE(other.endsWith(good.tailOf(other)));
     }
 }
 

@@ -37,6 +37,7 @@ class Stopline(CMakePackage):
             self.define("STOPLINE_GUI", False),
             self.define("STOPLINE_DIAGRAM", True),
             self.define("STOPLINE_TESTS", False),
+            self.define("STOPLINE_DATA_FORMATS", False),
             self.define("STOPLINE_OTF2", False),
             self.define("STOPLINE_MPI_COMPILERS", mpicc),
             self.define("STOPLINE_MPICC", mpicc),

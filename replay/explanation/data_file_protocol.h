@@ -1,0 +1,69 @@
+// stopline-files reads one Request about binary files from standard input, and prints an Answer. See
+// resources/docs/internals/output-files.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::data_files {
+
+/// The relation of the good run's file to the real one.
+enum class Extent : std::uint8_t {
+    Whole,
+    Created,  ///< its zeros and its end can stand for older contents
+    Updated,  ///< the same for a file that existed before the run
+    Appended, ///< it is the real one's end, and can begin with a hole
+};
+
+struct Request {
+    enum class Kind : std::uint8_t { Compare, FindNan, Read };
+    Kind kind = Kind::Compare;
+    std::string path = {};
+    // Of Compare.
+    std::string good = {};
+    std::vector<std::string> variants = {}; ///< of the good file, with other clock readings and seeds
+    Extent extent = Extent::Whole;
+    bool sameLayout = true;
+    double relative = 0;
+    double absolute = 0;
+    // Of Read. The variables of a raw file are `double` and `float`.
+    std::string variable = {};
+    std::vector<std::uint64_t> indices = {};
+    auto fields() {
+        return std::tie(kind, path, good, variants, extent, sameLayout, relative, absolute, variable,
+                        indices);
+    }
+};
+
+struct Element {
+    enum class Type : std::uint8_t { None, Integer, Float, Double };
+    Type type = Type::None;
+    std::string name = {};    ///< "temp[3,10,7]"; empty in a raw file, where the type is a guess
+    std::uint64_t offset = 0; ///< in a raw file
+    double value = 0;
+    double before = 0; ///< its neighbours
+    double after = 0;
+    std::uint64_t arrayLength = 0;
+
+    [[nodiscard]] bool isReal() const { return type >= Type::Float; }
+    auto fields() { return std::tie(type, name, offset, value, before, after, arrayLength); }
+};
+
+struct Answer {
+    Element element = {};
+    std::string gap = {}; ///< why the file or a part of it was left out
+    // Of Compare.
+    double goodValue = 0;
+    std::string mismatch = {};   ///< a difference of structure: "lacks the variable temp"
+    std::uint64_t firstByte = 0; ///< that differs in a raw file
+    std::uint64_t differing = 0;
+    std::uint64_t agreeing = 0;
+    std::uint64_t varying = 0;
+    auto fields() {
+        return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying);
+    }
+};
+
+} // namespace stopline::data_files

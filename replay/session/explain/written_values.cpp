@@ -1,0 +1,91 @@
+#include "replay/session/explain/written_values.h"
+
+#include "replay/session/jobs/job_files.h"
+
+#include <QRegularExpression>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+experiment::Request requestForWrite(const explain::WrittenNumber& written, std::uint64_t event) {
+    if (written.isText()) {
+        return {experiment::Request::Kind::Formatted,
+                {.value = written.number.toStdString(), .event = event}};
+    }
+    const data_files::Element& one = written.element;
+    const experiment::WrittenElement wanted{one.value, one.before, one.after,
+                                            one.type == data_files::Element::Type::Float, one.arrayLength};
+    return {experiment::Request::Kind::Written, {.value = wire::encode(wanted), .event = event}};
+}
+
+/// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.
+bool isCommonNumber(const explain::WrittenNumber& written) {
+    static const QRegularExpression kDistinct(uR"(nan|[1-9](\.?\d){3,}\.?[1-9])"_s);
+    const data_files::Element& one = written.element;
+    return !written.number.contains(kDistinct) ||
+           (!written.isText() && (one.before == one.value || one.after == one.value));
+}
+
+} // namespace
+
+Task<FileFindings> listWrittenFiles(Inquest& inquest) {
+    Future<FileFindings> listed;
+    inquest.files.listOutputs(listed.handler());
+    FileFindings journal = co_await listed;
+    const std::function<QStringList()> sort = std::bind_front(explain::oldestFirst, journal.outputs);
+    journal.outputs = co_await Inquest::inBackground(sort);
+    co_return journal;
+}
+
+std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank) {
+    const Timeline& timeline = inquest.timeline();
+    const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
+    return last ? timeline.call(*last).begin.value() : 0;
+}
+
+Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written) {
+    if (written.element.type == data_files::Element::Type::Integer) {
+        co_return failure(u"only the floating-point elements of a file can be followed"_s);
+    }
+    std::optional<PrintedValue> best;
+    experiment::WriteFit bestFit;
+    for (int number = 0; number < inquest.timeline().rankCount() && !(best && written.isText()); ++number) {
+        const RankId rank(number);
+        const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank)).query();
+        const seek::Answer answer = co_await inquest.ask(rank, query);
+        const auto fit = wire::decode<experiment::WriteFit>(answer.data).value_or(experiment::WriteFit());
+        if (!answer.computation.operands.empty() && (!best || fit < bestFit)) {
+            best = PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
+                                    written.number);
+            bestFit = fit;
+        }
+    }
+    if (!best) {
+        co_return failure(u"no rank passes %1 to %2 before its last MPI call"_s.arg(
+            written.number, written.isText() ? u"printf, a C++ stream or a Fortran unit"_s
+                                             : u"a known function that writes files"_s));
+    }
+    if (!written.isText()) {
+        best->step.text = written.number + u" written"_s;
+    }
+    if (isCommonNumber(written)) {
+        inquest.note(u"The write was found by the value %1, so it can be that of an equal number"_s.arg(
+            written.number));
+    }
+    co_return *best;
+}
+
+void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps) {
+    constexpr std::size_t kMostNamed = 5;
+    for (std::size_t i = 0; i < std::min(gaps.size(), kMostNamed); ++i) {
+        inquest.note(u"The file %1 could not be compared in full: %2"_s.arg(gaps[i].file, gaps[i].reason));
+    }
+    if (gaps.size() > kMostNamed) {
+        inquest.note(u"In all, %1 files could not be compared in full"_s.arg(gaps.size()));
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,19 @@
+// From a number in a file to the statement that has written it.
+#pragma once
+
+#include "replay/explanation/written_numbers.h"
+#include "replay/files/file_check.h"
+#include "replay/session/explain/trail.h"
+
+namespace stopline::replay {
+
+/// Its outputs are regular files, in the order in which they were finished.
+Task<FileFindings> listWrittenFiles(Inquest& inquest);
+/// The begin of the rank's last call; 0 without one.
+[[nodiscard]] std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank);
+/// The journal does not tell which rank has written a file, so this searches all for the value.
+Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written);
+/// Names the first few files that could not be compared.
+void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps);
+
+} // namespace stopline::replay
