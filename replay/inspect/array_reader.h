@@ -1,11 +1,14 @@
 #pragma once
 
 #include "replay/inspect/array_data.h"
+#include "replay/inspect/bare_pointer.h"
 #include "replay/inspect/rank_values.h"
 
 #include <QObject>
 
+#include <QMap>
 #include <deque>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -15,9 +18,12 @@ class InspectorApi;
 class ArrayReader : public QObject {
     Q_OBJECT
   public:
+    /// Expressions that replace the common one on some ranks.
+    using OwnSlices = QMap<RankId, QString>;
+
     /// `function` selects each rank's frame, as for evaluateAcross().
     ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
-                const QString& expression);
+                const QString& expression, const OwnSlices& own = {});
 
     [[nodiscard]] bool done() const { return m_done; }
     [[nodiscard]] const Arrays& arrays() const { return m_arrays; }
@@ -26,6 +32,8 @@ class ArrayReader : public QObject {
     /// The ranks whose arrays may lack a store, with the reason.
     [[nodiscard]] QStringList doubts() const { return answerLines(groupAnswers(m_doubts)); }
     [[nodiscard]] QString doubtAbout(RankId rank) const;
+    /// The ranks whose only problem is a pointer without a range.
+    [[nodiscard]] const std::vector<BarePointer>& barePointers() const { return m_barePointers; }
 
   signals:
     void progressed(int percent);
@@ -45,6 +53,7 @@ class ArrayReader : public QObject {
     Arrays m_arrays;
     QVector<RankAnswer> m_problems;
     QVector<RankAnswer> m_doubts;
+    std::vector<BarePointer> m_barePointers;
     qint64 m_totalBytes = 0;
     qint64 m_readBytes = 0;
     bool m_done = false;

@@ -2,6 +2,7 @@
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
@@ -150,18 +151,36 @@ Task<> exportArrays(Context& c, Arrays arrays, QString path) {
     co_return status;
 }
 
-Task<> arrayVerb(Context& c) {
-    QString expression = c.line.rest.section(u" csv "_s, 0, 0);
-    const QStringList file = splitWords(c.line.rest.section(u" csv "_s, 1));
-    if (file.size() > 1) {
-        co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
+/// For the reader's bare pointers, as far as replays find their allocations.
+Task<ArrayReader::OwnSlices> allocatedSlices(Context& c, const ArrayReader& reader, QString pointer) {
+    const auto slices = std::make_shared<ArrayReader::OwnSlices>();
+    for (const BarePointer& bare : reader.barePointers()) {
+        const OriginApi::TargetHandler keep = [slices, bare](const PointerTarget& target) {
+            if (const QString slice = bare.sliceOf(target); !slice.isEmpty()) {
+                slices->insert(bare.rank, slice);
+            }
+        };
+        const Status begun = c.session.origin().findTarget(bare.rank, pointer, keep);
+        if (begun) {
+            co_await awaitEndOfSearch(c);
+        }
     }
-    const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
-    const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression);
+    co_return *slices;
+}
+
+Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QStringList file,
+                  ArrayReader::OwnSlices own) {
+    const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression, own);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
     c.waiter.wakeOn(&reader, &ArrayReader::finished);
     co_await c.until([&] { return reader.done(); }, noAnswerFromGdb());
+    if (own.isEmpty()) {
+        own = co_await allocatedSlices(c, reader, expression);
+        if (!own.isEmpty()) {
+            co_return co_await showArrays(c, expression, ranks, file, own);
+        }
+    }
     QJsonArray& list = c.reply.list(u"arrays");
     for (const auto& array : reader.arrays()) {
         c.print(array->rank(), u"%1 %2: %3"_s.arg(shortType(array->layout().type),
@@ -178,11 +197,23 @@ Task<> arrayVerb(Context& c) {
     }
     co_await failureIfAny(reader.problems().join(u'\n'));
     co_await noteIterations(c, ranks);
-    c.showPanel(u"array"_s, expression, ranks);
+    own.isEmpty() ? c.showPanel(u"array"_s, expression, ranks)
+                  : c.showPanel(u"array"_s, own.first(), {own.firstKey()});
     if (!file.isEmpty()) {
         co_await exportArrays(c, reader.arrays(), file.first());
     }
     co_return Unit{};
+}
+
+Task<> arrayVerb(Context& c) {
+    QString expression = c.line.rest.section(u" csv "_s, 0, 0);
+    const QStringList file = splitWords(c.line.rest.section(u" csv "_s, 1));
+    if (file.size() > 1) {
+        co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
+    }
+    const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
+    const ArrayReader::OwnSlices none;
+    co_return co_await showArrays(c, expression, ranks, file, none);
 }
 
 Task<> modulesVerb(Context& c) {

@@ -80,6 +80,16 @@ TEST(Iterations, ListTheLoopAroundASolver) {
     EXPECT_EQ(loopSummary(last, 1), "5x16@1");
 }
 
+TEST(Iterations, AreNotCutByAFunctionThatEachCallsTwice) {
+    const std::string step = "hbcdefgijh";
+    std::string sites;
+    for (const std::size_t steps : {3U, 7U, 4U, 6U, 5U, 8U, 2U, 9U, 1U, 5U, 3U, 7U}) {
+        sites += "xy" + repeated(step, steps);
+    }
+    const std::string summary = loopSummary(sites);
+    EXPECT_TRUE(summary.starts_with("60x10@")) << summary;
+}
+
 TEST(Iterations, FindExtraAndMissingCalls) {
     const std::string some = repeated("abcd", 10);
     EXPECT_EQ(loopSummary(some + "abcdx" + some + "abc" + some), "32x4@0 11:44 22:88");
