@@ -34,7 +34,7 @@ QString kindName(Symptom kind) {
 QString kindName(Fact::Kind kind) {
     static constexpr std::array kNames{"message", "stack",     "throw", "stacks",
                                        "parting", "variables", "nan",   "step"};
-    static_assert(kNames.size() == std::size_t(Fact::Kind::Nan) + 1);
+    static_assert(kNames.size() == std::size_t(Fact::Kind::Step) + 1);
     return QString::fromLatin1(kNames.at(std::size_t(kind)));
 }
 

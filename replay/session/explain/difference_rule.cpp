@@ -4,8 +4,10 @@
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"
+#include "replay/session/explain/written_values.h"
 #include "replay/session/explain/wrong_operand.h"
 
+#include <QFileInfo>
 #include <QRegularExpression>
 
 namespace stopline::replay {
@@ -98,8 +100,7 @@ class DifferenceRule {
     explicit DifferenceRule(Inquest& inquest)
         : m_inquest(inquest), m_comparison(inquest.session.comparison), m_given(m_comparison.options()),
           m_options(m_given) {
-        constexpr double kRounding = 1e-9;
-        m_options.tolerance.relative = m_given.tolerance.exact() ? kRounding : m_given.tolerance.relative;
+        m_options.tolerance = withRounding(m_given.tolerance);
         inquest.session.origin.clear();
     }
     ~DifferenceRule() { m_comparison.setOptions(m_given); }
@@ -131,6 +132,10 @@ class DifferenceRule {
             m_symptom->difference.kind <= explain::OutputDifference::Kind::Text) {
             Task<> last = m_inquest.verdicts.empty() ? showPrintingStatement() : testRepair();
             co_await last;
+        } else if (isNumberInFile() && m_inquest.verdicts.empty()) {
+            const explain::WrittenNumber number = m_symptom->written();
+            const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
+            co_await followNumber(m_inquest, written);
         }
         co_return searched;
     }
@@ -138,14 +143,9 @@ class DifferenceRule {
   private:
     using Pair = parting::Both<OriginChoice>;
 
-    [[nodiscard]] bool hasFinished() const {
-        for (int rank = 0; rank < m_inquest.session.ranks.rankCount(); ++rank) {
-            if (const RankView view = m_inquest.session.ranks.live(RankId(rank));
-                view.phase != RankPhase::Exited || view.exitCode != 0) {
-                return false;
-            }
-        }
-        return true;
+    [[nodiscard]] bool hasFinished() const { return hasFinishedNormally(m_inquest); }
+    [[nodiscard]] bool isNumberInFile() const {
+        return m_symptom && m_symptom->output.stream == 0 && m_symptom->difference.isReal();
     }
 
     void describeCoverage() {
@@ -180,11 +180,7 @@ class DifferenceRule {
                                                    : u"%1, because the good run cannot be replayed: %2"_s.arg(
                                                          text, covered.error));
         }
-        if (!covered.otherFiles.isEmpty()) {
-            m_inquest.note(u"%1 could not be compared, such as %2"_s.arg(
-                compare::countText(quint64(covered.otherFiles.size()), u"file"_s),
-                covered.otherFiles.first()));
-        }
+        noteUncomparedFiles(m_inquest, covered.otherFiles);
     }
 
     /// Without a symptom, the messages stand in for the results that could not be compared.
@@ -364,7 +360,7 @@ class DifferenceRule {
                                                values.bad, values.good, good));
     }
 
-    /// The earliest wrong number that is known: in a message, or else in the output.
+    /// The earliest wrong number that is known: in a message, or else in the output or a file.
     Task<std::vector<SuspectNumber>> suspectNumbers(const Result<Pair>& printed) {
         std::vector<SuspectNumber> suspects;
         const compare::Difference* first =
@@ -376,8 +372,25 @@ class DifferenceRule {
             }
         } else if (printed && printed.value().bad.scalar.kind == u"real") {
             suspects = co_await m_numbers.sourcesOf(printed.value().bad);
+        } else if (isNumberInFile()) {
+            const double value = co_await unroundedValue();
+            for (int rank = 0; rank < m_inquest.timeline().rankCount(); ++rank) {
+                suspects.push_back({RankId(rank), lastCallEvent(m_inquest, RankId(rank)) - 1, value});
+            }
         }
         co_return suspects;
+    }
+
+    /// A text or a float in a file may have been computed with more digits.
+    Task<double> unroundedValue() {
+        const explain::WrittenNumber number = m_symptom->written();
+        if (number.element.type != data_files::Element::Type::Double) {
+            const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
+            if (written) {
+                co_return realIn(written.value().choice.scalar.cell);
+            }
+        }
+        co_return number.element.value;
     }
 
     /// True if the chains lead to evidence of a fault, and not only to another value.
@@ -486,7 +499,7 @@ class DifferenceRule {
         if (printed && m_inquest.verdicts.empty()) {
             co_await followPair(printed.value());
             co_await explainWrongOperand(m_inquest, m_numbers, m_inquest.verdicts.back());
-        } else if (m_symptom && m_inquest.verdicts.empty()) {
+        } else if (m_symptom && !isNumberInFile() && m_inquest.verdicts.empty()) {
             m_inquest.note(u"The result was not followed: "_s + printed.error().text);
         }
         co_return Unit{};
@@ -605,6 +618,9 @@ class DifferenceRule {
 Task<> explainDifference(Inquest& inquest) {
     if (inquest.session.comparison.options().reference.isEmpty()) {
         co_return Unit{};
+    }
+    if (QFileInfo(inquest.session.comparison.options().reference).isDir()) {
+        co_return co_await explainAgainstFolder(inquest);
     }
     DifferenceRule rule(inquest);
     co_await rule.run();

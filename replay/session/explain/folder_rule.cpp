@@ -2,6 +2,7 @@
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/explain/rules.h"
+#include "replay/session/explain/suspicions.h"
 #include "replay/session/explain/written_values.h"
 
 #include <QDir>
@@ -119,7 +120,8 @@ Task<> explainAgainstFolder(Inquest& inquest) {
             u"A folder cannot tell whether a result comes from a clock or a seed, or where the runs part. A recording of the good run can"_s);
         const explain::WrittenNumber written = found.first->written();
         const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
-        co_return co_await followNumber(inquest, printed);
+        co_await followNumber(inquest, printed);
+        co_return co_await searchCorruption(inquest, false);
     }
     noteUncomparedFiles(inquest, found.gaps);
     if (found.agreeing != 0) {

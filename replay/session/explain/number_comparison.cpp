@@ -19,14 +19,6 @@ constexpr std::uint64_t kMostNumbers = 16'000'000;
 constexpr std::uint64_t kFewOperations = 40'000'000;
 constexpr std::uint64_t kManyOperations = 800'000'000;
 
-double realIn(const seek::Cell& cell) {
-    const auto read = [&cell](auto value) {
-        cell.bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
-        return double(value);
-    };
-    return cell.bytes.size() == sizeof(float) ? read(0.0F) : read(0.0);
-}
-
 OriginChoice choiceOfHeld(RankId rank, const numbers::Held& held) {
     return {rank, {{}, u"real"_s, held.cell}, {seek::Query::Kind::Operand, {}, held.moment, {}, held.cell}};
 }
@@ -93,6 +85,14 @@ std::vector<RareStore> rareAmong(const parting::Both<std::vector<numbers::Stores
 }
 
 } // namespace
+
+double realIn(const seek::Cell& cell) {
+    const auto read = [&cell](auto value) {
+        cell.bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
+        return double(value);
+    };
+    return cell.bytes.size() == sizeof(float) ? read(0.0F) : read(0.0);
+}
 
 QString RareStore::claim() const {
     return u"This statement stores less than in the good run: %1 bytes on all ranks together, against %2 in the same stretch. Check its loop bounds and conditions."_s

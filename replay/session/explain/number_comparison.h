@@ -6,6 +6,9 @@
 
 namespace stopline::replay {
 
+/// The value of a float or a double.
+[[nodiscard]] double realIn(const seek::Cell& cell);
+
 /// A number of the bad run that may be wrong.
 struct SuspectNumber {
     RankId rank{0};

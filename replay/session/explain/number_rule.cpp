@@ -185,7 +185,8 @@ Task<> explainWrittenNumber(Inquest& inquest) {
     inquest.setSymptom(explain::Symptom::Number, written.sentence());
     inquest.setActivity(u"following the number"_s);
     const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
-    co_return co_await followNumber(inquest, printed);
+    co_await followNumber(inquest, printed);
+    co_return co_await searchCorruption(inquest, false);
 }
 
 } // namespace
@@ -207,7 +208,8 @@ Task<> explainNumber(Inquest& inquest) {
     inquest.setActivity(u"following the number"_s);
     const seek::Query query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
     const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
-    co_return co_await followNumber(inquest, printed);
+    co_await followNumber(inquest, printed);
+    co_return co_await searchCorruption(inquest, false);
 }
 
 Task<> followNumber(Inquest& inquest, const Result<PrintedValue>& printed) {
@@ -221,7 +223,7 @@ Task<> followNumber(Inquest& inquest, const Result<PrintedValue>& printed) {
     } else {
         inquest.note(u"The number was not followed: "_s + printed.error().text);
     }
-    co_return co_await searchCorruption(inquest, false);
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

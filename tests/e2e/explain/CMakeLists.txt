@@ -1,8 +1,16 @@
 # From a symptom to its cause. The tests compile their programs, since most of them edit the source.
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
 stopline_case_tests(explain reference openmpi ${MPIRUN_OPENMPI} .
     "result_with_unit|harmless_change_first|readings_and_unread_bytes|mean_of_ranks|thread_pool")
+if(FILES_HDF5_WORKS AND FILES_NETCDF_WORKS)
+    stopline_case_tests(explain output_files openmpi ${MPIRUN_OPENMPI} . "wrong_only_in_file|folder")
+    stopline_case_tests(explain file_reader openmpi ${MPIRUN_OPENMPI} . "guessed_types|layouts|damage")
+    if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+        stopline_case_tests(explain output_files mpich ${STOPLINE_MPIRUN_MPICH} views "")
+    endif()
+endif()
 
 # The default tests have each symptom once, and the correct program.
 stopline_case_tests(explain explain openmpi ${MPIRUN_OPENMPI} .

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
-from checkpoint_case import NO_RERUN, Case, job  # noqa: E402, F401
+from checkpoint_case import MPI, NO_RERUN, Case, job  # noqa: E402, F401
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 COMPILERS = {".c": "mpicc", ".cpp": "mpicxx", ".f90": "mpif90"}
@@ -23,7 +23,7 @@ class ExplainCase(Case):
         copy = self.folder / (name + Path(source).suffix)
         copy.write_text(text)
         compiler = COMPILERS[copy.suffix]
-        subprocess.run([shutil.which(f"{compiler}.openmpi") or compiler, "-g", "-w", "-DOMPI_SKIP_MPICXX",
+        subprocess.run([shutil.which(f"{compiler}.{MPI}") or compiler, "-g", "-w", "-DOMPI_SKIP_MPICXX",
                         *options.split(), copy.name, "-o", name, "-lm"], cwd=self.folder, check=True, timeout=300)
         return self.folder / name
 

@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/files/disk_room.h"
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/view.h"
+#include "tracelib/preload/features/inputs/file_copies.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -234,6 +235,7 @@ STOPLINE_EXPORT int dprintf(int fd, const char* format, ...) {
 }
 
 STOPLINE_EXPORT int ftruncate(int fd, off_t length) noexcept {
+    copies::truncated(fd, length);
     return loggedDescriptors.change("ftruncate", fd, [&] {
         beforeTruncate(fd, length);
         const int result = OwnWrite(fd, OwnWrite::Effect::Other).done(STOPLINE_NEXT(ftruncate)(fd, length));

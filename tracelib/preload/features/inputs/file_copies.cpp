@@ -77,6 +77,12 @@ void opened(int fd, files::At at, int flags) {
     }
 }
 
+void truncated(int fd, long length) {
+    if (mayHaveCopy(fd)) {
+        kernel(SYS_ftruncate, fd, length);
+    }
+}
+
 void sought(int fd, long position) {
     if (mayHaveCopy(fd)) {
         kernel(SYS_lseek, fd, position, SEEK_SET);

@@ -10,6 +10,7 @@ namespace stopline::preload::copies {
 /// Puts the file's copy behind a replayed descriptor, if that can write.
 void opened(int fd, files::At at, int flags);
 void renamed(files::At from, files::At to);
+void truncated(int fd, long length);
 void sought(int fd, long position);
 /// After a read at the descriptor's position. It varies the numbers in the kernel's accounts of the process.
 void read(int fd, std::span<char> bytes);

@@ -1,0 +1,105 @@
+"""stopline-files on large, odd and damaged files. The messages are those of data_file_protocol.h."""
+import io
+import os
+import random
+import struct
+import subprocess
+import tempfile
+import unittest
+from array import array
+from pathlib import Path
+from types import SimpleNamespace
+
+READER = Path(os.environ["STOPLINE_TEST_BUILD"]) / "bin/stopline-files"
+COMPARE, FIND_NAN = 0, 1
+FIELDS = "type:Q name:s offset:Q value:d before:d after:d length:Q gap:s good:d mismatch:s first:Q differing:Q"
+NAN = float("nan")
+
+
+def text(value):
+    data = os.fsencode(value)
+    return struct.pack("Q", len(data)) + data
+
+
+def raw(code, values):
+    return array(code, values).tobytes()
+
+
+def record(data):
+    return raw("i", [len(data)]) + data + raw("i", [len(data)])
+
+
+def netcdf(values, rows):
+    """A classic file with the variable `double u(y, x)`."""
+    head = struct.pack(">4s3i i4si i4si 4i i4s7i", b"CDF\1", 0, 10, 2, 1, b"y", rows, 1, b"x", len(values) // rows,
+                       0, 0, 11, 1, 1, b"u", 2, 0, 1, 0, 0, 6, 8 * len(values))
+    return head + struct.pack(f">i{len(values)}d", len(head) + 4, *values)
+
+
+def ramp(count):
+    return [1.1 + i / 7 for i in range(count)]
+
+
+def ask(bad, good=None, same_layout=False):
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "bad").write_bytes(bad)
+        Path(folder, "good").write_bytes(good or b"")
+        request = (struct.pack("Q", FIND_NAN if good is None else COMPARE) + text("bad") + text("good")
+                   + struct.pack("3Q2d2Q", 0, 0, same_layout, 1e-9, 0, 0, 0))
+        reply = io.BytesIO(subprocess.check_output([READER], input=request, cwd=folder, timeout=300))
+    answer = SimpleNamespace()
+    for name, code in (field.split(":") for field in FIELDS.split()):
+        value, = struct.unpack(code.replace("s", "Q"), reply.read(8))
+        setattr(answer, name, reply.read(value).decode() if code == "s" else value)
+    return answer
+
+
+class Tests(unittest.TestCase):
+    def test_pieces(self):
+        good = ramp(1_200_000)
+        bad = good[:-2] + [0.25, NAN]
+        self.assertEqual(ask(netcdf(bad, 1200), netcdf(good, 1200)).name, "u[1199,998]")
+        self.assertEqual(ask(netcdf(bad, 1)).name, "u[0,1199999]")
+        answer = ask(b"v1\n" + raw("d", bad), b"v1\n" + raw("d", good))
+        self.assertEqual((answer.offset, answer.value, answer.differing), (3 + 8 * 1_199_998, 0.25, 2))
+        self.assertIn("another order", ask(raw("d", good[::-1]), raw("d", good)).gap)
+
+    def test_guessed_types(self):
+        good = ramp(99)
+        for code, width, rounding in (("f", 4, 1e-6), ("d", 8, 1e-12)):
+            answer = ask(record(raw(code, good[:-1] + [0.25])), record(raw(code, good)))
+            self.assertEqual((answer.offset, answer.value), (4 + 98 * width, 0.25))
+            self.assertEqual(ask(raw(code, good + [NAN])).offset, 99 * width)
+            self.assertEqual(ask(raw(code, [NAN] * 8)).length, 8)
+            answer = ask(raw(code, [one * (1 + rounding) for one in good]), raw(code, good))
+            self.assertEqual((answer.differing, answer.gap), (0, ""))
+        for data in (raw("i", range(-500, 500)), raw("d", good) + raw("q", [-1]), random.Random(1).randbytes(1 << 20)):
+            self.assertEqual(ask(data).type, 0)
+
+    def test_layouts(self):
+        field = raw("d", ramp(24))
+        for bad, good, gap in ((raw("q", [2]) + field, raw("q", [1]) + field, "unknown type"),
+                               (raw("d", [2]) + field, raw("d", [1]) + field, "whole numbers"),
+                               (field + field, field, "384 bytes instead of 192"),
+                               (netcdf(ramp(24), 2), netcdf(ramp(24), 1), "u[2,12] instead of u[1,24]")):
+            answer = ask(bad, good)
+            self.assertEqual(answer.differing, 0)
+            self.assertIn(gap, answer.gap)
+            self.assertEqual(ask(bad, good, same_layout=True).differing, 1)
+
+    def test_damage(self):
+        self.assertIn("NetCDF file is damaged", ask(netcdf(ramp(99), 9)[:300]).gap)
+        self.assertIn("HDF5 file is damaged", ask(b"\x89HDF\r\n\x1a\n" + bytes(99)).gap)
+
+    def test_random_records(self):
+        draw = random.Random(7)
+        for _ in range(150):
+            good = bytearray(b"".join(record(raw(draw.choice("fd"), ramp(draw.randrange(9)))) for _ in range(3)))
+            good[draw.randrange(len(good))] = draw.randrange(256)
+            length = draw.randrange(len(good))
+            self.assertEqual(ask(good[:length], good, same_layout=True).first, length)
+            self.assertEqual(ask(good).type, 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
