@@ -1,5 +1,6 @@
 // Finds an element of a binary file in the buffers that a rank has given to the functions that write.
 #include "replay/seeker/experiment/queries.h"
+#include "replay/seeker/flow/flow.h"
 #include "replay/seeker/search/call_log.h"
 
 #include <bit>
@@ -60,8 +61,9 @@ class BufferScan {
     bool examine(const Writer& writer, seek::Probe& probe, bool isIndirect) {
         constexpr std::uint64_t kPieceBytes = 1 << 20;
         constexpr std::uint64_t kRoomForGhosts = 4;
-        const auto argument = [&probe](unsigned number) -> std::uint64_t {
-            return probe.registers().argument(number);
+        const flow::Machine& machine = probe.tracee().machine();
+        const auto argument = [&machine](unsigned number) -> std::uint64_t {
+            return machine.number(flow::argumentBeforeCall(number, machine)); // all are in registers
         };
         const seek::Address buffer =
             writer.isDescriptor ? probe.memory().word(argument(writer.buffer)) : argument(writer.buffer);

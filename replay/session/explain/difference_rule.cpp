@@ -33,6 +33,14 @@ QString excuseOfLayout(const compare::Difference& difference) {
                : QString();
 }
 
+/// With another rank count, the blocks of a divided array arrive in another order.
+bool gathersBlocks(const compare::Difference& difference) {
+    using trace::FunctionId;
+    const FunctionId function = difference.call.function;
+    return function == FunctionId::Gather || function == FunctionId::Gatherv ||
+           function == FunctionId::Allgather || function == FunctionId::Allgatherv;
+}
+
 void describeChain(const OriginChain& chain, explain::Verdict& verdict) {
     verdict = {u"The runs differ here already."_s};
     QVector<OriginLink> links = chain.links;
@@ -268,11 +276,19 @@ class DifferenceRule {
 
     Task<bool> excuse(const compare::Difference& difference) {
         constexpr int kMostTests = 4;
+        const QString site = compare::siteText(difference.call.site);
+        if (!m_report.sameRanks && gathersBlocks(difference) && m_results->coverage().hasReadFile &&
+            !m_options.ignored.contains(site)) {
+            m_inquest.note(
+                u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s
+                    .arg(site));
+            m_options.ignored << site;
+            co_return true;
+        }
         if (!difference.values || difference.senders.empty()) {
             co_return false;
         }
         const compare::ValuePair& value = difference.values->first;
-        const QString site = compare::siteText(difference.call.site);
         if (const QString reason = m_report.sameRanks ? QString() : excuseOfLayout(difference);
             !reason.isEmpty()) {
             m_inquest.note(u"The difference at %1 was taken for %2"_s.arg(site, reason));

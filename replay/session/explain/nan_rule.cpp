@@ -252,7 +252,7 @@ Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written)
     if (!made && (makesNone || written.element.name.empty())) {
         inquest.note(
             written.sentence() +
-            u" No operation is known to make a NaN, so it was taken for a mark of missing data or for another type, and no further file was searched"_s);
+            u" No operation is known to make a NaN, so it was taken for a mark of missing data or for another type, and no further binary file was searched"_s);
         co_return Unit{};
     }
     inquest.setSymptom(explain::Symptom::Nan, written.sentence());
@@ -261,19 +261,30 @@ Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written)
     co_return co_await followNan(inquest, printed, true);
 }
 
+Task<explain::FileSearch> searchFiles(const Inquest& inquest, const QStringList& paths, bool onlyText) {
+    const QDeadlineTimer deadline(inquest.deadline.remainingTime() / 4);
+    return Inquest::inBackground<explain::FileSearch>([files = paths, onlyText, deadline]() mutable {
+        files.removeIf([onlyText](const QString& one) { return onlyText && !explain::isTextFile(one); });
+        return explain::findWrittenNan(files, deadline);
+    });
+}
+
 Task<> explainWrittenNan(Inquest& inquest) {
     const FileFindings journal = co_await listWrittenFiles(inquest);
-    const std::function<explain::FileSearch()> work = std::bind_front(
-        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 4));
-    const explain::FileSearch found = co_await Inquest::inBackground(work);
+    explain::FileSearch found = co_await searchFiles(inquest, journal.outputs, false);
     if (!found.first) {
         inquest.result.coverage.push_back(coverageOfFiles(journal, found));
+    } else if (!found.first->isText()) {
+        co_await explainBinaryNan(inquest, *found.first);
+        if (inquest.result.kind == explain::Symptom::Nan || !inquest.verdicts.empty()) {
+            co_return Unit{};
+        }
+        found = co_await searchFiles(inquest, journal.outputs, true);
+    }
+    if (!found.first) {
         co_return Unit{};
     }
     const explain::WrittenNumber& written = *found.first;
-    if (!written.isText()) {
-        co_return co_await explainBinaryNan(inquest, written);
-    }
     SuspectedNan suspected(inquest, written.sentence());
     const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
     if (!printed) {

@@ -279,6 +279,7 @@ Task<> ResultComparison::compareFiles() {
         if (obstacle.isEmpty() && !writers.isEmpty()) {
             const QByteArray own = QByteArray::fromStdString(toNative(path));
             found = co_await compareOutput(writers, name, own);
+            m_coverage.hasReadFile |= found.agreeing != 0;
         }
         if (!found.differences.isEmpty() && (m_messages.restart || uneven.contains(name.file))) {
             found = {.gap = m_messages.restart ? "it differs, but a restart writes other parts"_L1

@@ -29,7 +29,8 @@ class ResultComparison {
     struct Coverage {
         QVector<RankId> ranks; ///< whose output was compared
         qsizetype files = 0;
-        qsizetype agreeing = 0; ///< as in explain::OutputComparison, like the next two
+        bool hasReadFile = false; ///< some of its values agree
+        qsizetype agreeing = 0;   ///< as in explain::OutputComparison, like the next two
         qsizetype varying = 0;
         QString firstVarying;
         QString firstCount;         ///< a line whose integer may differ because of the layout

@@ -64,7 +64,7 @@ class Tests(ExplainCase):
         self.record(program, ranks=1)
         self.explain(*REFERENCE, *job(program))
         self.expect_text("symptom", "land.h5:slope[11,0] is")
-        self.expect_text("verdicts", "stale ghost")
+        self.expect_text("verdicts", "The ghost cell height[339] is stale")
         self.assertIn("= 0.5 * (height", self.lines("cause"))
 
     def test_fixed_seam(self):
@@ -139,6 +139,8 @@ class Tests(ExplainCase):
         program = self.formats(("sqrt(heat) / 3", "cell == 29 ? NAN : heat"))
         self.expect_no_symptom(*job(program, "subarray.mpi"))
         self.expect_text("notes", "mark of missing data")
+        self.explain(*job(program, "out.bin", "out.txt"))
+        self.expect_text("symptom", "Line 31 of out.txt")
 
     def test_named_elements(self):
         program = self.formats()

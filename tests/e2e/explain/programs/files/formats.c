@@ -11,6 +11,7 @@ static int rank, ranks, width;
 static double own[ROWS][COLUMNS + 2]; // a block of columns, between ghost cells
 static double blocks[CELLS];          // in the order of the ranks
 static double field[CELLS];
+static double begin;
 static MPI_Datatype interior;
 
 static void compute(void) {
@@ -84,7 +85,7 @@ static void write_plain(const char* name) {
     const double* values = strstr(name, "blocks") ? blocks : field;
     FILE* file = fopen(name, "w");
     if (strstr(name, ".txt")) {
-        fprintf(file, "elapsed %.9f\n", MPI_Wtime());
+        fprintf(file, "elapsed %.9f\n", MPI_Wtime() - begin);
         for (int i = 0; i < CELLS; i++) {
             fprintf(file, "cell %d: %.8f\n", i, values[i]);
         }
@@ -116,6 +117,7 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &ranks);
+    begin = MPI_Wtime();
     width = COLUMNS / ranks;
     MPI_Type_vector(ROWS, width, COLUMNS + 2, MPI_DOUBLE, &interior);
     MPI_Type_commit(&interior);
