@@ -1,7 +1,7 @@
 // A binary file that does not describe its contents.
 #pragma once
 
-#include "replay/explanation/data_file_protocol.h"
+#include "gdbmi/agent/protocol/data_file_protocol.h"
 
 #include <fstream>
 #include <functional>

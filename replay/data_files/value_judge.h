@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/explanation/data_file_protocol.h"
+#include "gdbmi/agent/protocol/data_file_protocol.h"
 
 #include <optional>
 

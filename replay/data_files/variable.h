@@ -2,7 +2,7 @@
 // user.
 #pragma once
 
-#include "replay/explanation/data_file_protocol.h"
+#include "gdbmi/agent/protocol/data_file_protocol.h"
 
 #include <functional>
 #include <map>

@@ -1,7 +1,7 @@
 // One stream or file of a good run, and its parts that come from clocks, seeds and process ids.
 #pragma once
 
-#include "replay/explanation/data_file_protocol.h"
+#include "gdbmi/agent/protocol/data_file_protocol.h"
 
 #include <QBitArray>
 #include <QHash>

@@ -1,7 +1,7 @@
 // Access to the files that a job has written. It reads the disk: keep it off the window's thread.
 #pragma once
 
-#include "replay/explanation/data_file_protocol.h"
+#include "gdbmi/agent/protocol/data_file_protocol.h"
 
 #include <QDeadlineTimer>
 #include <QStringList>
