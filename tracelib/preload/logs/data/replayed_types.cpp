@@ -113,8 +113,8 @@ ReplayedTypes::Id ReplayedTypes::resized(Id type, std::int64_t lower, std::int64
 
 /// The indexed types and structures have the arguments count, lengths, displacements and types.
 ReplayedTypes::Id ReplayedTypes::listed(std::string_view name, const LoggedCall& call) {
-    const bool isStruct = name == "create_struct";
-    const bool countsBytes = isStruct || name.starts_with("create_h");
+    const bool isStruct = name.ends_with("struct");
+    const bool countsBytes = isStruct || name.starts_with("create_h") || name == "hindexed";
     Type type;
     for (std::int64_t i = 0; i < call.words[0]; ++i) {
         const Id inner =
@@ -160,7 +160,7 @@ ReplayedTypes::Id ReplayedTypes::construct(std::string_view name, const LoggedCa
         return repeated({repeated({inner, 0, words[1], extent}), 0, words[0],
                          words[2] * (name == "vector" ? extent : 1)});
     }
-    if (name.ends_with("indexed") || name.ends_with("indexed_block") || name == "create_struct") {
+    if (name.ends_with("indexed") || name.ends_with("indexed_block") || name.ends_with("struct")) {
         return listed(name, call);
     }
     return name == "create_subarray" ? subarray(call) : 0;
