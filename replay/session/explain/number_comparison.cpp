@@ -205,7 +205,8 @@ Task<> NumberComparison::learnUpTo(std::size_t meeting) {
         const std::size_t reached =
             co_await summarise(span, isFirst && meeting > 1 ? kFewOperations : kManyOperations);
         if (reached == meeting || span.from + 1 == meeting) {
-            m_length *= 4;
+            m_length *=
+                m_length != 0 && m_spans++ != 0 ? 4 : 1; // a stale value needs only one more short span
         } else {
             m_length = std::max<std::size_t>(reached - span.from, 1);
             m_span = {};

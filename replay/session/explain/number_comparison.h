@@ -75,6 +75,7 @@ class NumberComparison {
     std::string m_known;
     std::optional<std::uint64_t> m_cutAfter; ///< so many operations, if that is within the span
     std::size_t m_length = 0;                ///< of the next span; 0 until the run has proved long
+    int m_spans = 0;
 };
 
 } // namespace stopline::replay

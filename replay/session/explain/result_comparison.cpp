@@ -185,6 +185,12 @@ Task<OutputComparison> ResultComparison::compareOutput(QVector<RankId> writers, 
             (endsRound && std::exchange(before, found.unexplained) == found.unexplained)) {
             break;
         }
+        // Without peers, only a number with few digits can have kept its value by chance.
+        static const QRegularExpression kManyDigits(uR"([1-9](\.?\d){7,}[1-9])"_s);
+        if (endsRound && m_good.file().rankCount() == 1 && !m_good.ranks().at(rank).hasLeftLog &&
+            found.differences.first().goodNumber.contains(kManyDigits)) {
+            break;
+        }
         if (m_deadline.hasExpired()) {
             m_coverage.mayVary = true;
             break;
