@@ -52,6 +52,7 @@ std::optional<ValueJudge::Pair> ValueJudge::firstUnmoved() const {
         return std::isnan(other) ? !std::isnan(one) : one < other;
     };
     std::vector<double> good;
+    good.reserve(m_first.size());
     for (const Pair& pair : m_first) {
         good.push_back(pair.good);
     }

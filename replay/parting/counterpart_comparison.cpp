@@ -56,7 +56,8 @@ class CounterpartLinks {
         addSummary(u"the good run has %1 from %2 on rank %3"_s.arg(theirs.value, theirs.placeText(),
                                                                    QString::number(theirs.rank.value())));
         const replay::OriginLink* packed = goodValueHasTravelled() ? nullptr : packingOfValue();
-        if ((!sameStatement || packed != nullptr) && blameFill()) {
+        if (((!sameStatement || packed != nullptr) && blameFill()) ||
+            (packingOfValue() != nullptr && blameStaleGhost())) {
             return m_result;
         }
         if (packed != nullptr) {
@@ -268,12 +269,11 @@ class CounterpartLinks {
         return balance > 2;
     }
 
-    /// A message is innocent if its sender never has the good value, and has computed the bad one from a
-    /// differing operand.
-    void blameMessage(const replay::OriginLink& packed, bool sameStatement) {
-        using Basis = replay::FaultVerdict::Basis;
+    /// The good value can have come through a later message, or through none.
+    bool blameStaleGhost() {
         const GhostSource source(m_runs, m_chains.bad, last(Run::Good).cell.bytes);
-        if (const auto store = mostOperandsDiffer() ? std::nullopt : source.laterStore()) {
+        const auto store = mostOperandsDiffer() ? std::nullopt : source.laterStore();
+        if (store) {
             const replay::OriginLink& reader = source.reader();
             const QString name = m_reader != nullptr
                                      ? m_reader->choices.at(m_reader->differing.value()).scalar.expression
@@ -283,10 +283,19 @@ class CounterpartLinks {
                 u"the ghost cell %1 is stale: its last exchange was at %2, and its owner changes it afterwards at %3"_s
                     .arg(name, source.send().placeText(), store->placeText()),
                 true);
-            m_result.verdict->basis = Basis::StaleGhost;
+            m_result.verdict->basis = replay::FaultVerdict::Basis::StaleGhost;
             m_result.verdict->places = {reader, source.send(), *store};
-        } else if (const auto distance = source.distanceToGoodValue();
-                   distance || m_result.kind != u"real" || !sameStatement || !m_result.differing) {
+        }
+        return store.has_value();
+    }
+
+    /// A message is innocent if its sender never has the good value, and has computed the bad one from a
+    /// differing operand.
+    void blameMessage(const replay::OriginLink& packed, bool sameStatement) {
+        using Basis = replay::FaultVerdict::Basis;
+        const GhostSource source(m_runs, m_chains.bad, last(Run::Good).cell.bytes);
+        if (const auto distance = source.distanceToGoodValue();
+            distance || m_result.kind != u"real" || !sameStatement || !m_result.differing) {
             blame(packed,
                   u"this value goes through a message only in the bad run; "_s +
                       (distance.value_or(0) != 0

@@ -40,7 +40,7 @@ void allowForUnrecordedCalls(const std::vector<CheckResults>& results, FindingLi
                 continue; // of a callback
             }
             FindingSide side = rank.side(note.call);
-            side.site = QString::fromUtf8(note.text.data(), std::ssize(note.text));
+            side.site = QString::fromStdString(std::string(note.text));
             const QString text = u"The MPI calls of %1 are not recorded, so messages, collectives, handles "
                                  u"and deadlocks were not checked."_s.arg(side.site);
             kept.add(FindingKind::Incomplete, text, {side}).count = 1;

@@ -506,7 +506,6 @@ class DifferenceRule {
     }
 
     Task<> compareNumbers() {
-        constexpr double kShareOfBudget = 0.8;
         // Finding the printed numbers takes several replays, and a differing message is the earlier start.
         const bool startsAtMessage = !m_report.differences.empty() && m_report.differences.front().values &&
                                      m_report.differences.front().values->first.isReal();
@@ -514,7 +513,7 @@ class DifferenceRule {
         if (!startsAtMessage) {
             printed = co_await attempt(locateSymptom());
         }
-        const Status followed = co_await m_inquest.within(kShareOfBudget, followFirstNumber(printed));
+        const Status followed = co_await attempt(followFirstNumber(printed));
         if (!followed) {
             m_inquest.note(u"The comparison of the computed numbers is incomplete: "_s +
                            followed.error().text);

@@ -41,11 +41,15 @@ void keepLikely(std::vector<std::pair<RankId, numbers::Counterpart>>& all) {
     constexpr double kLeastShare = 0.8;
     std::ranges::stable_sort(all, std::greater(), [](const auto& one) { return one.second.score; });
     const double least = all.empty() ? 0 : all.front().second.score * kLeastShare;
-    std::set<std::string> results;
-    std::erase_if(all, [&](const auto& one) {
-        return one.second.score < least || results.size() == kMost ||
-               !results.insert(one.second.execution.result.cell.bytes).second;
-    });
+    for (const auto& one : std::exchange(all, {})) {
+        const auto isSame = [&one](const auto& kept) {
+            return experiment::areClose(kept.second.execution.result.cell.bytes,
+                                        one.second.execution.result.cell.bytes);
+        };
+        if (one.second.score >= least && all.size() < kMost && std::ranges::none_of(all, isSame)) {
+            all.push_back(one);
+        }
+    }
 }
 
 /// A line that the bad run never executes is taken for the good run's special case, such as that of one rank.
@@ -250,6 +254,14 @@ Task<WrongNumber> NumberComparison::strongestRoot(std::vector<SuspectNumber> sus
             }
         }
     }
+    if (const seek::Spot& spot = best.root.execution.spot; best.root.reachesWanted &&
+                                                           best.root.kind == numbers::Root::Kind::Other &&
+                                                           spot.line != 0 && m_inquest.result.hasSymptom()) {
+        m_inquest.verdicts.clear(); // this one stands if the time runs out
+        m_inquest.addLead(u"The runs differ here already: the good run does not make this computation."_s)
+            .add(m_inquest.stepAt(best.rank, spot, explain::Step::Role::Cause,
+                                  u"%1 computed"_s.arg(best.root.execution.operation.result, 0, 'g', 16)));
+    }
     co_return best;
 }
 
@@ -325,6 +337,7 @@ Task<WrongNumber> NumberComparison::findFirst(std::vector<SuspectNumber> suspect
             break;
         }
     }
+    m_inquest.verdicts.clear();
     co_return found;
 }
 

@@ -38,6 +38,11 @@ class Tests(ExplainCase):
         self.environment["OMP_WAIT_POLICY"] = "passive"
         self.expect_stale_row(options="-O2 -fopenmp")
 
+    def test_stale_plane_that_both_runs_receive(self):
+        self.explain(*self.layouts("../../../bench/targets/divided_stencil.f90", ("n = 200", "n = 9")))
+        verdict = self.expect("lead", "v(i,j,k) = limited", "MPI_Sendrecv")
+        self.assertRegex(verdict["claim"], r"The ghost cell u\(\d,\d,0\) is stale")
+
     def test_correct_plate(self):
         self.expect_no_symptom(*self.layouts(PLATE, options=NATIVE))
         self.expect_no_symptom(*self.layouts(PLATE, ('printf("energy %.8e', 'printf("%d %.8e'),

@@ -104,7 +104,7 @@ TEST(Numbers, LeadFromASumToThePlantedReadAndItsCounterpart) {
 }
 
 TEST(Numbers, OfSeveralRanksAreKnownWithinTheTolerance) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     std::vector<double> values;
     std::string united;
     for (const int count : {3000, 20000}) {
