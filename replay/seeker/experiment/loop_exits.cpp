@@ -47,6 +47,10 @@ class FatalCalls {
         return one != nullptr && one->branch == branch;
     }
 
+    [[nodiscard]] bool isFork(seek::Address address) {
+        return is(address, flow::Instruction::Branch::Jump) && m_code.at(m_memory, address)->fallsThrough;
+    }
+
     [[nodiscard]] bool includes(seek::Address address) {
         const flow::Instruction* one =
             is(address, flow::Instruction::Branch::Call) ? m_code.at(m_memory, address) : nullptr;
@@ -79,9 +83,12 @@ std::vector<std::uint64_t> guardsOfExits(const expression::FlowGraph& graph,
         return std::ranges::any_of(graph.reachedFrom(exit, goesOn), returns);
     });
     std::multimap<int, seek::Address> guards;
-    for (const auto& [address, distances] : graph.branchesDeciding(found)) {
-        if (loop.body.contains(address) && std::ranges::count(loop.exits, address) == 0) {
-            guards.emplace(std::ranges::min(distances), address);
+    for (seek::Address at : found) {
+        for (int distance = 0; at != loop.header && loop.body.contains(at);) {
+            at = graph.dominatorOf(at);
+            if (fatal.isFork(at) && std::ranges::count(loop.exits, at) == 0) {
+                guards.emplace(++distance, at);
+            }
         }
     }
     std::ranges::copy(guards | std::views::values, std::back_inserter(found));

@@ -40,7 +40,7 @@ class Tests(ExplainCase):
 
     def test_stale_plane_that_both_runs_receive(self):
         self.explain(*self.layouts("../../../bench/targets/divided_stencil.f90", ("n = 200", "n = 9")))
-        verdict = self.expect("lead", "v(i,j,k) = limited", "MPI_Sendrecv")
+        verdict = self.expect("lead", "v(i,j,k) = limited", "MPI_STATUS_IGNORE")  # the call's second line
         self.assertRegex(verdict["claim"], r"The ghost cell u\(\d,\d,0\) is stale")
 
     def test_correct_plate(self):
