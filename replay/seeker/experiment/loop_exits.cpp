@@ -56,7 +56,9 @@ class FatalCalls {
             is(address, flow::Instruction::Branch::Call) ? m_code.at(m_memory, address) : nullptr;
         if (one != nullptr && one->target() != 0) { // into the linkage table
             one = m_code.at(m_memory, one->target());
-            one = one != nullptr && one->name == "endbr64" ? m_code.at(m_memory, one->next) : one;
+            one = one != nullptr && one->arguments.empty() && one->fallsThrough
+                      ? m_code.at(m_memory, one->next)
+                      : one;
         }
         return one != nullptr && one->access() != nullptr && m_slots.contains(one->access()->constant);
     }
