@@ -72,6 +72,10 @@ IterationBar::IterationBar(Access session, Look* look, viewer::DiagramWidget* di
 
 void IterationBar::restart() {
     m_rank = m_look->rank();
+    findAgain();
+}
+
+void IterationBar::findAgain() {
     m_wanted = 0;
     m_search.reset();
     m_finding.start();

@@ -42,10 +42,12 @@ class IterationBar : public QWidget {
         restart();
         m_finding.runNow();
     }
-    void hideEvent(QHideEvent* /*event*/) override { restart(); }
+    // Also sent while the window is destroyed, when m_look is already gone.
+    void hideEvent(QHideEvent* /*event*/) override { findAgain(); }
 
   private:
     void restart();
+    void findAgain();
     void noteGrowth();
     bool find(replay::Deadline deadline);
     bool compare(replay::Deadline deadline);
