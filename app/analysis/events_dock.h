@@ -3,7 +3,7 @@
 #include "app/analysis/call_table.h"
 #include "app/analysis/range_dock.h"
 #include "app/widgets/note_view.h"
-#include "replay/analysis/call_cursor.h"
+#include "replay/history/analysis/call_cursor.h"
 #include "replay/session/api/uses.h"
 
 #include <QCheckBox>

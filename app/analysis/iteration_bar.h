@@ -3,7 +3,7 @@
 #include "app/widgets/look.h"
 #include "viewer/widget/diagram_widget.h"
 #ifndef Q_MOC_RUN
-#include "replay/analysis/iteration_search.h"
+#include "replay/history/analysis/iteration_search.h"
 #include "replay/session/api/uses.h"
 #include "viewer/widget/idle_task.h"
 #endif

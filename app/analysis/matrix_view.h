@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/analysis/range_profile.h"
+#include "replay/history/analysis/range_profile.h"
 
 #include <QWidget>
 

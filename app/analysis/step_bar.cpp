@@ -1,7 +1,7 @@
 #include "app/analysis/step_bar.h"
 
 #include "app/widgets/steady_width.h"
-#include "replay/steps/time_steps.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QAction>
 #include <QHBoxLayout>

@@ -1,6 +1,6 @@
 #include "app/batch/output_lines.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 namespace stopline::app {
 

@@ -5,7 +5,7 @@
 #include "replay/session/api/explain_request.h"
 #include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
-#include "replay/compare/options.h"
+#include "replay/causes/compare/options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/launch/external_ranks.h"
 #include "replay/job/recorder/flight_options.h"

@@ -1,7 +1,7 @@
 // The options of a comparison, for `stopline diff` and for a debugging run with --reference.
 #pragma once
 
-#include "replay/compare/options.h"
+#include "replay/causes/compare/options.h"
 
 #include <QCommandLineParser>
 

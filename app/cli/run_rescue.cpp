@@ -3,8 +3,8 @@
 #include "app/cli/launch_options.h"
 #include "app/cli/rescued_runs.h"
 #include "app/script/program_path.h"
-#include "replay/describe/words.h"
-#include "replay/files/journal_archive.h"
+#include "replay/history/describe/words.h"
+#include "replay/rewind/files/journal_archive.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QDateTime>

@@ -4,9 +4,9 @@
 #include "app/commands/deep_check.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
+#include "replay/checks/report/report.h"
+#include "replay/history/output/output_file.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/output/output_file.h"
-#include "replay/report/report.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 

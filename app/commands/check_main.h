@@ -2,8 +2,8 @@
 #pragma once
 
 #include "app/commands/record_main.h"
+#include "replay/checks/report/report.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/report/report.h"
 
 namespace stopline::app {
 

@@ -1,11 +1,11 @@
 #include "app/commands/check_run.h"
 
 #include "gdbmi/debuginfo/process_image.h"
-#include "replay/files/journal_archive.h"
-#include "replay/findings/analysis.h"
-#include "replay/findings/evidence/check_results.h"
-#include "replay/findings/hangs/deadlocks.h"
+#include "replay/checks/findings/analysis.h"
+#include "replay/checks/findings/evidence/check_results.h"
+#include "replay/checks/findings/hangs/deadlocks.h"
 #include "replay/job/recorder/recording_job.h"
+#include "replay/rewind/files/journal_archive.h"
 
 #include <QFile>
 

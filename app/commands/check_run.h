@@ -2,7 +2,7 @@
 
 #include "app/commands/output_tail.h"
 #include "app/commands/record_main.h"
-#include "replay/findings/hangs/stall_tracker.h"
+#include "replay/checks/findings/hangs/stall_tracker.h"
 #include "replay/recording/loaded_recording.h"
 
 #include <QDeadlineTimer>

@@ -3,8 +3,8 @@
 #include "app/commands/record_main.h"
 #include "app/commands/watched_replay.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/findings/one_sided/one_sided_check.h"
-#include "replay/findings/one_sided/watched_accesses.h"
+#include "replay/checks/findings/one_sided/one_sided_check.h"
+#include "replay/checks/findings/one_sided/watched_accesses.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/recording/recording_writer.h"
 

@@ -1,8 +1,8 @@
 #include "app/commands/diff_main.h"
 
 #include "app/commands/record_main.h"
-#include "replay/compare/comparison.h"
-#include "replay/compare/recorded_run.h"
+#include "replay/causes/compare/comparison.h"
+#include "replay/causes/compare/recorded_run.h"
 
 #include <QElapsedTimer>
 #include <QFile>

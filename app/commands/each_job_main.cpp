@@ -5,9 +5,9 @@
 #include "app/commands/job_exchange.h"
 #include "app/commands/job_outcome.h"
 #include "gdbmi/agent/launcher/launcher.h"
+#include "replay/checks/report/merged_report.h"
 #include "replay/job/launch/signal_relay.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/report/merged_report.h"
 
 #include <QEventLoop>
 #include <QProcess>

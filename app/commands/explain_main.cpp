@@ -6,8 +6,8 @@
 #include "app/commands/memory_check_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
-#include "replay/explanation/presentation.h"
-#include "replay/output/output_file.h"
+#include "replay/causes/explanation/presentation.h"
+#include "replay/history/output/output_file.h"
 #include "replay/session/api/explain_api.h"
 
 #include <QJsonDocument>

@@ -2,10 +2,10 @@
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/export/export_chrome.h"
-#include "replay/export/export_otf2.h"
+#include "replay/history/export/export_chrome.h"
+#include "replay/history/export/export_otf2.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/output/output_file.h"
+#include "replay/history/output/output_file.h"
 
 #include <cstdio>
 

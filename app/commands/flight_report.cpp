@@ -3,17 +3,17 @@
 #include "app/commands/check_run.h"
 #include "app/commands/record_main.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/describe/words.h"
-#include "replay/findings/analysis.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/analysis.h"
+#include "replay/checks/findings/suppressions.h"
+#include "replay/checks/report/report.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/output/output_file.h"
+#include "replay/history/symbols/function_label.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/job/stored/kept_program.h"
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/job/stored/saved_stack.h"
-#include "replay/output/output_file.h"
-#include "replay/report/report.h"
-#include "replay/symbols/function_label.h"
 
 #include <QCoreApplication>
 #include <QProcess>

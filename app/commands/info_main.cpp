@@ -3,8 +3,8 @@
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/findings/analysis.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/analysis.h"
+#include "replay/checks/findings/suppressions.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/job/stored/saved_places.h"
 #include "replay/recording/recording_summary.h"

@@ -1,7 +1,7 @@
 #include "app/commands/memory_check_run.h"
 
 #include "app/commands/record_main.h"
-#include "replay/describe/signals.h"
+#include "replay/history/describe/signals.h"
 #include "replay/job/launch/signal_relay.h"
 #include "replay/session/api/memory_api.h"
 

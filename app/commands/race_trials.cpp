@@ -1,8 +1,8 @@
 #include "app/commands/race_trials.h"
 
 #include "app/commands/replay_main.h"
-#include "replay/describe/words.h"
-#include "replay/order/replay_logs.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/order/replay_logs.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/commands/check_run.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/suppressions.h"
 
 namespace stopline::app {
 

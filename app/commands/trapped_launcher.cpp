@@ -7,11 +7,11 @@
 #include "gdbmi/agent/host/preload_plan.h"
 #include "gdbmi/agent/launcher/launcher.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/suppressions.h"
+#include "replay/checks/report/merged_report.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/signal_relay.h"
 #include "replay/recording/recording_name.h"
-#include "replay/report/merged_report.h"
 
 #include <QRegularExpression>
 #include <QStandardPaths>

@@ -7,10 +7,10 @@
 #include "gdbmi/agent/protocol/digest_protocol.h"
 #include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/agent/protocol/wire.h"
-#include "replay/files/store_setup.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/job/verdicts.h"
+#include "replay/rewind/files/store_setup.h"
 
 #include <QEventLoop>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/one_sided/watch_plan.h"
+#include "replay/checks/findings/one_sided/watch_plan.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QTemporaryFile>

@@ -2,8 +2,8 @@
 
 #include "app/verbs/state/last_value_report.h"
 #include "replay/job/verdicts.h"
-#include "replay/language/language.h"
-#include "replay/language/value_doubt.h"
+#include "replay/session/language/language.h"
+#include "replay/session/language/value_doubt.h"
 
 #include <QRegularExpression>
 

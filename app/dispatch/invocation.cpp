@@ -2,7 +2,7 @@
 
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QScopedValueRollback>
 

@@ -1,8 +1,8 @@
 // Loops, iterations and call sites as text, for scripts and panels.
 #pragma once
 
-#include "replay/analysis/iterations.h"
-#include "replay/analysis/range_profile.h"
+#include "replay/history/analysis/iterations.h"
+#include "replay/history/analysis/range_profile.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::app {

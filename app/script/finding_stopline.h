@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/finding.h"
+#include "replay/checks/findings/finding.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::app {

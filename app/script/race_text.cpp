@@ -1,7 +1,7 @@
 #include "app/script/race_text.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
 #include "tracelib/format/functions.h"
 
 namespace stopline::app {

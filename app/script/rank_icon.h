@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/finding.h"
+#include "replay/checks/findings/finding.h"
 #include "replay/job/rank_view.h"
 #include "viewer/model/diagram_types.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/language/language.h"
 #include "replay/session/api/uses.h"
+#include "replay/session/language/language.h"
 
 namespace stopline::app {
 

@@ -1,10 +1,10 @@
 // How ranks, places, locations and messages are written, in the window and in batch output alike.
 #pragma once
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/message_words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/message_words.h"
 #include "replay/session/api/uses.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QString>
 #include <QVector>
@@ -13,7 +13,7 @@
 
 namespace stopline::app {
 
-// Defined in replay/describe.
+// Defined in replay/history/describe.
 using replay::hasCall;
 using replay::messageStateText;
 using replay::placeText;

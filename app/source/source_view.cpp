@@ -9,7 +9,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/panel_group.h"
 #include "app/widgets/value_actions.h"
-#include "replay/symbols/function_label.h"
+#include "replay/history/symbols/function_label.h"
 
 #include <QFileDialog>
 #include <QFileInfo>

@@ -4,8 +4,8 @@
 #include "app/views/array_table.h"
 #include "app/views/following_dock.h"
 #include "app/views/whole_array_view.h"
-#include "replay/inspect/array_reader.h"
 #include "replay/session/api/uses.h"
+#include "replay/session/inspect/array_reader.h"
 
 #include <QComboBox>
 #include <QLabel>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/inspect/whole_array.h"
+#include "replay/session/inspect/whole_array.h"
 
 #include <QImage>
 #include <QWidget>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/inspect/array_data.h"
+#include "replay/session/inspect/array_data.h"
 
 #include <QAbstractTableModel>
 

@@ -2,7 +2,7 @@
 
 #include "app/widgets/look.h"
 #include "app/widgets/short_numbers.h"
-#include "replay/explanation/presentation.h"
+#include "replay/causes/explanation/presentation.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"

@@ -4,10 +4,10 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/widgets/wrapping_delegate.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/suppressions.h"
+#include "replay/history/symbols/function_label.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
-#include "replay/symbols/function_label.h"
 
 #include <QHeaderView>
 #include <QSplitter>

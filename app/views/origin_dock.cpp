@@ -2,7 +2,7 @@
 
 #include "app/script/source_finder.h"
 #include "app/widgets/short_numbers.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QBoxLayout>

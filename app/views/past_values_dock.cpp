@@ -2,8 +2,8 @@
 
 #include "app/dispatch/rank_lists.h"
 #include "app/views/csv_export.h"
-#include "replay/inspect/stack_tree.h"
-#include "replay/inspect/visit_values.h"
+#include "replay/session/inspect/stack_tree.h"
+#include "replay/session/inspect/visit_values.h"
 
 #include <QBoxLayout>
 

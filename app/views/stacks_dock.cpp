@@ -1,8 +1,8 @@
 #include "app/views/stacks_dock.h"
 
 #include "app/views/moment_notice.h"
-#include "replay/inspect/rank_queries.h"
-#include "replay/symbols/function_label.h"
+#include "replay/history/symbols/function_label.h"
+#include "replay/session/inspect/rank_queries.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>

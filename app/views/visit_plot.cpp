@@ -2,8 +2,8 @@
 
 #include "app/views/value_axis.h"
 #include "app/widgets/theme.h"
-#include "replay/describe/words.h"
-#include "replay/inspect/visit_values.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/inspect/visit_values.h"
 
 #include <QMouseEvent>
 #include <QToolTip>

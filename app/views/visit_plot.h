@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/inspect/array_data.h"
 #include "replay/session/api/past_values_api.h"
+#include "replay/session/inspect/array_data.h"
 
 #include <QWidget>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/views/array_picture.h"
-#include "replay/inspect/array_placement.h"
+#include "replay/session/inspect/array_placement.h"
 
 #include <QComboBox>
 #include <QLabel>

@@ -6,7 +6,7 @@
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "app/widgets/history_name.h"
 
 #include <QActionGroup>

@@ -47,7 +47,7 @@
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/panel_layout.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/comparison_api.h"
 #include "viewer/widget/diagram_widget.h"
 

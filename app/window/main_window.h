@@ -3,7 +3,7 @@
 
 #include "replay/session/api/uses.h"
 #include "app/cli/command_line.h"
-#include "replay/inspect/source_index.h"
+#include "replay/session/inspect/source_index.h"
 
 #include <QEvent>
 #include <QHash>

@@ -5,7 +5,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/discard_guard.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 

@@ -9,7 +9,7 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/output/output_file.h"
+#include "replay/history/output/output_file.h"
 #include "replay/session/session.h"
 #include "replay/session/api/uses.h"
 

@@ -5,7 +5,7 @@
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/stored/lone_agents.h"
 #include "replay/job/stored/lone_ranks.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QCoreApplication>
 #include <QDir>

@@ -2,7 +2,7 @@
 
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/gdb/gdb_session.h"
-#include "replay/describe/signals.h"
+#include "replay/history/describe/signals.h"
 #include "replay/job/rank_process.h"
 
 #include <csignal>

@@ -2,7 +2,7 @@
 #include "gdbmi/gdb/rank_conditions.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "gdbmi/source/source_file.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/agent_tracer.h"
 #include "replay/job/call_after.h"
 #include "replay/job/deferred_gdb.h"

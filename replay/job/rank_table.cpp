@@ -1,6 +1,6 @@
 #include "replay/job/rank_table.h"
 
-#include "replay/describe/signals.h"
+#include "replay/history/describe/signals.h"
 
 #include <algorithm>
 #include <csignal>

@@ -1,6 +1,6 @@
 #include "replay/job/rank_view.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "replay/job/verdicts.h"
 
-#include "replay/symbols/function_label.h"
+#include "replay/history/symbols/function_label.h"
 
 #include <QObject>
 #include <QRegularExpression>

@@ -6,8 +6,8 @@
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/reader/history_advance.h"
 #include "replay/recording/history_share.h"
-#include "replay/describe/signals.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/signals.h"
+#include "replay/history/describe/words.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "tracelib/reader/reader.h"
-#include "replay/order/order_log.h"
-#include "replay/order/replay_by.h"
+#include "replay/history/order/order_log.h"
+#include "replay/history/order/replay_by.h"
 #include "replay/recording/dropped_messages.h"
 #include "replay/timeline/timeline.h"
 

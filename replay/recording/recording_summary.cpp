@@ -1,11 +1,11 @@
 #include "replay/recording/recording_summary.h"
 
-#include "replay/describe/end_words.h"
-#include "replay/describe/call_words.h"
+#include "replay/history/describe/end_words.h"
+#include "replay/history/describe/call_words.h"
 #include "replay/recording/recording_summary_parts.h"
 #include "replay/timeline/waits/wait_circles.h"
 #include "replay/timeline/waits/wait_mismatches.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QDateTime>
 #include <QFileInfo>

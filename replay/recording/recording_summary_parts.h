@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/timeline/timeline.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QString>
 #include <QStringList>

@@ -1,10 +1,10 @@
 #include "replay/recording/recording_summary_parts.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/chance_words.h"
-#include "replay/races/found_races.h"
-#include "replay/order/order_log.h"
-#include "replay/races/races.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/chance_words.h"
+#include "replay/history/message_races/found_races.h"
+#include "replay/history/order/order_log.h"
+#include "replay/history/message_races/races.h"
 #include "replay/recording/recording_reader.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/order/replay_logs.h"
+#include "replay/history/order/replay_logs.h"
 
 #include <cstdint>
 #include <memory>

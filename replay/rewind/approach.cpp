@@ -1,8 +1,8 @@
 #include "replay/rewind/approach.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/describe/signals.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/signals.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/rewind/arrival_check.h"
 #include "tracelib/format/control/python_stops.h"

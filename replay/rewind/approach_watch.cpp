@@ -1,6 +1,6 @@
 // Watching ranks on their way: where they are, and who waits for whom.
 #include "replay/rewind/approach.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <algorithm>
 

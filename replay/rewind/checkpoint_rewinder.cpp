@@ -3,10 +3,10 @@
 #include "gdbmi/agent/host/checkpoint_policy.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/describe/words.h"
+#include "replay/causes/chains/rank_debug_build.h"
+#include "replay/causes/chains/seek_client.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/deferred_gdb.h"
-#include "replay/reverse/rank_debug_build.h"
-#include "replay/reverse/seek_client.h"
 #include "replay/rewind/cuts.h"
 
 #include <QHash>

@@ -1,7 +1,7 @@
 #include "replay/rewind/cuts.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "replay/rewind/domino_log.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QTimer>
 

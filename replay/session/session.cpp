@@ -1,7 +1,7 @@
 #include "replay/session/session.h"
 
 #include "replay/job/frames/user_frames.h"
-#include "replay/language/value_doubt.h"
+#include "replay/session/language/value_doubt.h"
 #include "replay/session/subsystems.h"
 
 namespace stopline::replay {

@@ -6,16 +6,18 @@ option(STOPLINE_UNITY_BUILD "Compile each folder as one translation unit" ON)
 
 # stopline_header_set(<name> HEADERS <header>... [LIBRARIES <target>...])
 # Precompiles headers once for all targets that call stopline_precompile(<target> <name>).
-# A release build also gets the set <name>_light, with -Og: GCC needs the same level for a header and its users.
+# A release build also gets the set <name>_light, with less optimisation: GCC needs the same level for a header and its users.
 function(stopline_header_set name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;LIBRARIES")
     add_library(stopline_headers_${name} INTERFACE)
     if(name MATCHES "_light$")
-        target_compile_options(stopline_headers_${name} INTERFACE -Og)
+        target_compile_options(stopline_headers_${name} INTERFACE $<IF:$<STREQUAL:${name},standard_light>,-O1,-Og>)
     elseif(CMAKE_BUILD_TYPE STREQUAL Release)
         stopline_header_set(${name}_light ${ARGN})
     endif()
     target_link_libraries(stopline_headers_${name} INTERFACE ${arg_LIBRARIES} stopline_warnings stopline_sanitizers)
+    # GCC otherwise collects its garbage from 128 MB on, many times in each unit.
+    target_compile_options(stopline_headers_${name} INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=400000>)
     if(NOT STOPLINE_PRECOMPILED_HEADERS)
         return()
     endif()
@@ -73,10 +75,13 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(files|job|parting|report|reverse|rewind|session|steps))(/|$)")
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(describe|export|output)|rewind|session))(/|$)"
+        AND NOT path STREQUAL replay/session/inspect)
         string(APPEND arg_QT _light)
-    elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^(gdbmi/(agent/(host|protocol)|debuginfo)|replay/seeker/(bounds|debug_build|experiment|flow|path|peek|probe|search))")
-        target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Zydis
+    elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(agent/(host|protocol)|debuginfo)|replay/seeker/(bounds|debug_build|description|experiment|flow|path|peek|probe|search))")
+        stopline_precompile(${target} standard_light) # their time goes to ptrace, libdw and Zydis
+    elseif(NOT arg_QT AND path MATCHES "^(gdbmi|replay)/")
+        stopline_precompile(${target} standard)
     endif()
     if(arg_QT)
         list(FILTER sources INCLUDE REGEX "\\.h$")

@@ -18,6 +18,7 @@ USES = {row[1]: [FOLDER[name] for name in row[2:] if name in FOLDER] for row in 
 TOP_LEVEL = ["tracelib", "gdbmi", "replay", "viewer", "app"]
 PRELOAD = Path("tracelib/preload")
 PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
+SESSION_PUBLIC = ["api", "inspect", "language", "steps"]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 
 
@@ -63,7 +64,7 @@ def allowed(source, header):
     if header.is_relative_to("tracelib/machine"):
         # The headers of the interface lie beside the ports, and only machine.h may include a port's.
         return header.parent == Path("tracelib/machine") or source == Path("tracelib/machine/machine.h")
-    if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] != "api":
+    if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] not in SESSION_PUBLIC:
         return str(source) in SESSION_OWNERS and header.name == "session.h"
     # Outside replay/, a folder declares just its dependencies within its own top-level folder.
     declared = component(source) and source.parts[0] in ("replay", header.parts[0])

@@ -1,10 +1,10 @@
 // Calls and messages in words: box labels, tooltips, the text that assistive technology reads.
 #pragma once
 
-#include "replay/describe/argument_words.h"
-#include "replay/describe/call_description.h"
-#include "replay/describe/call_words.h"
-#include "replay/describe/message_words.h"
+#include "replay/history/describe/argument_words.h"
+#include "replay/history/describe/call_description.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/message_words.h"
 #include "replay/timeline/timeline.h"
 #include "viewer/model/state_shares.h"
 
@@ -13,7 +13,7 @@
 
 namespace stopline::viewer {
 
-// Defined in replay/describe.
+// Defined in replay/history/describe.
 using replay::accessibleCallText;
 using replay::callLines;
 using replay::commText;

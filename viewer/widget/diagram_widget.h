@@ -2,7 +2,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "replay/analysis/call_filter.h"
+#include "replay/history/analysis/call_filter.h"
 #include "replay/timeline/place.h"
 #include "replay/timeline/timeline.h"
 #include "viewer/model/diagram_types.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/analysis/deadline.h"
+#include "replay/history/analysis/deadline.h"
 
 #include <QTimer>
 

@@ -5,7 +5,7 @@
 #include "app/widgets/note_view.h"
 #include "app/panels/frames/stack_model.h"
 #include "app/script/text.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QAction>
 #include <QHeaderView>

@@ -2,7 +2,7 @@
 
 #include "replay/session/api/uses.h"
 #include "replay/job/frames/user_frames.h"
-#include "replay/symbols/function_label.h"
+#include "replay/history/symbols/function_label.h"
 
 #include <QFileInfo>
 #include <QFont>

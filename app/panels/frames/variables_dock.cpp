@@ -8,10 +8,10 @@
 #include "app/panels/frames/last_values_button.h"
 #include "app/panels/frames/variables_model.h"
 #include "app/panels/frames/watch_memory.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "app/widgets/value_actions.h"
-#include "replay/language/language.h"
-#include "replay/symbols/function_label.h"
+#include "replay/session/language/language.h"
+#include "replay/history/symbols/function_label.h"
 #include "app/script/text.h"
 
 #include <QAction>

@@ -2,7 +2,7 @@
 
 #include "app/widgets/short_numbers.h"
 #include "app/widgets/theme.h"
-#include "replay/language/value_doubt.h"
+#include "replay/session/language/value_doubt.h"
 #include "replay/session/api/last_value_api.h"
 
 #include <QRegularExpression>

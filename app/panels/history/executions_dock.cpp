@@ -3,7 +3,7 @@
 #include "app/widgets/look.h"
 #include "app/script/race_text.h"
 #include "app/widgets/wrapping_delegate.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QAction>
 #include <QEvent>

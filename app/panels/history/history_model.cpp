@@ -2,7 +2,7 @@
 
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QFont>
 #include <QGuiApplication>

@@ -2,13 +2,13 @@
 
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/verdicts.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
 #include "replay/session/api/saving_api.h"
 #include "replay/session/api/uses.h"
-#include "replay/steps/time_steps.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QHBoxLayout>
 #include <QLabel>

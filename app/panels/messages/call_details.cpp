@@ -1,14 +1,14 @@
 #include "app/panels/messages/call_details.h"
 
-#include "replay/describe/argument_words.h"
-#include "replay/describe/call_words.h"
-#include "replay/describe/time_words.h"
-#include "replay/symbols/function_label.h"
+#include "replay/history/describe/argument_words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/time_words.h"
+#include "replay/history/symbols/function_label.h"
 #include "tracelib/format/functions.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
-#include "replay/describe/completion_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/completion_words.h"
+#include "replay/history/describe/words.h"
 #include "tracelib/format/poll_time.h"
 
 #include <QStringList>

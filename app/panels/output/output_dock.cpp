@@ -3,7 +3,7 @@
 #include "app/panels/output/future_output.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 #include <QEvent>
 #include <QHBoxLayout>

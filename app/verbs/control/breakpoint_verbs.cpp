@@ -7,9 +7,9 @@
 #include "app/verbs/control/stop_actions.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/words.h"
-#include "replay/inspect/stack_tree.h"
-#include "replay/language/value_doubt.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/inspect/stack_tree.h"
+#include "replay/session/language/value_doubt.h"
 
 #include <QRegularExpression>
 

@@ -2,7 +2,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/explanation/presentation.h"
+#include "replay/causes/explanation/presentation.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
 

@@ -3,7 +3,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/inspect/visit_values.h"
+#include "replay/session/inspect/visit_values.h"
 
 #include <QRegularExpression>
 #include <QScopeGuard>

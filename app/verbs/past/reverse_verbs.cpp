@@ -4,7 +4,7 @@
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
-#include "replay/inspect/message_data.h"
+#include "replay/session/inspect/message_data.h"
 
 #include <QScopeGuard>
 

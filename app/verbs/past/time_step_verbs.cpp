@@ -4,7 +4,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/trace/analysis_scope.h"
-#include "replay/steps/time_steps.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QJsonArray>
 #include <QJsonObject>

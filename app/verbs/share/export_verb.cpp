@@ -4,12 +4,12 @@
 #include "app/verbs/share/shared_text.h"
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/words.h"
-#include "replay/explanation/presentation.h"
-#include "replay/files/own_output.h"
+#include "replay/causes/explanation/presentation.h"
+#include "replay/checks/report/html_parts.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/output/output_file.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/output/output_file.h"
-#include "replay/report/html_parts.h"
+#include "replay/rewind/files/own_output.h"
 #include "replay/session/api/explain_api.h"
 
 namespace stopline::app {

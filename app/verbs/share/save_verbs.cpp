@@ -3,7 +3,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/saving_api.h"
 

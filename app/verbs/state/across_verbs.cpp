@@ -7,7 +7,7 @@
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
-#include "replay/inspect/array_reader.h"
+#include "replay/session/inspect/array_reader.h"
 
 #include <QScopeGuard>
 

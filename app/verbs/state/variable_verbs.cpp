@@ -8,10 +8,10 @@
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/words.h"
+#include "replay/causes/chains/pointer_target.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/frames/user_frames.h"
-#include "replay/language/value_doubt.h"
-#include "replay/reverse/pointer_target.h"
+#include "replay/session/language/value_doubt.h"
 
 #include <QJsonDocument>
 #include <QRegularExpression>

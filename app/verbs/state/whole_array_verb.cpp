@@ -5,8 +5,8 @@
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
-#include "replay/inspect/array_placement.h"
-#include "replay/inspect/array_reader.h"
+#include "replay/session/inspect/array_placement.h"
+#include "replay/session/inspect/array_reader.h"
 
 namespace stopline::app {
 

@@ -4,9 +4,9 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
-#include "replay/analysis/iteration_search.h"
-#include "replay/analysis/logical_clock.h"
-#include "replay/describe/time_words.h"
+#include "replay/history/analysis/iteration_search.h"
+#include "replay/history/analysis/logical_clock.h"
+#include "replay/history/describe/time_words.h"
 
 #include <cmath>
 

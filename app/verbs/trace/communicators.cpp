@@ -1,10 +1,10 @@
 #include "app/verbs/trace/communicators.h"
 
 #include "app/verbs/json_values.h"
-#include "replay/describe/argument_words.h"
-#include "replay/describe/words.h"
-#include "replay/findings/evidence/communicator_log.h"
-#include "replay/language/language.h"
+#include "replay/checks/findings/evidence/communicator_log.h"
+#include "replay/history/describe/argument_words.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/language/language.h"
 
 #include <QRegularExpression>
 

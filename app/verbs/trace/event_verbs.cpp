@@ -4,9 +4,9 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/call_words.h"
-#include "replay/describe/completion_words.h"
-#include "replay/findings/evidence/communicator_log.h"
+#include "replay/checks/findings/evidence/communicator_log.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/completion_words.h"
 
 namespace stopline::app {
 

@@ -6,9 +6,9 @@
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/trace/finding_update.h"
 #include "app/verbs/verbs.h"
-#include "replay/inspect/call_stack_reader.h"
 #include "replay/session/api/debug_build_api.h"
 #include "replay/session/api/memory_api.h"
+#include "replay/session/inspect/call_stack_reader.h"
 
 #include <QScopeGuard>
 

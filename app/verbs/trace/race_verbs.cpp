@@ -4,7 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/describe/chance_words.h"
+#include "replay/history/describe/chance_words.h"
 
 #include <QScopeGuard>
 

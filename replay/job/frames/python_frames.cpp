@@ -1,9 +1,9 @@
 #include "replay/job/frames/python_frames.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
-#include "replay/symbols/code_owner.h"
 
 #include <QFile>
 #include <QRegularExpression>

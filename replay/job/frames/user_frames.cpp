@@ -1,9 +1,9 @@
 #include "replay/job/frames/user_frames.h"
 
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
-#include "replay/symbols/code_owner.h"
 
 #include <QString>
 #include <QVariant>

@@ -7,7 +7,7 @@
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/agent/protocol/launcher_variables.h"
 #include "gdbmi/gdb/gdb_process.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/launch/launch_plan.h"
 #include "tracelib/format/control/verbs_fork.h"
 

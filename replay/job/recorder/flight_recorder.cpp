@@ -1,8 +1,8 @@
 #include "replay/job/recorder/flight_recorder.h"
 
-#include "replay/describe/end_words.h"
-#include "replay/describe/signals.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/end_words.h"
+#include "replay/history/describe/signals.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/recorder/stack_sampler.h"
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/format/control/recorder_holds.h"

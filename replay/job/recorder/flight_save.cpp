@@ -1,7 +1,7 @@
 #include "replay/job/recorder/flight_save.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/recorder/image_signer.h"
 #include "replay/job/recorder/suspects.h"
 #include "replay/job/stored/saved_ranks.h"

@@ -5,10 +5,10 @@
 #include "gdbmi/agent/protocol/sha256.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/source_files.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/recording/check_records.h"
 #include "replay/recording/recording_sites.h"
-#include "replay/symbols/code_owner.h"
 #include "replay/timeline/background.h"
 
 #include <fcntl.h>

@@ -1,10 +1,10 @@
 #include "replay/job/recorder/session_save.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/describe/words.h"
-#include "replay/files/journal_archive.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/recording/recording_reader.h"
+#include "replay/rewind/files/journal_archive.h"
 #include "replay/timeline/background.h"
 
 #include <QFileInfo>

@@ -3,9 +3,9 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/base/processor/call_site.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/stored/saved_stack.h"
-#include "replay/symbols/code_owner.h"
 
 namespace stopline::replay {
 

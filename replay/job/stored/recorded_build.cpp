@@ -4,9 +4,9 @@
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/debuginfo/link_facts.h"
 #include "gdbmi/source/kept_sources.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/recording/recording_sites.h"
-#include "replay/symbols/code_owner.h"
 
 #include <QDir>
 #include <QFile>

@@ -6,7 +6,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/kept_program.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replay/seeker/bounds/site_catalog.h"
-#include "replay/seeker/verify/array_shape.h"
+#include "replay/seeker/process_state/array_shape.h"
 
 namespace stopline::bounds {
 

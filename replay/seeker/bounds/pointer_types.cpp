@@ -3,7 +3,7 @@
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "replay/seeker/expression/location_list.h"
 #include "replay/seeker/expression/syntax.h"
-#include "replay/seeker/verify/array_shape.h"
+#include "replay/seeker/process_state/array_shape.h"
 
 #include <algorithm>
 #include <dwarf.h>

@@ -2,7 +2,7 @@
 
 #include "gdbmi/debuginfo/dwarf_variables.h"
 #include "replay/seeker/bounds/address_flow.h"
-#include "replay/seeker/verify/address_space.h"
+#include "replay/seeker/process_state/address_space.h"
 
 struct Dwfl_Module;
 

@@ -2,7 +2,7 @@
 
 #include "replay/seeker/bounds/unrolled_runs.h"
 #include "replay/seeker/probe/detour_view.h"
-#include "replay/seeker/verify/array_shape.h"
+#include "replay/seeker/process_state/array_shape.h"
 
 #include <algorithm>
 #include <dwarf.h>

@@ -4,8 +4,8 @@
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/expression/flow_graph.h"
 #include "replay/seeker/probe/detour_view.h"
+#include "replay/seeker/process_state/memory_names.h"
 #include "replay/seeker/search/call_log.h"
-#include "replay/seeker/verify/memory_names.h"
 
 #include <ranges>
 #include <sys/syscall.h>

@@ -1,6 +1,6 @@
 #include "replay/seeker/experiment/program_state.h"
 
-#include "replay/seeker/verify/loaded_files.h"
+#include "replay/seeker/process_state/loaded_files.h"
 
 namespace stopline::experiment {
 

@@ -26,10 +26,10 @@
 #include "replay/seeker/memory/memory_search.h"
 #include "replay/seeker/path/path_search.h"
 #include "replay/seeker/peek/peek.h"
+#include "replay/seeker/process_state/memory_digest.h"
+#include "replay/seeker/process_state/operand_names.h"
+#include "replay/seeker/process_state/verifier.h"
 #include "replay/seeker/search/seeker.h"
-#include "replay/seeker/verify/memory_digest.h"
-#include "replay/seeker/verify/operand_names.h"
-#include "replay/seeker/verify/verifier.h"
 
 #include <csignal>
 #include <cstdio>

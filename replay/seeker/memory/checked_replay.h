@@ -2,10 +2,10 @@
 #pragma once
 
 #include "replay/seeker/bounds/array_guard.h"
+#include "replay/seeker/data_races/observed_threads.h"
 #include "replay/seeker/memory/code_layout.h"
 #include "replay/seeker/memory/heap_view.h"
 #include "replay/seeker/probe/replays.h"
-#include "replay/seeker/races/observed_threads.h"
 
 #include <chrono>
 

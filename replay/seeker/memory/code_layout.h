@@ -2,8 +2,8 @@
 
 #include "gdbmi/agent/protocol/memory_protocol.h"
 #include "gdbmi/debuginfo/process_maps.h"
+#include "replay/seeker/data_races/site_table.h"
 #include "replay/seeker/probe/program_image.h"
-#include "replay/seeker/races/site_table.h"
 #include "replay/seeker/translation/code_cache.h"
 
 namespace stopline::memory {

@@ -2,8 +2,8 @@
 // program.
 #pragma once
 
+#include "replay/seeker/data_races/race_verdicts.h"
 #include "replay/seeker/memory/checked_replay.h"
-#include "replay/seeker/races/race_verdicts.h"
 
 namespace stopline::memory {
 

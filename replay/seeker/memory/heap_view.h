@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/seeker/verify/address_space.h"
+#include "replay/seeker/process_state/address_space.h"
 #include "tracelib/format/control/memory_control.h"
 
 namespace stopline::memory {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "replay/seeker/memory/checked_replay.h"
+#include "replay/seeker/process_state/memory_names.h"
 #include "replay/seeker/search/history_search.h"
-#include "replay/seeker/verify/memory_names.h"
 
 namespace stopline::memory {
 

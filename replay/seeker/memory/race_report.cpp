@@ -1,7 +1,7 @@
 #include "replay/seeker/memory/race_report.h"
 
+#include "replay/seeker/data_races/race_sources.h"
 #include "replay/seeker/flow/instruction.h"
-#include "replay/seeker/races/race_sources.h"
 
 namespace stopline::memory {
 

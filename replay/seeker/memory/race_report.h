@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/seeker/data_races/race_verdicts.h"
 #include "replay/seeker/memory/problem_report.h"
-#include "replay/seeker/races/race_verdicts.h"
 
 namespace stopline::memory {
 

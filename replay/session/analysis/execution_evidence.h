@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/findings/evidence/communicator_log.h"
-#include "replay/findings/hangs/stall_tracker.h"
+#include "replay/checks/findings/evidence/communicator_log.h"
+#include "replay/checks/findings/hangs/stall_tracker.h"
 
 namespace stopline::replay {
 

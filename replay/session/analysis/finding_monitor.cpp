@@ -1,7 +1,7 @@
 #include "replay/session/analysis/finding_monitor.h"
 
-#include "replay/findings/hangs/deadlocks.h"
-#include "replay/findings/memory/repeated_errors.h"
+#include "replay/checks/findings/hangs/deadlocks.h"
+#include "replay/checks/findings/memory/repeated_errors.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/race_finder.h"
 #include "replay/session/api/session_events.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/memory_protocol.h"
-#include "replay/findings/analysis.h"
-#include "replay/findings/suppressions.h"
+#include "replay/checks/findings/analysis.h"
+#include "replay/checks/findings/suppressions.h"
 #include "replay/session/api/finding_api.h"
 
 #include <QObject>

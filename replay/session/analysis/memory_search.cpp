@@ -2,7 +2,7 @@
 
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/agent/protocol/wire.h"
-#include "replay/analysis/loop_finder.h"
+#include "replay/history/analysis/loop_finder.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
 #include "replay/session/core/core.h"

@@ -1,10 +1,10 @@
 #include "replay/session/analysis/race_chooser.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/message_races/races.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
-#include "replay/races/races.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/control/control_system.h"

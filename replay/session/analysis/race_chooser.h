@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/races/race_choice.h"
+#include "replay/history/message_races/race_choice.h"
 #include "replay/timeline/timeline.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 #include "replay/session/analysis/race_explorer.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/races/races.h"
+#include "replay/history/message_races/races.h"
 #include "replay/timeline/timeline.h"
 
 #include <QElapsedTimer>

@@ -1,7 +1,7 @@
 #include "replay/session/analysis/race_finder.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_view.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"

@@ -3,7 +3,7 @@
 #include <QObject>
 #include <QString>
 
-#include "replay/races/races.h"
+#include "replay/history/message_races/races.h"
 
 #include <vector>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/mi/result.h"
-#include "replay/compare/report.h"
+#include "replay/causes/compare/report.h"
 #include "replay/session/api/interface.h"
 
 namespace stopline::replay {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "replay/history/order/replay_by.h"
 #include "replay/job/launch/external_ranks.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/launch_spec.h"
-#include "replay/order/replay_by.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"

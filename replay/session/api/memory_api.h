@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/memory/memory_findings.h"
+#include "replay/checks/findings/memory/memory_findings.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/reverse/nan_list.h"
+#include "replay/causes/chains/nan_list.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

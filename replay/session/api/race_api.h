@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/races/races.h"
+#include "replay/history/message_races/races.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/causes/chains/origin_chain.h"
 #include "replay/job/stored/saved_places.h"
-#include "replay/reverse/origin_chain.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/mi/result.h"
-#include "replay/compare/sections/section_report.h"
+#include "replay/causes/compare/sections/section_report.h"
 #include "replay/session/api/interface.h"
 
 namespace stopline::replay {

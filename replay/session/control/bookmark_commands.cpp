@@ -1,6 +1,6 @@
 #include "replay/session/control/bookmark_commands.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/session/control/rewind_operation.h"
 #include "replay/session/control/travel_commands.h"

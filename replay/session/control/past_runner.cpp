@@ -1,6 +1,6 @@
 #include "replay/session/control/past_runner.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/rewind/same_state.h"
 #include "replay/session/control/restart_guard.h"

@@ -1,6 +1,6 @@
 #include "replay/session/control/restart_guard.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/session/core/core.h"

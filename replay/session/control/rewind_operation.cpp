@@ -1,6 +1,6 @@
 #include "replay/session/control/rewind_operation.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"

@@ -1,7 +1,7 @@
 #include "replay/session/control/verb_rules.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/rewind_control.h"

@@ -1,5 +1,5 @@
 // Another result than that of a good run.
-#include "replay/explanation/printed_numbers.h"
+#include "replay/causes/explanation/printed_numbers.h"
 #include "replay/session/api/section_api.h"
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/explain/rules.h"

@@ -1,7 +1,7 @@
 #include "replay/session/explain/ending.h"
 
-#include "replay/describe/signals.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/signals.h"
+#include "replay/history/describe/words.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/session/explain/explain_access.h"
 #include "replay/session/explain/omissions.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/explanation/explanation.h"
+#include "replay/causes/explanation/explanation.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::replay {

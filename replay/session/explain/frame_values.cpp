@@ -1,7 +1,7 @@
 #include "replay/session/explain/frame_values.h"
 
-#include "replay/language/language.h"
-#include "replay/language/value_doubt.h"
+#include "replay/session/language/language.h"
+#include "replay/session/language/value_doubt.h"
 #include "replay/session/search/ask_gdb.h"
 
 namespace stopline::replay {

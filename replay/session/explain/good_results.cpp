@@ -1,9 +1,9 @@
 #include "replay/session/explain/good_results.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/explanation/output_files.h"
-#include "replay/files/store_setup.h"
+#include "replay/causes/explanation/output_files.h"
 #include "replay/job/stored/alone_run.h"
+#include "replay/rewind/files/store_setup.h"
 #include "replay/session/explain/inquest.h"
 #include "tracelib/format/control/mpi_file_copy.h"
 #include "tracelib/format/control/varied_replay.h"

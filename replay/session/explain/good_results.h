@@ -1,7 +1,7 @@
 // Recordings have no output and no written files. Replays of a good run's ranks supply them.
 #pragma once
 
-#include "replay/explanation/file_comparison.h"
+#include "replay/causes/explanation/file_comparison.h"
 #include "replay/job/stored/stored_rank.h"
 #include "replay/job/task_group.h"
 

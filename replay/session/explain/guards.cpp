@@ -1,6 +1,6 @@
 #include "replay/session/explain/guards.h"
 
-#include "replay/parting/path_comparison.h"
+#include "replay/causes/differences/path_comparison.h"
 
 #include <set>
 

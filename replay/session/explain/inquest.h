@@ -1,8 +1,8 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/experiment_protocol.h"
-#include "replay/describe/words.h"
-#include "replay/parting/source_text.h"
+#include "replay/causes/differences/source_text.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/explain/ending.h"
 #include "replay/session/explain/explain_access.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/parting/source_versions.h"
+#include "replay/causes/differences/source_versions.h"
 #include "replay/session/explain/inquest.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 // A NaN or an infinity in the output.
-#include "replay/explanation/written_numbers.h"
-#include "replay/files/file_check.h"
+#include "replay/causes/explanation/written_numbers.h"
+#include "replay/rewind/files/file_check.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"

@@ -1,6 +1,6 @@
 #include "replay/session/explain/nan_signs.h"
 
-#include "replay/explanation/printed_numbers.h"
+#include "replay/causes/explanation/printed_numbers.h"
 #include "replay/session/search/nan_scan.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 // A number in the output that the user knows to be wrong.
-#include "replay/explanation/printed_numbers.h"
-#include "replay/reverse/good_operands.h"
+#include "replay/causes/chains/good_operands.h"
+#include "replay/causes/explanation/printed_numbers.h"
 #include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/suspicions.h"

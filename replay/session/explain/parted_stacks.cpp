@@ -1,8 +1,8 @@
 #include "replay/session/explain/parted_stacks.h"
 
-#include "replay/inspect/rank_queries.h"
+#include "replay/history/symbols/function_label.h"
 #include "replay/session/explain/frame_values.h"
-#include "replay/symbols/function_label.h"
+#include "replay/session/inspect/rank_queries.h"
 
 namespace stopline::replay {
 

@@ -1,6 +1,6 @@
 #include "replay/session/explain/parted_values.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/explain/guards.h"
 
 namespace stopline::replay {

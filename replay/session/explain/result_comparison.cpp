@@ -1,8 +1,8 @@
 #include "replay/session/explain/result_comparison.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/files/file_check.h"
 #include "replay/job/rank_table.h"
+#include "replay/rewind/files/file_check.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/written_values.h"
 #include "tracelib/format/control/varied_replay.h"

@@ -1,8 +1,8 @@
 // Compares the results that the user can see with those of a good run: output and files.
 #pragma once
 
-#include "replay/compare/report.h"
-#include "replay/explanation/written_numbers.h"
+#include "replay/causes/compare/report.h"
+#include "replay/causes/explanation/written_numbers.h"
 #include "replay/session/explain/good_results.h"
 #include "replay/session/explain/inquest.h"
 

@@ -1,6 +1,6 @@
 #include "replay/session/explain/step_names.h"
 
-#include "replay/steps/time_steps.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QDeadlineTimer>
 

@@ -1,6 +1,6 @@
 #include "replay/session/explain/trail.h"
 
-#include "replay/reverse/operand_choices.h"
+#include "replay/causes/chains/operand_choices.h"
 
 namespace stopline::replay {
 

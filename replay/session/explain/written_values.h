@@ -1,8 +1,8 @@
 // From a number in a file to the statement that has written it.
 #pragma once
 
-#include "replay/explanation/written_numbers.h"
-#include "replay/files/file_check.h"
+#include "replay/causes/explanation/written_numbers.h"
+#include "replay/rewind/files/file_check.h"
 #include "replay/session/explain/trail.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 #include "replay/session/explain/wrong_operand.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/explain/trail.h"
 
 #include <ranges>

@@ -1,7 +1,7 @@
 #include "replay/session/jobs/checkpoint_keeper.h"
 
 #include "gdbmi/agent/host/host_limits.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/stored/stored_rank.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"

@@ -1,6 +1,6 @@
 #include "replay/session/jobs/execution_outcome.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/session/core/core.h"

@@ -1,9 +1,9 @@
 #include "replay/session/jobs/execution_switcher.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/order/order_log.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
-#include "replay/order/order_log.h"
 #include "replay/recording/recording.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"

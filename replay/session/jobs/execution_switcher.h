@@ -3,7 +3,7 @@
 #include <QObject>
 #include <QString>
 
-#include "replay/races/race_choice.h"
+#include "replay/history/message_races/race_choice.h"
 #include "replay/session/api/session_types.h"
 
 namespace stopline::replay {

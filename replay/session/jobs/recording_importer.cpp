@@ -1,6 +1,6 @@
 #include "replay/session/jobs/recording_importer.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/launch/run_consent.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"

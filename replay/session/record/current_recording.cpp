@@ -1,6 +1,6 @@
 #include "replay/session/record/current_recording.h"
 
-#include "replay/describe/call_words.h"
+#include "replay/history/describe/call_words.h"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 #include "replay/session/record/end_monitor.h"
 
-#include "replay/describe/end_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/end_words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/core/core.h"

@@ -1,7 +1,7 @@
 #include "replay/session/record/execution_comparison.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/difference_words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/difference_words.h"
 #include "replay/timeline/repetition/recording_compare.h"
 
 #include <algorithm>

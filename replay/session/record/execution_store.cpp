@@ -1,6 +1,6 @@
 #include "replay/session/record/execution_store.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"

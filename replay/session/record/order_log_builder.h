@@ -5,7 +5,7 @@
 #include <QString>
 #include <QTimer>
 
-#include "replay/order/replay_logs.h"
+#include "replay/history/order/replay_logs.h"
 #include "replay/recording/recording.h"
 
 #include <cstdint>

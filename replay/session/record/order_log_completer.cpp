@@ -1,6 +1,6 @@
 #include "replay/session/record/order_log_completer.h"
 
-#include "replay/analysis/deadline.h"
+#include "replay/history/analysis/deadline.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/record/current_recording.h"
 

@@ -1,7 +1,7 @@
 #include "replay/session/record/replay_order.h"
 
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"

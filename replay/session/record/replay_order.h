@@ -3,10 +3,10 @@
 #include <QObject>
 #include <QString>
 
+#include "replay/history/order/order_controls.h"
+#include "replay/history/order/order_marks.h"
+#include "replay/history/order/replay_logs.h"
 #include "replay/job/rank_process.h"
-#include "replay/order/order_controls.h"
-#include "replay/order/order_marks.h"
-#include "replay/order/replay_logs.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/job_scope.h"
 #include "replay/session/record/order_log_builder.h"

@@ -1,7 +1,7 @@
 #include "replay/session/record/source_locator.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/recording/python_sites.h"
 #include "replay/session/api/session_types.h"

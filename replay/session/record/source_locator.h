@@ -1,8 +1,8 @@
 #pragma once
 
+#include "replay/history/symbols/source_lines.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_view.h"
-#include "replay/symbols/source_lines.h"
 #include "replay/timeline/timeline.h"
 
 #include <QString>

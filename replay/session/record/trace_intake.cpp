@@ -1,8 +1,8 @@
 #include "replay/session/record/trace_intake.h"
 
 #include "gdbmi/agent/host/agent_guard.h"
-#include "replay/describe/call_words.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/call_words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/launch_settings.h"

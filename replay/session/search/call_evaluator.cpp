@@ -1,7 +1,7 @@
 #include "replay/session/search/call_evaluator.h"
 
+#include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
-#include "replay/reverse/seek_client.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"

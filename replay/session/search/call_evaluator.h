@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/causes/chains/origin_chain.h"
 #include "replay/job/task_group.h"
-#include "replay/reverse/origin_chain.h"
 #include "replay/session/api/session_types.h"
 
 #include <QJsonArray>

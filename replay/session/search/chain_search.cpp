@@ -1,7 +1,7 @@
 #include "replay/session/search/chain_search.h"
 
-#include "replay/describe/words.h"
-#include "replay/reverse/window_route.h"
+#include "replay/causes/chains/window_route.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/search_operation.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/causes/chains/origin_chain.h"
 #include "replay/job/task.h"
-#include "replay/reverse/origin_chain.h"
 
 #include <QCoreApplication>
 

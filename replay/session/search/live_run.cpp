@@ -1,7 +1,7 @@
 #include "replay/session/search/live_run.h"
 
+#include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
-#include "replay/reverse/seek_client.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/source_locator.h"
 

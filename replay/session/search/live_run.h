@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/compare/run_source.h"
+#include "replay/causes/compare/run_source.h"
 
 #include <QObject>
 

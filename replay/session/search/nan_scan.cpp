@@ -1,6 +1,6 @@
 #include "replay/session/search/nan_scan.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/search_operation.h"

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/causes/chains/nan_list.h"
 #include "replay/job/task.h"
-#include "replay/reverse/nan_list.h"
 #include "replay/session/api/session_types.h"
 
 namespace stopline::replay {

@@ -1,7 +1,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
-#include "replay/reverse/origin_chain.h"
+#include "replay/causes/chains/origin_chain.h"
 #include "replay/session/api/origin_api.h"
 #include "replay/session/search/call_evaluator.h"
 #include "replay/session/search/chain_comparison.h"

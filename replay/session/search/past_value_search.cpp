@@ -1,6 +1,6 @@
 #include "replay/session/search/past_value_search.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/stops/stop_system.h"
 

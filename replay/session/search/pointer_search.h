@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/causes/chains/pointer_target.h"
 #include "replay/job/task.h"
-#include "replay/reverse/pointer_target.h"
 
 namespace stopline::replay {
 

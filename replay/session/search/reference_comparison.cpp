@@ -1,7 +1,7 @@
 #include "replay/session/search/reference_comparison.h"
 
-#include "replay/compare/comparison.h"
-#include "replay/compare/recorded_run.h"
+#include "replay/causes/compare/comparison.h"
+#include "replay/causes/compare/recorded_run.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/session/core/rank_focus.h"

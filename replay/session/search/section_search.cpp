@@ -1,6 +1,6 @@
 #include "replay/session/search/section_search.h"
 
-#include "replay/compare/recorded_run.h"
+#include "replay/causes/compare/recorded_run.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/search/origin_commands.h"
 

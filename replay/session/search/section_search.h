@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/compare/sections/section_comparison.h"
+#include "replay/causes/compare/sections/section_comparison.h"
 #include "replay/session/api/section_api.h"
 #include "replay/session/search/comparison_worker.h"
 #include "replay/session/search/good_visits.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/reverse/origin_chain.h"
+#include "replay/causes/chains/origin_chain.h"
 #include "replay/session/search/call_evaluator.h"
 #include "replay/session/search/last_value_finder.h"
 

@@ -1,6 +1,6 @@
 #include "replay/session/search/verdict_test.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/experiment_protocol.h"
-#include "replay/compare/report.h"
+#include "replay/causes/compare/report.h"
 #include "replay/session/search/good_chain.h"
 
 namespace stopline::replay {

@@ -1,6 +1,6 @@
 #include "replay/session/stops/assignment_log.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"

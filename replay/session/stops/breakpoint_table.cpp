@@ -1,7 +1,8 @@
 #include "replay/session/stops/breakpoint_table.h"
 
 #include "gdbmi/gdb/gdb_session.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/symbols/code_owner.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
@@ -10,7 +11,6 @@
 #include "replay/session/core/core.h"
 #include "replay/session/core/launch_settings.h"
 #include "replay/session/core/notices.h"
-#include "replay/symbols/code_owner.h"
 
 #include <QDir>
 #include <QFileInfo>

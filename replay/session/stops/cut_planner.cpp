@@ -1,7 +1,7 @@
 #include "replay/session/stops/cut_planner.h"
 
-#include "replay/describe/signals.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/signals.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"

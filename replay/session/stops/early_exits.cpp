@@ -1,6 +1,6 @@
 #include "replay/session/stops/early_exits.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"

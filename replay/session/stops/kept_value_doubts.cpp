@@ -2,7 +2,7 @@
 
 #include "gdbmi/gdb/user_expressions.h"
 #include "replay/job/countdown.h"
-#include "replay/language/value_doubt.h"
+#include "replay/session/language/value_doubt.h"
 
 #include <QPointer>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/language/language.h"
+#include "replay/session/language/language.h"
 
 #include <QJsonObject>
 

@@ -2,7 +2,7 @@
 
 #include "gdbmi/gdb/gdb_session.h"
 #include "gdbmi/gdb/rank_conditions.h"
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/api/session_types.h"

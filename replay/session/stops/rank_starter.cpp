@@ -2,9 +2,9 @@
 
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/rank_table.h"
-#include "replay/language/language.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/core/core.h"
+#include "replay/session/language/language.h"
 #include "replay/session/stops/breakpoint_table.h"
 #include "replay/session/stops/command_tracker.h"
 #include "tracelib/format/control/python_stops.h"

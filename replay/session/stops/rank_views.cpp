@@ -1,6 +1,6 @@
 #include "replay/session/stops/rank_views.h"
 
-#include "replay/describe/call_words.h"
+#include "replay/history/describe/call_words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/rewind_control.h"

@@ -1,6 +1,6 @@
 #include "replay/session/stops/stop_handler.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/library_fault.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"

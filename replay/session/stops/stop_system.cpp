@@ -1,6 +1,6 @@
 #include "replay/session/stops/stop_system.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 
 namespace stopline::replay {
 

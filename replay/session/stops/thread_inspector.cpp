@@ -1,6 +1,6 @@
 #include "replay/session/stops/thread_inspector.h"
 
-#include "replay/describe/words.h"
+#include "replay/history/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/user_frames.h"

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "replay/job/rank_process.h"
-#include "replay/language/language.h"
 #include "replay/session/api/inspector_api.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/job_scope.h"
+#include "replay/session/language/language.h"
 
 #include <QObject>
 #include <QString>

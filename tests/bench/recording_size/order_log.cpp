@@ -6,7 +6,7 @@
 // from the trace for a replay. `trace` is what the file holds of the ranks that have an entry: dictionary,
 // communicators, events.
 #include "replay/recording/loaded_recording.h"
-#include "replay/order/replay_logs.h"
+#include "replay/history/order/replay_logs.h"
 #include "tracelib/format/logs/order.h"
 #include "tests/bench/measure.h"
 

@@ -12,9 +12,9 @@
 #include "gdbmi/agent/protocol/staging_transfer.h"
 #include "gdbmi/agent/protocol/tracer_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
-#include "replay/inspect/rank_queries.h"
-#include "replay/inspect/stack_tree.h"
 #include "replay/session/api/uses.h"
+#include "replay/session/inspect/rank_queries.h"
+#include "replay/session/inspect/stack_tree.h"
 #include "replay/session/session.h"
 
 #include <QCoreApplication>

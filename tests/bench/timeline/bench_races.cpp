@@ -6,8 +6,8 @@
 // usage: bench_races [EVENTS]
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/order/order_marks.h"
-#include "replay/races/races.h"
+#include "replay/history/order/order_marks.h"
+#include "replay/history/message_races/races.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -3,7 +3,7 @@
 
 #include "replay/recording/history_share.h"
 #include "replay/recording/recording.h"
-#include "replay/order/replay_logs.h"
+#include "replay/history/order/replay_logs.h"
 #include "tracelib/reader/history_advance.h"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // Partial order logs, which are made for an early place of a long recording.
 #include "replay/recording/replay_logs_maker.h"
 
-#include "tests/unit/replay/order/order_text.h"
+#include "tests/unit/replay/history/order/order_text.h"
 #include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Traces that contradict themselves.
-#include "replay/races/races.h"
+#include "replay/history/message_races/races.h"
 #include "tests/unit/replay/support/program.h"
 #include "tests/unit/replay/support/script.h"
 

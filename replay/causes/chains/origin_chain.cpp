@@ -1,0 +1,217 @@
+#include "replay/causes/chains/origin_chain.h"
+
+#include "replay/causes/chains/payload.h"
+#include "replay/causes/chains/seek_client.h"
+#include "replay/history/describe/words.h"
+#include "replay/history/symbols/function_label.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using trace::ValueType;
+
+namespace {
+
+QString linkText(RankId rank, const seek::Link& link) {
+    using Kind = seek::Link::Kind;
+    const QString by = QString::fromStdString(link.by);
+    switch (link.kind) {
+    case Kind::Received:
+        return u"received by "_s + by;
+    case Kind::Sent:
+        return u"sent by "_s + by;
+    case Kind::Copied:
+        return by.isEmpty() ? u"copied"_s : u"copied by "_s + by;
+    case Kind::Assigned:
+        return u"assigned"_s;
+    case Kind::Passed:
+        return u"passed to "_s + by;
+    case Kind::Produced:
+        return u"written by "_s + by;
+    case Kind::Decided:
+        return u"decided"_s;
+    case Kind::Accessed:
+        return u"the address of "_s + by;
+    case Kind::Called:
+        return u"called "_s + by;
+    case Kind::Computed:
+        return by.isEmpty() ? u"computed"_s : by;
+    case Kind::Unset:
+        return u"uninitialised since %1 was entered"_s.arg(functionLabel(link.spot.function));
+    case Kind::Allocated:
+        return u"allocated by %1, and never set"_s.arg(by);
+    case Kind::Initial:
+        return u"never written: it is an initial value or fresh memory"_s;
+    case Kind::Thread:
+        return u"assigned by another thread, at an unknown moment; run with one thread to go on"_s;
+    case Kind::Unknown:
+        break;
+    }
+    return u"unknown: "_s + rankSentence(rank, link.by);
+}
+
+bool isFiniteText(const QString& value) {
+    return !value.contains(u"nan") && !value.contains(u"inf");
+}
+
+} // namespace
+
+Scalar Scalar::fromJson(const QJsonValue& json) {
+    return {json[u"text"].toString(),
+            json[u"kind"].toString(),
+            {quint64(json[u"address"].toInteger()),
+             QByteArray::fromHex(json[u"bytes"].toString().toLatin1()).toStdString()}};
+}
+
+QString Scalar::format(const std::string& bytes) const {
+    if (kind == u"text") {
+        return bytes.empty() ? u"-"_s : QString::fromStdString(bytes);
+    }
+    const bool complex = kind == u"complex";
+    const std::size_t size = bytes.size() / (complex ? 2 : 1);
+    const ValueType type = !complex && kind != u"real" ? trace::integerType(qint64(size), kind == u"signed")
+                           : size == 4                 ? ValueType::Float
+                                                       : ValueType::Double;
+    if (bytes.empty()) {
+        return u"?"_s;
+    }
+    if (trace::sizeOf(type) != size) { // 16 bytes can be either of two formats
+        return u"0x"_s +
+               QString::fromLatin1(QByteArray::fromStdString({bytes.rbegin(), bytes.rend()}).toHex());
+    }
+    const QString first = basicValueText(type, bytes.data());
+    return complex              ? u"(%1, %2)"_s.arg(first, basicValueText(type, bytes.data() + size))
+           : kind == u"pointer" ? u"0x%1"_s.arg(first.toULongLong(), 0, 16)
+                                : first;
+}
+
+bool Scalar::isFinite() const {
+    return isFiniteText(text());
+}
+
+QString OriginChoice::comment() const {
+    const QString other = good && !good->value.isEmpty() ? u"good run: "_s + good->value : QString();
+    return remark.isEmpty() || other.isEmpty() ? remark + other : u"%1; %2"_s.arg(remark, other);
+}
+
+QString OriginLink::placeText() const {
+    return location.known()              ? lineText(location)
+           : location.function.isEmpty() ? u"-"_s
+                                         : functionLabel(location.function);
+}
+
+OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& scalar) {
+    const seek::Spot& spot = link.spot;
+    return {rank,
+            EventIndex(spot.event),
+            {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
+            scalar.format(link.value),
+            linkText(rank, link),
+            {},
+            link.kind,
+            spot.moment,
+            {0, link.value}};
+}
+
+QString FaultVerdict::headline() const {
+    const QString where = function.isEmpty() ? QString() : u"in %1, "_s.arg(function);
+    return (certain ? QString() : u"probably "_s) + where + reason;
+}
+
+QString FaultVerdict::standing() const {
+    return experiment.isEmpty() ? u"lead: no experiment has confirmed this"_s : u"confirmed: "_s + experiment;
+}
+
+QStringList FaultVerdict::sourceLines() const {
+    const auto describe = [](const Source& one) {
+        return one.location.known() ? u"%1  %2"_s.arg(lineText(one.location), one.text).trimmed()
+                                    : u"no such statement"_s;
+    };
+    QStringList lines{u"bad run:  "_s + describe(bad), u"good run: "_s + describe(good)};
+    for (const OriginLink& link : places) {
+        lines << u"[%1] %2  %3  %4"_s.arg(rankText(link.rank), link.placeText(), link.value, link.what);
+    }
+    return lines << standing();
+}
+
+std::optional<qsizetype> OriginChain::likelyChoice() const {
+    const auto select = [this](const auto& test) {
+        QVector<qsizetype> found;
+        for (qsizetype i = 0; i < choices.size(); ++i) {
+            if (!choices[i].isIndex && test(choices[i].scalar.text())) {
+                found << i;
+            }
+        }
+        return found;
+    };
+    const QString value = links.isEmpty() ? QString() : links.last().value;
+    QVector<qsizetype> likely;
+    if (compared) {
+        likely.insert(0, differing ? 1 : 0, differing.value_or(0));
+    } else if (!isFiniteText(value)) { // without such an operand, this is where it began
+        likely = select([](const QString& one) { return one.contains(u"nan"); }) +
+                 select([](const QString& one) { return !isFiniteText(one); });
+    } else if (listsAll) {
+        const QVector<qsizetype> equal = select([&value](const QString& one) { return one == value; });
+        likely = equal.size() == 1 ? equal : select([](const QString&) { return true; });
+        likely.resize(likely.size() == 1 && choices[likely.first()].remark.isEmpty() ? 1 : 0);
+    }
+    return likely.isEmpty() || choices[likely.first()].isFinal ? std::nullopt : std::optional(likely.first());
+}
+
+std::optional<qsizetype> OriginChain::copiedChoice() const {
+    const bool isCopy = listsAll && std::ranges::count(choices, false, &OriginChoice::isIndex) == 1 &&
+                        links.last().kind >= seek::Link::Kind::Assigned && !choices.first().isFinal &&
+                        choices.first().scalar.text() == links.last().value;
+    return isCopy ? std::optional<qsizetype>(0) : std::nullopt;
+}
+
+void OriginChain::addDoubt(RankId rank, const std::string& doubt) {
+    const QString cause = QString::fromStdString(doubt);
+    const QString note = u"the chain may not be exact: "_s + rankSentence(rank, doubt);
+    if (notes.filter(cause).isEmpty()) {
+        cause.contains(u"another value") || cause.contains(u"other data") ? addMismatch(note)
+                                                                          : notes.append(note);
+    }
+}
+
+void OriginChain::addMismatch(const QString& note) {
+    const QString effect = u"; here values differ between replays, as after a data race"_s;
+    const auto threads = std::ranges::find_if(
+        notes, [](const QString& one) { return one.contains(QLatin1String(seek::kSeveralThreads)); });
+    if (threads != notes.end()) {
+        *threads += threads->endsWith(effect) ? QString() : effect;
+    } else if (notes.filter(u"another value").isEmpty() && notes.filter(u"other data").isEmpty()) {
+        notes << note;
+    }
+}
+
+QStringList OriginChain::lines(qsizetype first) const {
+    QStringList text;
+    for (qsizetype i = first; i < links.size(); ++i) {
+        const OriginLink& link = links[i];
+        text << u"%1. [%2] %3  %4  %5"_s.arg(QString::number(i + 1), rankText(link.rank), link.placeText(),
+                                             link.value, link.what);
+    }
+    if (!summary.isEmpty()) {
+        text << u"    "_s + summary;
+    }
+    const auto likely = likelyChoice();
+    for (qsizetype i = 0; i < choices.size(); ++i) {
+        text << u"  %1 operand %2: %3 = %4"_s.arg(i == likely ? u"*"_s : u" "_s, QString::number(i + 1),
+                                                  choices[i].scalar.expression, choices[i].scalar.text()) +
+                    (choices[i].comment().isEmpty() ? QString() : u"  (%1)"_s.arg(choices[i].comment()));
+    }
+    if (verdict) {
+        text << u"verdict: "_s + verdict->headline();
+        for (const QString& line : verdict->sourceLines()) {
+            text << u"  "_s + line;
+        }
+    }
+    for (const QString& note : notes) {
+        text << u"note: "_s + note;
+    }
+    return text;
+}
+
+} // namespace stopline::replay

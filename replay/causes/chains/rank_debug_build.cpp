@@ -1,0 +1,58 @@
+#include "replay/causes/chains/rank_debug_build.h"
+
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/gdb/gdb_libraries.h"
+
+namespace stopline::replay {
+
+RankDebugBuild& RankDebugBuild::of(RankProcess& live) {
+    for (QObject* child : live.children()) {
+        if (auto* found = dynamic_cast<RankDebugBuild*>(child)) {
+            return *found;
+        }
+    }
+    return *new RankDebugBuild(live);
+}
+
+void RankDebugBuild::select(int number, const QString& path) {
+    if (std::exchange(m_number, number) != number) {
+        m_path = path;
+        setRun({});
+    }
+}
+
+void RankDebugBuild::setRun(debug_build::Run run) {
+    m_run = std::move(run);
+    auto lines = std::make_unique<SourceLines>();
+    for (const debug_build::Module& code : m_run.modules) {
+        lines->addModule(code.begin, code.end, code.offset, code.path, code.buildId);
+    }
+    m_lines = std::move(lines);
+}
+
+void RankDebugBuild::route(seek::Query& query) const {
+    using enum seek::Query::Kind;
+    const seek::Query::Kind kind = query.kind;
+    if (m_shown && (kind == Visits || kind == Nans)) { // their mark is the end of the history
+        query.mark = m_run.failure() != nullptr ? m_run.failure()->spot.moment
+                                                : Mark::endOf(m_live.link()->status().replay.calls);
+        query.mark.build = m_number;
+    } else if (m_shown &&
+               (kind == SentOrigin || kind == SentValue || kind == WindowOrigin || kind == Stack)) {
+        query.mark.build = m_number;
+    }
+    if (query.mark.build != 0) {
+        query.libraries.clear();
+        for (const debug_build::Module& code : m_run.modules) {
+            if (!mi::isRuntimeLibrary(fromNative(code.path))) {
+                query.libraries.push_back(code.path);
+            }
+        }
+    }
+}
+
+Target sameCallIn(int build, const Target& target) {
+    return {target.place, {.build = build}, StopWhy::Stopline, newStopNumber(), target.alone};
+}
+
+} // namespace stopline::replay

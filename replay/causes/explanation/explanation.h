@@ -1,0 +1,87 @@
+// The answer of `explain`.
+#pragma once
+
+#include "replay/causes/chains/origin_chain.h"
+#include "replay/causes/explanation/coverage.h"
+#include "replay/causes/explanation/fact.h"
+#include "replay/checks/findings/finding.h"
+
+namespace stopline::explain {
+
+enum class Symptom : std::uint8_t {
+    None,
+    Difference,
+    Failure,
+    Killed,
+    Deadlock,
+    Nan,
+    Misuse,
+    Unfinished,
+    Number
+};
+
+/// A place in the run.
+struct Step {
+    enum class Role : std::uint8_t {
+        Cause, ///< the place that the claim is about; Verdict::blame tells whether it is a mistake
+        Input, ///< a value that the cause has used, or what another rank has done instead
+        Effect,
+    };
+    Role role = Role::Effect;
+    RankId rank{0};
+    EventIndex event{0};
+    replay::SourceLocation location = {};
+    QString text = {};
+    std::optional<replay::Target> target = {};
+    std::optional<replay::FindingSide> access = {}; ///< of a memory error or race, in place of the target
+    QString source = {};
+    int repeats = 1;                       ///< the links at this line that it stands for
+    std::optional<seek::Mark> moment = {}; ///< nothing at an MPI call
+    std::optional<QVector<replay::SourceLocation>> callers = {}; ///< innermost first; nothing: not looked up
+
+    [[nodiscard]] static Step of(const replay::OriginLink& link, Role role);
+    [[nodiscard]] bool isReachable() const { return target || access; }
+    /// Takes the frames outside its own. A stack without its function gives none.
+    void setCallers(const replay::CallStack& stack);
+};
+
+struct Verdict {
+    enum class Blame : std::uint8_t {
+        None,   ///< the search has led there, but the code can be correct
+        Either, ///< two places disagree
+        Cause,
+    };
+    QString claim;
+    QVector<Step> steps = {}; ///< the cause, its inputs, and then the way to the symptom
+    QString experiment = {};  ///< in which the symptom has disappeared; empty: it is a lead
+    QString evidence = {};    ///< an experiment that supports a lead, but does not confirm it
+    Blame blame = Blame::None;
+    std::optional<RankId> contributor = {}; ///< to the first reduction that its inputs have passed
+
+    [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
+    /// A step at the line of an earlier one with its role is folded into that.
+    void add(const Step& step);
+    /// `links` go backwards in time, as in a chain. The earliest becomes the cause if there is none yet.
+    void addEffects(const QVector<replay::OriginLink>& links);
+    /// Drops steps from the middle until they fit a screen.
+    void shorten();
+};
+
+struct Explanation {
+    Symptom kind = Symptom::None;
+    QString symptom;
+    std::vector<Fact> facts;
+    std::vector<Verdict> verdicts; ///< the best one first
+    std::vector<Coverage> coverage;
+    QStringList notes;    ///< on what could not be searched
+    QString interruption; ///< why the search has ended early
+
+    [[nodiscard]] bool hasSymptom() const { return kind != Symptom::None; }
+    [[nodiscard]] bool isConfirmed() const { return !verdicts.empty() && verdicts.front().isConfirmed(); }
+    /// Those of all verdicts, in the order of their numbers.
+    [[nodiscard]] QVector<Step> steps() const;
+};
+
+[[nodiscard]] QString elided(const QString& text, qsizetype width);
+
+} // namespace stopline::explain

@@ -1,0 +1,154 @@
+#include "replay/causes/explanation/written_numbers.h"
+
+#include "gdbmi/base/native/native_text.h"
+#include "replay/causes/explanation/printed_numbers.h"
+
+#include <QDir>
+#include <QFile>
+#include <QFileInfo>
+#include <QRegularExpression>
+
+#include <algorithm>
+#include <functional>
+
+namespace stopline::explain {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+constexpr qsizetype kQuotedReach = 60; // a whole array can stand in one line
+
+/// Gets whole lines, and leaves the file's name empty.
+using TextFinder = std::function<std::optional<WrittenNumber>(const QByteArray& bytes)>;
+
+std::optional<WrittenNumber> firstNanIn(const QByteArray& bytes) {
+    const QByteArray lower = bytes.toLower();
+    for (qsizetype at = lower.indexOf("nan"); at >= 0; at = lower.indexOf("nan", at + 1)) {
+        const qsizetype from = std::max<qsizetype>(at - kQuotedReach, 0);
+        const QByteArray near = bytes.mid(from, at - from + kQuotedReach);
+        const qsizetype begin = near.lastIndexOf('\n', at - from) + 1;
+        const QString text = QString::fromLatin1(near.mid(begin).split('\n').first());
+        const qsizetype column = at - from - begin;
+        if (std::ranges::any_of(numbersIn(text), [column](const PrintedNumber& one) {
+                return one.begin <= column && column < one.end && !one.isFinite();
+            })) {
+            return WrittenNumber{{}, u"nan"_s, {}, bytes.first(at).count('\n') + 1, text.simplified()};
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<WrittenNumber> firstNumberAt(const QString& part, const QByteArray& bytes) {
+    const QByteArray wanted = part.toUtf8();
+    for (qsizetype at = bytes.indexOf(wanted); at >= 0; at = bytes.indexOf(wanted, at + 1)) {
+        const qsizetype begin = bytes.lastIndexOf('\n', at) + 1;
+        const qsizetype end = bytes.indexOf('\n', at);
+        const QString line = QString::fromUtf8(bytes.mid(begin, end < 0 ? end : end - begin));
+        if (const std::optional<PrintedNumber> number = numberAt(line, part)) {
+            return WrittenNumber{{},
+                                 number->text,
+                                 {},
+                                 bytes.first(at).count('\n') + 1,
+                                 line.mid(number->begin - kQuotedReach, 2 * kQuotedReach).simplified()};
+        }
+    }
+    return std::nullopt;
+}
+
+void searchText(FileSearch& found, const QString& path, const TextFinder& find, QDeadlineTimer deadline) {
+    constexpr qint64 kPieceBytes = 4 << 20;
+    QFile file(path);
+    const bool isOpen = file.open(QIODevice::ReadOnly);
+    for (qsizetype lines = 0; !found.first && (!isOpen || !file.atEnd());) {
+        QByteArray bytes = isOpen ? file.read(kPieceBytes) : QByteArray();
+        if (bytes.isEmpty() || deadline.hasExpired()) {
+            found.gaps.push_back({path, bytes.isEmpty() ? "it cannot be read"_L1 : kNoTimeForFile});
+            return;
+        }
+        bytes += file.readLine(kPieceBytes);
+        if (found.first = find(bytes); found.first) {
+            found.first->file = path;
+            found.first->line += lines;
+        }
+        lines += bytes.count('\n');
+    }
+}
+
+void searchBinary(FileSearch& found, const data_files::Request& request, QDeadlineTimer deadline) {
+    const QString path = fromNative(request.path);
+    const data_files::Answer answer = deadline.hasExpired() ? data_files::Answer{.gap = kNoTimeForFile.data()}
+                                                            : askAboutFile(request, deadline);
+    if (answer.element.type != data_files::Element::Type::None) {
+        found.first =
+            WrittenNumber{path, elementValueText(answer.element.type, answer.element.value), answer.element};
+    } else if (!answer.gap.empty()) {
+        found.gaps.push_back({path, QString::fromStdString(answer.gap)});
+    }
+}
+
+FileSearch searchNamedFile(const QString& path, const QString& wanted, QDeadlineTimer deadline) {
+    static const QRegularExpression kElement(uR"(^([^[]+)(?:\[( *\d{1,18} *(?:, *\d{1,18} *)*)\])?$)"_s);
+    FileSearch found;
+    if (isTextFile(path)) {
+        searchText(found, path, std::bind_front(firstNumberAt, wanted), deadline);
+    } else if (const QRegularExpressionMatch match = kElement.match(wanted); match.hasMatch()) {
+        data_files::Request request{.kind = data_files::Request::Kind::Read,
+                                    .path = toNative(path),
+                                    .variable = match.captured(1).toStdString()};
+        for (const QString& index : match.captured(2).split(u',', Qt::SkipEmptyParts)) {
+            request.indices.push_back(index.toULongLong());
+        }
+        searchBinary(found, request, deadline);
+    } else {
+        found.gaps.push_back(
+            {path, u"an element needs the form FILE:VARIABLE[3,10,7], with indices from 0"_s});
+    }
+    return found;
+}
+
+} // namespace
+
+QString WrittenNumber::sentence() const {
+    const QString name = QFileInfo(file).fileName();
+    return isText() ? u"Line %1 of %2 has \"%3\"."_s.arg(QString::number(line), name, text)
+                    : u"The value of %1 is %2."_s.arg(elementText(name, element), number);
+}
+
+FileSearch findWrittenNan(const QStringList& paths, QDeadlineTimer deadline) {
+    FileSearch found;
+    for (const QString& path : oldestFirst(paths)) {
+        if (isTextFile(path)) {
+            searchText(found, path, firstNanIn, deadline);
+        } else {
+            searchBinary(found, {data_files::Request::Kind::FindNan, toNative(path)}, deadline);
+        }
+        if (found.first) {
+            break;
+        }
+    }
+    return found;
+}
+
+FileSearch findWrittenNumber(const QStringList& paths, const QString& wanted, QDeadlineTimer deadline) {
+    const QStringList files = oldestFirst(paths);
+    // The name of a file can have colons too, as in a time of day.
+    for (qsizetype colon = wanted.indexOf(u':'); colon >= 0; colon = wanted.indexOf(u':', colon + 1)) {
+        const QString ending = QDir::cleanPath(u'/' + wanted.first(colon));
+        if (const QStringList named =
+                files.filter(QRegularExpression(QRegularExpression::escape(ending) + u'$'));
+            !named.isEmpty()) {
+            return searchNamedFile(std::ranges::min(named, {}, [](const QString& one) { return one.size(); }),
+                                   wanted.sliced(colon + 1), deadline);
+        }
+    }
+    FileSearch found;
+    for (const QString& path : files) {
+        if (!found.first && isTextFile(path)) {
+            searchText(found, path, std::bind_front(firstNumberAt, wanted), deadline);
+        }
+    }
+    return found;
+}
+
+} // namespace stopline::explain

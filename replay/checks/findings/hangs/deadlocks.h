@@ -1,0 +1,20 @@
+#pragma once
+
+#include "replay/checks/findings/evidence/evidence.h"
+
+namespace stopline::replay {
+
+struct Deadlock {
+    QVector<RankId> ranks; ///< that wait for ever; empty if none does
+    bool threadMayHelp = false;
+    bool probable = false; ///< some of them poll
+};
+
+/// Reports the ranks whose calls cannot return, whatever the free ranks do. It looks only at the end of the
+/// timeline, so it is quick.
+Deadlock findDeadlock(const Evidence& evidence, FindingList& findings);
+/// A receive from any source has lately got a message, so the rank means to use that wildcard. Otherwise it
+/// may have computed a source of -1.
+[[nodiscard]] bool usesWildcards(const Timeline& timeline, RankId rank);
+
+} // namespace stopline::replay

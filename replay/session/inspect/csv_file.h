@@ -1,0 +1,21 @@
+#pragma once
+
+#include "replay/history/output/output_file.h"
+#include "replay/rewind/files/own_output.h"
+
+namespace stopline::replay {
+
+/// `fill` returns false if a write has failed or the user has cancelled.
+[[nodiscard]] inline Status writeCsvFile(const QString& path, const OutputFiller& fill) {
+    const Status written = writeOutput(path, fill);
+    if (written) {
+        noteExportedFile(path);
+        return Unit{};
+    }
+    const Error& error = written.error();
+    return Error{error.code, error.code == ErrorCode::Cancelled
+                                 ? QStringLiteral("The export was cancelled.")
+                                 : QStringLiteral("Cannot write %1: %2.").arg(path, error.text)};
+}
+
+} // namespace stopline::replay

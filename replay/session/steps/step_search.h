@@ -1,0 +1,63 @@
+#pragma once
+
+#include "replay/history/analysis/iterations.h"
+#include "replay/job/task.h"
+#include "replay/session/api/uses.h"
+#include "replay/session/steps/loop_nest.h"
+
+#include <cstdint>
+#include <memory>
+#include <vector>
+
+namespace stopline::replay {
+
+/// A loop whose iterations can serve as time steps.
+struct StepLoop {
+    std::shared_ptr<const Iterations> steps;
+    SourceLocation place; ///< its head, or else its first call
+    int lastLine = 0;     ///< 0: only its calls are known
+    bool hasInner = false;
+    SourceLoop callLines = {}; ///< as in NestedLoop
+    bool isSetup = false;      ///< it seems to deal out data before the time loop, so it is no default
+
+    [[nodiscard]] bool holds(const QString& file, int line) const;
+    /// "12 steps of the loop at heat.c:55 in main"
+    [[nodiscard]] QString text() const;
+};
+
+/// Finds the loops of one rank: in the source if replays can give the stacks, and else in the sequence of
+/// calls. It must not outlive the timeline.
+class StepSearch {
+  public:
+    using Access = Uses<RankApi, RecordingApi, SearchApi, CheckpointApi>;
+
+    StepSearch(Access session, RankId rank);
+
+    [[nodiscard]] bool canReadStacks() const;
+    [[nodiscard]] bool hasStacks() const { return m_read > 0; }
+    /// The replays for the missing stacks take a few seconds at most.
+    [[nodiscard]] bool isCheap() const;
+    /// For a TaskGroup. The likely time loop comes first. A later run reads only the new stacks.
+    Task<std::vector<StepLoop>> run(bool readsStacks);
+
+  private:
+    [[nodiscard]] const Timeline& timeline() const { return m_session.recording().timeline(); }
+    /// The calls before MPI_Finalize.
+    [[nodiscard]] std::uint32_t endOfCalls() const;
+    [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
+    template <typename Data>
+    Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
+    Task<> readStacks();
+    void addStacks(const seek::CallList& list);
+    [[nodiscard]] std::vector<SourceLoop> loopsOfFile(const std::string& file) const;
+    [[nodiscard]] std::vector<StepLoop> loopsOfSource() const;
+    Task<std::vector<StepLoop>> loopsOfSequence();
+
+    Access m_session;
+    RankId m_rank;
+    LoopNest m_nest;
+    std::uint32_t m_read = 0; ///< the calls that the nest has seen
+    std::int64_t m_builtAt = 0;
+};
+
+} // namespace stopline::replay

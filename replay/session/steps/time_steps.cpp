@@ -1,0 +1,153 @@
+#include "replay/session/steps/time_steps.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+TimeSteps& TimeSteps::of(StepSearch::Access session) {
+    auto* steps = session.events()->findChild<TimeSteps*>();
+    return steps != nullptr ? *steps : *new TimeSteps(session);
+}
+
+TimeSteps::TimeSteps(StepSearch::Access session) : QObject(session.events()), m_session(session) {
+    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
+        m_ranks.clear();
+        emit changed();
+    });
+    // A search cancels the replays for stacks, so those that are missing get another try.
+    connect(session.events(), &SessionEvents::operationFinished, this, [this] {
+        for (auto& [rank, state] : m_ranks) {
+            state.triedStacks = false;
+        }
+    });
+}
+
+const TimeSteps::OfRank* TimeSteps::find(RankId rank) const {
+    const auto found = m_ranks.find(rank);
+    return found != m_ranks.end() && m_timeline == &m_session.recording().timeline() ? &found->second
+                                                                                     : nullptr;
+}
+
+void TimeSteps::update(RankId rank, Effort effort) {
+    const Timeline& timeline = m_session.recording().timeline();
+    if (std::exchange(m_timeline, &timeline) != &timeline) {
+        m_ranks.clear();
+    }
+    if (rank.value() >= timeline.rankCount()) {
+        return;
+    }
+    OfRank& state = m_ranks.try_emplace(rank, m_session, rank).first->second;
+    const bool readsStacks =
+        state.search.canReadStacks() && (effort == Effort::Any || state.search.isCheap());
+    const bool isCurrent = state.calls == timeline.callCount(rank) && (state.triedStacks || !readsStacks);
+    // A rank that runs on keeps its loops, or the steps would change their meaning until it stops.
+    const bool runsOn =
+        m_session.ranks().rank(rank).phase == RankPhase::Running && (state.search.hasStacks() || state.busy);
+    if ((isCurrent && effort == Effort::Little) || runsOn) {
+        return;
+    }
+    if (state.busy && state.triedStacks) { // its replay would go on anyway, so they must not pile up
+        state.next = std::max(effort, state.next.value_or(effort));
+        return;
+    }
+    state.tasks.cancel();
+    state.calls = timeline.callCount(rank);
+    state.triedStacks = readsStacks;
+    state.busy = true;
+    state.tasks.start(state.search.run(readsStacks),
+                      [this, &state, rank](const Result<std::vector<StepLoop>>& loops) {
+                          state.loops = loops ? loops.value() : state.loops;
+                          state.busy = false;
+                          if (const std::optional<Effort> next = std::exchange(state.next, std::nullopt)) {
+                              update(rank, *next);
+                          }
+                          emit changed();
+                      });
+}
+
+bool TimeSteps::busy(RankId rank) const {
+    return find(rank) != nullptr && find(rank)->busy;
+}
+
+void TimeSteps::cancel(RankId rank) {
+    if (busy(rank)) {
+        OfRank& state = m_ranks.at(rank);
+        state.tasks.cancel();
+        state.busy = false;
+        state.calls = 0;
+        emit changed();
+    }
+}
+
+std::span<const StepLoop> TimeSteps::loops(RankId rank) const {
+    return find(rank) != nullptr ? std::span(find(rank)->loops) : std::span<const StepLoop>();
+}
+
+const StepLoop* TimeSteps::chosen(RankId rank) const {
+    const auto likeness = [this](const StepLoop& loop) {
+        if (!m_choice) {
+            return 0;
+        }
+        const bool samePlace = lineText(loop.place) == lineText(m_choice->place) &&
+                               loop.place.function == m_choice->place.function;
+        return (samePlace ? 2 : 0) + (loop.steps->count() == m_choice->count ? 1 : 0);
+    };
+    const std::span<const StepLoop> all = loops(rank);
+    const auto best = std::ranges::max_element(all, {}, likeness);
+    return best == all.end() || (best->isSetup && likeness(*best) == 0) ? nullptr : &*best;
+}
+
+void TimeSteps::choose(const StepLoop* loop) {
+    m_choice = loop != nullptr ? std::optional(Choice{loop->place, loop->steps->count()}) : std::nullopt;
+    emit changed();
+}
+
+std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event) const {
+    const StepLoop* loop = chosen(rank);
+    const std::uint32_t begun =
+        loop != nullptr ? callsBefore(*m_timeline, rank, EventIndex(event.value() + 1)) : 0;
+    if (begun == 0) {
+        return 0;
+    }
+    const Iterations& steps = *loop->steps;
+    return begun > steps.calls(steps.count()).end ? steps.count() + 1 : steps.numberAt(begun - 1);
+}
+
+std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<SourceLocation>& stack) const {
+    const std::uint32_t step = stepAt(rank, event);
+    const StepLoop* loop = chosen(rank);
+    if (loop == nullptr || step > loop->steps->count()) {
+        return step;
+    }
+    const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
+    const bool isAfterLastCall =
+        begun == (step == 0 ? loop->steps->calls(1).first : loop->steps->calls(step).end);
+    const bool isAtTop = std::ranges::any_of(stack, [loop](const SourceLocation& frame) {
+        return loop->holds(frame.file, frame.line) && frame.line <= loop->callLines.first &&
+               frame.line < loop->callLines.last;
+    });
+    // The last step may be unfinished, and a rank at its first call is still in it.
+    const bool isUnfinished = begun == m_timeline->callCount(rank) &&
+                              std::ranges::count(stack, loop->callLines.first, &SourceLocation::line) != 0;
+    return isAfterLastCall && isAtTop && !isUnfinished && !m_timeline->isBegin(rank, event) ? step + 1 : step;
+}
+
+std::uint32_t TimeSteps::stepOf(const RankView& view, const QVector<mi::Frame>& frames) const {
+    QVector<SourceLocation> stack{view.location};
+    for (const mi::Frame& frame : frames) {
+        stack.append({frame.file, frame.line, {}, {}});
+    }
+    return stepAt(view.rank, view.place.event, stack);
+}
+
+QString TimeSteps::text(RankId rank, std::uint32_t step) const {
+    const StepLoop* loop = chosen(rank);
+    return loop == nullptr || step == 0 || step > loop->steps->count()
+               ? QString()
+               : u"time step %1 of %2"_s.arg(step).arg(loop->steps->count());
+}
+
+} // namespace stopline::replay
