@@ -8,7 +8,7 @@ stopline_unit_tests(replay_tests
     FOLDERS history/symbols timeline history/analysis history/message_races history/order history/describe checks/findings recording history/export job session/language rewind session session/inspect session/steps
     SOURCES history/message_races/races_oracle.cpp history/message_races/races_oracle_program.cpp history/message_races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing
-    ALONE history/order/order_marks_test.cpp history/message_races/found_races_test.cpp history/message_races/races_random_test.cpp recording/recording_test.cpp
+    ALONE order/order_marks_test.cpp message_races/found_races_test.cpp message_races/races_random_test.cpp recording/recording_test.cpp
         recording/replay_logs_maker_test.cpp)
 set_property(SOURCE session/language/language_test.cpp PROPERTY COMPILE_DEFINITIONS
     EXPRESSION_TABLE="${CMAKE_CURRENT_SOURCE_DIR}/session/language/expressions.txt")
