@@ -52,10 +52,11 @@ struct Request {
         /// A link just after the first store of a NaN or an infinity to the change's cell by the function at
         /// `until`.
         FirstBadStore,
-        Numbers, ///< the change's `value` is a request of number_protocol.h
-        Loop,    ///< around the witness's call, or around `until` in the witness's segment
-        Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
-        Memory,  ///< the program's memory at the witness, as cells; the spot has the moment
+        Dependences, ///< the change's `value` is a request of dependence_protocol.h
+        Numbers,     ///< the change's `value` is a request of number_protocol.h
+        Loop,        ///< around the witness's call, or around `until` in the witness's segment
+        Printed,     ///< the operand that the statement at the witness prints as `value` to stream `until`
+        Memory,      ///< the program's memory at the witness, as cells; the spot has the moment
         /// The first number that is formatted as the change's `value` before its `event`, as an operand at
         /// the
         /// spot; or no operand.

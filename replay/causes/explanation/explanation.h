@@ -6,6 +6,10 @@
 #include "replay/causes/explanation/fact.h"
 #include "replay/checks/findings/finding.h"
 
+namespace stopline::dependences {
+enum class Kind : std::uint8_t;
+}
+
 namespace stopline::explain {
 
 enum class Symptom : std::uint8_t {
@@ -67,12 +71,21 @@ struct Verdict {
     void shorten();
 };
 
+/// A source line on which the symptom depends.
+struct Dependence {
+    RankId rank; ///< of its nearest execution
+    replay::SourceLocation location;
+    dependences::Kind kind;
+    int distance; ///< in statements
+};
+
 struct Explanation {
     Symptom kind = Symptom::None;
     QString symptom;
     std::vector<Fact> facts;
     std::vector<Verdict> verdicts; ///< the best one first
     std::vector<Coverage> coverage;
+    std::vector<Dependence> dependences;
     QStringList notes;    ///< on what could not be searched
     QString interruption; ///< why the search has ended early
 

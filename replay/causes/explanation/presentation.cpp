@@ -1,5 +1,6 @@
 #include "replay/causes/explanation/presentation.h"
 
+#include "gdbmi/agent/protocol/dependence_protocol.h"
 #include "replay/checks/report/html_parts.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/function_label.h"
@@ -276,6 +277,16 @@ QJsonObject toJson(const Explanation& explanation) {
                                 {u"evidence"_s, orNull(verdict.evidence)},
                                 {u"steps"_s, steps}};
     }
+    QJsonArray statements;
+    for (const Dependence& one : explanation.dependences) {
+        using enum dependences::Kind;
+        statements << QJsonObject{{u"rank"_s, one.rank.value()},
+                                  {u"location"_s, locationJson(one.location)},
+                                  {u"kind"_s, one.kind == Value   ? u"value"_s
+                                              : one.kind == Index ? u"address"_s
+                                                                  : u"control"_s},
+                                  {u"distance"_s, one.distance}};
+    }
     QJsonArray facts;
     std::ranges::transform(explanation.facts, std::back_inserter(facts), factJson);
     return {{u"result"_s, resultText(explanation)},
@@ -283,6 +294,7 @@ QJsonObject toJson(const Explanation& explanation) {
             {u"symptom"_s, orNull(explanation.symptom)},
             {u"facts"_s, facts},
             {u"verdicts"_s, verdicts},
+            {u"dependences"_s, statements},
             {u"ruledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Coverage::ruledOutText))},
             {u"notRuledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Coverage::gapText))},
             {u"notes"_s, QJsonArray::fromStringList(explanation.notes)},

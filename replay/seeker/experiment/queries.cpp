@@ -1,5 +1,6 @@
 #include "replay/seeker/experiment/queries.h"
 
+#include "replay/seeker/dependences/dependence_query.h"
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
@@ -42,6 +43,9 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
         break;
     case Request::Kind::FirstBadStore:
         answer.links = {findFirstBadStore(setup)};
+        break;
+    case Request::Kind::Dependences:
+        answer.data = dependences::answerRequest(inquiry, search, request->change.value);
         break;
     case Request::Kind::Numbers:
         answer.data = numbers::answerRequest(inquiry, search, request->change.value);

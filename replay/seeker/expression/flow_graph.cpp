@@ -161,6 +161,33 @@ void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
     }
 }
 
+std::vector<std::uint64_t> FlowGraph::jumpsControlling(std::uint64_t instruction) const {
+    std::vector<std::uint64_t> jumps;
+    if (const auto found = m_nodeAt.find(instruction); found != m_nodeAt.end()) {
+        const std::vector<bool> avoids = avoiding(found->second);
+        for (const Node& node : m_nodes) {
+            const auto ways =
+                std::ranges::count_if(node.successors, [&avoids](std::size_t way) { return avoids[way]; });
+            if (ways != 0 && ways != std::ssize(node.successors)) {
+                jumps.push_back(node.address);
+            }
+        }
+    }
+    return jumps;
+}
+
+std::uint64_t FlowGraph::blockOf(std::uint64_t instruction) const {
+    const auto found = m_nodeAt.find(instruction);
+    if (found == m_nodeAt.end()) {
+        return instruction;
+    }
+    std::size_t node = found->second;
+    while (m_nodes[node].predecessors == std::vector{node - 1} && m_nodes[node - 1].successors.size() == 1) {
+        --node;
+    }
+    return m_nodes[node].address;
+}
+
 std::vector<bool> FlowGraph::avoiding(std::size_t node) const {
     std::vector<bool> avoids(m_nodes.size());
     std::vector<std::size_t> due;

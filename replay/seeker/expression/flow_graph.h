@@ -63,6 +63,11 @@ class FlowGraph {
     [[nodiscard]] std::map<std::uint64_t, std::array<int, 2>>
     branchesDeciding(const std::vector<std::uint64_t>& addresses) const;
 
+    /// The jumps on which that depends directly, for one instruction.
+    [[nodiscard]] std::vector<std::uint64_t> jumpsControlling(std::uint64_t instruction) const;
+    /// The first of the instructions that always run together with it.
+    [[nodiscard]] std::uint64_t blockOf(std::uint64_t instruction) const;
+
   private:
     struct Node {
         std::uint64_t address = 0;

@@ -27,8 +27,9 @@ class SampledReplay {
         library.beforeCall = 0;
         library.afterCalls = segment + 1;
         while (!m_reader.hasEnough()) {
-            if (m_probe.run({.anyThread = true}).kind == seek::Trap::Kind::Failure) {
-                m_probe.fail();
+            if (m_probe.run({.anyThread = true}).kind ==
+                seek::Trap::Kind::Failure) { // the live rank may have crashed there too
+                return segment == m_probe.inquiry().context.end.calls ? m_streams.drain() : m_probe.fail();
             }
             if (!serveTrap()) {
                 if (library.trap != trace::ProbeTrap::AfterCall &&

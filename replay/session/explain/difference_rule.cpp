@@ -225,6 +225,11 @@ class DifferenceRule {
         return u"%1: %2"_s.arg(difference.headline(), difference.summary());
     }
     void setSymptom(const compare::Difference& difference) {
+        for (const Sender& sender : difference.values ? difference.senders : std::vector<Sender>()) {
+            const compare::ValuePair& value = difference.values->first;
+            m_inquest.symptomValues << ChainSearch::choiceOf(
+                sender, {{}, value.isReal() ? u"real"_s : u"signed"_s, {0, value.bad}});
+        }
         if (hasFinished()) {
             m_inquest.setSymptom(
                 explain::Symptom::Difference,
@@ -278,7 +283,7 @@ class DifferenceRule {
         constexpr int kMostTests = 4;
         const QString site = compare::siteText(difference.call.site);
         if (!m_report.sameRanks && gathersBlocks(difference) && m_results->coverage().hasReadFile &&
-            !m_options.ignored.contains(site)) {
+            (m_symptom || m_results->coverage().otherFiles.empty()) && !m_options.ignored.contains(site)) {
             m_inquest.note(
                 u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s
                     .arg(site));
@@ -554,6 +559,7 @@ class DifferenceRule {
         const PrintedValue bad = co_await locatePrinted(m_inquest, m_symptom->rank, own, one.number);
         const PrintedValue good =
             co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, true);
+        m_inquest.symptomValues = {bad.choice};
         co_return Pair{bad.choice, good.choice};
     }
 

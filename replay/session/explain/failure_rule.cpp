@@ -43,6 +43,7 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
     co_await search;
     Trail trail{.chain = inquest.session.origin.chain(), .readIn = UINT64_MAX};
     inquest.noteDoubts(rank, trail.chain.answer.doubts);
+    inquest.symptomValues = trail.values();
     const auto overrun = [&trail] {
         return trail.end().kind == seek::Link::Kind::Assigned ? trail.chain.answer.links.back().by
                                                               : std::string();

@@ -16,6 +16,7 @@
 
 namespace stopline::replay {
 
+class DependenceGraph;
 using Blame = explain::Verdict::Blame;
 
 /// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
@@ -35,7 +36,9 @@ class Inquest : public ExplainAccess {
     std::vector<Finding> findings; ///< at the start
     explain::Explanation result;   ///< gets its verdicts in conclude()
     std::list<explain::Verdict> verdicts;
-    Ending ending; ///< it is the symptom if no rule finds another
+    Ending ending;                       ///< it is the symptom if no rule finds another
+    QVector<OriginChoice> symptomValues; ///< such as a wrong number, or the operands of a failed test
+    std::shared_ptr<DependenceGraph> graph;
     bool hasFacts = false;
     bool sawThreads = false;
     bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
@@ -102,11 +105,11 @@ class Inquest : public ExplainAccess {
     [[nodiscard]] explain::Step stepAt(const FindingSide& side, explain::Step::Role role) const;
     /// Empty if the file cannot be read.
     [[nodiscard]] QString statementAt(const SourceLocation& location);
+    [[nodiscard]] static bool isScript(const SourceLocation& location);
     /// True for a line of Python, about which it adds a note.
     bool skipsScript(const SourceLocation& location);
 
   private:
-    [[nodiscard]] static bool isScript(const SourceLocation& location);
     Task<Destinations> holdOperation();
 
     GoodChain::SessionFactory m_sessions;

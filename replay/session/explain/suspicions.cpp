@@ -2,6 +2,7 @@
 
 #include "replay/session/api/memory_api.h"
 #include "replay/session/explain/callers.h"
+#include "replay/session/explain/dependence_graph.h"
 
 #include <QDir>
 
@@ -19,12 +20,28 @@ auto sideAt(const Finding& finding, const SourceLocation& place) {
     });
 }
 
-/// The finding lies on the way to the symptom: at a step of the first lead, or in the failed stack.
+/// The statements between a finding and the symptom, if values lead from one to the other; otherwise null.
+const dependences::Path* pathToSymptom(const Inquest& inquest, const Finding& finding) {
+    const dependences::Path* best = nullptr;
+    for (const FindingSide& side : finding.sides) {
+        const auto* node =
+            inquest.graph ? inquest.graph->nodeAt({side.source.file, side.source.line, {}, {}}) : nullptr;
+        if (node != nullptr && node->path.kind == dependences::Kind::Value &&
+            (best == nullptr || node->path.isBetterThan(*best))) {
+            best = &node->path;
+        }
+    }
+    return best;
+}
+
+/// The finding lies on the way to the symptom: at a step of the first lead, in the failed stack, or at a
+/// statement whose values reach it.
 bool isTiedToSymptom(const Inquest& inquest, const Finding& finding) {
     const auto hasSideAt = [&finding](const SourceLocation& place) {
         return sideAt(finding, place) != finding.sides.end();
     };
-    return std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
+    return pathToSymptom(inquest, finding) != nullptr ||
+           std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
            (!inquest.verdicts.empty() &&
             std::ranges::any_of(inquest.verdicts.front().steps, hasSideAt, &Step::location));
 }
@@ -85,6 +102,9 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
         return one.kind > FindingKind::UninitialisedValue || (one.kind == FindingKind::DataRace) != races ||
                one.level == FindingLevel::Note;
     });
+    if (!std::ranges::all_of(found, std::bind_front(isTiedToSymptom, std::cref(inquest)))) {
+        co_await DependenceGraph::ofSymptom(inquest);
+    }
     const auto others =
         std::ranges::stable_partition(found, std::bind_front(isTiedToSymptom, std::cref(inquest)));
     const auto firstLead = inquest.verdicts.begin();
@@ -93,7 +113,10 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
         if (isTied && inquest.keepsFirstLead && found[i].kind == FindingKind::UninitialisedValue) {
             continue;
         }
-        addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
+        explain::Verdict& verdict = addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
+        if (const dependences::Path* path = pathToSymptom(inquest, found[i])) {
+            inquest.graph->addPath(verdict, *path);
+        }
         const bool mayFollow = inquest.keepsFirstLead && (isTied || !damagesMemory(found[i]));
         if (!mayFollow && (isTied || (hasCrashed && damagesMemory(found[i])))) {
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
@@ -135,6 +158,19 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
 
 Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
     co_await nameCallers(inquest); // these searches can take the rest of the budget
+    if (inquest.result.kind == explain::Symptom::Failure &&
+        (inquest.verdicts.empty() || inquest.verdicts.front().blame == Blame::None)) {
+        const DependenceGraph* graph = co_await DependenceGraph::ofSymptom(inquest);
+        const auto verdict = graph->abnormality(u"The failure"_s);
+        const auto isShown = [&verdict](const Step& one) {
+            return one.role == Step::Role::Cause &&
+                   lineText(one.location) == lineText(verdict->steps.value(0).location);
+        };
+        if (verdict &&
+            (inquest.verdicts.empty() || std::ranges::none_of(inquest.verdicts.front().steps, isShown))) {
+            inquest.verdicts.push_front(*verdict);
+        }
+    }
     if (inquest.sawThreads) {
         co_await searchSubject(inquest, memory::Subject::Threads, hasCrashed);
     }

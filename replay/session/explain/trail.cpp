@@ -134,6 +134,7 @@ Task<> addBranch(Inquest& inquest, explain::Verdict& verdict, const Trail& branc
     Step step = Step::of(branch.end(), Step::Role::Cause);
     step.text = branch.operandsText().isEmpty() ? step.text : u"with "_s + branch.operandsText();
     verdict.add(step);
+    inquest.symptomValues << branch.values();
     return addInputs(inquest, verdict, branch.values(), searches);
 }
 

@@ -1,6 +1,7 @@
 """Every command gives the values that a random program logs.
 
-SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds, and LOOP_SEEDS those of the loops.
+SCOPE_SEEDS=FIRST-LAST chooses the seeds of test_seeds, LOOP_SEEDS those of the loops, and SLICE_SEEDS those of
+the slices.
 """
 import collections
 import json
@@ -17,6 +18,7 @@ from loop_agreement import LoopAgreement
 from random_c import RandomC, RandomCxx
 from random_fortran import RandomFortran
 from random_loops import LoopsInC, LoopsInFortran
+from random_slices import SlicesInC, SlicesInFortran
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 sys.path.append(str(Path(__file__).resolve().parents[1] / "compilers"))
@@ -123,6 +125,36 @@ class Tests(Case):
 
     def test_wide_loops_of_icx(self):
         self.check_loops("icx", "-O3", "-march=native", "-mprefer-vector-width=512", languages=[LoopsInC])
+
+    def check_slices(self, seeds, *options):
+        self.environment.update(OMP_NUM_THREADS="4", OMP_WAIT_POLICY="passive")
+        first, last = map(int, os.environ.get("SLICE_SEEDS", seeds).split("-"))
+        for seed in range(first, last + 1):
+            with self.subTest(seed=seed):
+                program = (SlicesInC, SlicesInFortran)[seed % 2](seed)
+                (self.folder / program.FILE).write_text("\n".join(program.lines) + "\n")
+                subprocess.run(command("gcc", "-g", "-w", *options, program.FILE, "-o", "app"),
+                               cwd=self.folder, check=True, timeout=120)
+                output = self.stopline("explain", "--json", "--number", "result", *job(self.folder / "app"), code=1)
+                reply = json.loads(re.findall('^{".*', output, re.M)[0])
+                found = {one["location"]["line"]: one["kind"] == "value" for one in reply["dependences"]
+                         if one["location"]["line"] in program.assignments}
+                self.assertEqual(found, {**dict.fromkeys(program.truth.choices, False),
+                                         **dict.fromkeys(program.truth.values, True)})
+                self.assertEqual([one["claim"] for one in reply["verdicts"]],
+                                 ["The number is computed here, from these inputs."])
+
+    def test_slices(self):
+        self.check_slices("0-1", "-O2")
+
+    def test_unoptimised_slices(self):
+        self.check_slices("2-7", "-O0")
+
+    def test_native_slices(self):
+        self.check_slices("8-15", "-O3", "-march=native")
+
+    def test_slices_with_threads(self):
+        self.check_slices("16-19", "-O2", "-fopenmp")
 
 
 if __name__ == "__main__":

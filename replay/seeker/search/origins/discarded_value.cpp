@@ -6,16 +6,12 @@
 
 namespace stopline::seek {
 
-namespace {
-
 bool isParallelRuntime(ProgramImage& image, Address pc) {
     const std::string path = image.files().fileAt(pc);
     const std::string_view file = std::string_view(path).substr(path.rfind('/') + 1);
     return file.starts_with("libgomp") || file.starts_with("libomp") || file.starts_with("libiomp") ||
            file.starts_with("libmpi");
 }
-
-} // namespace
 
 bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
                     const flow::Part& bytes) {

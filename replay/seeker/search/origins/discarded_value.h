@@ -5,6 +5,9 @@
 
 namespace stopline::seek {
 
+/// The code belongs to OpenMP or MPI.
+[[nodiscard]] bool isParallelRuntime(ProgramImage& image, Address pc);
+
 /// Some of these bytes may get no use. `bytes` as for flow::usesOf().
 [[nodiscard]] bool mayBeDiscarded(const ProcessMemory& memory, const flow::Instruction& instruction,
                                   const flow::Part& bytes);

@@ -74,9 +74,14 @@ void SampleWriter::write(const Sampling::Part& part) {
         writeVector(numberFrom(flow::vectorRegister(0)), part.bytes);
     } else if (flow::isGeneral(part.at)) {
         m_code.store(next(), fromDwarf(unsigned(numberFrom(flow::kRegisters))));
+    } else if (part.at == flow::kFlags) {
+        m_code.store(m_translation.spill(Translation::Second), Rax);
+        m_code.emit({0x9f, 0x0f, 0x90, 0xc0}); // lahf; seto al
+        m_code.store(next(), Rax);
+        m_code.load(Rax, m_translation.spill(Translation::Second));
     } else {
-        STOPLINE_ASSERT(part.at >= flow::kFirstMask && part.bytes == 2, "it is a mask of up to 16 lanes");
-        m_code.emit({MemoryOperand::kGs, 0xc4, 0xc1, 0x78, 0x91, // kmovw
+        STOPLINE_ASSERT(part.at >= flow::kFirstMask && (part.bytes == 2 || part.bytes == 8), "it is a mask");
+        m_code.emit({MemoryOperand::kGs, 0xc4, 0xc1, part.bytes == 2 ? 0x78 : 0xf8, 0x91, // kmovw or kmovq
                      0x80 | numberFrom(flow::kFirstMask) << 3 | (m_scratch & 7)});
         m_code.number(std::uint64_t(m_offset), 4);
     }
