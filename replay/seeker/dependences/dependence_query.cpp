@@ -73,10 +73,10 @@ class DependenceQuery {
 
     /// From the latest seed back to its checkpoint at most, where the heap's addresses change.
     void sweepStretch() {
-        constexpr std::uint64_t kGrowth = 32;
+        constexpr std::uint64_t kGrowth = 8;
         std::uint64_t end = m_starts.back().segment + 1;
         const std::uint64_t oldest = m_search.replays().rootOf(end - 1).firstSegment;
-        for (std::uint64_t length = 1; end > oldest && m_words < kMostSweptWords;) {
+        for (std::uint64_t length = 2; end > oldest && m_words < kMostSweptWords;) {
             const std::uint64_t first = end - std::min(length, end - oldest);
             const auto inside = std::ranges::lower_bound(m_starts, first, {}, &Start::segment);
             Record record(m_sites, {inside, m_starts.end()}, m_threads.empty());

@@ -14,7 +14,8 @@ enum class Owner : std::uint8_t {
     Library,
     Libc,
     Generated, ///< such as the detour of an atomic instruction, which follows no calling convention
-    Runtime,   ///< Stopline, the loader or OpenMP: only their stores count
+    Threads,   ///< OpenMP: only its stores count
+    Runtime,   ///< Stopline and the loader: the same, also for the libraries that they call
 };
 
 using Sample = const std::uint64_t*;

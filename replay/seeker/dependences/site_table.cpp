@@ -14,11 +14,11 @@ Owner SiteTable::ownerAt(Address code) {
     if (isNew) {
         using enum seek::Module;
         const seek::Module module = m_image.moduleAt(code);
-        known->second = module == Stopline || module == Loader || seek::isParallelRuntime(m_image, code)
-                            ? Owner::Runtime
-                        : module == C                          ? Owner::Libc
-                        : m_image.files().fileAt(code).empty() ? Owner::Generated
-                                                               : Owner::Library;
+        known->second = module == Stopline || module == Loader   ? Owner::Runtime
+                        : seek::isParallelRuntime(m_image, code) ? Owner::Threads
+                        : module == C                            ? Owner::Libc
+                        : m_image.files().fileAt(code).empty()   ? Owner::Generated
+                                                                 : Owner::Library;
     }
     return known->second;
 }

@@ -49,16 +49,18 @@ void Sweep::passInstruction(Sample sample) {
     const Want called = branch == Call ? leaveFrame(sample) : Want();
     Frame& frame = m_frames.back();
     frame.allocates = frame.allocates || m_entry->leavesMalloc;
-    const Owner owner = frame.isInRuntime && site.owner != Owner::Author ? Owner::Runtime : site.owner;
-    if (const Owner later = std::exchange(m_later, owner);
-        owner == Owner::Runtime && later < Owner::Generated && branch > Jump) {
+    const Owner owner = frame.isInRuntime && site.owner != Owner::Author && site.owner != Owner::Threads
+                            ? Owner::Runtime
+                            : site.owner;
+    const Owner later = std::exchange(m_later, owner);
+    if (owner >= Owner::Threads && later < Owner::Generated && branch > Jump) {
         forget(branch == Return ? kResults : kScratch);
     }
-    if (owner == Owner::Runtime || site.isSystemCall) {
+    if (owner >= Owner::Threads || site.isSystemCall) {
         for (const flow::Flow& one : site.flowsIn(sample, m_threadPointer)) {
             if (!flow::isRegister(one.to.at)) {
                 endAt(Source::Why::Call, one.to.at, one.to.size);
-            } else if (owner != Owner::Runtime) {
+            } else if (owner < Owner::Threads) {
                 forget({one.to});
             }
         }
@@ -68,6 +70,9 @@ void Sweep::passInstruction(Sample sample) {
     m_earliest = m_now;
     if (called) {
         passChoice(called);
+    } else if (branch == Jump && owner == Owner::Author && later != owner && later != Owner::Generated &&
+               frame.best) {
+        passChoice(std::exchange(frame.best, {})); // a tail call of a library
     } else if (branch == Jump) {
         passJump();
     } else if (branch == None) {
@@ -196,10 +201,13 @@ void Sweep::passFlow(const Taken& taken, Sample sample) {
     if (stores) {
         wantAddressOf(one.to, want);
     }
-    for (const flow::Part* choice : {&one.condition, &one.position}) {
-        this->want(choice->at, choice->size, want.through(Kind::Control));
+    if (isOwn) {
+        for (const flow::Part* choice : {&one.condition, &one.position}) {
+            this->want(choice->at, choice->size, want.through(Kind::Control));
+        }
+        m_registers.add(site.instruction.mask, site.instruction.mask != 0 ? 8 : 0,
+                        want.through(Kind::Control));
     }
-    m_registers.add(site.instruction.mask, site.instruction.mask != 0 ? 8 : 0, want.through(Kind::Control));
     want.isPlain &= site.scrambles || (site.owner == Owner::Libc && one.operation != Copy) ? 0 : 1;
     for (const flow::Part& source : one.from) {
         const bool isNarrowed = (bytewise || one.byLanes) && taken.offset + taken.size <= source.size;

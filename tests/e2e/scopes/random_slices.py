@@ -27,6 +27,7 @@ class SliceProgram:
         self.lines = self.HEAD.splitlines()
         self.calls = []
         self.assignments = set()
+        self.guarded_copies = set()
         self.slices = {}
         for number, array in enumerate(ARRAYS):
             line = self._loop(0, SIZE, f"{array}[i] = {number + 1}.25 + i")
@@ -70,6 +71,8 @@ class SliceProgram:
         terms = [pick.choice(["{}", "0.75 * {}", "sqrt({})", "log(2 + {})"]).format(f"{array}[{subscript}]")
                  for array, subscript in reads]
         line = self._loop(first, end, f"{target}[i] = {' + '.join(terms)}", "wet[i] > 0" if is_guarded else None)
+        if is_guarded and terms == ["{}[{}]".format(*reads[0])]:
+            self.guarded_copies.add(line)
         choices = [self.flag_line] * is_guarded + [self.map_line for _, one in reads if one == "map[i]"]
         for i in range(first, end):
             if not is_guarded or i % self.period > 0:

@@ -96,7 +96,7 @@ bool Site::isRecorded() const {
     const flow::Argument* memory = instruction.access();
     const bool leaves = instruction.branch != Branch::None &&
                         (instruction.branch != Branch::Jump || !instruction.fallsThrough);
-    return owner != Owner::Runtime || leaves || isSystemCall ||
+    return owner < Owner::Threads || leaves || isSystemCall ||
            (memory != nullptr && memory->writes && memory->base != flow::kRsp);
 }
 
