@@ -1,5 +1,6 @@
 #include "gdbmi/source/source_file.h"
 
+#include "gdbmi/source/input_text.h"
 #include "gdbmi/source/kept_sources.h"
 
 #include <algorithm>
@@ -13,13 +14,6 @@ namespace {
 
 constexpr std::array kFixedExtensions{".f", ".for", ".ftn", ".f77", ".fpp"};
 constexpr std::array kFreeExtensions{".f90", ".f95", ".f03", ".f08", ".f18", ".fypp", ".cuf"};
-
-std::string lowerCase(std::string_view text) {
-    std::string lower(text);
-    std::ranges::transform(lower, lower.begin(),
-                           [](char c) { return c >= 'A' && c <= 'Z' ? char(c | ' ') : c; });
-    return lower;
-}
 
 bool hasExtension(std::string_view path, std::span<const char* const> extensions) {
     return std::ranges::any_of(extensions,

@@ -10,7 +10,7 @@ stopline_component(stopline_seeker search GROUPED APART origins USES stopline_pr
 stopline_component(stopline_process_state process_state USES stopline_seeker PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_translation translation USES stopline_probe)
 stopline_component(stopline_numbers numbers USES stopline_translation stopline_seeker)
-stopline_component(stopline_experiment experiment USES stopline_process_state stopline_numbers)
+stopline_component(stopline_experiment experiment GROUPED APART inputs USES stopline_process_state stopline_numbers)
 stopline_component(stopline_path path USES stopline_translation stopline_seeker PRIVATE ZLIB::ZLIB)
 stopline_component(stopline_data_races data_races USES stopline_translation)
 stopline_component(stopline_bounds bounds USES stopline_translation stopline_process_state PRIVATE PkgConfig::LIBDW)

@@ -61,6 +61,7 @@ struct Request {
         /// spot; or no operand.
         Formatted,
         Written, ///< the same for the write that best fits a WrittenElement; the data is a WriteFit
+        Inputs,  ///< the change's `value` is a request of input_protocol.h
     };
     Kind kind = Kind::ToEnd;
     Change change = {};

@@ -59,14 +59,16 @@ void catchSignal(int signal, siginfo_t* info, void*) {
     errno = savedErrno;
 }
 
-QPointer<QProcess>& receivingLauncher() {
-    static QPointer<QProcess> launcher;
-    return launcher;
+/// The last one gets the signals. When a second job is gone, the first one gets them again.
+QList<QPointer<QProcess>>& receivingLaunchers() {
+    static QList<QPointer<QProcess>> launchers;
+    launchers.removeAll(nullptr);
+    return launchers;
 }
 
 /// 0 if no launcher runs.
 pid_t receivingPid() {
-    return receivingLauncher() ? static_cast<pid_t>(receivingLauncher()->processId()) : 0;
+    return receivingLaunchers().isEmpty() ? 0 : static_cast<pid_t>(receivingLaunchers().last()->processId());
 }
 
 QByteArray statusField(pid_t pid, const QByteArray& name) {
@@ -107,7 +109,7 @@ SignalRelay& SignalRelay::start(Scope scope) {
 }
 
 void SignalRelay::setLauncher(QProcess& launcher) {
-    receivingLauncher() = &launcher;
+    receivingLaunchers() << &launcher;
 }
 
 void SignalRelay::shieldJobs() {

@@ -1,5 +1,6 @@
 #include "replay/seeker/experiment/queries.h"
 
+#include "replay/seeker/experiment/inputs/input_queries.h"
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
@@ -57,6 +58,9 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
         break;
     case Request::Kind::Written:
         findWrittenElement(setup, answer);
+        break;
+    case Request::Kind::Inputs:
+        answer.data = inputs::answerRequest(setup);
         break;
     case Request::Kind::Memory:
         readMemory(setup, answer);

@@ -73,6 +73,22 @@ bool CallLog::hasInputAfter(std::uint64_t calls) const {
     return next != nullptr;
 }
 
+std::set<std::uint64_t> CallLog::segmentsWithInput(std::string_view function, bool onlyFailed) const {
+    const auto hash = static_cast<std::uint32_t>(trace::contentHash(function.data(), function.size()));
+    std::span<const std::byte> rest = m_streams[trace::kCallStream];
+    rest = rest.subspan(
+        std::min(rest.size(), m_replays.roots().front().info.position.bytes[trace::kCallStream]));
+    std::set<std::uint64_t> segments;
+    while (const CallRecord* next = trace::validRecord(rest)) {
+        if (const trace::InputRecord* input = trace::asInput(*next);
+            input != nullptr && next->arguments == hash && (!onlyFailed || input->result < 0)) {
+            segments.insert(next->call - 1);
+        }
+        rest = rest.subspan(next->bytes);
+    }
+    return segments;
+}
+
 const CallRecord* CallLog::record(std::uint64_t call) const {
     const CallRecord* found =
         find(m_replays.rootOf(call - 1), [call](const CallRecord& one) { return one.call >= call; });

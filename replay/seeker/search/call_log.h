@@ -23,6 +23,9 @@ class CallLog {
     [[nodiscard]] std::string contents(std::uint64_t position, std::uint64_t size) const;
     /// The rank has had a logged input of libc after so many calls.
     [[nodiscard]] bool hasInputAfter(std::uint64_t calls) const;
+    /// The segments with a logged call of this libc function.
+    [[nodiscard]] std::set<std::uint64_t> segmentsWithInput(std::string_view function,
+                                                            bool onlyFailed = false) const;
     /// The first record after a checkpoint that passes the test.
     const trace::CallRecord* find(const Root& from,
                                   const std::function<bool(const trace::CallRecord&)>& test) const;

@@ -5,6 +5,7 @@
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/facts.h"
 #include "replay/session/explain/good_build.h"
+#include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/step_names.h"
 
@@ -93,9 +94,10 @@ std::vector<Rule> rulesFor(const Inquest& inquest) {
         return {explainNumber};
     }
     if (inquest.ending.kind == explain::Symptom::Killed) {
-        return {};
+        return {explainLackOfMemory};
     }
-    return {explainDifference, explainFailure, explainDeadlock, explainNan, explainMisuse, explainLoop};
+    return {explainDifference, explainLackOfMemory, explainFailedRead, explainFailure,
+            explainDeadlock,   explainNan,          explainMisuse,     explainLoop};
 }
 
 Task<> applyRules(Inquest& inquest) {
@@ -112,7 +114,14 @@ Task<> applyRules(Inquest& inquest) {
     co_await requireGoodBuild(inquest);
     co_await attempt(noteLostHistory(inquest));
 
-    const std::vector<Rule> rules = rulesFor(inquest);
+    std::vector<Rule> rules = rulesFor(inquest);
+    if (!inquest.request.onlyEndless) { // the rules report a run that cannot be read or searched
+        const Result<bool> isInInput = co_await attempt(explainChangedInput(inquest));
+        if (isInInput && isInInput.value()) {
+            std::erase(rules, &explainDifference);
+        }
+        co_await attempt(explainUnknownKeys(inquest));
+    }
     for (const Rule rule : rules) {
         const Status status = co_await attempt(rule(inquest));
         if (!status && !inquest.result.hasSymptom()) {
@@ -125,6 +134,7 @@ Task<> applyRules(Inquest& inquest) {
         }
     }
     if (!inquest.request.onlyEndless) {
+        co_await nameInputsOfLead(inquest);
         co_await nameCallers(inquest);
         co_await nameTimeSteps(inquest);
     }

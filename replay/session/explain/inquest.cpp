@@ -56,7 +56,7 @@ QVector<SourceLocation> Inquest::failedStack() const {
 }
 
 bool Inquest::hasConfirmed() const {
-    return std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
+    return result.isConfirmed() || std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
 }
 
 explain::Explanation Inquest::conclude() {

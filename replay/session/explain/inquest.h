@@ -16,6 +16,9 @@
 
 namespace stopline::replay {
 
+class JobInputs;
+struct Trail;
+
 using Blame = explain::Verdict::Blame;
 
 /// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
@@ -35,7 +38,10 @@ class Inquest : public ExplainAccess {
     std::vector<Finding> findings; ///< at the start
     explain::Explanation result;   ///< gets its verdicts in conclude()
     std::list<explain::Verdict> verdicts;
-    Ending ending; ///< it is the symptom if no rule finds another
+    Ending ending;                                    ///< it is the symptom if no rule finds another
+    std::shared_ptr<JobInputs> inputs;                ///< see JobInputs::of()
+    std::vector<std::shared_ptr<const Trail>> trails; ///< the last link of each search, with its operands
+    bool hasNamedInputs = false;
     bool hasFacts = false;
     bool sawThreads = false;
     bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
@@ -45,6 +51,11 @@ class Inquest : public ExplainAccess {
     /// The reference stays valid.
     explain::Verdict& addLead(const QString& claim, Blame blame = Blame::None) {
         return verdicts.emplace_back(explain::Verdict{.claim = claim, .blame = blame});
+    }
+    /// For a tested cause in the input. It precedes the verdicts of the rules, which show how it takes
+    /// effect.
+    explain::Verdict& addFirstVerdict(const explain::Verdict& verdict) {
+        return result.verdicts.emplace_back(verdict);
     }
     void note(const QString& text);
     void noteDoubts(RankId rank, const std::vector<std::string>& doubts);

@@ -2,6 +2,7 @@
 
 #include "replay/session/api/memory_api.h"
 #include "replay/session/explain/callers.h"
+#include "replay/session/explain/input_rules.h"
 
 #include <QDir>
 
@@ -134,6 +135,7 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
 }
 
 Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
+    co_await nameInputsOfLead(inquest);
     co_await nameCallers(inquest); // these searches can take the rest of the budget
     if (inquest.sawThreads) {
         co_await searchSubject(inquest, memory::Subject::Threads, hasCrashed);

@@ -1,11 +1,21 @@
 #include "replay/session/explain/trail.h"
 
 #include "replay/causes/chains/operand_choices.h"
+#include "replay/session/search/input_search.h"
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 using explain::Step;
+
+namespace {
+
+void rememberTrail(Inquest& inquest, Trail trail) {
+    trail.chain.links = {trail.end()};
+    inquest.trails.push_back(std::make_shared<Trail>(std::move(trail)));
+}
+
+} // namespace
 
 QVector<OriginChoice> Trail::values() const {
     QVector<OriginChoice> found = chain.choices;
@@ -42,7 +52,7 @@ experiment::Change Trail::changeOfStore(const std::string& value) const {
     return {experiment::Change::Kind::Store, end().moment, end().cell, value};
 }
 
-Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
+Task<> extendQuietly(Inquest& inquest, Trail& trail, OriginChoice choice) {
     co_await inquest.beginQueries();
     ChainSearch::Outcome outcome =
         co_await inquest.searches.originCommands().extension().extend(trail.chain, choice);
@@ -61,15 +71,23 @@ Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
     if (trail.end().kind == seek::Link::Kind::Initial && !trail.last.scalar.expression.startsWith(u'*')) {
         trail.chain.links.last().what.prepend(u"in %1, "_s.arg(trail.last.scalar.expression));
     }
-    if (const std::string& overflow = answer.computation.overflow; !overflow.empty()) {
+    if (inputOf(trail.chain)) { // a step shows the text up to its first colon and blank
+        trail.chain.links.last().what = QString(trail.chain.summary).replace(u": "_s, u", "_s);
+    } else if (const std::string& overflow = answer.computation.overflow; !overflow.empty()) {
         trail.chain.links.last().what +=
             u", after the 32-bit overflow of "_s + QString::fromStdString(overflow);
     }
+    co_return Unit{};
+}
+
+Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice) {
+    co_await extendQuietly(inquest, trail, choice);
+    rememberTrail(inquest, trail);
     if (trail.end().kind == seek::Link::Kind::Unknown) {
         inquest.note(u"The origin of %1 is %2"_s.arg(
             choice.scalar.expression.isEmpty() ? u"a value"_s : choice.scalar.expression, trail.end().what));
     }
-    inquest.noteDoubts(trail.last.rank, answer.doubts);
+    inquest.noteDoubts(trail.last.rank, trail.chain.answer.doubts);
     co_return Unit{};
 }
 
@@ -92,6 +110,7 @@ Task<> nameOperands(Inquest& inquest, Trail& trail) {
     if (found && !origin.chain().links.isEmpty()) {
         trail.chain.choices = origin.chain().choices;
         trail.chain.links.last() = origin.chain().links.last();
+        rememberTrail(inquest, trail);
     }
     co_return Unit{};
 }

@@ -26,6 +26,8 @@ struct Trail {
 
 /// Adds the links of one choice. No rank moves, so the operands have only the names that the seeker knows.
 Task<> extend(Inquest& inquest, Trail& trail, OriginChoice choice);
+/// The same without notes, for a search whose dead ends are of no interest.
+Task<> extendQuietly(Inquest& inquest, Trail& trail, OriginChoice choice);
 /// Follows the suspects for at most so many searches.
 Task<> extendFurther(Inquest& inquest, Trail& trail, int searches);
 /// Takes the rank to the last link, where gdb names the operands.

@@ -3,6 +3,7 @@
 #include "replay/causes/chains/window_route.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/record/current_recording.h"
+#include "replay/session/search/input_search.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
@@ -97,6 +98,10 @@ Task<ChainSearch::Outcome> ChainSearch::follow(Draft draft, OriginChoice choice)
         draft.scalar.cell.bytes = answer.links.back().value;
         Task<bool> step = answer.window.window != 0 ? followWindow(draft) : followMessage(draft);
         goesOn = co_await step;
+    }
+    draft.chain.kind = draft.scalar.kind;
+    if (!draft.chain.compares && mayBeRead(draft.chain)) {
+        co_await searchInput(m_search, draft.chain, draft.last->choice);
     }
     co_return draft.finish();
 }

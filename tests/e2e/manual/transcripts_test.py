@@ -94,6 +94,10 @@ class Tests(Case):
         self.check("tutorial-nan.md", river, f"{river}; {old}", old, river,
                    f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
 
+    def test_input(self) -> None:
+        case = "explain/programs/inputs/misspelt_key"
+        self.check("tutorial-input.md", f"{compiled(case + '.c', 'rod')}; $ cp $E2E/{case}.in .")
+
     def test_guide_check(self) -> None:
         self.check("tutorial-check.md", demo("heat"))
 

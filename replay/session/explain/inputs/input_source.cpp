@@ -1,0 +1,300 @@
+#include "replay/session/explain/input_source.h"
+
+#include "gdbmi/source/input_text.h"
+#include "replay/session/explain/guards.h"
+#include "replay/session/explain/input_rules.h"
+#include "replay/session/explain/inputs/job_inputs.h"
+#include "replay/session/search/input_search.h"
+
+#include <csignal>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using explain::Step;
+
+namespace {
+
+/// Empty for an address or a description.
+QString variableOf(const OriginChoice& choice) {
+    const QString& text = choice.scalar.expression;
+    return text.startsWith(u"*(") || text.contains(u' ') ? QString() : text;
+}
+
+/// "dt" of "solver->dt[2]".
+std::string lastNameIn(const QString& expression) {
+    static const QRegularExpression kName(uR"((\w+)\s*(\[[^=]*\]|\([^=]*\))?\s*$)"_s);
+    return kName.match(expression).captured(1).toStdString();
+}
+
+/// Searches breadth first from some operands to the inputs.
+class InputWalk {
+  public:
+    InputWalk(Inquest& inquest, int computations) : m_inquest(inquest), m_computations(computations) {}
+
+    void add(const OriginChoice& operand) { m_open.push_back({operand}); }
+    void addOperandsOf(const Trail& trail, int distance) {
+        constexpr qsizetype kMostOperands = 8;
+        QVector<OriginChoice> operands = trail.chain.choices;
+        // An index matters only where it has chosen a bad address.
+        operands.removeIf([&](const OriginChoice& one) {
+            return one.isFinal || one.scalar.cell.bytes.size() == 1 || one.scalar.kind == u"pointer" ||
+                   (one.isIndex && (distance > 0 || m_inquest.ending.signal != SIGSEGV));
+        });
+        // Settings are scalars. Of the elements, a zero or the largest one is the most telling.
+        std::ranges::stable_sort(operands, {}, [&trail](const OriginChoice& one) {
+            const double size = one.scalar.isFinite() ? std::abs(one.scalar.text().toDouble()) : HUGE_VAL;
+            const QString name = variableOf(one);
+            return std::tuple(name.isEmpty() || name.endsWith(u')') || name.endsWith(u']'),
+                              size != 0 || trail.end().isReduction, -size);
+        });
+        QSet<QString> values;
+        for (const OriginChoice& one : operands.mid(0, trail.end().isReduction ? 1 : kMostOperands)) {
+            if (const QString key =
+                    QString::fromStdString(lastNameIn(variableOf(one))) + u' ' + one.scalar.text();
+                !values.contains(key)) {
+                values << key;
+                m_open.push_back({one, distance});
+            }
+        }
+    }
+
+    Task<> run() {
+        constexpr std::size_t kMostSources = 6;
+        m_inputs = co_await JobInputs::of(m_inquest);
+        for (; !m_open.empty() && m_computations >= 0 && m_found.size() < kMostSources; m_open.pop_front()) {
+            const seek::Cell cell = m_open.front().operand.query.cell;
+            if (m_seen.emplace(cell.address, cell.bytes).second) {
+                co_await attempt(visit(m_open.front()));
+            }
+        }
+        co_return Unit{};
+    }
+    [[nodiscard]] const std::vector<InputSource>& found() const { return m_found; }
+
+  private:
+    struct Node {
+        OriginChoice operand;
+        int distance = 0;
+        QStringList names = {}; ///< of the variables that have held the value, the latest first
+    };
+
+    /// Follows the copies of a value.
+    Task<> visit(Node node) {
+        constexpr int kMostCopies = 12;
+        constexpr int kMostAtOneLine = 2;
+        Trail trail;
+        std::optional<OriginChoice> next = node.operand;
+        for (int copies = 0; next && copies < kMostCopies; ++copies) {
+            node.names << variableOf(*next);
+            co_await extendQuietly(m_inquest, trail, *next);
+            if (const QString statement = m_inquest.statementAt(trail.end().location);
+                trail.end().kind == seek::Link::Kind::Assigned && statement.count(u'=') == 1) {
+                node.names << QString::fromStdString(lastNameIn(statement.section(u'=', 0, 0)));
+            }
+            if (!inputOf(trail.chain) && !mayBeRead(trail.chain) && hidesItsOperands(trail)) {
+                co_await searchInput(m_inquest.searches.operation(), trail.chain, trail.last);
+            }
+            const QVector<OriginChoice> values = trail.values();
+            const bool isCopy = !inputOf(trail.chain) && values.size() == 1 &&
+                                values.first().scalar.text() == trail.end().value;
+            next = isCopy ? std::optional(values.first()) : std::nullopt;
+        }
+        node.names.removeAll(QString());
+        if (const auto input = inputOf(trail.chain)) {
+            addInput(node, trail, *input);
+        } else if (trail.end().kind == seek::Link::Kind::Unknown) {
+            addEqualNumber(node, trail);
+        } else if (trail.values().isEmpty() && trail.chain.listsAll &&
+                   trail.end().kind != seek::Link::Kind::Produced) {
+            co_await addDefault(node, trail);
+        } else if (++m_visits[trail.end().placeText()] <= kMostAtOneLine && m_computations > 0) {
+            --m_computations;
+            addOperandsOf(trail, node.distance + 1);
+        }
+        co_return Unit{};
+    }
+
+    /// A conversion can look like a constant, or like a computation from a library's own data.
+    static bool hidesItsOperands(const Trail& trail) {
+        const QVector<OriginChoice> values = trail.values();
+        const auto isPlain = [&trail](const OriginChoice& one) {
+            return !one.isNameless && one.scalar.kind == trail.chain.kind;
+        };
+        return !trail.end().isReduction && (!trail.chain.listsAll || std::ranges::none_of(values, isPlain));
+    }
+
+    void addSource(const Node& node, const Trail& trail, InputSource::Kind kind, const QString& place,
+                   const QString& predicate) {
+        if (std::ranges::count(m_found, place, &InputSource::place) != 0) {
+            return;
+        }
+        const QString value = trail.chain.links.first().value;
+        const QString sentence = node.names.isEmpty()
+                                     ? u"%1 %2"_s.arg(value, predicate)
+                                     : u"`%1` = %2 %3"_s.arg(node.names.first(), value, predicate);
+        const auto& links = trail.chain.links;
+        const auto placed = std::find_if(links.rbegin(), links.rend(),
+                                         [](const OriginLink& one) { return one.location.known(); });
+        Step step = Step::of(placed != links.rend() ? *placed : trail.end(), Step::Role::Input);
+        step.text = sentence;
+        m_found.push_back({kind, place, sentence, step, node.distance});
+    }
+
+    void addInput(const Node& node, const Trail& trail, const inputs::Source& input) {
+        using enum InputSource::Kind;
+        using Found = inputs::Source::Kind;
+        const InputSource::Kind kind = input.kind == Found::Element    ? Element
+                                       : input.kind == Found::Argument ? Argument
+                                       : input.kind == Found::Variable ? Variable
+                                                                       : Line;
+        addSource(node, trail, kind, inputText(input),
+                  (input.isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(input));
+    }
+
+    /// For a history that lacks the read. A round number could be equal by chance, unless its key fits too.
+    void addEqualNumber(const Node& node, const Trail& trail) {
+        static const QRegularExpression kThreeDigits(uR"([1-9]\.?\d[\d.]*[1-9])"_s);
+        const QString& value = trail.end().value;
+        const std::string name = source::lowerCase(lastNameIn(node.names.value(0)));
+        QStringList places;
+        for (const InputFile& file : m_inputs->files()) {
+            int number = 0;
+            for (const std::string_view line :
+                 source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "")) {
+                ++number;
+                const auto isEqual = [&value](const source::InputNumber& one) {
+                    return source::valueOfNumber(one.text) == value.toDouble();
+                };
+                if (std::ranges::any_of(source::inputNumbers(source::withoutComment(line)), isEqual) &&
+                    (value.contains(kThreeDigits) ||
+                     std::ranges::count(source::inputWords(line), name) != 0)) {
+                    places << file.lineText(number);
+                }
+            }
+        }
+        if (places.size() == 1) {
+            addSource(node, trail, InputSource::Kind::Line, places.first(),
+                      u"was not followed to its read, but equals the number in "_s + places.first());
+        }
+    }
+
+    Task<> addDefault(const Node& node, const Trail& trail) {
+        const KeyCatalog* keys = co_await m_inputs->keys(m_inquest);
+        const KeyCatalog::Key* key = nullptr;
+        for (const OriginLink& link : trail.chain.links) {
+            key = key != nullptr ? key : keys->unsetKeyAt(link.location);
+        }
+        for (auto name = node.names.rbegin(); key == nullptr && name != node.names.rend(); ++name) {
+            key = keys->unsetKeyOf(lastNameIn(*name));
+        }
+        if (key != nullptr) {
+            const QString name = QString::fromStdString(key->name);
+            const std::vector<InputFile>& files = m_inputs->files();
+            QString predicate = u"is a default: %1 does not set `%2` (%3)"_s.arg(
+                files.size() == 1 ? files.front().name : u"the input"_s, name, lineText(key->location));
+            for (const KeyCatalog::UnknownKey& one : keys->unknownKeys()) {
+                predicate += one.similar && one.similar->name == key->name
+                                 ? u". A similar key is in "_s + files[one.file].lineText(one.line)
+                                 : QString();
+            }
+            addSource(node, trail, InputSource::Kind::Default, u"the default of `%1`"_s.arg(name), predicate);
+        }
+        co_return Unit{};
+    }
+
+    Inquest& m_inquest;
+    int m_computations; ///< that may still be followed
+    JobInputs* m_inputs = nullptr;
+    std::deque<Node> m_open;
+    std::set<std::pair<seek::Address, std::string>> m_seen;
+    std::map<QString, int> m_visits; ///< by line
+    std::vector<InputSource> m_found;
+};
+
+/// An index leaves its array because of the bound of its loop, which no chain of values passes.
+Task<> addLoopBounds(Inquest& inquest, InputWalk& walk, Step step) {
+    constexpr std::size_t kMostBranches = 2;
+    const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, step.moment.value());
+    const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(step.rank, query);
+    const std::vector<Guard> guards = co_await guardsOf(inquest, place, step.rank, place.stretch.event, true);
+    for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
+        const seek::Mark moment = co_await momentOf(inquest, guards[i]);
+        const OriginChoice jump{step.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+        Trail branch;
+        co_await extendQuietly(inquest, branch, jump);
+        walk.addOperandsOf(branch, 1);
+    }
+    co_return Unit{};
+}
+
+Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
+    const QVector<Step> steps = inquest.verdicts.front().steps;
+    if (const OriginChain& shown = inquest.session.origin.chain();
+        !shown.choices.isEmpty() && !shown.links.isEmpty()) {
+        inquest.trails.push_back(std::make_shared<Trail>(Trail{shown})); // as from a crash
+    }
+    for (const Step& step : steps) {
+        const auto trail =
+            std::find_if(inquest.trails.rbegin(), inquest.trails.rend(), [&step](const auto& one) {
+                return one->end().rank == step.rank && step.moment == one->end().moment;
+            });
+        if (trail == inquest.trails.rend() ||
+            (step.role == Step::Role::Effect && inquest.ending.signal == 0)) {
+            continue;
+        }
+        if ((*trail)->values().isEmpty() && !(*trail)->last.query.cell.bytes.empty()) {
+            walk.add((*trail)->last);
+        }
+        walk.addOperandsOf(**trail, 0);
+    }
+    co_await walk.run();
+    if (walk.found().empty() && inquest.ending.signal == SIGSEGV && !steps.isEmpty() &&
+        steps.first().moment) {
+        co_await addLoopBounds(inquest, walk, steps.first());
+        co_await walk.run();
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
+Task<std::vector<InputSource>> findInputSources(Inquest& inquest, OriginChoice operand, int computations) {
+    InputWalk walk(inquest, computations);
+    walk.add(operand);
+    co_await attempt(walk.run());
+    inquest.hasNamedInputs = inquest.hasNamedInputs || !walk.found().empty();
+    co_return walk.found();
+}
+
+Task<> nameInputsOfLead(Inquest& inquest) {
+    constexpr double kShareOfBudget = 0.4;
+    constexpr int kMostComputations = 12;
+    if (inquest.verdicts.empty() || !inquest.result.verdicts.empty() ||
+        std::exchange(inquest.hasNamedInputs, true)) {
+        co_return Unit{};
+    }
+    const JobInputs* inputs = co_await JobInputs::of(inquest);
+    if (inputs->files().empty() &&
+        source::inputNumbers(commandOfRank(inquest).mid(1).join(u' ').toStdString()).empty()) {
+        co_return Unit{};
+    }
+    inquest.setActivity(u"following the values to the input"_s);
+    InputWalk walk(inquest, kMostComputations);
+    const Status status = co_await inquest.within(kShareOfBudget, walkFromLead(inquest, walk));
+    QStringList lines;
+    std::ranges::transform(walk.found(), std::back_inserter(lines), &InputSource::sentence);
+    if (!lines.isEmpty()) {
+        addInputFact(inquest,
+                     u"The statement at %1 depends on %2"_s.arg(
+                         lineText(inquest.verdicts.front().steps.first().location),
+                         lines.size() > 1 ? u"these inputs, the nearest first:"_s : u"this input:"_s),
+                     lines);
+    }
+    if (!status) {
+        inquest.note(u"The search for input lines is incomplete: "_s + status.error().text);
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::replay

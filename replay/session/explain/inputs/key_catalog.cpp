@@ -1,0 +1,181 @@
+#include "replay/session/explain/inputs/key_catalog.h"
+
+#include "gdbmi/source/input_text.h"
+#include "gdbmi/source/source_file.h"
+
+#include <QDir>
+
+namespace stopline::replay {
+
+namespace {
+
+/// A swap of neighbours counts as one edit.
+std::size_t editsBetween(const std::string& one, const std::string& other) {
+    std::vector table(one.size() + 1, std::vector<std::size_t>(other.size() + 1));
+    for (std::size_t i = 0; i <= one.size(); ++i) {
+        for (std::size_t j = 0; j <= other.size(); ++j) {
+            table[i][j] = i == 0 || j == 0
+                              ? i + j
+                              : std::min({table[i - 1][j] + 1, table[i][j - 1] + 1,
+                                          table[i - 1][j - 1] + (one[i - 1] != other[j - 1] ? 1 : 0)});
+            if (i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1]) {
+                table[i][j] = std::min(table[i][j], table[i - 2][j - 2] + 1);
+            }
+        }
+    }
+    return table.back().back();
+}
+
+bool isPlainName(std::string_view text) {
+    return !text.empty() && !source::isDigit(text.front()) &&
+           std::ranges::all_of(text, source::isWordCharacter);
+}
+
+/// The name in "dt", "time.dt" or "dt = %lf". Empty for other strings.
+std::string keyInLiteral(std::string_view literal) {
+    std::string_view name = literal.substr(1, literal.find('%') - 1);
+    name = name.substr(0, name.find_last_not_of("\"' =:") + 1);
+    name.remove_prefix(name.find_last_of("./") + 1);
+    return isPlainName(name) ? std::string(name) : "";
+}
+
+/// Also takes the members of a namelist, and the argument of a macro such as READ(dt).
+std::vector<KeyCatalog::Key> keysOfStatement(const source::Statement& statement, const QString& file) {
+    const std::span<const source::Token> tokens = statement.tokens;
+    const bool isNamelist = source::lowerCase(tokens.front().text) == "namelist";
+    const bool isMacro =
+        !statement.ignoresCase && tokens.size() > 3 && tokens[1].text == "(" && tokens[3].text == ")" &&
+        std::ranges::none_of(tokens.front().text, [](char c) { return c >= 'a' && c <= 'z'; });
+    std::vector<KeyCatalog::Key> keys;
+    for (std::size_t i = 0; i < tokens.size() && !statement.isDirective(); ++i) {
+        const source::Token& token = tokens[i];
+        const std::string name = token.isLiteral                                ? keyInLiteral(token.text)
+                                 : (isNamelist && i > 0) || (isMacro && i == 2) ? token.text
+                                                                                : "";
+        if (isPlainName(name)) {
+            keys.push_back({name, {file, token.line, {}, {}}});
+        }
+    }
+    return keys;
+}
+
+} // namespace
+
+KeyCatalog::KeyCatalog(const std::vector<InputFile>& inputs, const std::vector<std::string>& sources) {
+    for (const InputFile& input : inputs) {
+        for (const std::string_view line :
+             source::inputLines(input.hasSettings() ? std::string_view(input.bytes) : "")) {
+            std::ranges::copy(source::inputWords(line), std::inserter(m_inputWords, m_inputWords.end()));
+        }
+    }
+    for (const std::string& path : sources) {
+        if (!path.starts_with("/usr/include/") && !path.starts_with("/usr/lib")) {
+            addSource(path);
+        }
+    }
+    for (std::size_t i = 0; i < inputs.size(); ++i) {
+        if (inputs[i].hasSettings()) {
+            addUnknownKeys(inputs[i], i);
+        }
+    }
+    std::ranges::stable_partition(m_unknown, [](const UnknownKey& one) { return one.similar.has_value(); });
+}
+
+void KeyCatalog::addSource(const std::string& path) {
+    const std::string text = source::readText(path);
+    const source::SourceFile file(text, source::formOf(path, text));
+    const QString name = QDir::cleanPath(QString::fromStdString(path));
+    std::vector<Key> keys;
+    bool followsKey = false;
+    for (const source::Statement& statement : file.statements()) {
+        const std::vector<Key> own = keysOfStatement(statement, name);
+        std::ranges::copy(own, std::back_inserter(keys));
+        const bool belongsToKey = own.size() == 1 || (followsKey && own.empty());
+        for (const source::Token& token : statement.tokens) {
+            for (const std::string& word : source::inputWords(token.text)) {
+                m_sourceWords.insert(word);
+                if (belongsToKey && !token.isLiteral) {
+                    keys.back().variables.insert(word);
+                }
+            }
+        }
+        // As in `if (key == "dt") { step = ...` and `case ('dt')`.
+        const std::string first = source::lowerCase(statement.tokens.front().text);
+        followsKey = belongsToKey && (first == "{" || (!own.empty() && (first == "if" || first == "case" ||
+                                                                        first.starts_with("else"))));
+    }
+    std::set<std::string> given;
+    for (const Key& key : keys) {
+        const std::string word = source::lowerCase(key.name);
+        m_quotedWords.insert(word);
+        if (m_inputWords.contains(word)) {
+            given.insert(word);
+            m_setVariables.insert(key.variables.begin(), key.variables.end());
+        }
+    }
+    if (given.size() > 1) { // otherwise the file is no parser
+        std::ranges::copy_if(keys, std::back_inserter(m_unset), [&given](const Key& key) {
+            return !given.contains(source::lowerCase(key.name));
+        });
+    }
+}
+
+void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
+    std::vector<UnknownKey> unknown;
+    std::size_t known = 0;
+    int number = 0;
+    for (const std::string_view line : source::inputLines(input.bytes)) {
+        ++number;
+        for (const std::string_view key : source::inputKeys(line)) {
+            if (const std::string word = source::lowerCase(key); m_quotedWords.contains(word)) {
+                ++known;
+            } else if (!isInSources(word)) {
+                unknown.push_back(
+                    {index, number, std::size_t(key.data() - input.bytes.data()), std::string(key)});
+            }
+        }
+    }
+    // With many unknown words, the file is prose or data, or its parser has no sources.
+    for (UnknownKey& one : std::span(unknown).first(unknown.size() <= known ? unknown.size() : 0)) {
+        one.similar = similarTo(source::lowerCase(one.name));
+        if (one.similar || (unknown.size() <= 2 && 4 * unknown.size() <= known)) {
+            m_unknown.push_back(one);
+        }
+    }
+}
+
+std::optional<KeyCatalog::Key> KeyCatalog::similarTo(const std::string& name) const {
+    constexpr std::size_t kLongestKey = 80;
+    std::size_t fewest = name.size() < 3 || name.size() > kLongestKey ? 0 : 2 + name.size() / 7;
+    std::optional<Key> best;
+    for (const Key& key : m_unset) {
+        if (const std::size_t edits = fewest != 0 ? editsBetween(name, source::lowerCase(key.name)) : 0;
+            edits < fewest) {
+            fewest = edits;
+            best = key;
+        }
+    }
+    return best;
+}
+
+const KeyCatalog::Key* KeyCatalog::unsetKeyAt(const SourceLocation& statement) const {
+    const auto isThere = [&, file = QDir::cleanPath(statement.file)](const Key& key) {
+        return key.location.line == statement.line && key.location.file == file;
+    };
+    return std::ranges::count_if(m_unset, isThere) == 1 ? &*std::ranges::find_if(m_unset, isThere) : nullptr;
+}
+
+const KeyCatalog::Key* KeyCatalog::unsetKeyOf(const std::string& variable) const {
+    const std::string name = source::lowerCase(variable);
+    if (m_setVariables.contains(name) || m_inputWords.contains(name) || name.size() < 2) {
+        return nullptr;
+    }
+    const auto equal =
+        std::ranges::find(m_unset, name, [](const Key& key) { return source::lowerCase(key.name); });
+    const auto sets = [&name](const Key& key) { return key.variables.contains(name); };
+    return equal != m_unset.end()                      ? &*equal
+           : std::ranges::count_if(m_unset, sets) == 1 ? &*std::ranges::find_if(m_unset, sets)
+                                                       : nullptr;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "replay/session/explain/inputs/input_files.h"
+
+#include <map>
+#include <set>
+
+namespace stopline::replay {
+
+/// Compares the keys of the input with those in the program's sources: the words in strings and namelists.
+/// Case does not count.
+class KeyCatalog {
+  public:
+    struct Key {
+        std::string name; ///< as the source spells it
+        SourceLocation location;
+        std::set<std::string> variables = {}; ///< that its statement or the next one names
+    };
+    struct UnknownKey {
+        std::size_t file = 0;
+        int line = 0;
+        std::size_t offset = 0;
+        std::string name;
+        std::optional<Key> similar = {}; ///< that the input lacks
+    };
+
+    /// Reads the disk: keep it off the window's thread.
+    KeyCatalog(const std::vector<InputFile>& inputs, const std::vector<std::string>& sources);
+
+    /// Those with a similar key come first.
+    [[nodiscard]] const std::vector<UnknownKey>& unknownKeys() const { return m_unknown; }
+    /// These two give a key that the input lacks, or null.
+    [[nodiscard]] const Key* unsetKeyAt(const SourceLocation& statement) const;
+    [[nodiscard]] const Key* unsetKeyOf(const std::string& variable) const;
+    [[nodiscard]] bool hasSources() const { return !m_sourceWords.empty(); }
+    [[nodiscard]] bool isInSources(const std::string& word) const { return m_sourceWords.contains(word); }
+
+  private:
+    void addSource(const std::string& path);
+    void addUnknownKeys(const InputFile& input, std::size_t index);
+    [[nodiscard]] std::optional<Key> similarTo(const std::string& name) const;
+
+    std::set<std::string> m_inputWords;
+    std::set<std::string> m_sourceWords;
+    std::set<std::string> m_quotedWords;
+    std::set<std::string> m_setVariables; ///< of the keys that the input has
+    std::vector<Key> m_unset;
+    std::vector<UnknownKey> m_unknown;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,216 @@
+#include "replay/session/explain/reruns/private_jobs.h"
+
+#include "gdbmi/agent/host/host_limits.h"
+#include "gdbmi/agent/protocol/input_protocol.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/job/launch/launch_plan.h"
+#include "replay/job/recorder/recording_job.h"
+#include "replay/rewind/files/journal_archive.h"
+#include "replay/rewind/files/store_setup.h"
+#include "replay/session/explain/nan_signs.h"
+#include "replay/session/explain/written_values.h"
+#include "replay/session/record/current_recording.h"
+
+#include <QFile>
+#include <QScopeGuard>
+
+#include <unistd.h>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+constexpr qint64 kMostResultBytes = 1 << 20;
+
+bool writeNewFile(const QString& path, const std::string& bytes) {
+    QFile file(path);
+    return file.open(QIODevice::NewOnly) &&
+           file.write(bytes.data(), std::ssize(bytes)) == std::ssize(bytes) && file.flush();
+}
+
+std::map<QString, QByteArray> readPrivateFiles(const files::Store& store) {
+    constexpr std::size_t kMostFiles = 16;
+    const files::Layer layer = files::Layer::ofRun(1);
+    std::set<std::string, std::greater<>> paths; // the last ones of a series tell most
+    store.forEach(layer.changes(),
+                  [&](std::string_view, const files::Path& path) { paths.emplace(path.view()); });
+    std::map<QString, QByteArray> results;
+    for (const std::string& path : paths) {
+        QFile file(fromNative(store.entry(layer.files(), path).c_str()));
+        if (results.size() < kMostFiles && file.open(QIODevice::ReadOnly)) {
+            file.seek(std::max<qint64>(file.size() - kMostResultBytes, 0));
+            results[fromNative(path)] = file.read(kMostResultBytes);
+        }
+    }
+    return results;
+}
+
+} // namespace
+
+/// It outlives a cancelled search until its job has ended, because the ranks need the store.
+class PrivateJobs::Run : public QObject {
+  public:
+    Run(const LaunchSpec& launch, std::shared_ptr<files::StoreLease> lease)
+        : m_lease(std::move(lease)),
+          m_job(launch, Installation::find(), fromNative(m_lease->ofRun(0).temporary().c_str())) {
+        m_job.setReplay(nullptr, [layer = replayLayerSettings(m_lease.get())](
+                                     RankId, agent::RankConfig& config) { config.files = layer; });
+        m_job.setFixedAddresses(true);
+        m_job.captureOutput();
+        connect(&m_job, &RecordingJob::finished, this, [this](int code) { exitCode = code; });
+        connect(&m_job, &RecordingJob::output, this, [this](int stream, const QByteArray& bytes) {
+            static const QRegularExpression kNan(uR"(\bnan\b)"_s, QRegularExpression::CaseInsensitiveOption);
+            printsNan = printsNan || QString::fromLatin1(bytes).contains(kNan);
+            output = stream == 1 ? (output + bytes).right(kMostResultBytes) : output;
+        });
+    }
+
+    [[nodiscard]] QString start() {
+        QString error = m_job.start();
+        exitCode = error.isEmpty() ? exitCode : 1;
+        return error;
+    }
+    void stop() { m_job.kill(); }
+    void release() {
+        if (exitCode) {
+            deleteLater();
+        } else {
+            connect(&m_job, &RecordingJob::finished, this, &QObject::deleteLater);
+            stop();
+        }
+    }
+    [[nodiscard]] bool hasEvents() const { return m_job.eventsSeen() != 0; }
+
+    std::optional<int> exitCode;
+    QByteArray output;
+    bool printsNan = false;
+
+  private:
+    std::shared_ptr<files::StoreLease> m_lease;
+    RecordingJob m_job;
+};
+
+bool hasEvidentSymptom(const Inquest& inquest) {
+    using enum explain::Symptom;
+    const explain::Symptom kind = inquest.ending.kind;
+    return kind == Failure || kind == Deadlock || kind == Unfinished ||
+           (kind == None && !printedNans(inquest, "nan", 1).empty());
+}
+
+PrivateJobs::PrivateJobs(Inquest& inquest, const JobInputs& inputs, double share,
+                         std::chrono::milliseconds usual)
+    : m_inquest(inquest), m_inputs(inputs),
+      m_deadline(qint64(double(inquest.deadline.remainingTime()) * share)), m_usual(usual) {}
+
+QString PrivateJobs::whyUnsafe() const {
+    const LaunchSpec& launch = m_inquest.recording.execution().spec;
+    if (launch.alone || !m_inquest.ranks.loneRanks().empty() || m_inquest.ranks.isExternal()) {
+        return u"these ranks have no launcher"_s;
+    }
+    if (planLaunch(launch, Installation::find()).otherHosts) {
+        return u"the job occupies an allocation or other hosts"_s;
+    }
+    std::uint64_t resident = 0;
+    for (const RankProcess* rank : m_inquest.ranks.liveProcesses()) {
+        if (QFile status(u"/proc/%1/statm"_s.arg(rank->view().pid)); status.open(QIODevice::ReadOnly)) {
+            resident += status.readAll().split(' ').value(1).toULongLong() * std::uint64_t(::getpagesize());
+        }
+    }
+    return m_inquest.ending.kind == explain::Symptom::Killed ||
+                   2 * resident > agent::HostMemory::read().available
+               ? u"the host may lack the memory for a second job"_s
+               : QString();
+}
+
+Task<> PrivateJobs::prepare() {
+    const Status safe = failureIfAny(whyUnsafe());
+    co_await safe;
+    const FileFindings journal = co_await listWrittenFiles(m_inquest);
+    if (!m_inputs.store() || !journal.listsAll || !journal.unprotected.isEmpty()) {
+        co_return failure(u"the file store does not protect all of the job's files"_s);
+    }
+    const seek::Query query = inputs::Request{inputs::Request::Kind::Sockets}.query();
+    for (int rank = 0; rank < m_inquest.ranks.count(); ++rank) {
+        const bool hasSocket = co_await m_inquest.get<bool>(RankId(rank), query);
+        if (hasSocket) {
+            co_return failure(u"the program uses a socket, whose effects a second job would repeat"_s);
+        }
+    }
+    m_archivePath = fromNative(m_inputs.store()->temporary().c_str());
+    const std::function<QByteArray()> copy = [store = m_inputs.store(), path = m_archivePath] {
+        return copyJournal(*store, path);
+    };
+    m_journal = co_await Inquest::inBackground(copy);
+    co_return Unit{};
+}
+
+Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
+    using Lease = std::shared_ptr<files::StoreLease>;
+    constexpr std::string_view kStandardInput = "standard-input";
+    if (m_journal.isEmpty()) {
+        co_await prepare();
+    }
+    LaunchSpec launch = m_inquest.recording.execution().spec;
+    const auto typed = std::ranges::find(m_inputs.files(), QString(), &InputFile::path);
+    contents.try_emplace(QString(), typed != m_inputs.files().end() ? typed->bytes : "");
+    const std::function<Lease()> create = [=, path = m_archivePath, journal = m_journal]() -> Lease {
+        CreatedStore created = createReplayStore(launch.workingDirectory, path, journal);
+        const auto write = [&](const Contents::value_type& file) {
+            const files::Store store = created.lease->ofRun(1);
+            const files::Name table = files::Layer::ofRun(1).files();
+            const std::string name = toNative(file.first);
+            return (name.empty() || store.prepare(table, name)) &&
+                   writeNewFile(
+                       fromNative(
+                           (name.empty() ? store.at(kStandardInput) : store.entry(table, name)).c_str()),
+                       file.second);
+        };
+        return created.lease && created.problem.isEmpty() && std::ranges::all_of(contents, write)
+                   ? std::move(created.lease)
+                   : nullptr;
+    };
+    const Lease lease = co_await Inquest::inBackground(create);
+    if (!lease) {
+        co_return failure(
+            u"no file store could be made for a second job; set STOPLINE_FILE_STORE to a writable directory"_s);
+    }
+    launch.inputFile = fromNative(lease->ofRun(1).at(kStandardInput).c_str());
+    auto* run = new Run(launch, lease);
+    const auto release = qScopeGuard([run] { run->release(); });
+    const Status started = failureIfAny(run->start());
+    co_await started;
+
+    const explain::Symptom symptom = m_inquest.ending.kind;
+    const bool mayHang = symptom == explain::Symptom::Deadlock || symptom == explain::Symptom::Unfinished;
+    const QDeadlineTimer hang = mayHang ? QDeadlineTimer(3 * m_usual + std::chrono::seconds(5)) : m_deadline;
+    const Inquest::Condition isOver = [&] {
+        return run->exitCode || std::min(hang, m_deadline).hasExpired();
+    };
+    co_await Inquest::until(isOver);
+    const std::optional<int> code = run->exitCode;
+    if (!code) {
+        run->stop();
+        const Inquest::Condition hasEnded = [&run] { return run->exitCode.has_value(); };
+        co_await Inquest::until(hasEnded);
+    }
+    if (!code && m_deadline.hasExpired()) {
+        co_return failure(u"its part of the time budget is used up; a larger --budget allows more"_s);
+    }
+    if (!run->hasEvents()) {
+        co_return failure(u"a second job has made no MPI call"_s);
+    }
+    Outcome outcome{mayHang                                ? !code
+                    : symptom == explain::Symptom::Failure ? code != 0
+                                                           : run->printsNan,
+                    code == 0 && !run->printsNan};
+    const std::function<std::map<QString, QByteArray>()> read = [lease] {
+        return readPrivateFiles(lease->ofRun(1));
+    };
+    outcome.results = co_await Inquest::inBackground(read);
+    outcome.results[QString()] = run->output;
+    co_return outcome;
+}
+
+} // namespace stopline::replay

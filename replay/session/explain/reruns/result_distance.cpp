@@ -1,0 +1,99 @@
+#include "replay/session/explain/reruns/result_distance.h"
+
+#include "gdbmi/source/input_text.h"
+#include "replay/causes/explanation/printed_numbers.h"
+
+#include <QRegularExpression>
+
+#include <cmath>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Between 0 and 1.
+double relativeGap(double one, double other) {
+    constexpr double kRounding = 1e-9;
+    const double gap = std::abs(one - other) / (std::abs(one) + std::abs(other));
+    return one == other || gap < kRounding ? 0 : std::isfinite(gap) ? gap : 1;
+}
+
+} // namespace
+
+ResultDistance::ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes,
+                               QString wanted)
+    : m_echoes(std::move(echoes)), m_wanted(std::move(wanted)), m_baseline(figuresOf(baseline)) {
+    const Figures repeated = figuresOf(again);
+    std::erase_if(m_baseline, [&repeated](const Figures::value_type& one) {
+        const auto other = repeated.find(one.first);
+        return other == repeated.end() || relativeGap(one.second.value, other->second.value) != 0;
+    });
+}
+
+void ResultDistance::addLine(Figures& figures, const QString& file, const QString& line) const {
+    // Two runs can take the same time by chance.
+    static const QRegularExpression kTiming(
+        uR"(elapsed|wall|cpu|took|second|\bsecs?\b|\d ?m?s\b|\d:\d\d|%)"_s,
+        QRegularExpression::CaseInsensitiveOption);
+    if (!m_wanted.isEmpty()) {
+        if (const auto number = explain::numberAt(line, m_wanted)) {
+            figures.try_emplace({}, Figure{source::valueOfNumber(number->text.toStdString()), line});
+        }
+    } else if (!line.contains(kTiming)) {
+        const QString pattern = explain::patternOf(line);
+        int column = 0;
+        for (const explain::PrintedNumber& number : explain::numbersIn(line)) {
+            const double value = source::valueOfNumber(number.text.toStdString());
+            // The rows of a table add up. Of other lines, the last one counts.
+            Figure& figure = figures[{file, pattern, column++}];
+            const bool adds = !file.isEmpty() && !figure.line.isNull() && pattern.trimmed().isEmpty();
+            figure = adds ? Figure{std::abs(figure.value) + std::abs(value), u""_s} : Figure{value, line};
+        }
+    }
+}
+
+ResultDistance::Figures ResultDistance::figuresOf(const Results& results) const {
+    Figures figures;
+    for (const auto& [file, bytes] : results) {
+        if (source::isPlainText({bytes.constData(), std::size_t(bytes.size())})) {
+            for (const QString& line : QString::fromUtf8(bytes).split(u'\n')) {
+                addLine(figures, file, line.simplified());
+            }
+        } else if (m_wanted.isEmpty()) {
+            figures[{file, {}, -1}] = {double(qHash(bytes)), {}};
+        }
+    }
+    return figures;
+}
+
+ResultDistance::Distance ResultDistance::of(const Results& results) const {
+    constexpr double kUnmeasured = 1e-6;
+    const Figures figures = figuresOf(results);
+    Distance distance;
+    double largest = 0;
+    for (const auto& [key, good] : m_baseline) {
+        const auto own = figures.find(key);
+        if (own == figures.end()) { // a title or a file name can differ
+            distance.size += m_wanted.isEmpty() ? 0 : 1;
+            continue;
+        }
+        const Figure& bad = own->second;
+        const bool isEcho = m_wanted.isEmpty() && !std::isnan(bad.value) && m_echoes.contains(bad.value) &&
+                            m_echoes.contains(good.value);
+        const double gap = std::min(relativeGap(good.value, bad.value), isEcho                   ? 0
+                                                                        : std::get<int>(key) < 0 ? kUnmeasured
+                                                                                                 : 1);
+        distance.size += gap;
+        if (gap > largest) {
+            largest = gap;
+            distance.largest = good.line.isEmpty() || bad.line.isEmpty()
+                                   ? u"other values in "_s + std::get<0>(key).section(u'/', -1)
+                                   : u"\"%1\" instead of \"%2\""_s.arg(bad.line, good.line);
+        }
+    }
+    return distance;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <QString>
+
+#include <map>
+#include <set>
+
+namespace stopline::replay {
+
+/// Measures how far the final results of a job are from those of a baseline.
+class ResultDistance {
+  public:
+    using Results = std::map<QString, QByteArray>; ///< by file
+    struct Distance {
+        double size = 0;
+        QString largest = {}; ///< "\"energy 3\" instead of \"energy 2\""
+    };
+
+    /// Numbers that differ between the two runs of the baseline do not count, and neither do the `echoes` of
+    /// the input. With `wanted`, only the number that `--number` chooses counts.
+    ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes, QString wanted);
+    [[nodiscard]] Distance of(const Results& results) const;
+
+  private:
+    struct Figure {
+        double value;
+        QString line; ///< empty for the sum of a column, and for the hash of a binary file
+    };
+    using Figures = std::map<std::tuple<QString, QString, int>, Figure>; ///< by file, pattern and column
+    [[nodiscard]] Figures figuresOf(const Results& results) const;
+    void addLine(Figures& figures, const QString& file, const QString& line) const;
+
+    std::set<double> m_echoes;
+    QString m_wanted;
+    Figures m_baseline;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,174 @@
+"""`explain` and `origin` name the input from which a value comes, and explain a lack of memory."""
+import re
+import resource
+import shutil
+import struct
+import unittest
+
+from explain_case import REFERENCE, SOURCES, ExplainCase, job
+
+KEYS = ("unused", "mapped", "streamed", "scaled", "digits", "sent")
+PLAIN = "\n" + "".join(f"{key} 25\n" for key in KEYS)
+UNTIDY = "# mapped 25\r\n" + " # or 25\r\n".join(f"\t{key}\t \t25" for key in KEYS)
+
+
+class Tests(ExplainCase):
+    def case(self, source, options="-O2"):
+        for file in (SOURCES / "inputs").glob(source.split(".")[0] + ".*"):
+            shutil.copy(file, self.folder)
+        return self.build(f"inputs/{source}", options=options)
+
+    def edit(self, name, old, new):
+        text = (self.folder / name).read_text()
+        self.assertIn(old, text)
+        (self.folder / name).write_text(text.replace(old, new))
+
+    def files(self):
+        return {one.name: (one.read_bytes(), one.stat().st_mtime_ns) for one in self.folder.iterdir()}
+
+    def expect_text(self, field, *parts):
+        for part in parts:
+            self.assertIn(part, str(self.reply[field]), self.reply)
+
+    def expect_lines(self, result, *lines):
+        self.assertEqual((self.reply["result"], self.lines("cause").splitlines()), (result, list(lines)), self.reply)
+
+    def origins(self, text, names, options):
+        """The input at which each variable's chain ends, without its comment."""
+        program = self.case("parsers.cpp", options)
+        (self.folder / "case.in").write_bytes(text.encode())
+        (self.folder / "table.bin").write_bytes(struct.pack("5d", *[25] * 5))
+        self.environment.update(DEPTH="25", HEIGHT="25")
+        end = (self.folder / "app.cpp").read_text().split("// END")[0].count("\n") + 1
+        verbs = "; present; ".join(f"origin {name} rank 1" for name in names)
+        output = self.script(f"break app.cpp:{end}; run; wait; {verbs}", *job(program, "--depth", 25, 25))
+        return [re.findall(r"^ +((?:read|computed) from .*?)(?: #.*)?$", one, re.M)
+                for one in output.split("> origin")[1:]], output
+
+    def expect_text_origins(self, text, options):
+        found, output = self.origins(text, KEYS[1:], options)
+        self.assertEqual(found, [[f"{'computed' if key == 'scaled' else 'read'} from case.in:{line}: {key} 25"]
+                                 for line, key in enumerate(KEYS[1:], 3)], output)
+
+    def test_parsers(self):
+        self.expect_text_origins(PLAIN, "-O2")
+
+    def test_untidy_text_gives_the_same_lines(self):
+        self.expect_text_origins(UNTIDY, "-O0")
+
+    def test_other_sources(self):
+        found, output = self.origins(PLAIN, ("argument", "variable", "element", "constant"), "-O0")
+        self.assertEqual(found, [["read from argument 2: --depth 25"], ["read from the environment: DEPTH=25"],
+                                 ["read from byte 24 of table.bin"], []], output)
+
+    def test_missing_key(self):
+        program = self.case("missing_key.f90", "-O3")
+        self.assertIn("`clay`", str(self.explain(*job(program))))
+        self.expect_text("facts", "missing_key.nml does not set `clay`")
+        self.edit("missing_key.nml", "0.35", "0.35, clay = 0.0")
+        self.explain(*job(program))
+        self.expect_text("facts", "comes from missing_key.nml:2: sand = 0.35, clay = 0.0")
+        self.edit("missing_key.nml", "clay = 0.0", "clay = 0.1")
+        self.expect_no_symptom(*job(program))
+
+    def test_misspelt_key(self):
+        program = self.case("misspelt_key.c")
+        before = self.files()
+        self.explain(*job(program))
+        self.expect_lines("confirmed", "conductivty = 401")
+        self.expect_text("facts", "misspelt_key.in:6: conductivty = 401", "has `conductivity`")
+        self.assertEqual(self.files(), before)
+
+    def test_harmless_misspelling_is_no_cause(self):
+        program = self.case("misspelt_key.c")
+        self.edit("misspelt_key.in", "melting = 1358", "melting = 13.58")
+        self.explain(*job(program))
+        self.assertEqual(self.reply["result"], "lead", self.reply)
+        self.expect_text("notes", "does not end well either")
+        self.assertIn("misspelt_key.in:10: melting = 13.58", str(self.reply))
+
+    def test_input_edited_since_the_good_run(self):
+        program = self.case("misspelt_key.c")
+        self.edit("misspelt_key.in", "conductivty", "conductivity")
+        self.record(program)
+        self.edit("misspelt_key.in", "conductivity = 401\n", "")
+        self.edit("misspelt_key.in", "dt = 0.05\n", "dt =\t0.05 # as before\r\n")
+        self.explain(*REFERENCE, *job(program))
+        self.assertEqual([(step["location"]["function"], step["text"]) for step in self.reply["verdicts"][0]["steps"]],
+                         [("misspelt_key.in", "lacks the good run's line: conductivity = 401")], self.reply)
+        self.assertNotIn("as before (good", str(self.reply["facts"]))
+
+    def test_several_changes(self):
+        program = self.case("several_changes.f90")
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job(program, "several_changes.good.nml"))
+        before = self.files()
+        self.explain("--budget", 400, *REFERENCE, *job(program, "several_changes.nml"))
+        self.expect_lines("confirmed", "  relaxation = 1.09")
+        self.expect_text("facts", "several_changes.nml:4: recharge = 0.035 (good run: recharge = 0.02)")
+        self.assertEqual(self.files(), before)
+
+    def depths(self, text="depths.bin\n2.0\n4\n8\n", size=384):
+        (self.folder / "depths.in").write_text(text)
+        (self.folder / "depths.bin").write_bytes(struct.pack(">96f", *[34.5] * 96)[:size])
+        return self.case("depths.f90")
+
+    def test_changed_result(self):
+        program = self.depths()
+        self.record(program)
+        self.edit("depths.in", "2.0\n4", "20.0\n5")
+        self.explain(*REFERENCE, *job(program))
+        self.expect_lines("lead", "20.0")
+        self.assertEqual(float((self.folder / "depths.out").read_text()), 690)
+
+    def test_number_from_a_binary_file(self):
+        self.explain("--number", "deepest =", *job(self.depths()))
+        self.expect_text("facts", "comes from byte 240 of depths.bin", "comes from depths.in:2: 2.0")
+
+    def test_crash(self):
+        self.explain(*job(self.depths("depths.bin\n0\n4\n0\n")))
+        self.expect_text("facts", "`tiles` = 0 comes from depths.in:4: 0")
+        self.assertNotIn("depths.in:2", str(self.reply))
+
+    def test_short_file(self):
+        self.explain(*job(self.depths(size=200)))
+        self.assertIn("needs 64 bytes after a seek to byte 192, but depths.bin ends after 200 bytes",
+                      self.expect("lead", ") stored")["claim"])
+
+    def test_malformed_number(self):
+        self.explain(*job(self.depths("depths.bin\n2.0\n4.5\n8\n")))
+        self.assertIn("depths.in:3: 4.5", self.expect("lead", "*) record")["claim"])
+        self.expect_text("facts", "Bad integer")
+
+    def test_missing_file(self):
+        self.explain(*job(self.depths("heights.bin\n2.0\n4\n8\n")))
+        self.assertIn("cannot open heights.bin, whose name is in depths.in:1", self.expect("lead", "open (")["claim"])
+
+    def test_overflowed_size(self):
+        self.explain(*job(self.case("no_memory.cpp", "-O0"), "malloc", 1300))
+        self.assertIn("-16783738368 as a signed number", self.expect("lead", "PRODUCT")["claim"])
+        self.expect_text("facts", "`edge` = 1300 comes from argument 2: 1300")
+
+    def test_huge_vector(self):
+        for options in ("-O0", "-O2"):
+            self.explain(*job(self.case("no_memory.cpp", options), "vector", 1300))
+            self.expect_text("verdicts", "more elements than a C++ container", "overflow of 1690000 * 1300")
+            self.expect_text("facts", "argument 2: 1300")
+
+    def test_leak_up_to_the_limit(self):
+        program = self.case("no_memory.cpp", "-O0")
+        limits = resource.getrlimit(resource.RLIMIT_AS)
+        self.addCleanup(resource.setrlimit, resource.RLIMIT_AS, limits)
+        resource.setrlimit(resource.RLIMIT_AS, (3_000_000_000, limits[1]))
+        self.explain(*job(program, "leak"))
+        self.expect("lead", "ALLOCATION")
+        self.expect_text("verdicts", "cannot allocate 64000000 bytes")
+        self.expect_text("facts", "The memory of rank 1 over time")
+
+    def test_killed_rank(self):
+        self.explain(*job(self.case("no_memory.cpp", "-O0"), "killed"))
+        self.assertIn("grows by 2 MiB per iteration", self.expect("lead", "GROWTH")["claim"])
+        self.expect_text("facts", "The memory of rank 1 over time")
+
+
+if __name__ == "__main__":
+    unittest.main()
