@@ -16,6 +16,7 @@ struct Request {
         Allocation, ///< the FailedAllocation of such a rank
         Footprints, ///< a vector of Footprint
         Sockets,    ///< a bool: the program has opened one
+        KeptBlocks,
     };
     Kind kind = Kind::Stored;
     seek::Mark moment = {};
@@ -70,6 +71,15 @@ struct FailedAllocation {
     seek::Cell size = {}; ///< the argument
     std::uint64_t bytes = 0;
     auto fields() { return std::tie(kind, spot, moment, size, bytes); }
+};
+
+/// The blocks that one call stack has allocated in a late part of the run, and has not freed since.
+struct KeptBlocks {
+    std::vector<seek::Spot> stack = {}; ///< innermost first
+    std::uint64_t bytes = 0;
+    std::uint64_t count = 0;
+    double share = 1; ///< of that part in the rank's calls
+    auto fields() { return std::tie(stack, bytes, count, share); }
 };
 
 /// The memory of a replay, in bytes.

@@ -166,7 +166,7 @@ class Tests(ExplainCase):
 
     def test_killed_rank(self):
         self.explain(*job(self.case("no_memory.cpp", "-O0"), "killed"))
-        self.assertIn("grows by 2 MiB per iteration", self.expect("lead", "GROWTH")["claim"])
+        self.assertIn("blocks of 2 MiB on average", self.expect("lead", "GROWTH")["claim"])
         self.expect_text("facts", "The memory of rank 1 over time")
 
 

@@ -53,6 +53,8 @@ std::string answerRequest(const experiment::Setup& setup) {
         return wire::encode(findFailedAllocation(setup));
     case Request::Kind::Footprints:
         return wire::encode(measureFootprints(setup));
+    case Request::Kind::KeptBlocks:
+        return wire::encode(findKeptBlocks(setup));
     case Request::Kind::Sockets:
         return wire::encode(
             !seek::CallLog(setup.inquiry, setup.search.replays()).segmentsWithInput("socket").empty());

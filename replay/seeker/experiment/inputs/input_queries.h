@@ -11,6 +11,7 @@ namespace stopline::inputs {
 [[nodiscard]] Source findSource(const experiment::Setup& setup, const Request& request);
 [[nodiscard]] LastRead findLastRead(const experiment::Setup& setup);
 [[nodiscard]] FailedAllocation findFailedAllocation(const experiment::Setup& setup);
+[[nodiscard]] KeptBlocks findKeptBlocks(const experiment::Setup& setup);
 [[nodiscard]] std::vector<Footprint> measureFootprints(const experiment::Setup& setup);
 
 } // namespace stopline::inputs

@@ -4,6 +4,7 @@
 #include "replay/seeker/experiment/inputs/rank_inputs.h"
 #include "replay/seeker/search/stops/output_search.h"
 
+#include <cstdio>
 #include <sys/syscall.h>
 
 namespace stopline::inputs {
@@ -42,8 +43,31 @@ std::string endWithBlanks(const experiment::Setup& setup, const Passage& passage
     return end;
 }
 
-/// Libraries read ahead, so only an experiment shows which line the program has seen last.
+/// The rank has called fscanf since it last read a whole line.
+bool hasScanned(const experiment::Setup& setup) {
+    const auto entries =
+        entriesOf(setup.search.image(), "/libc.", "@(*_fscanf|*_scanf|fgets|__fgets_chk|getline)");
+    seek::Wanted wanted;
+    std::ranges::transform(entries, std::back_inserter(wanted.observed.code),
+                           [](const auto& one) { return one.first; });
+    const auto last = setup.search.last(seek::Mark::endOf(setup.inquiry.context.end.calls), wanted);
+    return last && entries.at(last->hit.trigger.address).ends_with("scanf");
+}
+
+/// Libraries read ahead. Except for stdio, only an experiment shows which line the program has seen last.
 std::optional<std::size_t> lastSeenLine(const experiment::Setup& setup, const Passage& passage) {
+    if (passage.stream != 0 && !passage.endOfFile) {
+        const auto probe = setup.search.replays().reach(seek::Mark::endOf(setup.inquiry.context.end.calls));
+        const Passage::Delivery& read = passage.deliveries.back();
+        const std::uint64_t taken =
+            probe->memory().word(passage.stream + offsetof(FILE, _IO_read_ptr)) - read.address;
+        if (taken > 0 && taken <= passage.bytes.size() - read.offset) {
+            // fgets stops after a line, and fscanf before the word that it cannot convert.
+            const std::size_t next = read.offset + taken;
+            const bool isAfterLine = passage.bytes[next - 1] == '\n' && !hasScanned(setup);
+            return isAfterLine || next == passage.bytes.size() ? next - 1 : next;
+        }
+    }
     std::vector<std::size_t> starts;
     for (const std::string_view line :
          source::inputLines(std::string_view(passage.bytes).substr(passage.deliveries.back().offset))) {
@@ -115,12 +139,18 @@ LastRead findLastRead(const experiment::Setup& setup) {
             const std::size_t next = passage->bytes.find('\n', *line);
             last.isAtEnd =
                 passage->endOfFile && passage->bytes.find_first_not_of(" \t\r\n", next) == std::string::npos;
-        } else if (passage->endOfFile) {
-            const seek::Found read = search.at(*passage->endOfFile);
+        } else if (passage->isShort) {
+            const seek::Found read =
+                search.at(passage->endOfFile ? *passage->endOfFile : passage->deliveries.back().moment);
             last = {LastRead::Kind::EndOfFile, passage->source, seek::authorsSpot(search.image(), read)};
             last.wantedBytes = isText ? 0 : wantedBytes(search, read);
             last.soughtByte = passage->source.position;
             last.source.position += passage->bytes.size();
+            // A short read can also have filled a library's buffer.
+            if (!passage->endOfFile && last.spot.place() != failure.place() &&
+                last.wantedBytes <= passage->bytes.size()) {
+                last = {};
+            }
         }
     }
     last.spot.pc = 0;

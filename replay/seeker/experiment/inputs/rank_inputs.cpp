@@ -140,6 +140,8 @@ void RankInputs::onRead(const HookedReplay::Call& call, const seek::ProcessMemor
         file.passage->deliveries.push_back({call.end, call.arguments[1], file.passage->bytes.size()});
         file.passage->bytes += memory.read(call.arguments[1], size);
     }
+    file.passage->isShort = size < call.arguments[2];
+    file.passage->stream = call.hook.hasStream ? call.arguments[0] : 0;
     m_keptBytes += size;
     m_lastRead = file.passage;
 }
@@ -150,33 +152,35 @@ void RankInputs::addTextMessages(std::uint64_t segment) {
     constexpr std::uint64_t kLongestText = 4 << 20;
     seek::Replays& replays = m_setup.search.replays();
     const seek::CallLog log(m_setup.inquiry, replays);
-    const auto isText = [&](std::uint64_t position, std::uint64_t size) {
-        return size <= kLongestText && beginsWithText(log.contents(position, std::min(size, kSample))) &&
-               !source::inputNumbers(log.contents(position, size)).empty();
+    // The log restores the buffer of a small broadcast at its root too, as a plain store.
+    const auto bytesOf = [&log](const trace::Effect& effect, std::uint64_t most) {
+        using enum trace::EffectKind;
+        const std::uint64_t size =
+            effect.runs == 0 && effect.value <= kLongestText ? std::min(effect.value, most) : 0;
+        return effect.kind == Store ? std::string(reinterpret_cast<const char*>(&effect + 1), size)
+               : effect.kind == Received || effect.kind == Produced
+                   ? log.contents(trace::payloadOf(effect).position, size)
+                   : "";
     };
-    std::set<std::uint64_t> calls;
+    std::deque<std::pair<std::uint64_t, const trace::Effect*>> texts; // with the number of the call
     log.find(replays.roots().front(), [&](const trace::CallRecord& record) {
         trace::forEachEffect(trace::effectsOf(record), [&](const trace::Effect& effect) {
-            if ((effect.kind == trace::EffectKind::Received || effect.kind == trace::EffectKind::Produced) &&
-                record.call <= segment && record.call > replays.roots().front().firstSegment &&
-                isText(trace::payloadOf(effect).position, effect.value)) {
-                calls.insert(record.call);
+            if (record.call <= segment && record.call > replays.roots().front().firstSegment &&
+                effect.base < trace::kArgumentBases && beginsWithText(bytesOf(effect, kSample)) &&
+                !source::inputNumbers(bytesOf(effect, kLongestText)).empty()) {
+                texts.emplace_back(record.call, &effect);
             }
         });
-        if (calls.size() > kMostMessages) {
-            calls.erase(calls.begin());
+        while (texts.size() > kMostMessages) {
+            texts.pop_front();
         }
         return record.call >= segment;
     });
-    for (const std::uint64_t serial : calls) {
-        const seek::ReplayedCall call(replays, log, serial);
-        for (const seek::ReplayedCall::Piece& piece : call.filled()) {
-            if (piece.layout.runs.empty() && isText(piece.position, piece.layout.bytes)) {
-                m_passages.push_back({{Source::Kind::Text},
-                                      log.contents(piece.position, piece.layout.bytes),
-                                      {{{serial}, piece.layout.start}}});
-            }
-        }
+    for (const auto& [serial, effect] : texts) {
+        const seek::Address buffer = seek::ReplayedCall(replays, log, serial).facts().words[effect->base];
+        m_passages.push_back({{Source::Kind::Text},
+                              bytesOf(*effect, kLongestText),
+                              {{{serial}, buffer + seek::Address(effect->offset)}}});
     }
 }
 

@@ -18,6 +18,8 @@ struct Passage {
     std::string bytes = {};
     std::vector<Delivery> deliveries = {};
     bool isOpen = false;
+    bool isShort = false;                     ///< the last read has got less than it had room for
+    seek::Address stream = 0;                 ///< its FILE, if stdio reads it
     std::optional<seek::Mark> endOfFile = {}; ///< the read that has found it
 
     [[nodiscard]] const Delivery& deliveryOf(std::size_t offset) const;

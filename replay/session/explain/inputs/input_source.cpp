@@ -62,7 +62,7 @@ class InputWalk {
     Task<> run() {
         constexpr std::size_t kMostSources = 6;
         m_inputs = co_await JobInputs::of(m_inquest);
-        for (; !m_open.empty() && m_computations >= 0 && m_found.size() < kMostSources; m_open.pop_front()) {
+        for (; !m_open.empty() && m_found.size() < kMostSources; m_open.pop_front()) {
             const seek::Cell cell = m_open.front().operand.query.cell;
             if (m_seen.emplace(cell.address, cell.bytes).second) {
                 co_await attempt(visit(m_open.front()));
@@ -70,6 +70,8 @@ class InputWalk {
         }
         co_return Unit{};
     }
+    /// The first statement at which an integer has ended in a constant, since the last call.
+    [[nodiscard]] std::optional<Step> takeFlag() { return std::exchange(m_flag, {}); }
     [[nodiscard]] const std::vector<InputSource>& found() const { return m_found; }
 
   private:
@@ -91,6 +93,8 @@ class InputWalk {
             if (const QString statement = m_inquest.statementAt(trail.end().location);
                 trail.end().kind == seek::Link::Kind::Assigned && statement.count(u'=') == 1) {
                 node.names << QString::fromStdString(lastNameIn(statement.section(u'=', 0, 0)));
+                static const QRegularExpression kCopy(uR"(=\s*([A-Za-z_][\w.%]*)\s*;?$)"_s);
+                node.names << kCopy.match(statement).captured(1);
             }
             if (!inputOf(trail.chain) && !mayBeRead(trail.chain) && hidesItsOperands(trail)) {
                 co_await searchInput(m_inquest.searches.operation(), trail.chain, trail.last);
@@ -107,9 +111,12 @@ class InputWalk {
             addEqualNumber(node, trail);
         } else if (trail.values().isEmpty() && trail.chain.listsAll &&
                    trail.end().kind != seek::Link::Kind::Produced) {
+            if (!m_flag && trail.chain.kind != u"real" && trail.end().kind <= seek::Link::Kind::Passed) {
+                m_flag = Step::of(trail.end(), Step::Role::Input);
+            }
             co_await addDefault(node, trail);
         } else if (++m_visits[trail.end().placeText()] <= kMostAtOneLine && m_computations > 0) {
-            --m_computations;
+            m_computations -= m_found.empty() ? 1 : 2; // distant inputs tell less
             addOperandsOf(trail, node.distance + 1);
         }
         co_return Unit{};
@@ -126,10 +133,10 @@ class InputWalk {
 
     void addSource(const Node& node, const Trail& trail, InputSource::Kind kind, const QString& place,
                    const QString& predicate) {
-        if (std::ranges::count(m_found, place, &InputSource::place) != 0) {
+        const QString value = trail.chain.links.first().value;
+        if (!m_shown.emplace(place, value).second) {
             return;
         }
-        const QString value = trail.chain.links.first().value;
         const QString sentence = node.names.isEmpty()
                                      ? u"%1 %2"_s.arg(value, predicate)
                                      : u"`%1` = %2 %3"_s.arg(node.names.first(), value, predicate);
@@ -208,12 +215,14 @@ class InputWalk {
     JobInputs* m_inputs = nullptr;
     std::deque<Node> m_open;
     std::set<std::pair<seek::Address, std::string>> m_seen;
-    std::map<QString, int> m_visits; ///< by line
+    std::map<QString, int> m_visits;               ///< by line
+    std::set<std::pair<QString, QString>> m_shown; ///< places and values
     std::vector<InputSource> m_found;
+    std::optional<Step> m_flag;
 };
 
-/// An index leaves its array because of the bound of its loop, which no chain of values passes.
-Task<> addLoopBounds(Inquest& inquest, InputWalk& walk, Step step) {
+/// No chain of values leads from an index to the bound of its loop, or from an error code to its test.
+Task<> addGuards(Inquest& inquest, InputWalk& walk, Step step) {
     constexpr std::size_t kMostBranches = 2;
     const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, step.moment.value());
     const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(step.rank, query);
@@ -229,6 +238,7 @@ Task<> addLoopBounds(Inquest& inquest, InputWalk& walk, Step step) {
 }
 
 Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
+    constexpr int kMostFlags = 3;
     const QVector<Step> steps = inquest.verdicts.front().steps;
     if (const OriginChain& shown = inquest.session.origin.chain();
         !shown.choices.isEmpty() && !shown.links.isEmpty()) {
@@ -249,10 +259,11 @@ Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
         walk.addOperandsOf(**trail, 0);
     }
     co_await walk.run();
-    if (walk.found().empty() && inquest.ending.signal == SIGSEGV && !steps.isEmpty() &&
-        steps.first().moment) {
-        co_await addLoopBounds(inquest, walk, steps.first());
+    std::optional<Step> guarded = inquest.ending.signal == SIGSEGV ? steps.value(0) : walk.takeFlag();
+    for (int round = 0; round < kMostFlags && walk.found().empty() && guarded && guarded->moment; ++round) {
+        co_await attempt(addGuards(inquest, walk, *guarded));
         co_await walk.run();
+        guarded = walk.takeFlag();
     }
     co_return Unit{};
 }

@@ -13,11 +13,24 @@ using explain::Step;
 
 namespace {
 
+/// No rank of a killed job can go back, but its checkpoints still answer.
+template <typename T>
+Task<T> askAboutMemory(Inquest& inquest, RankId rank, inputs::Request::Kind kind) {
+    const RankProcess* live = inquest.ranks.live(rank);
+    if (live == nullptr || live->link() == nullptr || !live->link()->connected()) {
+        co_return failure(rankSentence(rank, "has left no checkpoints, so its memory was not examined"));
+    }
+    co_await attempt(inquest.beginQueries());
+    const seek::Query query = inputs::Request{kind}.query();
+    const seek::Answer answer = co_await inquest.searches.operation().require(rank, query);
+    co_return wire::decode<T>(answer.data).value_or(T());
+}
+
 /// Adds a fact if the memory has grown, and returns the increase.
 Task<std::uint64_t> addFootprints(Inquest& inquest, RankId rank) {
     constexpr std::uint64_t kLeastGrowth = 16 << 20;
-    const seek::Query query = inputs::Request{inputs::Request::Kind::Footprints}.query();
-    const auto footprints = co_await inquest.get<std::vector<inputs::Footprint>>(rank, query);
+    const auto footprints = co_await askAboutMemory<std::vector<inputs::Footprint>>(
+        inquest, rank, inputs::Request::Kind::Footprints);
     if (footprints.empty() || footprints.back().allocated < kLeastGrowth) {
         co_return std::uint64_t{0};
     }
@@ -32,20 +45,44 @@ Task<std::uint64_t> addFootprints(Inquest& inquest, RankId rank) {
     co_return footprints.back().allocated;
 }
 
-Task<> blameGrowingAllocation(Inquest& inquest, RankId rank) {
-    inquest.setActivity(u"searching for the growing allocation"_s);
+Task<> addGrowthFinding(Inquest& inquest, RankId rank) {
     const Status possible = inquest.prepareSearch();
     co_await possible;
     Task<> search = inquest.await(inquest.session.memory.start(memory::Subject::Memory));
-    const Status status = co_await attempt(std::move(search));
+    co_await attempt(std::move(search));
     for (const Finding& finding : inquest.session.findings.findings()) { // the fastest growth is the first
         if (finding.kind == FindingKind::MemoryGrowth && finding.ranks.contains(rank)) {
             addFinding(inquest, finding);
             co_return Unit{};
         }
     }
-    inquest.note(u"The search of `check --memory` has found no allocation that keeps growing"_s +
-                 (status ? QString() : u": "_s + status.error().text));
+    co_return failure(u"it has found no allocation that keeps growing"_s);
+}
+
+Task<> blameGrowingAllocation(Inquest& inquest, RankId rank, std::uint64_t growth) {
+    inquest.setActivity(u"searching for the growing allocation"_s);
+    const Status found = co_await attempt(addGrowthFinding(inquest, rank));
+    if (found) {
+        co_return Unit{};
+    }
+    const auto kept =
+        co_await askAboutMemory<inputs::KeptBlocks>(inquest, rank, inputs::Request::Kind::KeptBlocks);
+    // At that rate, the blocks must account for much of the growth.
+    if (kept.stack.empty() || kept.count < 2 || double(kept.bytes) / kept.share < double(growth) / 4) {
+        inquest.note(u"No allocation was found whose blocks pile up"_s);
+        co_return Unit{};
+    }
+    Step step = inquest.stepAt(rank, kept.stack.front(), Step::Role::Cause, u"allocation"_s);
+    step.callers.emplace();
+    for (const seek::Spot& caller : std::span(kept.stack).subspan(1)) {
+        step.callers->append(inquest.stepAt(rank, caller, {}, {}).location);
+    }
+    inquest
+        .addLead(
+            u"The memory that rank %1 allocates here piles up. Late in the run, it adds %2 blocks of %3 on average, and does not free them."_s
+                .arg(rankText(rank), QString::number(kept.count), bytesText(kept.bytes / kept.count)),
+            Blame::Cause)
+        .add(step);
     co_return Unit{};
 }
 
@@ -108,7 +145,7 @@ Task<> explainFailedAllocation(Inquest& inquest, RankId rank, const inputs::Fail
     }
     if (growth > failed.bytes) { // this request is only the last straw
         verdict.claim += u" It has allocated %1 before."_s.arg(bytesText(growth));
-        co_await blameGrowingAllocation(inquest, rank);
+        co_await blameGrowingAllocation(inquest, rank, growth);
         inquest.verdicts.reverse();
     }
     const OriginChoice size =
@@ -145,7 +182,7 @@ Task<> explainLackOfMemory(Inquest& inquest) {
         if (growth != 0) {
             inquest.note(
                 u"The kernel and batch systems send SIGKILL when memory runs out, but the sender of this signal is unknown"_s);
-            co_await blameGrowingAllocation(inquest, rank);
+            co_await blameGrowingAllocation(inquest, rank, growth);
         }
     } else if (ending.kind == explain::Symptom::Failure) {
         inputs::FailedAllocation failed;

@@ -1,6 +1,7 @@
 // The good run has another input. Jobs with some of its lines restored show which ones matter.
 #include "gdbmi/agent/protocol/input_protocol.h"
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/source/input_text.h"
 #include "replay/rewind/files/store_setup.h"
 #include "replay/session/api/comparison_api.h"
@@ -56,14 +57,17 @@ bool hasSameProgram(const Inquest& inquest, const RecordingFile& good) {
     if (rank == nullptr || rank->link() == nullptr || good.rankCount() != inquest.ranks.count()) {
         return false;
     }
-    const std::vector<CodeModule> own = parseModules(rank->link()->modules());
-    const std::vector<CodeModule>& theirs = good.ranks.front().modules;
-    // The program is the first one. A library that only one run has loaded is no change.
-    return !own.empty() && !theirs.empty() && own.front().build == theirs.front().build &&
-           std::ranges::all_of(own, [&theirs](const CodeModule& one) {
-               const auto other = std::ranges::find(theirs, one.path, &CodeModule::path);
-               return other == theirs.end() || other->build == one.build;
-           });
+    const auto isUnchanged = [](const CodeModule& one) {
+        const std::string build = debuginfo::ElfFile(one.path).buildId();
+        return build.empty() || build == one.build || one.path.find("/libstopline") != std::string::npos;
+    };
+    const std::vector<CodeModule>& modules = good.ranks.front().modules;
+    const agent::Hello& hello = rank->link()->hello();
+    const std::string own =
+        debuginfo::ElfFile(toNative(QDir(hello.directory).filePath(hello.program))).buildId();
+    return (own.empty() ? toNative(hello.program) == good.ranks.front().program
+                        : std::ranges::count(modules, own, &CodeModule::build) != 0) &&
+           std::ranges::all_of(modules, isUnchanged);
 }
 
 class ChangeSearch {
