@@ -8,7 +8,18 @@ namespace stopline::explain {
 
 /// Something that was observed. It claims no cause.
 struct Fact {
-    enum class Kind : std::uint8_t { Message, Stack, Throw, Stacks, Parting, Variables, Nan, Step };
+    enum class Kind : std::uint8_t {
+        Message,
+        Stack,
+        Throw,
+        Stacks,
+        Parting,
+        Variables,
+        Nan,
+        Step,
+        Input,
+        Memory
+    };
     struct Value {
         QString expression;
         QString text;

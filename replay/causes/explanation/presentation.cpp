@@ -32,9 +32,9 @@ QString kindName(Symptom kind) {
 }
 
 QString kindName(Fact::Kind kind) {
-    static constexpr std::array kNames{"message", "stack",     "throw", "stacks",
-                                       "parting", "variables", "nan",   "step"};
-    static_assert(kNames.size() == std::size_t(Fact::Kind::Step) + 1);
+    static constexpr std::array kNames{"message",   "stack", "throw", "stacks", "parting",
+                                       "variables", "nan",   "step",  "input",  "memory"};
+    static_assert(kNames.size() == std::size_t(Fact::Kind::Memory) + 1);
     return QString::fromLatin1(kNames.at(std::size_t(kind)));
 }
 

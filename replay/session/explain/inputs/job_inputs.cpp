@@ -60,7 +60,7 @@ void addInputFact(Inquest& inquest, const QString& text, QStringList lines) {
         lines.resize(kMostLines);
         lines << u"and %1 more"_s.arg(more);
     }
-    inquest.result.facts.push_back({explain::Fact::Kind::Variables, text, {}, lines});
+    inquest.result.facts.push_back({explain::Fact::Kind::Input, text, {}, lines});
 }
 
 } // namespace stopline::replay

@@ -34,7 +34,7 @@ Task<std::uint64_t> addFootprints(Inquest& inquest, RankId rank) {
     if (footprints.empty() || footprints.back().allocated < kLeastGrowth) {
         co_return std::uint64_t{0};
     }
-    explain::Fact fact{explain::Fact::Kind::Variables,
+    explain::Fact fact{explain::Fact::Kind::Memory,
                        u"The memory of rank %1 over time, in a replay:"_s.arg(rankText(rank))};
     for (const inputs::Footprint& one : footprints) {
         fact.lines << u"event %1: %2 resident"_s.arg(one.event).arg(bytesText(one.resident)) +
