@@ -1,6 +1,7 @@
 #include "replay/seeker/experiment/queries.h"
 
 #include "replay/seeker/dependences/dependence_query.h"
+#include "replay/seeker/experiment/inputs/input_queries.h"
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
@@ -61,6 +62,9 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
         break;
     case Request::Kind::Written:
         findWrittenElement(setup, answer);
+        break;
+    case Request::Kind::Inputs:
+        answer.data = inputs::answerRequest(setup);
         break;
     case Request::Kind::Memory:
         readMemory(setup, answer);

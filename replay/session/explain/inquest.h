@@ -17,6 +17,9 @@
 namespace stopline::replay {
 
 class DependenceGraph;
+class JobInputs;
+struct Trail;
+
 using Blame = explain::Verdict::Blame;
 
 /// One run of the rules: what they have found so far, and their access to the searches. Results count as soon
@@ -39,6 +42,9 @@ class Inquest : public ExplainAccess {
     Ending ending;                       ///< it is the symptom if no rule finds another
     QVector<OriginChoice> symptomValues; ///< such as a wrong number, or the operands of a failed test
     std::shared_ptr<DependenceGraph> graph;
+    std::shared_ptr<JobInputs> inputs;                ///< see JobInputs::of()
+    std::vector<std::shared_ptr<const Trail>> trails; ///< the last link of each search, with its operands
+    bool hasNamedInputs = false;
     bool hasFacts = false;
     bool sawThreads = false;
     bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
@@ -48,6 +54,11 @@ class Inquest : public ExplainAccess {
     /// The reference stays valid.
     explain::Verdict& addLead(const QString& claim, Blame blame = Blame::None) {
         return verdicts.emplace_back(explain::Verdict{.claim = claim, .blame = blame});
+    }
+    /// For a tested cause in the input. It precedes the verdicts of the rules, which show how it takes
+    /// effect.
+    explain::Verdict& addFirstVerdict(const explain::Verdict& verdict) {
+        return result.verdicts.emplace_back(verdict);
     }
     void note(const QString& text);
     void noteDoubts(RankId rank, const std::vector<std::string>& doubts);

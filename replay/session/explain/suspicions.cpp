@@ -3,6 +3,7 @@
 #include "replay/session/api/memory_api.h"
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/dependence_graph.h"
+#include "replay/session/explain/input_rules.h"
 
 #include <QDir>
 
@@ -157,6 +158,7 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
 }
 
 Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
+    co_await nameInputsOfLead(inquest);
     co_await nameCallers(inquest); // these searches can take the rest of the budget
     if (inquest.result.kind == explain::Symptom::Failure &&
         (inquest.verdicts.empty() || inquest.verdicts.front().blame == Blame::None)) {
