@@ -4,6 +4,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/path/path_record.h"
 #include "replay/seeker/path/recording_replay.h"
+#include "replay/seeker/path/tail_calls.h"
 #include "replay/seeker/search/origins/instruction_inputs.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
@@ -174,7 +175,8 @@ class PathSearch {
         const std::vector<Address>& code = wanted.observed.code;
         const auto found = !code.empty() && code.front() != 0 ? m_search.last(end, wanted) : std::nullopt;
         return found
-                   ? placeAt(found->moment())
+                   ? placeAt(frame == &stack.front() ? found->moment()
+                                                     : passTailCalls(m_search, m_unpatched, *found, end))
                    : throw SearchError(
                          "has failed in code without source lines; compile that program or library with -g");
     }
