@@ -20,6 +20,12 @@ Trigger exceptionTrigger(std::uint32_t exceptions) {
     return {Trigger::Kind::Exception, 0, exceptions};
 }
 
+/// After a blow-up, nearly every function raises exceptions.
+bool isFlooded(std::uint64_t repeats, const Answer& found, const NanRange& range) {
+    constexpr std::uint64_t kFlood = 1500;
+    return repeats > kFlood && !found.links.empty() && !range.toTheEnd;
+}
+
 } // namespace
 
 std::string describeOperation(ProgramImage& image, const Stack& stack, const flow::Flow& flow) {
@@ -127,7 +133,7 @@ std::uint64_t NanSearch::scan(const Mark& from, const Mark& to) {
 
 /// The hits of threads are counted from the start of the segment, so their traps cannot come back within it.
 Address NanSearch::endOfPause(Probe& probe) {
-    if (probe.tracee().hasThreads()) {
+    if (probe.tracee().hasThreads() || isFlooded(m_repeats, m_answer, m_range)) {
         return 0;
     }
     const Stack stack = m_search.image().unwind(probe.tracee());
@@ -207,7 +213,7 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
         return 0;
     }
     ++m_repeats;
-    if (++m_segment.repeats < kMostRepeats) {
+    if (++m_segment.repeats < kMostRepeats && !isFlooded(m_repeats, m_answer, m_range)) {
         return 0;
     }
     m_inquiry.doubts.insert(
