@@ -2,6 +2,7 @@
 
 #include "app/views/section_view.h"
 #include "app/widgets/theme.h"
+#include "replay/session/api/explain_api.h"
 #include "replay/session/api/section_api.h"
 
 #include <QBoxLayout>
@@ -95,6 +96,9 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     for (const auto signal : {&SessionEvents::stopped, &SessionEvents::timelineReplaced}) {
         connect(m_session.events(), signal, this, [this] { isVisible() ? m_due.start() : void(); });
     }
+    // `explain` compares with options of its own, and leaves no report.
+    connect(m_session.events(), &SessionEvents::explanationChanged, this,
+            [this] { isVisible() ? m_due.start() : void(); });
     connect(m_session.events(), &SessionEvents::comparisonChanged, this, &ComparisonDock::reload);
     connect(m_compare, &QPushButton::clicked, this,
             [this] { m_session.comparison().percent() ? m_session.comparison().cancel() : compare(); });
@@ -110,6 +114,11 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
         }
     });
     reload();
+}
+
+void ComparisonDock::showEvent(QShowEvent* event) {
+    QDockWidget::showEvent(event);
+    m_due.start();
 }
 
 QLineEdit* ComparisonDock::addEntry(QLayout* row, const QString& option, const QString& label, bool browses) {
@@ -164,7 +173,7 @@ void ComparisonDock::compare() {
 void ComparisonDock::compareIfDue() {
     ComparisonApi& comparison = m_session.comparison();
     const compare::Report* report = comparison.report();
-    if (!comparison.percent() &&
+    if (!comparison.percent() && !m_session.explainer().explaining() &&
         (report == nullptr || (comparison.outdated() && report->differences.empty()))) {
         std::ignore = comparison.start(); // the next stop tries again
     }

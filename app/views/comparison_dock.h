@@ -17,10 +17,13 @@ namespace stopline::app {
 /// screen and has found no difference yet.
 class ComparisonDock : public QDockWidget {
   public:
-    using Access =
-        replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi, replay::ControlApi>;
+    using Access = replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi,
+                                replay::ControlApi, replay::ExplainApi>;
 
     ComparisonDock(Access session, Look* look, QWidget* parent);
+
+  protected:
+    void showEvent(QShowEvent* event) override;
 
   private:
     /// An entry for an option of compare::Options::set(). `browses` adds a button that chooses a file.
