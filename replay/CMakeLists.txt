@@ -33,7 +33,7 @@ stopline_component(stopline_session_control session/control QT core USES stoplin
 stopline_component(stopline_session_search session/search QT core USES stopline_session_control stopline_differences)
 stopline_component(stopline_session_analysis session/analysis QT core USES stopline_session_search)
 stopline_component(stopline_steps session/steps QT core USES stopline_session_api)
-stopline_component(stopline_session_explain session/explain GROUPED APART inputs reruns QT core USES stopline_session_analysis stopline_inspect stopline_steps)
+stopline_component(stopline_session_explain session/explain GROUPED APART growth inputs reruns QT core USES stopline_session_analysis stopline_inspect stopline_steps)
 stopline_component(stopline_session session QT core USES stopline_session_explain)
 # The script is sent to each gdb, so no host needs the file.
 file(READ session/stops/reapply_assignments.py script)

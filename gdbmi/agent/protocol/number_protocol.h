@@ -44,6 +44,7 @@ struct Request {
         Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
         Counterpart, ///< a vector of those that fit the pattern's centre, with different results
         Stores,      ///< a vector of them, in the order of each line's first store
+        Growth,      ///< `known` is a request of growth_protocol.h
     };
     Kind kind = Kind::Summary;
     std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint

@@ -6,6 +6,8 @@
 #include "replay/causes/explanation/fact.h"
 #include "replay/checks/findings/finding.h"
 
+#include <memory>
+
 namespace stopline::explain {
 
 enum class Symptom : std::uint8_t {
@@ -45,6 +47,8 @@ struct Step {
     void setCallers(const replay::CallStack& stack);
 };
 
+struct GrowthPlot;
+
 struct Verdict {
     enum class Blame : std::uint8_t {
         None,   ///< the search has led there, but the code can be correct
@@ -56,7 +60,8 @@ struct Verdict {
     QString experiment = {};  ///< in which the symptom has disappeared; empty: it is a lead
     QString evidence = {};    ///< an experiment that supports a lead, but does not confirm it
     Blame blame = Blame::None;
-    std::optional<RankId> contributor = {}; ///< to the first reduction that its inputs have passed
+    std::optional<RankId> contributor = {};      ///< to the first reduction that its inputs have passed
+    std::shared_ptr<const GrowthPlot> plot = {}; ///< of a blow-up
 
     [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
     /// A step at the line of an earlier one with its role is folded into that.

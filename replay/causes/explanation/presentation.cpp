@@ -1,5 +1,6 @@
 #include "replay/causes/explanation/presentation.h"
 
+#include "replay/causes/explanation/growth_plot.h"
 #include "replay/checks/report/html_parts.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/function_label.h"
@@ -118,6 +119,7 @@ struct Writer {
     std::function<void(const QString& label, const QString& sentence)> line;
     std::function<void(const QStringList&)> block;
     std::function<void(int number, const Verdict&, const Step&)> place;
+    std::function<void(const GrowthPlot&)> plot = {};
 };
 
 void layOut(const Explanation& explanation, Part part, const Writer& out) {
@@ -139,6 +141,9 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
     int number = 0;
     for (const Verdict& verdict : explanation.verdicts) {
         out.line(verdict.isConfirmed() ? u"Confirmed:"_s : u"Lead:"_s, verdict.claim);
+        if (verdict.plot) {
+            out.plot(*verdict.plot);
+        }
         for (const Step& step : verdict.steps) {
             out.place(++number, verdict, step);
         }
@@ -218,6 +223,7 @@ QStringList textLines(const Explanation& explanation, Part part) {
             lines << u"    "_s + line;
         }
     };
+    out.plot = [&lines](const GrowthPlot& plot) { lines << u"    "_s + plot.text(); };
     out.place = [&lines](int number, const Verdict& verdict, const Step& step) {
         lines << u"%1. %2 "_s.arg(number, 3).arg(roleText(verdict, step), -6) +
                      u"%1  %2"_s.arg(placeOf(step), remarkOf(step)).trimmed();
@@ -274,6 +280,7 @@ QJsonObject toJson(const Explanation& explanation) {
                                 {u"confirmed"_s, verdict.isConfirmed()},
                                 {u"experiment"_s, orNull(verdict.experiment)},
                                 {u"evidence"_s, orNull(verdict.evidence)},
+                                {u"growth"_s, verdict.plot ? verdict.plot->json() : QJsonValue()},
                                 {u"steps"_s, steps}};
     }
     QJsonArray facts;
@@ -299,6 +306,13 @@ QString richText(const Explanation& explanation, Part part) {
         html += u"<div style='margin-left: 32px'><code>%1</code></div>"_s.arg(
             htmlText(elided(step.source, kSourceWidth)));
     };
+    out.plot = [&html](const GrowthPlot& plot) {
+        const QString image = u"<img src='growth:plot'>"_s;
+        html += plot.slice.isEmpty()
+                    ? u"<div>%1</div>"_s.arg(image)
+                    : u"<div><a href='growth:array'>%1<br>Show %2 in the whole array</a></div>"_s.arg(
+                          image, htmlText(plot.element));
+    };
     layOut(explanation, part, out);
     return html;
 }
@@ -315,6 +329,7 @@ QByteArray htmlPage(const Explanation& explanation, const QStringList& command) 
                 : step.source.isEmpty() ? QString()
                                         : u"<pre>%1</pre>"_s.arg(htmlText(step.source));
     };
+    out.plot = [&html](const GrowthPlot& plot) { html += plot.svg(); };
     layOut(explanation, Part::Whole, out);
     return (html + u"</body></html>\n"_s).toUtf8();
 }

@@ -13,7 +13,8 @@ enum class Part : std::uint8_t { Facts, Whole };
 [[nodiscard]] QString resultText(const Explanation& explanation);
 [[nodiscard]] QStringList textLines(const Explanation& explanation, Part part = Part::Whole);
 [[nodiscard]] QJsonObject toJson(const Explanation& explanation);
-/// Rich text for a widget. Each step links to "#N", where N is its number.
+/// Rich text for a widget. Each step links to "#N", where N is its number. A plot is the image "growth:plot",
+/// and links to "growth:array".
 [[nodiscard]] QString richText(const Explanation& explanation, Part part = Part::Whole);
 [[nodiscard]] QByteArray htmlPage(const Explanation& explanation, const QStringList& command);
 

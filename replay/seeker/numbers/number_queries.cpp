@@ -1,6 +1,7 @@
 #include "replay/seeker/numbers/number_queries.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/seeker/growth/growth_queries.h"
 #include "replay/seeker/numbers/counterpart_search.h"
 #include "replay/seeker/numbers/operation_reader.h"
 #include "replay/seeker/numbers/root_search.h"
@@ -136,6 +137,8 @@ std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& sea
             return wire::encode(query.counterparts());
         case Request::Kind::Stores:
             return wire::encode(query.stores());
+        case Request::Kind::Growth:
+            return growth::answerRequest(inquiry, search, request->known);
         }
     }
     throw seek::SearchError("got a request that it cannot read");

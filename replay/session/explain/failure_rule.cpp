@@ -1,5 +1,6 @@
 // A crash, an abort, an exception or an error exit.
 #include "replay/session/explain/abnormal_values.h"
+#include "replay/session/explain/growth/growth_rule.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
@@ -216,6 +217,18 @@ Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& 
             }
         }
     }
+    const auto test = std::prev(inquest.verdicts.end());
+    if (std::ranges::all_of(branch.values(), &Scalar::isFinite, &OriginChoice::scalar)) {
+        co_await explainGrowth(inquest, branch);
+    }
+    if (hasGrowth(inquest)) { // the test has only noticed it
+        QVector<Step>& steps = inquest.verdicts.front().steps;
+        if (steps.last().moment != branch.end().moment) {
+            steps << testStep(branch);
+        }
+        inquest.verdicts.erase(test);
+        co_return Unit{};
+    }
     co_await addBranch(inquest, verdict, branch, kSearchesPerInput);
 
     // The program's own test for NaNs only reports one, so its origin goes first.
@@ -224,9 +237,10 @@ Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& 
         std::ranges::find_if(operands, [](const OriginChoice& one) { return !one.scalar.isFinite(); });
     if (bad != operands.end()) {
         const PrintedValue tested{*bad, Step::of(branch.end(), Step::Role::Effect)};
-        const auto test = std::prev(inquest.verdicts.end());
         co_await followNan(inquest, tested);
         inquest.verdicts.splice(inquest.verdicts.end(), inquest.verdicts, test);
+    } else {
+        co_await addParametersOf(inquest, verdict, branch);
     }
     co_return Unit{};
 }
@@ -236,13 +250,18 @@ Task<> followTestedValue(Inquest& inquest, const RankView& view) {
     const seek::ExecutedPlace place = co_await placeOfFailure(inquest, view);
     if (inquest.ending.signal == SIGFPE) {
         explain::Verdict& verdict = inquest.addLead(u"This operation fails because of its operands."_s);
-        co_await blameBranch(inquest, verdict, view.rank, place.moment, kSearchesPerInput);
+        const Trail operation =
+            co_await blameBranch(inquest, verdict, view.rank, place.moment, kSearchesPerInput);
+        co_await explainGrowthBeforeNan(inquest, operation);
         co_return Unit{};
     }
     const Result<seek::ExecutedPlace> thrown = co_await attempt(findThrow(inquest, view.rank, place));
     if (thrown) { // the exception can also be a harmless one
         const QString outcome = u"that exception"_s;
         co_await attempt(followLastTest(inquest, view.rank, thrown.value(), outcome));
+        if (hasGrowth(inquest)) {
+            co_return Unit{};
+        }
     }
     const QString outcome = u"the failure"_s;
     co_return co_await followLastTest(inquest, view.rank, place, outcome);
@@ -264,9 +283,10 @@ Task<> explainFailure(Inquest& inquest) {
         co_return Unit{};
     }
     co_await inquest.beginQueries();
-    co_await addFirstNanFact(inquest);
+    const NanList nans = co_await addFirstNanFact(inquest);
     const bool isInScript = ending.signal == 0 && inquest.skipsScript(view.location);
     if (!isInScript) {
+        co_await explainGrowthBeforeNan(inquest, nans);
         const bool hasBadAddress = ending.signal == SIGSEGV || ending.signal == SIGBUS;
         Task<> search =
             hasBadAddress ? followBadAddress(inquest, view.rank) : followTestedValue(inquest, view);
@@ -274,12 +294,21 @@ Task<> explainFailure(Inquest& inquest) {
         if (!followed) {
             inquest.note(followed.error().text);
         }
+        if (!inquest.hasConfirmed() && !inquest.keepsFirstLead) {
+            co_await explainGrowthOfMessages(inquest, view.rank);
+        }
     }
     if (!hasFailedInMpi(view)) {
         co_await attempt(explainMisuse(inquest));
     }
-    if (!inquest.hasConfirmed() && !isInScript) {
+    if (hasGrowth(inquest) && (ending.signal == 0 || ending.signal == SIGABRT || ending.signal == SIGFPE)) {
+        inquest.result.coverage.push_back(
+            {u"a memory error"_s, {}, {{u"`check --memory` was not run after the blow-up"_s}}});
+    } else if (!inquest.hasConfirmed() && !isInScript) {
         co_await searchCorruption(inquest, ending.signal != 0);
+        // An index that is computed from a huge value leaves its array.
+        std::ranges::stable_partition(inquest.verdicts,
+                                      [](const explain::Verdict& one) { return one.plot != nullptr; });
     }
     co_return Unit{};
 }

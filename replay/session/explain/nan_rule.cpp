@@ -1,6 +1,7 @@
 // A NaN or an infinity in the output.
 #include "replay/causes/explanation/written_numbers.h"
 #include "replay/rewind/files/file_check.h"
+#include "replay/session/explain/growth/growth_rule.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
@@ -114,6 +115,18 @@ Task<> passComparison(Inquest& inquest, Trail& trail) {
 } // namespace
 
 Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
+    // After a blow-up, the chain would lead through many steps to a mere overflow.
+    QString firstPlace;
+    if (inquest.result.kind == explain::Symptom::Nan) {
+        const NanList nans = co_await findFirstNans(inquest);
+        firstPlace = nans.operations.value(0).link.placeText();
+        explain::Verdict* growth = co_await explainGrowthBeforeNan(inquest, nans);
+        if (growth != nullptr) {
+            growth->add(printed.step);
+            co_return Unit{};
+        }
+    }
+    inquest.setActivity(u"following the NaN"_s);
     const QDeadlineTimer patience(inquest.deadline.remainingTime() / 2);
     explain::Verdict& verdict = inquest.addLead(u"The value was not finite here already."_s);
     Trail trail;
@@ -137,7 +150,9 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
         co_await attempt(passComparison(inquest, trail));
     }
     if (trail.suspect() || trail.end().kind > seek::Link::Kind::Initial || !trail.chain.listsAll) {
-        co_return co_await blameFirstNan(inquest);
+        co_await blameFirstNan(inquest);
+        const Trail first{inquest.session.origin.chain()};
+        co_return co_await addParametersOf(inquest, inquest.verdicts.back(), first);
     }
 
     Cure cure = finiteWitness(trail, isBinary ? u"writes"_s : u"prints"_s);
@@ -149,6 +164,15 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
         Step reader = verdict.steps.value(1, printed.step);
         reader.role = Step::Role::Cause;
         co_return co_await testSkippedAssignments(inquest, trail, cure, reader);
+    }
+    if (trail.end().placeText() != firstPlace) { // the first NaN was a harmless one
+        const auto chain = std::prev(inquest.verdicts.end());
+        explain::Verdict* growth = co_await explainGrowthBeforeNan(inquest, trail);
+        if (growth != nullptr) {
+            growth->add(printed.step);
+            inquest.verdicts.erase(chain);
+            co_return Unit{};
+        }
     }
     co_await nameOperands(inquest, trail);
     update();
@@ -179,7 +203,11 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
         return std::pair(value != 0, value > 0);
     });
     operands.resize(std::min<qsizetype>(operands.size(), 3));
-    co_return co_await addInputs(inquest, verdict, operands, 2);
+    co_await addInputs(inquest, verdict, operands, 2);
+    if (!isMadeByZero(trail)) {
+        co_await addParametersOf(inquest, verdict, trail);
+    }
+    co_return Unit{};
 }
 
 namespace {
@@ -337,6 +365,13 @@ Task<> explainNan(Inquest& inquest) {
     if (!isFound() && sent != inquest.findings.end()) {
         inquest.setSymptom(explain::Symptom::Nan, sent->text);
         co_await blameFirstNan(inquest);
+    }
+    // No chain has led to an operation, as in a program without debug information.
+    const NanList nans = inquest.session.origin.nans();
+    if (isFound() && !nans.operations.isEmpty() && !inquest.verdicts.empty() &&
+        inquest.verdicts.front().blame == Blame::None) {
+        co_await explainGrowthBeforeNan(inquest, nans);
+        co_await explainGrowthOfMessages(inquest, nans.operations.first().link.rank);
     }
     co_return Unit{};
 }

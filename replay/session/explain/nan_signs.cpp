@@ -39,17 +39,23 @@ Task<> scanForNans(Inquest& inquest, NanScan& scan) {
 
 } // namespace
 
-Task<> addFirstNanFact(Inquest& inquest) {
+Task<NanList> findFirstNans(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.2;
-    constexpr qsizetype kMostLines = 3;
     inquest.setActivity(u"looking for an earlier NaN"_s);
     NanScan scan(inquest.ranks, inquest.recording, inquest.searches.operation());
     const Status scanned = co_await inquest.within(kShareOfBudget, scanForNans(inquest, scan));
+    NanList list = scan.list();
+    list.notes = scanned ? list.notes : QStringList{scanned.error().text};
+    co_return list;
+}
 
+Task<NanList> addFirstNanFact(Inquest& inquest) {
+    constexpr qsizetype kMostLines = 3;
+    const NanList list = co_await findFirstNans(inquest);
     explain::Fact fact{explain::Fact::Kind::Nan,
                        u"A NaN or an infinity arose earlier, first here. It can be a harmless one."_s};
     QSet<QString> seen;
-    for (const NanOperation& one : scan.list().operations) {
+    for (const NanOperation& one : list.operations) {
         const OriginLink& link = one.link;
         if (!seen.contains(link.placeText()) && fact.frames.size() < kMostLines) {
             fact.frames.append({u"[%1]"_s.arg(rankText(link.rank)),
@@ -61,15 +67,15 @@ Task<> addFirstNanFact(Inquest& inquest) {
     }
     if (!fact.frames.isEmpty()) {
         inquest.result.facts.push_back(fact);
-        co_return Unit{};
+        co_return list;
     }
     explain::Coverage coverage{
         u"an earlier operation that made a NaN or an infinity, as far as the processor's flags tell"_s};
-    for (const QString& reason : scanned ? scan.list().notes : QStringList{scanned.error().text}) {
+    for (const QString& reason : list.notes) {
         coverage.gaps.push_back({reason});
     }
     inquest.result.coverage.push_back(coverage);
-    co_return Unit{};
+    co_return list;
 }
 
 } // namespace stopline::replay

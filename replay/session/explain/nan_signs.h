@@ -1,6 +1,7 @@
 // Whether a run has a NaN or an infinity at all.
 #pragma once
 
+#include "replay/causes/chains/nan_list.h"
 #include "replay/session/explain/inquest.h"
 
 namespace stopline::replay {
@@ -15,6 +16,8 @@ struct PrintedNan {
 [[nodiscard]] std::vector<PrintedNan> printedNans(const Inquest& inquest, const char* word, std::size_t most);
 
 /// Adds the first operation that has made one as a fact, or else what the search has covered.
-Task<> addFirstNanFact(Inquest& inquest);
+Task<NanList> addFirstNanFact(Inquest& inquest);
+/// The same search without a fact. No rank moves.
+Task<NanList> findFirstNans(Inquest& inquest);
 
 } // namespace stopline::replay

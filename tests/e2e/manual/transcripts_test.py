@@ -89,6 +89,10 @@ class Tests(Case):
     def test_guide_crash(self) -> None:
         self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), BUILT_PROFILE)
 
+    def test_blow_up(self) -> None:
+        case = "explain/programs/growth/late_growth"
+        self.check("tutorial-blow-up.md", f"{compiled(case + '.c', 'room')}; $ cp $E2E/{case}.in .")
+
     def test_guide_number(self) -> None:
         river, old = demo("river"), demo("river_old")
         self.check("tutorial-nan.md", river, f"{river}; {old}", old, river,
