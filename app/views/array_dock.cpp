@@ -141,7 +141,17 @@ void ArrayDock::showWhole(QString text, const QString& ranks) {
     m_whole->setRequest(request);
 }
 
+void ArrayDock::showCell(const QString& array, const QString& function, const SelectedCell& cell) {
+    showWhole(array, {});
+    m_scopes = function.isEmpty() ? QStringList() : QStringList{function};
+    m_selected = cell;
+    m_triedAt.reset();
+}
+
 void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
+    if (expression.trimmed() != m_expression) {
+        m_selected.reset();
+    }
     if (expression.trimmed() != m_expression || ranks.trimmed() != m_ranks) {
         m_whole->forgetFound();
     }
@@ -201,6 +211,13 @@ void ArrayDock::read(const QVector<RankId>& ranks, const QString& function) {
         showArrays(m_reader->arrays(), m_reader->problems() + m_reader->doubts());
         if (std::exchange(m_isNew, false) && ranks.size() == 1 && !m_reader->barePointers().empty()) {
             findLength(m_reader->barePointers().front());
+        } else if (m_selected) {
+            const auto& bare = m_reader->barePointers();
+            if (const auto own = std::ranges::find(bare, m_selected->rank, &BarePointer::rank);
+                own != bare.end() && m_triedAt != m_session.ranks().rank(own->rank).place.event) {
+                m_triedAt = m_session.ranks().rank(own->rank).place.event;
+                findLength(*own);
+            }
         }
         if (showsWhole() && !m_arrays.isEmpty()) {
             noteScopes();
@@ -213,7 +230,9 @@ void ArrayDock::findLength(const BarePointer& bare) {
     const auto show = [self = QPointer(this), bare](const PointerTarget& target) {
         if (const QString slice = bare.sliceOf(target);
             self && self->m_expression == target.expression && !slice.isEmpty()) {
+            const auto kept = std::pair(self->m_selected, self->m_scopes);
             self->setSlice(slice, QString::number(bare.rank.value())); // other ranks have other lengths
+            std::tie(self->m_selected, self->m_scopes) = kept;
         }
     };
     // Without a replay, the request for a range stays.
@@ -234,7 +253,7 @@ void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) 
     awaitAnswer();
     assembleArray(m_session, m_arrays, ranks, function, m_whole->request(),
                   whenCurrent([this](const Result<WholeArrayPtr>& whole) {
-                      m_whole->setArray(whole ? whole.value() : nullptr);
+                      m_whole->setArray(whole ? whole.value() : nullptr, m_selected);
                       if (!whole) {
                           m_status->setText(whole.error().text);
                       }
@@ -266,6 +285,11 @@ void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
     m_arrays = arrays;
     answered();
     m_model.setArrays(arrays);
+    for (qsizetype i = 0; m_selected && i < arrays.size(); ++i) {
+        if (const std::optional<qint64> element = m_selected->elementIn(*arrays[i])) {
+            m_table->setCurrentIndex(m_model.indexOf(i, *element));
+        }
+    }
     m_line->setArrays(arrays);
     m_heat->setArrays(arrays);
     if (!showsWhole() || arrays.isEmpty() || !m_reader) {

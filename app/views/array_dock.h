@@ -13,6 +13,7 @@
 #include <QPlainTextEdit>
 #include <QPushButton>
 #include <QTableView>
+#include <optional>
 
 namespace stopline::app {
 
@@ -30,6 +31,8 @@ class ArrayDock : public FollowingDock {
     void setSlice(const QString& expression, const QString& ranks);
     /// `text` is a slice with the clauses of `whole-array`.
     void showWhole(QString text, const QString& ranks);
+    /// The whole array, as it is named in a function, with one cell selected.
+    void showCell(const QString& array, const QString& function, const SelectedCell& cell);
 
   private:
     void reload() override;
@@ -55,6 +58,8 @@ class ArrayDock : public FollowingDock {
     /// The stack from the selected frame outwards, when the whole array was first read. Later it is read
     /// in the innermost of these functions that is still active.
     QStringList m_scopes;
+    std::optional<SelectedCell> m_selected;
+    std::optional<EventIndex> m_triedAt; ///< where the length of that cell's array was last sought
     std::unique_ptr<replay::ArrayReader> m_reader;
     replay::Arrays m_arrays;
     ArrayTable m_model;

@@ -213,6 +213,30 @@ void ArrayPicture::drawMarks(QPainter& painter, const QRectF& plot) const {
     }
 }
 
+void ArrayPicture::drawSelection(QPainter& painter, const QRectF& plot) const {
+    constexpr double kRadius = 9;
+    if (!m_mark) {
+        return;
+    }
+    const QPointF at = pointAt(plot, double(m_mark->point.at(m_scan->axis(0))) + 0.5,
+                               double(m_mark->point.at(m_scan->axis(1))) + 0.5);
+    const std::size_t fixed = 3 - m_scan->axis(0) - m_scan->axis(1);
+    if (cellAt(at).point.at(fixed) != m_mark->point.at(fixed)) {
+        return;
+    }
+    painter.setBrush(Qt::NoBrush);
+    for (const QPen& pen : {QPen(Qt::white, 4), QPen(Qt::black, 1.5)}) {
+        painter.setPen(pen);
+        painter.drawEllipse(at, kRadius, kRadius);
+    }
+    QRectF box(QPointF(), fontMetrics().size(0, m_mark->text) + QSize(8, 2));
+    const double aside = box.width() / 2 + 2 * kRadius;
+    box.moveCenter(at + QPointF(at.x() > plot.center().x() ? -aside : aside, 0));
+    painter.fillRect(box, palette().base());
+    painter.setPen(palette().color(QPalette::Text));
+    painter.drawText(box, Qt::AlignCenter, m_mark->text);
+}
+
 void ArrayPicture::paintEvent(QPaintEvent* /*event*/) {
     QPainter painter(this);
     painter.fillRect(rect(), palette().base());
@@ -232,6 +256,7 @@ void ArrayPicture::paintEvent(QPaintEvent* /*event*/) {
         drawBorders(painter, plot);
     }
     drawMarks(painter, plot);
+    drawSelection(painter, plot);
 }
 
 bool ArrayPicture::event(QEvent* event) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "app/views/selected_cell.h"
 #include "replay/session/inspect/whole_array.h"
 
 #include <QImage>
@@ -23,6 +24,9 @@ class ArrayPicture : public QWidget {
     /// A complete scan of a plane, or null.
     void setScan(std::shared_ptr<const replay::ArrayScan> scan);
     void setOptions(const Style& style);
+    /// For the next scan.
+    void setMark(const std::optional<ArrayMark>& mark) { m_mark = mark; }
+    [[nodiscard]] const std::optional<ArrayMark>& mark() const { return m_mark; }
 
     [[nodiscard]] const replay::ArrayScan* scan() const { return m_scan.get(); }
     /// Where the plane is drawn.
@@ -49,9 +53,11 @@ class ArrayPicture : public QWidget {
     void drawAxes(QPainter& painter, const QRectF& plot) const;
     void drawScale(QPainter& painter, const QRectF& plot) const;
     void drawBorders(QPainter& painter, const QRectF& plot) const;
+    void drawSelection(QPainter& painter, const QRectF& plot) const;
     void drawMarks(QPainter& painter, const QRectF& plot) const;
 
     std::shared_ptr<const replay::ArrayScan> m_scan;
+    std::optional<ArrayMark> m_mark;
     Style m_style;
     replay::ValueRange m_values;
     replay::ValueRange m_magnitudes;

@@ -1,8 +1,10 @@
 #include "app/views/explanation_dock.h"
 
+#include "app/views/growth_picture.h"
 #include "app/widgets/look.h"
 #include "app/widgets/short_numbers.h"
 #include "replay/causes/explanation/presentation.h"
+#include "replay/causes/explanation/printed_numbers.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
@@ -19,6 +21,7 @@
 #include <QTextEdit>
 #include <QVBoxLayout>
 
+#include <QSet>
 #include <algorithm>
 #include <span>
 #include <utility>
@@ -40,9 +43,34 @@ std::size_t foldFacts(explain::Explanation& result) {
         result.facts, [](const explain::Fact& one) { return !one.frames.isEmpty() || !one.lines.isEmpty(); });
 }
 
+/// Two numbers that differ only in later digits keep them all.
+QString withDistinctShortNumbers(const QString& text) {
+    const auto distinct = [](const QString& sentence) {
+        QSet<double> values;
+        for (const explain::PrintedNumber& one : explain::numbersIn(sentence)) {
+            values << one.text.toDouble();
+        }
+        return values.size();
+    };
+    const QString brief = withShortNumbers(text);
+    return distinct(brief) == distinct(text) ? brief : text;
+}
+
+const explain::GrowthPlot* plotIn(const explain::Explanation* result) {
+    for (std::size_t i = 0; result != nullptr && i < result->verdicts.size(); ++i) {
+        if (result->verdicts[i].plot) {
+            return result->verdicts[i].plot.get();
+        }
+    }
+    return nullptr;
+}
+
 /// A step's tooltip has all digits, and the Stack panel its callers.
 QString briefText(explain::Explanation result, bool showsAllFacts) {
     for (explain::Verdict& verdict : result.verdicts) {
+        for (QString* text : {&verdict.claim, &verdict.experiment, &verdict.evidence}) {
+            *text = withDistinctShortNumbers(*text);
+        }
         for (explain::Step& step : verdict.steps) {
             step.text = withShortNumbers(step.text);
             step.callers.reset();
@@ -153,6 +181,10 @@ void ExplanationDock::reload() {
     m_view->document()->setDefaultStyleSheet(
         u"p { margin: 7px 0 } div { margin-top: 3px } i { color: %1 } a { text-decoration: none }"_s.arg(
             palette().color(QPalette::PlaceholderText).name()));
+    if (const explain::GrowthPlot* plot = plotIn(result)) {
+        m_view->document()->addResource(QTextDocument::ImageResource, QUrl(u"growth:plot"_s),
+                                        growthPicture(*plot, *this));
+    }
     m_view->setHtml(html);
     if (result != nullptr && showsEdit()) {
         const QVector<explain::Step> steps = result->steps();
@@ -197,6 +229,8 @@ void ExplanationDock::markEdit(const QString& bad, const QString& good) {
 void ExplanationDock::follow(const QUrl& link) {
     if (link.scheme() == u"page") {
         emit m_look->viewWanted(link.path(), {});
+    } else if (link.scheme() == u"growth") {
+        emit growthWanted(*plotIn(m_session.explainer().explanation()));
     } else if (link.scheme() == u"facts") {
         m_showsAllFacts = true;
         reload();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/causes/explanation/growth_plot.h"
 
 #include <QDockWidget>
 #include <QEvent>
@@ -13,11 +14,16 @@ namespace stopline::app {
 /// The first page of the Causes panel. It sums up what is known about the run, and shows the facts and steps
 /// of `explain`. A click on a step goes there.
 class ExplanationDock : public QDockWidget {
+    Q_OBJECT
   public:
     using Access = replay::Uses<replay::ControlApi, replay::ExplainApi, replay::FindingApi,
                                 replay::ComparisonApi, replay::OriginApi, replay::SavingApi>;
 
     ExplanationDock(Access session, Look* look, QWidget* parent);
+
+  signals:
+    /// The user wants to see the array at the start of a blow-up.
+    void growthWanted(const stopline::explain::GrowthPlot& plot);
 
   protected:
     void changeEvent(QEvent* event) override;

@@ -114,7 +114,7 @@ void WholeArrayView::forgetFound() {
     m_typed = {};
 }
 
-void WholeArrayView::setArray(WholeArrayPtr array) {
+void WholeArrayView::setArray(WholeArrayPtr array, const std::optional<SelectedCell>& selected) {
     m_array = std::move(array);
     // The fields keep the layout for other iterations, whose values may not show it.
     if (m_array && m_array->found) {
@@ -140,6 +140,12 @@ void WholeArrayView::setArray(WholeArrayPtr array) {
         m_plane->setCurrentIndex(chosen);
         limitDepth();
     }
+    const std::optional<ArrayMark> mark = m_array && selected ? selected->markIn(*m_array) : std::nullopt;
+    if (mark && solid) {
+        const QSignalBlocker quiet(m_depth);
+        m_depth->setValue(int(mark->point.at(std::size_t(m_plane->currentData().toInt()))));
+    }
+    m_picture->setMark(mark);
     startScan();
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/views/array_picture.h"
+#include "app/views/selected_cell.h"
 #include "replay/session/inspect/array_placement.h"
 
 #include <QComboBox>
@@ -23,7 +24,7 @@ class WholeArrayView : public QWidget {
     /// Clears the fields that the values of another array have filled in.
     void forgetFound();
     /// Null clears the picture.
-    void setArray(replay::WholeArrayPtr array);
+    void setArray(replay::WholeArrayPtr array, const std::optional<SelectedCell>& selected = {});
     [[nodiscard]] ArrayPicture* picture() const { return m_picture; }
 
   signals:

@@ -27,12 +27,18 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
       m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
       m_groups(new GroupsMenu(session, look, window)) {
     auto* origin = new OriginDock(session, look, window);
-    layout->addTab(
-        new PanelGroup(tr("Causes"), QStringLiteral("causes"),
-                       {new ExplanationDock(session, look, window), new FindingsDock(session, look, window),
-                        origin, new ComparisonDock(session, look, window)},
-                       window),
-        PanelLayout::Tab::Shown);
+    auto* summary = new ExplanationDock(session, look, window);
+    connect(summary, &ExplanationDock::growthWanted, this, [this, look](const explain::GrowthPlot& plot) {
+        look->showRank(plot.rank);
+        emit look->commandWanted(QStringLiteral("goto-time-step"), {QString::number(plot.shownStep)});
+        m_array->showCell(plot.slice, plot.function, {plot.rank, plot.element.mid(plot.slice.size())});
+        bringToFront(m_array);
+    });
+    layout->addTab(new PanelGroup(tr("Causes"), QStringLiteral("causes"),
+                                  {summary, new FindingsDock(session, look, window), origin,
+                                   new ComparisonDock(session, look, window)},
+                                  window),
+                   PanelLayout::Tab::Shown);
     layout->addTab(new PanelGroup(tr("Ranks"), QStringLiteral("ranks"),
                                   {m_stacks, m_across, new ThreadsDock(session, look, window)}, window),
                    PanelLayout::Tab::Shown);

@@ -36,6 +36,7 @@
 #include <QTreeWidget>
 
 #include <QStatusBar>
+#include <QTableView>
 #include <Qsci/qscilexer.h>
 #include <memory>
 #include <optional>
@@ -237,6 +238,57 @@ class DailyWindowTest : public QObject {
                   .isEmpty());
     }
 
+    void showsABlowUp_data() {
+        QTest::addColumn<bool>("onHeap");
+        QTest::newRow("static") << false;
+        QTest::newRow("heap") << true;
+    }
+    void showsABlowUp() {
+        QFETCH(bool, onHeap);
+        applyStyle(onHeap ? ColourStyle::Dark : ColourStyle::Light);
+        run(u"overdamped.c"_s, onHeap ? u"mpicc -DON_HEAP"_s : u"mpicc"_s);
+        click(u"Explain"_s);
+        SOON(api().explainer().explanation() != nullptr && idle());
+        auto* summary = in<QTextBrowser>(u"explanation"_s);
+        QVERIFY2(summary->toPlainText().contains(u"on rank 1 grows from step 20 on"),
+                 qPrintable(summary->toPlainText()));
+        QVERIFY(
+            !summary->document()->resource(QTextDocument::ImageResource, QUrl(u"growth:plot"_s)).isNull());
+        QVERIFY(summary->find(u"in the whole"_s));
+        QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, summary->cursorRect().center());
+        const auto* picture = m_window->findChild<ArrayPicture*>();
+        const QString cell = (onHeap ? u"[41]"_s : u"[3][5]"_s) + u" of rank 1: -4.5"_s;
+        SOON(isInStep(21) && picture->scan() != nullptr && picture->mark() && picture->mark()->text == cell);
+        QVERIFY(picture->isVisible());
+        QCOMPARE(in<QTableView>(u"array"_s)->currentIndex().data().toString(), u"-4.5"_s);
+    }
+
+    void leadsHaveSixDigits() {
+        run(u"zero_by_zero.c"_s);
+        click(u"Explain"_s);
+        SOON(api().explainer().explanation() != nullptr);
+        QVERIFY(api().explainer().explanation()->verdicts.at(0).experiment.contains(u"0.3333333333"));
+        QVERIFY(in<QTextBrowser>(u"explanation"_s)->toPlainText().contains(u"prints 0.333333 instead"));
+    }
+
+    void longNamesLoseTheirClass() {
+        run(u"springs.cpp"_s, u"mpicxx -DRing=RingOfManyMassesAndTheSpringsBetweenThem"_s);
+        SOON(api().ranks().retired() && button(u"of 7"_s) != nullptr);
+        start(u"goto-iteration 3"_s);
+        SOON(idle() && m_window->findChild<VariablesDock*>()->windowTitle().endsWith(u"rank 0, shift"));
+        const auto* stack = in<QTreeView>(u"stack"_s);
+        const QModelIndex frame = stack->currentIndex().siblingAtColumn(StackModel::Function);
+        QVERIFY(frame.data(Qt::ToolTipRole).toString().contains(u"BetweenThem::shift"));
+        const auto widthIn = [&](int room) {
+            QStyleOptionViewItem option;
+            option.initFrom(stack);
+            option.rect.setWidth(room);
+            return stack->itemDelegateForIndex(frame)->sizeHint(option, frame).width();
+        };
+        QVERIFY(widthIn(100) < 100);
+        QVERIFY(widthIn(1000) > 200);
+    }
+
     void coloursFreeFormByItsText() {
         const QString file = m_home.filePath(u"free.F"_s);
         QVERIFY(QFile::copy(QStringLiteral(SOURCES "/seepage.f90"), file));
@@ -250,6 +302,7 @@ class DailyWindowTest : public QObject {
         SOON(says(u"failureBanner"_s, u"invalid_peer.c:9: MPI_Send to 2"_s) &&
              named(u"explanation"_s)->isVisible());
         shoot(u"error"_s);
+        QCOMPARE(button(u"Explain"_s)->focusPolicy(), Qt::TabFocus); // a click leaves the focus where it is
         click(u"Explain"_s);
         SOON(api().explainer().explanation() != nullptr);
         QVERIFY(api().explainer().explanation()->hasSymptom());
@@ -330,8 +383,11 @@ class DailyWindowTest : public QObject {
         const QPoint link = summary->cursorRect(summary->document()->find(u"1. cause ["_s)).center();
         QTest::mouseClick(summary->viewport(), Qt::LeftButton, {}, link);
         SOON(isInStep(fortran ? 4 : 1) && currentLine().contains(bad));
+        emit m_window->look()->viewWanted(u"comparison"_s, {});
+        SOON(named<QTreeWidget>(u"comparisonList"_s)->topLevelItemCount() > 0);
     }
 };
 
 QTEST_MAIN(DailyWindowTest)
+#include "app/panels/frames/stack_model.h"
 #include "window_test.moc"

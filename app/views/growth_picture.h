@@ -1,0 +1,13 @@
+#pragma once
+
+#include "replay/causes/explanation/growth_plot.h"
+
+#include <QImage>
+#include <QWidget>
+
+namespace stopline::app {
+
+/// In the colours and the resolution of the widget that shows it.
+[[nodiscard]] QImage growthPicture(const explain::GrowthPlot& plot, const QWidget& owner);
+
+} // namespace stopline::app

@@ -1,0 +1,13 @@
+// Rank 0 prints a NaN.
+#include <mpi.h>
+#include <stdio.h>
+
+int main(int argc, char** argv) {
+    int rank = 0;
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    const double mass = rank;
+    const double share = mass / rank;
+    printf("%g\n", share / 3);
+    return MPI_Finalize();
+}
