@@ -324,6 +324,16 @@ class CounterpartLinks {
 
     /// An integer such as a local size differs in any case, so its own origin would lead away from the fault.
     void blameStatement() {
+        // A line of NumPy makes all elements, and the operands do not tell which one this is.
+        if (const QVector<replay::OriginLink>& links = m_chains.bad.links;
+            last(Run::Bad).location.file.endsWith(u".py") && links.size() > 1 &&
+            links.end()[-2].kind == Kind::Copied) {
+            return blame(
+                links.end()[-2],
+                u"this statement reads another value from the array of %1. Either the subscript or that array differs"_s
+                    .arg(last(Run::Bad).placeText()),
+                false);
+        }
         QStringList integers;
         bool isComplete = m_result.listsAll && m_chains.good.listsAll && unsharedStatements().empty();
         for (const replay::OriginChoice& choice : std::as_const(m_result.choices)) {

@@ -316,6 +316,31 @@ bool LinkComparison::explainCalls(Both<std::uint64_t> events) {
     return false;
 }
 
+/// The restart has read the value. A statement of the set-up takes it, which in the good run has taken the
+/// initial one.
+bool LinkComparison::blameRepeatedSetUp() {
+    if (m_chains.bad.links.size() < 2 || m_chains.good.links.size() < 2 ||
+        lastLink(Run::Bad).kind != seek::Link::Kind::Produced) {
+        return false;
+    }
+    const replay::OriginLink& bad = m_chains.bad.links.end()[-2];
+    const replay::OriginLink& good = m_chains.good.links.end()[-2];
+    if (bad.kind != seek::Link::Kind::Assigned || bad.placeText() != good.placeText() ||
+        m_runs.eventLike(Run::Bad, bad.event.value()) || m_runs.eventLike(Run::Good, good.event.value()) ||
+        lastLink(Run::Good).kind != seek::Link::Kind::Assigned) {
+        return false;
+    }
+    const replay::FaultVerdict::Source source{
+        bad.location,
+        m_runs.sources().at(Run::Bad, bad.location.file.toStdString(), bad.location.line).text.bad};
+    m_chains.bad.verdict = {
+        bad.location.function,
+        u"the restart executes this statement with the value that it has read at %1, but the good run did so with the value from %2. Either its result must be restored too, or the file has another value"_s
+            .arg(m_chains.bad.links.last().placeText(), m_chains.good.links.last().placeText()),
+        source, source, false};
+    return true;
+}
+
 bool LinkComparison::explainRestart(const Places& places) {
     const auto isBefore = [&](Run run) {
         return !places[run] || !m_runs.eventLike(run, places[run]->stretch.event);
@@ -326,6 +351,9 @@ bool LinkComparison::explainRestart(const Places& places) {
     // A restart derives some variables from others with the routines of the main loop.
     if (m_chains.bad.differing &&
         m_runs.sources().correspond(frameOf(lastLink(Run::Bad).spot), frameOf(lastLink(Run::Good).spot))) {
+        return true;
+    }
+    if (blameRepeatedSetUp()) {
         return true;
     }
     const auto sourceOf = [&](Run run) {

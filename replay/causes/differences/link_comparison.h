@@ -43,6 +43,7 @@ class LinkComparison {
     bool explainCalls(Both<std::uint64_t> events);
     /// The bad run has not got to the call that the good run makes after this event.
     bool explainNextCall(std::uint64_t event);
+    bool blameRepeatedSetUp();
     bool explainRestart(const Places& places);
     bool explainControl(const Places& places);
     /// The log has only the hash of some data, so the replays tell which element differs.

@@ -232,6 +232,21 @@ Task<> suspectOmission(Inquest& inquest, const Omission& omission) {
     co_return Unit{};
 }
 
+/// A rank that polls can miss the message that would have told it to stop.
+void addUnreceivedMessage(Inquest& inquest, explain::Verdict& verdict) {
+    const Timeline& timeline = inquest.timeline();
+    for (const MessageIndex index : timeline.openMessages()) {
+        const Message open = timeline.messages()[index.value()];
+        if (open.state == MessageState::Unreceived && open.send &&
+            timeline.call(*open.send).end.value() != 0) {
+            verdict.claim += u" Rank %1 has not received a message with tag %2 from rank %3."_s.arg(
+                rankText(open.receiver), QString::number(open.tag), rankText(open.sender));
+            verdict.add(inquest.stepAt(*open.send, Step::Role::Input, u"sends that message"_s));
+            return;
+        }
+    }
+}
+
 } // namespace
 
 Task<> explainDeadlock(Inquest& inquest) {
@@ -263,7 +278,8 @@ Task<> explainDeadlock(Inquest& inquest) {
         std::erase_if(omissions, std::not_fn(isFinal));
     }
     std::erase_if(omissions, [&inquest](const Omission& one) {
-        return inquest.skipsScript(inquest.session.recording.sourceOf(one.waiter));
+        return inquest.skipsScript(inquest.session.recording.sourceOf(one.waiter)) ||
+               inquest.skipsScript(inquest.session.recording.sourceOf(one.instead));
     });
     if (omissions.size() > kMostOmissions) {
         inquest.note(
@@ -303,6 +319,7 @@ Task<> explainDeadlock(Inquest& inquest) {
         verdict.blame = Blame::None;
         verdict.claim =
             u"No tested branch leads to a missing call, so look at the order and the peers of these calls."_s;
+        addUnreceivedMessage(inquest, verdict);
     }
     co_return Unit{};
 }

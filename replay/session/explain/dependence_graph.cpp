@@ -56,8 +56,8 @@ void DependenceGraph::open(const Open& value) {
             (source.why == SourceWhy::Abnormal ? dependences::Kind::Index : dependences::Kind::Value)) {
         return;
     }
-    if (++m_opened[{value.rank, source.why, source.place.moment.hops.back().trigger.address,
-                    source.user.pc}] <= kMostAtOneRead) {
+    if (++m_opened[{source.why, source.place.moment.hops.back().trigger.address, source.user.pc}] <=
+        kMostAtOneRead) {
         m_open.push_back(value);
     }
 }
@@ -92,9 +92,9 @@ Task<> DependenceGraph::follow(Open value) {
     if (!value.choice) {
         value.choice = co_await choiceAt(value.rank, value.source.place);
     }
-    const QStringList notes = m_inquest.result.notes; // a value without an origin is only a gap
     Trail trail;
-    co_await extend(m_inquest, trail, *value.choice);
+    Task<> search = (m_bridges.empty() ? extend : extendQuietly)(m_inquest, trail, *value.choice);
+    co_await search;
     // The first copy on each rank is recorded too, for its indices and branches.
     const auto goesOn = [&] { return abnormalityAt(trail).isEmpty() && trail.chain.copiedChoice(); };
     std::vector<End> ends;
@@ -114,14 +114,16 @@ Task<> DependenceGraph::follow(Open value) {
             ends.push_back({trail, path});
             ends.back().trail.chain.choices.clear();
         }
-        co_await extendFurther(m_inquest, trail, 1);
+        const OriginChoice copied = trail.chain.choices.first();
+        co_await extendQuietly(m_inquest, trail, copied);
     }
     STOPLINE_LOG("bridge from rank ", value.rank.value(), " for the reason ", value.source.why, " to ",
                  trail.end().placeText().toStdString(), ": ", trail.end().what.toStdString());
-    m_inquest.result.notes = m_bridges.empty() ? m_inquest.result.notes : notes;
     m_bridges.push_back({trail, value.source.path, value.source.user});
     m_isAbnormal = !abnormalityAt(trail).isEmpty();
-    ends.push_back({trail, path});
+    if (!trail.values().isEmpty() || m_bridges.size() == 1) { // a distant constant is not worth a record
+        ends.push_back({trail, path});
+    }
     for (const End& end : ends) {
         const RankId rank = end.trail.end().rank;
         if (++m_reached[{rank, end.path.reader}] > kMostAtOneLine) {
@@ -157,7 +159,8 @@ Task<> DependenceGraph::sweep(RankId rank, std::vector<End> ends) {
     const std::span statements = std::span(graph.statements).subspan(ends.size());
     std::vector<Node> nodes;
     for (const dependences::Statement& one : statements) { // a reader can come after its writer
-        const QString role = one.path.kind == dependences::Kind::Value   ? u"passes it on"_s
+        const QString role = one.path.kind == dependences::Kind::Value
+                                 ? (one.computes ? u"computes a part of it"_s : u"copies a part of it"_s)
                              : one.path.kind == dependences::Kind::Index ? u"leads to an index or address"_s
                                                                          : u"leads to a branch"_s;
         nodes.push_back({m_inquest.stepAt(rank, one.spot, Step::Role::Effect, role),

@@ -71,7 +71,7 @@ class DependenceGraph {
     std::vector<Open> m_open;
     std::map<RankId, std::vector<End>> m_ends;
     std::vector<Bridge> m_bridges;
-    std::map<std::tuple<RankId, dependences::Source::Why, seek::Address, seek::Address>, int>
+    std::map<std::tuple<dependences::Source::Why, seek::Address, seek::Address>, int>
         m_opened;                                              ///< by reader and user
     std::map<std::pair<RankId, std::uint32_t>, int> m_reached; ///< the bridges that have ended at each node
     std::set<RankId> m_unrecordable;

@@ -6,8 +6,10 @@
 #include "replay/session/explain/explain_access.h"
 #include "replay/session/explain/omissions.h"
 #include "replay/session/record/recording_opener.h"
+#include "replay/session/search/search_system.h"
 #include "replay/timeline/waits/rank_end.h"
 
+#include <QRegularExpression>
 #include <algorithm>
 #include <csignal>
 #include <sys/wait.h>
@@ -81,7 +83,30 @@ bool describesEnd(const Finding& finding) {
            (finding.kind >= FindingKind::MpiError && finding.kind <= FindingKind::ExitCode);
 }
 
+/// Many programs print an error message, and then end in the normal way.
+Ending announcedEnding(const ExplainAccess& access) {
+    constexpr std::size_t kLastLines = 4;
+    const auto& lines = access.searches.output().lines();
+    for (std::size_t i = lines.size() - std::min(lines.size(), kLastLines); i < lines.size(); ++i) {
+        if (const RankId rank = lines[i].rank; rank.value() >= 0 && announcesFailure(lines[i].text)) {
+            return {Symptom::Failure,
+                    u"Rank %1 prints \"%2\", and exits with code 0."_s.arg(
+                        rankText(rank), QString::fromUtf8(lines[i].text).simplified()),
+                    access.session.ranks.live(rank), 0, true};
+        }
+    }
+    return {};
+}
+
 } // namespace
+
+bool announcesFailure(const QByteArray& output) {
+    // Words must follow, since "Error: 1e-5" and "Error: max 0.1" are results.
+    static const QRegularExpression kFailure(
+        uR"(^[^\w\n]*((fatal |)error ?[:!]+( +[a-z'-]+){3}(?![^\n]*\d\.\d)|fatal\b)|\baborting\b)"_s,
+        QRegularExpression::CaseInsensitiveOption | QRegularExpression::MultilineOption);
+    return QString::fromLatin1(output).contains(kFailure);
+}
 
 Ending Ending::of(const ExplainAccess& access, const std::vector<Finding>& findings) {
     const Implementations& session = access.session;
@@ -111,7 +136,7 @@ Ending Ending::of(const ExplainAccess& access, const std::vector<Finding>& findi
         const Ending recorded = endingFromOutside(loaded->file, session.ranks);
         first = recorded.kind != Symptom::None ? recorded : first;
     }
-    return first;
+    return first.kind != Symptom::None ? first : announcedEnding(access);
 }
 
 } // namespace stopline::replay

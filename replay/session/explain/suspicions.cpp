@@ -35,14 +35,12 @@ const dependences::Path* pathToSymptom(const Inquest& inquest, const Finding& fi
     return best;
 }
 
-/// The finding lies on the way to the symptom: at a step of the first lead, in the failed stack, or at a
-/// statement whose values reach it.
+/// The finding lies on the way to the symptom: at a step of the first lead, or in the failed stack.
 bool isTiedToSymptom(const Inquest& inquest, const Finding& finding) {
     const auto hasSideAt = [&finding](const SourceLocation& place) {
         return sideAt(finding, place) != finding.sides.end();
     };
-    return pathToSymptom(inquest, finding) != nullptr ||
-           std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
+    return std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
            (!inquest.verdicts.empty() &&
             std::ranges::any_of(inquest.verdicts.front().steps, hasSideAt, &Step::location));
 }
@@ -108,6 +106,10 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
     }
     const auto others =
         std::ranges::stable_partition(found, std::bind_front(isTiedToSymptom, std::cref(inquest)));
+    std::ranges::stable_sort(others, {}, [&inquest](const Finding& one) {
+        const dependences::Path* path = pathToSymptom(inquest, one);
+        return path != nullptr ? path->distance : INT_MAX;
+    });
     const auto firstLead = inquest.verdicts.begin();
     for (std::size_t i = 0; i < std::min(found.size(), kMostFindings); ++i) {
         const bool isTied = i < found.size() - others.size();
@@ -115,8 +117,11 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
             continue;
         }
         explain::Verdict& verdict = addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
-        if (const dependences::Path* path = pathToSymptom(inquest, found[i])) {
-            inquest.graph->addPath(verdict, *path);
+        if (!isTied &&
+            pathToSymptom(inquest, found[i]) != nullptr) { // but the graph folds a line's executions
+            verdict.claim =
+                found[i].text +
+                u" Values of that statement reach the symptom, but no experiment shows that this matters."_s;
         }
         const bool mayFollow = inquest.keepsFirstLead && (isTied || !damagesMemory(found[i]));
         if (!mayFollow && (isTied || (hasCrashed && damagesMemory(found[i])))) {
@@ -161,7 +166,8 @@ Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
     co_await nameInputsOfLead(inquest);
     co_await nameCallers(inquest); // these searches can take the rest of the budget
     if (inquest.result.kind == explain::Symptom::Failure &&
-        (inquest.verdicts.empty() || inquest.verdicts.front().blame == Blame::None)) {
+        (inquest.verdicts.empty() ||
+         (inquest.verdicts.front().blame == Blame::None && !inquest.verdicts.front().plot))) {
         const DependenceGraph* graph = co_await DependenceGraph::ofSymptom(inquest);
         const auto verdict = graph->abnormality(u"The failure"_s);
         const auto isShown = [&verdict](const Step& one) {

@@ -1,6 +1,7 @@
 #include "replay/session/explain/trail.h"
 
 #include "replay/causes/chains/operand_choices.h"
+#include "replay/session/explain/abnormal_values.h"
 #include "replay/session/search/input_search.h"
 
 namespace stopline::replay {
@@ -131,6 +132,10 @@ Task<> addInputs(Inquest& inquest, explain::Verdict& verdict, QVector<OriginChoi
         Trail trail;
         co_await extend(inquest, trail, choice);
         co_await extendFurther(inquest, trail, searches - 1);
+        if (const QString fault = abnormalityAt(trail); !fault.isEmpty() && !choice.isNameless) {
+            verdict.claim += u" On rank %1, `%2` comes from %3."_s.arg(rankText(choice.rank),
+                                                                       choice.scalar.expression, fault);
+        }
         for (const OriginLink& link : std::as_const(trail.chain.links)) {
             Step step = Step::of(link, Step::Role::Input);
             if (&link == &trail.chain.links.first()) {

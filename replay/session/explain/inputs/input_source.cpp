@@ -1,6 +1,7 @@
 #include "replay/session/explain/input_source.h"
 
 #include "gdbmi/source/input_text.h"
+#include "replay/session/explain/dependence_graph.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/inputs/job_inputs.h"
@@ -243,6 +244,14 @@ Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
     if (const OriginChain& shown = inquest.session.origin.chain();
         !shown.choices.isEmpty() && !shown.links.isEmpty()) {
         inquest.trails.push_back(std::make_shared<Trail>(Trail{shown})); // as from a crash
+    }
+    if (inquest.graph && inquest.verdicts.front().blame == Blame::None) {
+        std::vector<DependenceGraph::Bridge> bridges = inquest.graph->bridges();
+        std::erase_if(bridges, [](const auto& one) {
+            return !one.trail.values().isEmpty() || one.trail.last.query.cell.bytes.empty();
+        });
+        std::ranges::stable_sort(bridges, &dependences::Path::isBetterThan, &DependenceGraph::Bridge::path);
+        std::ranges::for_each(bridges, [&walk](const auto& one) { walk.add(one.trail.last); });
     }
     for (const Step& step : steps) {
         const auto trail =

@@ -62,6 +62,7 @@ class PrivateJobs::Run : public QObject {
         connect(&m_job, &RecordingJob::finished, this, [this](int code) { exitCode = code; });
         connect(&m_job, &RecordingJob::output, this, [this](int stream, const QByteArray& bytes) {
             static const QRegularExpression kNan(uR"(\bnan\b)"_s, QRegularExpression::CaseInsensitiveOption);
+            announces = announces || announcesFailure(bytes);
             printsNan = printsNan || QString::fromLatin1(bytes).contains(kNan);
             output = stream == 1 ? (output + bytes).right(kMostResultBytes) : output;
         });
@@ -86,6 +87,7 @@ class PrivateJobs::Run : public QObject {
     std::optional<int> exitCode;
     QByteArray output;
     bool printsNan = false;
+    bool announces = false;
 
   private:
     std::shared_ptr<files::StoreLease> m_lease;
@@ -201,10 +203,11 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
     if (!run->hasEvents()) {
         co_return failure(u"a second job has made no MPI call"_s);
     }
+    const bool fails = code != 0 || (m_inquest.ending.isOnlyAnnounced && run->announces);
     Outcome outcome{mayHang                                ? !code
-                    : symptom == explain::Symptom::Failure ? code != 0
+                    : symptom == explain::Symptom::Failure ? fails
                                                            : run->printsNan,
-                    code == 0 && !run->printsNan};
+                    !fails && !run->printsNan};
     const std::function<std::map<QString, QByteArray>()> read = [lease] {
         return readPrivateFiles(lease->ofRun(1));
     };
