@@ -130,8 +130,7 @@ LastRead findLastRead(const experiment::Setup& setup) {
     const seek::Spot failure = seek::authorsSpot(search.image(), search.at(seek::Mark::endOf(end)));
     const Passage* passage = inputs.lastRead();
     LastRead last = inputs.failedOpen();
-    if (last.kind == LastRead::Kind::None && passage != nullptr && passage->isOpen &&
-        !passage->source.file.empty()) {
+    if (last.kind == LastRead::Kind::None && passage != nullptr && passage->isOpen) {
         const bool isText = !passage->bytes.empty() && passage->isText();
         const auto line = isText ? lastSeenLine(setup, *passage) : std::nullopt;
         if (line) {

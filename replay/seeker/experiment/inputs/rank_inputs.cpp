@@ -125,8 +125,10 @@ void RankInputs::onRead(const HookedReplay::Call& call, const seek::ProcessMemor
     const std::uint64_t offset = call.hook.action == FileHook::Action::ReadAt
                                      ? call.arguments[3]
                                      : std::exchange(file.offset, file.offset + size);
-    m_failedOpen = {};
-    m_lastRead = nullptr;
+    if (!file.name.empty()) { // libc reads files of its own for an error message
+        m_failedOpen = {};
+        m_lastRead = nullptr;
+    }
     if (m_keptBytes + size > kMostKeptBytes) {
         return;
     }
@@ -143,7 +145,7 @@ void RankInputs::onRead(const HookedReplay::Call& call, const seek::ProcessMemor
     file.passage->isShort = size < call.arguments[2];
     file.passage->stream = call.hook.hasStream ? call.arguments[0] : 0;
     m_keptBytes += size;
-    m_lastRead = file.passage;
+    m_lastRead = file.name.empty() ? m_lastRead : file.passage;
 }
 
 void RankInputs::addTextMessages(std::uint64_t segment) {

@@ -6,7 +6,10 @@
 #include "replay/session/explain/inputs/job_inputs.h"
 #include "replay/session/search/input_search.h"
 
+#include <cmath>
 #include <csignal>
+#include <deque>
+#include <set>
 
 namespace stopline::replay {
 
@@ -25,6 +28,14 @@ QString variableOf(const OriginChoice& choice) {
 std::string lastNameIn(const QString& expression) {
     static const QRegularExpression kName(uR"((\w+)\s*(\[[^=]*\]|\([^=]*\))?\s*$)"_s);
     return kName.match(expression).captured(1).toStdString();
+}
+
+/// An initial value has no statement, so its first reader stands for it.
+Step earliestStepOf(const Trail& trail) {
+    const QVector<OriginLink>& links = trail.chain.links;
+    const auto placed = std::find_if(links.rbegin(), links.rend(),
+                                     [](const OriginLink& one) { return one.location.known(); });
+    return Step::of(placed != links.rend() ? *placed : trail.end(), Step::Role::Input);
 }
 
 /// Searches breadth first from some operands to the inputs.
@@ -111,8 +122,8 @@ class InputWalk {
             addEqualNumber(node, trail);
         } else if (trail.values().isEmpty() && trail.chain.listsAll &&
                    trail.end().kind != seek::Link::Kind::Produced) {
-            if (!m_flag && trail.chain.kind != u"real" && trail.end().kind <= seek::Link::Kind::Passed) {
-                m_flag = Step::of(trail.end(), Step::Role::Input);
+            if (!m_flag && trail.chain.kind != u"real") {
+                m_flag = earliestStepOf(trail);
             }
             co_await addDefault(node, trail);
         } else if (++m_visits[trail.end().placeText()] <= kMostAtOneLine && m_computations > 0) {
@@ -140,10 +151,7 @@ class InputWalk {
         const QString sentence = node.names.isEmpty()
                                      ? u"%1 %2"_s.arg(value, predicate)
                                      : u"`%1` = %2 %3"_s.arg(node.names.first(), value, predicate);
-        const auto& links = trail.chain.links;
-        const auto placed = std::find_if(links.rbegin(), links.rend(),
-                                         [](const OriginLink& one) { return one.location.known(); });
-        Step step = Step::of(placed != links.rend() ? *placed : trail.end(), Step::Role::Input);
+        Step step = earliestStepOf(trail);
         step.text = sentence;
         m_found.push_back({kind, place, sentence, step, node.distance});
     }
@@ -223,7 +231,7 @@ class InputWalk {
 
 /// No chain of values leads from an index to the bound of its loop, or from an error code to its test.
 Task<> addGuards(Inquest& inquest, InputWalk& walk, Step step) {
-    constexpr std::size_t kMostBranches = 2;
+    constexpr std::size_t kMostBranches = 3;
     const seek::Query query = pathQuery({seek::PathRequest::Kind::Place}, step.moment.value());
     const seek::ExecutedPlace place = co_await inquest.get<seek::ExecutedPlace>(step.rank, query);
     const std::vector<Guard> guards = co_await guardsOf(inquest, place, step.rank, place.stretch.event, true);
@@ -297,7 +305,7 @@ Task<> nameInputsOfLead(Inquest& inquest) {
     std::ranges::transform(walk.found(), std::back_inserter(lines), &InputSource::sentence);
     if (!lines.isEmpty()) {
         addInputFact(inquest,
-                     u"The statement at %1 depends on %2"_s.arg(
+                     u"The values in the lead at %1 depend on %2"_s.arg(
                          lineText(inquest.verdicts.front().steps.first().location),
                          lines.size() > 1 ? u"these inputs, the nearest first:"_s : u"this input:"_s),
                      lines);

@@ -35,7 +35,7 @@ Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
     }
     if (verdict.isConfirmed() || !verdict.evidence.isEmpty()) {
         inquest.addFirstVerdict(verdict);
-    } else if (changed.hasSymptom) {
+    } else if (changed.hasSymptom && changed.hasEnded) {
         inquest.note(opening + u"the job does not end well either"_s);
     }
     co_return Unit{};

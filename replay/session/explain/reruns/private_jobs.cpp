@@ -204,7 +204,7 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
     Outcome outcome{mayHang                                ? !code
                     : symptom == explain::Symptom::Failure ? code != 0
                                                            : run->printsNan,
-                    code == 0 && !run->printsNan};
+                    code == 0 && !run->printsNan, code.has_value()};
     const std::function<std::map<QString, QByteArray>()> read = [lease] {
         return readPrivateFiles(lease->ofRun(1));
     };

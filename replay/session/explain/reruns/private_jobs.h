@@ -12,6 +12,7 @@ class PrivateJobs {
     struct Outcome {
         bool hasSymptom = false; ///< it fails, hangs or prints a NaN, as the examined job does
         bool isHealthy = false;  ///< it ends with code 0, and prints no NaN
+        bool hasEnded = false;
         std::map<QString, QByteArray> results = {}; ///< the ends of its files by name, and of its output
     };
 

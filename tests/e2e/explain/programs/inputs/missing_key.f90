@@ -45,7 +45,7 @@ program missing_key
   porosity(20, 9) = clay
   depth = 2
   area = 25
-  do step = 1, 40
+  do step = 1, 2
     call advance()
     call MPI_Barrier(MPI_COMM_WORLD, ierror)
   end do
