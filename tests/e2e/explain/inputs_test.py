@@ -13,6 +13,9 @@ UNTIDY = "# mapped 25\r\n" + " # or 25\r\n".join(f"\t{key}\t \t25" for key in KE
 
 
 class Tests(ExplainCase):
+    def explain(self, *arguments, code=1):
+        return super().explain("--budget", 400, *arguments, code=code)  # each search gets only a share
+
     def case(self, source, options="-O2"):
         for file in (SOURCES / "inputs").glob(source.split(".")[0] + ".*"):
             shutil.copy(file, self.folder)
@@ -102,7 +105,7 @@ class Tests(ExplainCase):
         program = self.case("several_changes.f90")
         self.stopline("record", "--data=all", "-o", "good.stopline", *job(program, "several_changes.good.nml"))
         before = self.files()
-        self.explain("--budget", 400, *REFERENCE, *job(program, "several_changes.nml"))
+        self.explain(*REFERENCE, *job(program, "several_changes.nml"))
         self.expect_lines("confirmed", "  relaxation = 1.09")
         self.expect_text("facts", "several_changes.nml:4: recharge = 0.035 (good run: recharge = 0.02)")
         self.assertEqual(self.files(), before)
