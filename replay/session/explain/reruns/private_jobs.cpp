@@ -207,7 +207,7 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
     Outcome outcome{mayHang                                ? !code
                     : symptom == explain::Symptom::Failure ? fails
                                                            : run->printsNan,
-                    !fails && !run->printsNan};
+                    !fails && !run->printsNan, code.has_value()};
     const std::function<std::map<QString, QByteArray>()> read = [lease] {
         return readPrivateFiles(lease->ofRun(1));
     };
