@@ -98,8 +98,9 @@ class ChangeCurve {
                 break;
             }
             const double rise = m_levels[i] - m_levels[i - 1];
-            const double next = i < m_peak ? m_levels[i + 1] - m_levels[i] : 0;
-            const double last = i > 1 ? m_levels[i - 1] - m_levels[i - 2] : rise;
+            // Swapped buffers rise in every second step.
+            const double next = m_levels[std::min(i + 2, m_peak)] - m_levels[i];
+            const double last = i > 2 ? m_levels[i - 1] - m_levels[i - 3] : rise / 3;
             if (rise > std::log(kLeastJump) && i > 1 && rise > 2 * last &&
                 (rise > 2 * next || rise > kQuiet * last)) {
                 return i;
@@ -158,6 +159,24 @@ bool beginsWild(const growth::Series& series) {
     return value > kLeastValue && value > kLeastContrast * series.typical;
 }
 
+/// For a rise that is too quick or too ragged to have a shape, as when particles collide.
+std::optional<Onset> findRunaway(const growth::Series& series) {
+    constexpr double kLeastGain = 1e6;
+    constexpr double kFirstSign = 30;
+    const std::vector<Sample>& samples = series.samples;
+    const double base = series.array.bytes == 0 ? std::abs(samples.front().before) : samples.front().size;
+    if (samples.back().size < kLeastGain * std::max(base, 1.0)) {
+        return std::nullopt;
+    }
+    double highest = std::max(base, 1.0);
+    for (std::size_t i = 0; i < samples.size(); highest = std::max(highest, samples[i++].size)) {
+        if (samples[i].size > kFirstSign * highest) {
+            return Onset{Onset::Kind::WildValue, true, i, i, i, 0, samples.back().size / std::max(base, 1.0)};
+        }
+    }
+    return std::nullopt;
+}
+
 } // namespace
 
 std::optional<Onset> findOnset(const growth::Series& series, bool isCut) {
@@ -169,7 +188,7 @@ std::optional<Onset> findOnset(const growth::Series& series, bool isCut) {
     }
     const ChangeCurve curve(series.samples);
     const std::optional<Onset> found = curve.onset(isCut);
-    return found && curve.staysLarge(found->start) ? found : std::nullopt;
+    return found && curve.staysLarge(found->start) ? found : findRunaway(series);
 }
 
 } // namespace stopline::explain

@@ -1,5 +1,7 @@
 #include "replay/seeker/growth/change_meter.h"
 
+#include "replay/seeker/flow/arithmetic.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstring>
@@ -74,6 +76,16 @@ Sample* ChangeMeter::finish(std::uint64_t index, std::uint64_t call) {
         const auto middle = magnitudes.begin() + std::ssize(magnitudes) / 2;
         std::ranges::nth_element(magnitudes, middle);
         m_series.typical = *middle;
+    }
+    // A wild value counts even if it then rests, as the speed of a lost particle does.
+    if (std::abs(sample.value) >= m_recordSize) {
+        m_record = m_peak;
+        m_recordSize = std::abs(sample.value);
+    }
+    const std::size_t width = m_series.array.isSingle ? sizeof(float) : sizeof(double);
+    if (const std::string& part = m_parts.at(m_record.key); m_record.at < part.size() / width) {
+        const double kept = std::abs(flow::realOf(part.substr(m_record.at * width, width)));
+        sample.size = std::isfinite(kept) ? std::max(sample.size, kept) : sample.size;
     }
     m_lastPeak = m_peak;
     sample.index = index;

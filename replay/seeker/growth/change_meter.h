@@ -35,6 +35,8 @@ class ChangeMeter {
     Sample m_sample;
     Peak m_peak;
     Peak m_lastPeak;
+    Peak m_record; ///< the peak with the largest value so far
+    double m_recordSize = 0;
     std::vector<double> m_magnitudes; ///< of some cells, until there is a sample
 };
 

@@ -112,7 +112,7 @@ std::vector<Series> surveyMessages(const seek::CallLog& log, const seek::Root& f
         while (next < events.size() && record.event >= events[next]) {
             survey.finishStep(next++);
         }
-        if (next != 0 && record.call > from.firstSegment) {
+        if (record.call > from.firstSegment) {
             survey.add(record);
         }
         return next == events.size();

@@ -3,6 +3,7 @@
 #include "app/window/main_window.h"
 
 #include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/frames/stack_model.h"
 #include "app/panels/frames/variables_dock.h"
 #include "app/panels/frames/variables_model.h"
 #include "app/panels/status/rank_strip.h"
@@ -389,5 +390,4 @@ class DailyWindowTest : public QObject {
 };
 
 QTEST_MAIN(DailyWindowTest)
-#include "app/panels/frames/stack_model.h"
 #include "window_test.moc"

@@ -56,9 +56,10 @@ class Tests(ExplainCase):
         self.expect_vent("from step 500 on")
 
     def test_growth_before_the_saved_time(self):
-        pause = ("        exchange();", "if (step > 560 && step < 568) sleep(1); exchange();")
+        pause = ("        exchange();", "if (step == 700) sleep(1); exchange();")
         run = self.room(pause, options="-O2 -include unistd.h")
-        self.stopline("record", "--last", "2s", "-o", "run.stopline", *run, code=1)
+        self.stopline("record", "--last", "100ms", "--checkpoint-interval", "1200events", "-o", "run.stopline", *run,
+                      code=1)
         self.explain("run.stopline")
         self.expect_vent("began before the saved time")
 

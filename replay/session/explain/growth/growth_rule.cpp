@@ -23,7 +23,8 @@ bool isDrastic(const BlowUp& found) {
     constexpr double kLarge = 1e3;
     const auto [least, most] =
         std::ranges::minmax(found.samples | std::views::values, {}, &growth::Sample::size);
-    return found.onset.gain > kLarge && most.size > kLarge && most.size > least.size * kLarge / 10;
+    return found.onset.gain > kLarge && most.size > kLarge &&
+           (found.isWild() || most.size > least.size * kLarge / 10);
 }
 
 class GrowthRule {
@@ -256,8 +257,8 @@ class GrowthRule {
     /// Unless the statement `isSettled`, the nearest update with a parameter takes its place.
     Task<> blameStatement(Trail statement, bool isSettled) {
         setSteps(statement);
-        std::vector<Parameter> parameters =
-            co_await findParameters(m_inquest, statement, ParameterScope::AlsoNearby);
+        std::vector<Parameter> parameters = co_await findParameters(
+            m_inquest, statement, isSettled ? ParameterScope::Nearest : ParameterScope::AlsoNearby);
         if (isSettled) {
             std::ranges::stable_sort(parameters, {}, &Parameter::depth);
         } else if (!parameters.empty()) {
@@ -348,7 +349,7 @@ Task<> addParametersOf(Inquest& inquest, explain::Verdict& verdict, const Trail&
         const std::vector<Parameter> parameters =
             co_await findParameters(inquest, statement, ParameterScope::OfUpdate);
         verdict.claim += addParameters(verdict, parameters);
-        inquest.hasNamedInputs = hadNamedInputs; // the statement's own inputs are still missing
+        inquest.hasNamedInputs = hadNamedInputs || !parameters.empty();
     }
     co_return Unit{};
 }

@@ -42,9 +42,12 @@ class ParameterSearch {
             co_await follow(next);
         }
         for (m_searches = 0;
-             scope == ParameterScope::AlsoNearby && !m_open.empty() && m_searches < kSearchesNearby;) {
+             scope != ParameterScope::OfUpdate && !m_open.empty() && m_searches < kSearchesNearby;) {
             const auto next = std::ranges::min_element(
                 m_open, {}, [](const Open& one) { return one.depth + (one.isRound ? -2 : one.order / 2); });
+            if (scope == ParameterScope::Nearest && !m_found.empty() && (next->depth > 1 || !next->isRound)) {
+                break;
+            }
             co_await follow(next);
         }
         co_return Unit{};

@@ -17,7 +17,7 @@ struct Parameter {
     std::optional<Trail> update = {};
 };
 
-enum class ParameterScope : std::uint8_t { OfUpdate, AlsoNearby };
+enum class ParameterScope : std::uint8_t { OfUpdate, Nearest, AlsoNearby };
 /// The nearest first. It gives what it has found within its part of the time.
 Task<std::vector<Parameter>> findParameters(Inquest& inquest, const Trail& statement, ParameterScope scope);
 /// Adds a step for each of the first few inputs, and returns a sentence with them. It is empty if there are

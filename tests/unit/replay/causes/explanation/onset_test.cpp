@@ -42,6 +42,11 @@ TEST(Onset, OfAWildValue) {
     EXPECT_EQ(onsetOf(20, [](int n) { return 1e36 / (n + 1); }).value().kind, Onset::Kind::WildValue);
 }
 
+TEST(Onset, OfARaggedRunaway) {
+    const Onset found = onsetOf(60, [](int n) { return n < 2 ? 1.0 + n : 1e9 + n; }).value();
+    EXPECT_EQ(std::pair(found.kind, found.start), std::pair(Onset::Kind::WildValue, std::size_t{1}));
+}
+
 TEST(Onset, LiesBeforeANonlinearEnd) {
     const Onset found =
         onsetOf(105, [](int n) { return std::pow(1.1, n < 100 ? n : 100 << (n - 100)); }).value();
