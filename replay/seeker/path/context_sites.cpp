@@ -73,7 +73,9 @@ void ContextSites::addLevel(std::size_t level) {
             }
         }
         if (outermost != SIZE_MAX) {
-            Seeds& seeds = m_seeds[function];
+            const seek::Function* hot = m_places.hotPartOf(*function);
+            Seeds& seeds = m_seeds[hot];
+            seeds.coldPart = hot != function ? function : seeds.coldPart;
             seeds.level = std::min(seeds.level, outermost);
             std::ranges::copy(chosen.empty() ? rows : chosen, std::back_inserter(seeds.addresses));
         }
@@ -102,9 +104,15 @@ int ContextSites::lineAfter(const seek::Function& function, Address address,
 }
 
 void ContextSites::addDecisions(const seek::Function& function, const Seeds& seeds) {
-    const expression::FlowGraph graph(
-        {{function.begin, seek::DetourView(m_memory).code(function.begin, function.end - function.begin)}},
-        function.begin);
+    const auto codeOf = [this](const seek::Function& part) {
+        return seek::DetourView(m_memory).code(part.begin, part.end - part.begin);
+    };
+    const seek::Function* cold = seeds.coldPart;
+    const expression::FlowGraph graph =
+        cold != nullptr
+            ? expression::FlowGraph({{cold->begin, codeOf(*cold)}, {function.begin, codeOf(function)}},
+                                    function.begin)
+            : expression::FlowGraph({{function.begin, codeOf(function)}}, function.begin);
     for (const auto& [address, distances] : graph.branchesDeciding(seeds.addresses)) {
         const flow::Instruction* branch = m_code.at(m_memory, address);
         const seek::SourceStack& frames = m_places.framesAt(address);

@@ -31,6 +31,7 @@ class ContextSites {
     struct Seeds {
         std::size_t level = SIZE_MAX;
         std::vector<Address> addresses;
+        const seek::Function* coldPart = nullptr; ///< if it has some of them, as with a `throw`
     };
 
     void addLevel(std::size_t level);

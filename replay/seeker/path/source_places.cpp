@@ -54,6 +54,11 @@ std::vector<const seek::Function*> SourcePlaces::functionsWith(const seek::LineR
     return found;
 }
 
+const seek::Function* SourcePlaces::hotPartOf(const seek::Function& function) const {
+    const seek::Function* hot = function.hotPart != 0 ? m_image.functionAt(function.hotPart) : nullptr;
+    return hot != nullptr ? hot : &function;
+}
+
 std::string SourcePlaces::ownerOf(const seek::LineRange& lines) {
     constexpr int kFurthest = 40;
     std::multimap<int, Address> rows; // by their distance

@@ -20,6 +20,8 @@ class SourcePlaces {
     /// The function in whose source the lines lie. If they have no code, that of the nearest line counts.
     [[nodiscard]] std::string ownerOf(const seek::LineRange& lines);
     [[nodiscard]] seek::ProgramFiles files(int pid) const;
+    /// The function itself, unless the compiler has split it off from another one.
+    [[nodiscard]] const seek::Function* hotPartOf(const seek::Function& function) const;
 
   private:
     [[nodiscard]] std::vector<const seek::Function*> functions() const;
