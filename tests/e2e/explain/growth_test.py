@@ -56,9 +56,11 @@ class Tests(ExplainCase):
         self.expect_vent("from step 500 on")
 
     def test_growth_before_the_saved_time(self):
-        pause = ("        exchange();", "if (step == 700) sleep(1); exchange();")
-        run = self.room(pause, options="-O2 -include unistd.h")
-        self.stopline("record", "--last", "100ms", "--checkpoint-interval", "1200events", "-o", "run.stopline", *run,
+        """Steps 551 to 599 overflow the log."""
+        ballast = ("        exchange();",
+                   "static int ballast[150000]; ballast[0] = step; if (step > 550 && step < 600)\n"
+                   "MPI_Allreduce(MPI_IN_PLACE, ballast, 150000, MPI_INT, MPI_MAX, MPI_COMM_WORLD); exchange();")
+        self.stopline("record", "--last", "3600s", "--log-size", "16M", "-o", "run.stopline", *self.room(ballast),
                       code=1)
         self.explain("run.stopline")
         self.expect_vent("began before the saved time")
@@ -75,6 +77,7 @@ class Tests(ExplainCase):
     def test_behind_a_catch(self):
         self.explain(*self.rod(dt=0.7, limit=1e20))
         self.expect_growth("settings.dt *", "from step 1 on", "rod.in:2: dt 0.7")
+        self.assertIn("energy > settings.limit", self.lines("effect"))
 
     def test_overflow(self):
         self.assertEqual(self.explain(*self.rod(dt=4))["kind"], "nan")

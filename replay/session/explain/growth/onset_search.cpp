@@ -125,8 +125,8 @@ class OnsetSearch {
             // An array that is seldom updated, or a quotient, jumps at the end of a growth.
             const bool isTelling = onset->isAbrupt || (best && best->onset.isAbrupt);
             const bool oscillates = onset->kind == explain::Onset::Kind::Oscillation;
-            if (!best ||
-                (isTelling ? found.clear + 1 < best->start : oscillates && found.start < best->start)) {
+            if (!best || (isTelling ? found.clear + (onset->isAbrupt ? 1 : 0) < best->start
+                                    : oscillates && found.start < best->start)) {
                 best = found;
             }
         }
