@@ -94,8 +94,9 @@ class ParameterSearch {
         const bool hasRound = std::ranges::any_of(operands, isRound);
         for (int i = 0; i < operands.size(); ++i) {
             // A computed time step is not round, but it is small.
-            const bool isCoefficient = (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
-                                       (isCopy || operands[i].scalar.cell.address != user.end().cell.address);
+            const bool isCoefficient =
+                (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
+                (update != &user || operands[i].scalar.cell.address != user.end().cell.address);
             m_open.push_back({operands[i], &user, isCoefficient ? update : nullptr,
                               from.depth + (isCopy ? 0 : 1), i, isRound(operands[i])});
         }
