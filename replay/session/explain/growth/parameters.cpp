@@ -93,6 +93,9 @@ class ParameterSearch {
         const Trail* update = isUpdate(user) ? &user : staysNear ? from.update : nullptr;
         const bool hasRound = std::ranges::any_of(operands, isRound);
         for (int i = 0; i < operands.size(); ++i) {
+            if (const seek::Cell& cell = operands[i].scalar.cell; cell.address == user.end().cell.address) {
+                m_seen.erase({cell.address, cell.bytes}); // a division by 1 keeps the value
+            }
             // A computed time step is not round, but it is small.
             const bool isCoefficient =
                 (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
