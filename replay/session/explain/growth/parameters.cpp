@@ -42,9 +42,12 @@ class ParameterSearch {
             co_await follow(next);
         }
         for (m_searches = 0;
-             scope == ParameterScope::AlsoNearby && !m_open.empty() && m_searches < kSearchesNearby;) {
+             scope != ParameterScope::OfUpdate && !m_open.empty() && m_searches < kSearchesNearby;) {
             const auto next = std::ranges::min_element(
                 m_open, {}, [](const Open& one) { return one.depth + (one.isRound ? -2 : one.order / 2); });
+            if (scope == ParameterScope::Nearest && !m_found.empty() && (next->depth > 1 || !next->isRound)) {
+                break;
+            }
             co_await follow(next);
         }
         co_return Unit{};
@@ -90,9 +93,13 @@ class ParameterSearch {
         const Trail* update = isUpdate(user) ? &user : staysNear ? from.update : nullptr;
         const bool hasRound = std::ranges::any_of(operands, isRound);
         for (int i = 0; i < operands.size(); ++i) {
+            if (const seek::Cell& cell = operands[i].scalar.cell; cell.address == user.end().cell.address) {
+                m_seen.erase({cell.address, cell.bytes}); // a division by 1 keeps the value
+            }
             // A computed time step is not round, but it is small.
-            const bool isCoefficient = (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
-                                       (isCopy || operands[i].scalar.cell.address != user.end().cell.address);
+            const bool isCoefficient =
+                (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
+                (update != &user || operands[i].scalar.cell.address != user.end().cell.address);
             m_open.push_back({operands[i], &user, isCoefficient ? update : nullptr,
                               from.depth + (isCopy ? 0 : 1), i, isRound(operands[i])});
         }
