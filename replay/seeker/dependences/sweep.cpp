@@ -193,9 +193,11 @@ void Sweep::passFlow(const Taken& taken, Sample sample) {
     if (isOwn && !bytewise && want.kind() == Kind::Value) {
         m_graph.noteComputation(want);
     }
+    const bool isResult = isOwn && want.kind() == Kind::Value &&
+                          one.to.base != flow::generalRegister(processor::kSp); // or a spill
     User user = stores ? User() : userOf(at);
     for (std::uint64_t offset = (taken.size + 3) / 4 * 4; stores && offset > 0;) {
-        user = m_graph.noteStore(at + (offset -= 4), isOwn ? want : Want());
+        user = m_graph.noteStore(at + (offset -= 4), isResult ? want : Want());
     }
     user = bytewise ? user : isOwn ? m_now : User();
     if (stores) {

@@ -26,6 +26,8 @@ bool printsAs(double value, const std::string& text) {
     return std::abs(value - shown) <= 0.501 * unit + 1e-15 * std::abs(shown);
 }
 
+constexpr const char* kPythonFormatter = "PyOS_double_to_string";
+
 /// The places in which a function of this name can get a number. Unknown ones are taken to be like printf.
 std::vector<seek::Operand> numberArguments(const std::string& name, const flow::Machine& machine) {
     constexpr unsigned kRealRegisters = 8;
@@ -47,6 +49,8 @@ std::vector<seek::Operand> numberArguments(const std::string& name, const flow::
              ++i) {
             add((has("array") ? machine.number(data) : data) + i * size, size, !has("integer"));
         }
+    } else if (name == kPythonFormatter) {
+        add(flow::vectorRegister(0), sizeof(double), true);
     } else if (has("_ZNSo")) { // std::ostream
         if (has("lsEd") || has("insertId") || has("lsEf")) {
             add(flow::vectorRegister(0), has("lsEf") ? sizeof(float) : sizeof(double), true);
@@ -145,14 +149,15 @@ std::map<seek::Address, std::string> formattersOf(seek::ProgramImage& image) {
     std::map<seek::Address, std::string> entries;
     for (const std::string& file : image.files().files()) {
         const auto is = [&file](const char* library) { return file.find(library) != std::string::npos; };
-        if (!is("/libc.so") && !is("/libc-") && !is("/libstdc++") && !is("/libgfortran")) {
+        if (!is("/libc.so") && !is("/libc-") && !is("/libstdc++") && !is("/libgfortran") &&
+            !is("/bin/python") && !is("/libpython")) {
             continue;
         }
         for (const debuginfo::FunctionSymbol& one : image.files().functionsOf(file)) {
             static const std::regex kFormatter(
                 "_*(IO_)?(f|s|sn)?printf(_chk)?|_ZNSo(lsEd|lsEf|9_M_insertIdE\\w+)|"
                 "_gfortran_transfer_(real|complex|array)_write");
-            if (std::regex_match(one.name, kFormatter)) {
+            if (one.name == kPythonFormatter || std::regex_match(one.name, kFormatter)) {
                 entries[one.begin] = one.name;
             }
         }
@@ -180,7 +185,7 @@ std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const 
         // At the entry, the arguments on the stack have moved.
         if (const auto one = valueLike(text, numberArguments(name, probe.tracee().machine()), mayBeRounded);
             one && (flow::isRegister(one->cell.address) || name.starts_with("_gfortran")) &&
-            search.image().functionAt(caller - 1) != nullptr) {
+            (name == kPythonFormatter || search.image().functionAt(caller - 1) != nullptr)) {
             found = one;
             found->moment = hit.position.at;
             call = seek::CodeMap().callBefore(probe.memory(), caller);
@@ -231,7 +236,7 @@ seek::Operand findPrintedValue(const Setup& setup) {
     // A program can format a number into a string anywhere, and print that later.
     auto entries = formattersOf(search.image());
     std::erase_if(entries, [](const auto& one) {
-        return one.second.find("sprintf") == std::string::npos &&
+        return one.second != kPythonFormatter && one.second.find("sprintf") == std::string::npos &&
                one.second.find("snprintf") == std::string::npos;
     });
     for (const bool mayBeRounded : {false, true}) {

@@ -150,6 +150,35 @@ Task<> addDisagreement(Inquest& inquest, const Omission& omission, const Guard& 
     co_return Unit{};
 }
 
+/// Turning a test inside a wrapper only skips its call. If the waiter has not come to that test, the ranks
+/// have parted in a caller.
+Task<bool> blameExtraCall(Inquest& inquest, const Omission& omission, const Guard& guard) {
+    const seek::ExecutedPlace own = co_await placeOfCall(inquest, omission.instead);
+    const seek::ExecutedPlace theirs = co_await placeOfCall(inquest, omission.waiter);
+    const auto parted = std::ranges::mismatch(own.stack, theirs.stack).in1;
+    const seek::SourceFrame& branch = guard.decision.branch;
+    if (own.stack.end() - parted < 2 || branch.function != own.stack.back().function) {
+        co_return false;
+    }
+    const std::vector<Guard> tested =
+        co_await guardsOf(inquest, own, omission.waiter.rank, theirs.stretch.event, true);
+    if (std::ranges::any_of(tested, [&branch](const Guard& one) { return one.decision.branch == branch; })) {
+        co_return false;
+    }
+    const RecordingApi& recording = inquest.session.recording;
+    explain::Verdict& verdict =
+        inquest.addLead(u"Two ranks disagree. Rank %1 makes one call more than rank %2."_s.arg(
+                            rankText(omission.rank), rankText(omission.waiter.rank)),
+                        Blame::Either);
+    verdict.evidence = u"In a replay without it, the next calls of both ranks match."_s;
+    Step extra = inquest.stepAt(omission.instead, Step::Role::Cause, recording.callText(omission.instead));
+    extra.location = {
+        QString::fromStdString(parted->file), parted->line, QString::fromStdString(parted->function), {}};
+    verdict.add(extra);
+    verdict.add(inquest.stepAt(omission.waiter, Step::Role::Cause, recording.callText(omission.waiter)));
+    co_return true;
+}
+
 /// The first branch whose experiment has ended early, and so has refuted nothing.
 using UntestedBranch = std::optional<std::pair<Omission, Guard>>;
 
@@ -181,6 +210,12 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
         }
         if (!isWanted(trial.changed) || isWanted(trial.control)) {
             continue;
+        }
+        if (ofOwnCall) {
+            const bool isExtra = co_await blameExtraCall(inquest, omission, guard);
+            if (isExtra) {
+                co_return true;
+            }
         }
         const QString call = QString::fromStdString(trial.changed.call);
         const QString evidence =

@@ -196,7 +196,12 @@ class DifferenceRule {
         co_await skipHarmlessMessages();
         const bool differs = !m_report.differences.empty();
         if (m_report.sameRanks && (differs || m_comparison.pausedRank())) {
-            co_return co_await followMessage();
+            co_await followMessage();
+            const auto isEmpty = [](const explain::Verdict& one) { return one.steps.isEmpty(); };
+            if (m_inquest.verdicts.remove_if(isEmpty) != 0) { // no contribution to a reduction was paired
+                co_await compareNumbers();
+            }
+            co_return Unit{};
         }
         if (differs) {
             setSymptom(m_report.differences.front());

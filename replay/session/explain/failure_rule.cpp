@@ -80,11 +80,12 @@ Task<> followBadAddress(Inquest& inquest, RankId rank) {
         use.callers = inquest.failedStack().mid(1);
         if (const seek::Link& end = trail.chain.answer.links.back();
             end.kind == seek::Link::Kind::Unset && !end.by.empty()) {
+            const QString name = QString::fromStdString(end.by);
             verdict = {
                 .claim =
-                    u"`%1` is never set on the way that rank %2 takes through %3. Its register still has a value of a caller."_s
-                        .arg(QString::fromStdString(end.by), rankText(trail.end().rank),
-                             trail.end().location.function),
+                    u"%1 is never set on the way that rank %2 takes through %3. Its register still has a value of a caller."_s
+                        .arg(name.contains(u' ') ? Inquest::sentence(name).chopped(1) : u"`%1`"_s.arg(name),
+                             rankText(trail.end().rank), trail.end().location.function),
                 .steps = {use, Step::of(trail.end(), Step::Role::Input)},
                 .blame = Blame::Cause};
             inquest.keepsFirstLead = true;
@@ -116,6 +117,12 @@ Task<bool> endsEitherWay(Inquest& inquest, const Guard& guard) {
              : !end.call.starts_with("MPI_") || end.call == "MPI_Abort" || end.call == "MPI_Finalize");
 }
 
+/// The tests of a program's own printf only decide which rank prints.
+bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
+    const QString statement = inquest.statementAt({QString::fromStdString(frame.file), frame.line, {}, {}});
+    return statement.contains(u"vprintf") || statement.contains(u"vfprintf");
+}
+
 /// The last test outside error handlers, as the jumps of its line, the latest first. Empty if there is none.
 Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
     constexpr std::uint64_t kMostCalls = 4;
@@ -133,6 +140,10 @@ Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const see
                 }));
             if (place.stack.empty() || guard->decision.branch.function == place.stack.front().function) {
                 co_return line;
+            }
+            if (guard->decision.branch.function == place.stack.back().function &&
+                printsForCaller(inquest, place.stack.back())) {
+                continue;
             }
             const bool isInHandler = co_await endsEitherWay(inquest, *guard);
             if (!isInHandler) {
@@ -174,14 +185,24 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
             co_return place;
         }
     }
-    query = {seek::Query::Kind::LastLine};
-    const auto& lines = inquest.searches.output().lines();
-    const auto last = std::find_if(lines.rbegin(), lines.rend(),
-                                   [&view](const auto& one) { return one.rank == view.rank; });
-    if (last != lines.rend()) {
-        query = co_await inquest.searches.output().queryFor(std::size_t(lines.rend() - last - 1));
+    // The last lines can be those of a runtime library, which a replay does not print.
+    constexpr std::size_t kMostLines = 4;
+    const OutputMoments& output = inquest.searches.output();
+    std::vector<seek::Query> queries;
+    for (std::size_t i = output.lines().size(); i-- > 0 && queries.size() < kMostLines;) {
+        const auto& printed = output.lines()[i];
+        if (printed.rank == view.rank && !printed.text.trimmed().isEmpty() && !printed.text.startsWith('#') &&
+            !printed.text.startsWith("\tat ")) {
+            query = co_await output.queryFor(i);
+            queries.push_back(query);
+        }
     }
-    const seek::Answer line = co_await inquest.ask(view.rank, query);
+    queries.push_back({seek::Query::Kind::LastLine});
+    Result<seek::Answer> found = failure(u"no place"_s);
+    for (std::size_t i = 0; i < queries.size() && !found; ++i) {
+        found = co_await attempt(inquest.ask(view.rank, queries[i]));
+    }
+    const seek::Answer line = co_await found;
     query = pathQuery({seek::PathRequest::Kind::Place}, line.spot.moment);
     co_return co_await inquest.get<seek::ExecutedPlace>(view.rank, query);
 }

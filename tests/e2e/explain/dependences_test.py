@@ -2,7 +2,7 @@
 import re
 import unittest
 
-from explain_case import REFERENCE, ExplainCase, job
+from explain_case import REFERENCE, SOURCES, ExplainCase, job
 
 PLATE = "dependences/plate.c"
 STALE = ("exchange(u);", "if (step != 2) exchange(u);")
@@ -122,6 +122,33 @@ class Tests(ExplainCase):
         self.assertIn("a pointer or an integer that is read here as", self.expect("lead", "BUG")["claim"])
         self.explain("--number", "cost =", *self.case(source, ("(&x,", "(x,"), ("0.25 + me", "1e-310 * (1 + me)")))
         self.assertEqual(self.reply["verdicts"][0]["claim"], "The number is computed here, from these inputs.")
+
+    def test_far_abnormal_values(self):
+        for options in ("-O0", NATIVE):
+            program = self.case("far_causes.c", options=options)
+            self.explain("--number", "Error:", *program, "overflow")
+            self.assertIn("70000 * 70000", self.expect("lead", "AREA")["claim"])
+            self.explain("--number", "Error:", *program, "unset")
+            self.assertIn("The number depends on memory that was never set.",
+                          [one["claim"] for one in self.reply["verdicts"]])
+            self.explain("--number", "Error:", *program, "none")
+            self.assertEqual([one["claim"] for one in self.reply["verdicts"]],
+                             ["The number is computed here, from these inputs."])
+
+    def test_announced_failure(self):
+        program = self.case("far_causes.c", options="-O0")
+        self.assertEqual(self.explain(*program, "announced")["symptom"],
+                         'Rank 0 prints "ERROR: the front is too fast", and exits with code 0.')
+        self.expect_traced("TEST")
+        self.expect_no_symptom(*program, "none")
+
+    def test_extra_call_of_a_wrapper(self):
+        self.explain(*self.case("far_causes.c", ("/* EXTRA */", "share(&side); /* EXTRA */"), options="-O0"), "none")
+        self.assertIn("Rank 1 makes one call more than rank 0", self.expect_either("EXTRA")["claim"])
+
+    def test_number_of_python(self):
+        self.explain("--number", "mean =", *job(self.python(), SOURCES / "dependences/printed_mean.py"))
+        self.expect_traced("MEAN")
 
 
 if __name__ == "__main__":

@@ -33,9 +33,10 @@ std::optional<Link> findUnsetRegister(const HistorySearch& search, Mark moment, 
             const std::string name = search.image().files().variableInRegister(reader, number);
             const std::string value = valueAt(moment);
             // The function's rarely run part, which lies elsewhere, may have set it.
-            return std::ranges::count(machine::kSavedRegisters, number) != 0 && !name.empty() &&
+            return std::ranges::count(machine::kSavedRegisters, number) != 0 &&
                            valueAt(last->moment()) == value
-                       ? std::optional(Link{Link::Kind::Unset, spotOf(*last), value, name})
+                       ? std::optional(Link{Link::Kind::Unset, spotOf(*last), value,
+                                            name.empty() ? "a local variable" : name})
                        : std::nullopt;
         }
         reader = last->stack.front().pc;

@@ -22,7 +22,7 @@ namespace {
 /// Empty for an address or a description.
 QString variableOf(const OriginChoice& choice) {
     const QString& text = choice.scalar.expression;
-    return text.startsWith(u"*(") || text.contains(u' ') ? QString() : text;
+    return text == u"*" || text.startsWith(u"*(") || text.contains(u' ') ? QString() : text;
 }
 
 /// "dt" of "solver->dt[2]".

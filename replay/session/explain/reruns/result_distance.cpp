@@ -49,6 +49,11 @@ void ResultDistance::addLine(Figures& figures, const QString& file, const QStrin
             // The rows of a table add up. Of other lines, the last one counts.
             Figure& figure = figures[{file, pattern, column++}];
             const bool adds = !file.isEmpty() && !figure.line.isNull() && pattern.trimmed().isEmpty();
+            // The ranks' lines arrive in any order, so of their integers the largest counts.
+            if (file.isEmpty() && !figure.line.isNull() && !number.text.contains(u'.') &&
+                value < figure.value) {
+                continue;
+            }
             figure = adds ? Figure{std::abs(figure.value) + std::abs(value), u""_s} : Figure{value, line};
         }
     }
