@@ -77,7 +77,8 @@ class ChangeCurve {
             --top;
         }
         std::size_t foot = top;
-        for (std::size_t i = top; i-- > 0 && foot - i <= std::max(kLeastPlateau, (top - foot) / 2);) {
+        for (std::size_t i = top; i > 0 && foot - i < std::max(kLeastPlateau, (top - foot) / 2);) {
+            --i;
             const std::size_t span = (top - foot + 1) / 2;
             const double slope = span == 0 ? 0 : (m_levels[foot + span] - m_levels[foot]) / double(span);
             if (m_levels[foot] - m_levels[i] >

@@ -131,7 +131,7 @@ std::vector<Series> surveyArrays(seek::Replays& replays, const std::vector<Array
     const std::unique_ptr<seek::Probe> probe = replays.reach(before(index));
     ArraySurvey survey(*probe, arrays);
     survey.takeSample(index, calls[index]);
-    while (++index < calls.size() && calls[index] > calls[index - 1]) {
+    for (++index; index < calls.size() && calls[index] > calls[index - 1]; ++index) {
         seek::Walk(*probe, seek::Position::on(before(index - 1)), before(index)).next();
         survey.takeSample(index, calls[index]);
     }

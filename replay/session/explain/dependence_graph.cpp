@@ -213,7 +213,7 @@ Task<> DependenceGraph::build() {
                 return std::tuple(one.source.why != SourceWhy::Abnormal, -int(one.source.path.kind),
                                   one.source.path.distance);
             });
-            const Open value = *next;
+            const Open value = std::move(*next);
             m_open.erase(next);
             const Status followed = co_await attempt(follow(value));
             if (!followed) {

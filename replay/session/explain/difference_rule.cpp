@@ -288,10 +288,15 @@ class DifferenceRule {
         constexpr int kMostTests = 4;
         const QString site = compare::siteText(difference.call.site);
         if (!m_report.sameRanks && gathersBlocks(difference) && m_results->coverage().hasReadFile &&
-            (m_symptom || m_results->coverage().otherFiles.empty()) && !m_options.ignored.contains(site)) {
+            !m_options.ignored.contains(site)) {
             m_inquest.note(
                 u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s
                     .arg(site));
+            if (!m_symptom) {
+                m_inquest.result.coverage.push_back({u"wrong values in the data gathered at "_s + site,
+                                                     {},
+                                                     {{u"it differs, and not all results were compared"_s}}});
+            }
             m_options.ignored << site;
             co_return true;
         }

@@ -107,6 +107,7 @@ class Tests(ExplainCase):
         self.expect_no_symptom(*REFERENCE, *job(self.record_formats(*files), *files))
         self.expect_text("notes", "same values in another order", "blocks.txt could not", "shares.log could not",
                          "shared file pointer", "In all, 6 files")
+        self.expect_text("notRuledOut", "values in the data gathered at")
 
     def test_folder(self):
         self.keep_in_folder("out.nc")

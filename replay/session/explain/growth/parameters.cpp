@@ -107,7 +107,7 @@ class ParameterSearch {
 
     Task<> follow(std::list<Open>::iterator next) {
         constexpr int kMostRoundVisits = 8;
-        const Open open = *next;
+        const Open open = std::move(*next);
         m_open.erase(next);
         if (!m_seen.emplace(open.operand.scalar.cell.address, open.operand.scalar.cell.bytes).second) {
             co_return Unit{};
