@@ -117,6 +117,7 @@ class Tests(Case):
         for seeds in ("1030-1030", "1039-1039", "2004-2004"):  # branches with one line, and regrouped products
             self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds=seeds)
         self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds="5017-5017")  # a branch at the line of `if`
+        self.check_loops("gcc15", "-Ofast", "-flto", "-march=native", seeds="7001-7019")  # one at the line of `use`
         self.check_loops("gcc", "-O3", "-march=native", seeds="5031-5031")  # vector code with scalar stores
 
     def test_loops_of_clang(self):

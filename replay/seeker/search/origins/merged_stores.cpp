@@ -5,6 +5,7 @@
 #include "replay/seeker/expression/constructs.h"
 
 #include <algorithm>
+#include <set>
 
 namespace stopline::seek {
 
@@ -45,6 +46,15 @@ class StoreSource {
             return one.firstLine() <= line && line <= one.lastLine() && !expression::assignedBy(one).empty();
         });
         return found != m_statements.end() ? &*found : nullptr;
+    }
+
+    [[nodiscard]] bool declaresAt(int line) const {
+        static const std::set<std::string> kWords{"use", "include", "implicit", "program"};
+        return assignmentAt(line) == nullptr &&
+               std::ranges::any_of(m_statements, [line](const source::Statement& one) {
+                   return one.firstLine() == line &&
+                          kWords.contains(source::Statement{one.tokens.first(1), true}.code());
+               });
     }
 
     /// Their first lines. With a `target`, only those that have this left side.
@@ -110,6 +120,11 @@ std::vector<int> chooseAmong(std::vector<int> rivals, int own, const std::vector
 }
 
 } // namespace
+
+bool onlyDeclares(const debuginfo::CodeLine& place) {
+    return source::isFortranFile(place.file) &&
+           StoreSource(place.file, source::readText(place.file)).declaresAt(place.line);
+}
 
 bool hasLostItsLine(const debuginfo::CodeLine& store, const debuginfo::CodeLine& maker) {
     const std::string text = source::readText(store.file);

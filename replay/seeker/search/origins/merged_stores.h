@@ -26,4 +26,7 @@ struct StoreLines {
 /// The statements that may have stored the value, the likeliest first. Never empty.
 [[nodiscard]] std::vector<int> possibleAssignments(const StoreLines& store);
 
+/// gfortran gives the head of a program to code that has lost its line.
+[[nodiscard]] bool onlyDeclares(const debuginfo::CodeLine& place);
+
 } // namespace stopline::seek

@@ -320,9 +320,12 @@ bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
     }
     Spot& spot = m_answer.links.back().spot;
     const debuginfo::CodeLine own = files.innermostLineAt(code);
-    const auto last = isOptimised && !m_makers.empty() && own.file == spot.file &&
-                              m_search.image().functionAt(m_makers.front()) == frame.function
-                          ? files.lineAt(m_makers.front())
+    const bool isNowhere = isOptimised && onlyDeclares(own);
+    const auto placed = std::ranges::find_if(
+        m_makers, [&](Address one) { return !isNowhere || files.innermostLineAt(one).line != own.line; });
+    const auto last = isOptimised && placed != m_makers.end() && own.file == spot.file &&
+                              m_search.image().functionAt(*placed) == frame.function
+                          ? files.lineAt(*placed)
                           : std::nullopt;
     if (last && (last->line != own.line || last->file != own.file) && hasLostItsLine(own, *last)) {
         std::tie(spot.file, spot.line, spot.function) = std::tie(last->file, last->line, last->function);
