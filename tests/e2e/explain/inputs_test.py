@@ -123,6 +123,14 @@ class Tests(ExplainCase):
         self.expect_lines("lead", "20.0")
         self.assertEqual(float((self.folder / "depths.out").read_text()), 690)
 
+    def test_kept_run(self):
+        program = self.depths()
+        self.script("run; wait exited; keep-good good.stopline", *job(program))
+        self.assertEqual(self.explain(*REFERENCE, *job(program), code=0)["facts"], [])
+        self.edit("depths.in", "2.0\n4", "20.0\n5")
+        self.explain(*REFERENCE, *job(program))
+        self.expect_lines("lead", "20.0")
+
     def test_number_from_a_binary_file(self):
         self.explain("--number", "deepest =", *job(self.depths()))
         self.expect_text("facts", "comes from byte 240 of depths.bin", "comes from depths.in:2: 2.0")

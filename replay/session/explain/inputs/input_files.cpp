@@ -5,6 +5,7 @@
 #include "tracelib/files/journal.h"
 
 #include <QDir>
+#include <set>
 
 namespace stopline::replay {
 
@@ -36,7 +37,7 @@ explain::Step InputFile::stepAt(int line, const QString& text) const {
 }
 
 std::vector<InputFile> readInputFiles(const files::Store& store, const QString& directory,
-                                      const std::string& standardInput) {
+                                      const std::string& standardInput, const files::Store& examined) {
     constexpr std::uint64_t kMostBytes = 64 << 20;
     const QString prefix = QDir(directory).canonicalPath() + u'/';
     std::multimap<std::uint64_t, std::pair<std::string, files::FileState>> bySize;
@@ -46,6 +47,11 @@ std::vector<InputFile> readInputFiles(const files::Store& store, const QString& 
             !QDir::match(u"*.py *.pyc *.so *.so.* help-*.txt"_s, fromNative(files::nameOf(path)))) {
             bySize.emplace(read->size, std::pair(std::string(path.view()), *read));
         }
+    });
+    // A saved run keeps its inputs among the originals too, so the examined job tells which ones are outputs.
+    std::set<std::string> written;
+    examined.forEach(files::kOriginals, [&written](std::string_view, const files::Path& path) {
+        written.emplace(files::nameOf(path));
     });
     std::vector<InputFile> inputs;
     if (!standardInput.empty()) {
@@ -64,7 +70,9 @@ std::vector<InputFile> readInputFiles(const files::Store& store, const QString& 
         input.isKnown = !input.hasChanged && total <= kMostBytes && file.open(QIODevice::ReadOnly);
         input.bytes = input.isKnown ? file.read(qint64(size)).toStdString() : "";
         // Fortran opens its outputs for reading too, and a backtrace reads the program.
-        if (!store.has(files::kOriginals, path) && !input.bytes.starts_with("\177ELF")) {
+        const bool isOutput =
+            store.has(files::kOriginals, path) && written.contains(std::string(files::nameOf(path)));
+        if (!isOutput && !input.bytes.starts_with("\177ELF")) {
             inputs.push_back(std::move(input));
         }
     }

@@ -24,7 +24,8 @@ Task<JobInputs*> JobInputs::of(Inquest& inquest) {
                                                                   inquest.recording.execution().io.input] {
             return readInputFiles(*store, launch.workingDirectory,
                                   launch.inputFile.isEmpty() ? typed.toStdString()
-                                                             : source::readText(toNative(launch.inputFile)));
+                                                             : source::readText(toNative(launch.inputFile)),
+                                  *store);
         };
         inputs->m_files = co_await Inquest::inBackground(read);
     }

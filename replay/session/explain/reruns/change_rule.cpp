@@ -24,9 +24,9 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
                                              const RecordingFile& file) {
     const std::function<std::vector<InputFile>()> read =
         [path, directory = fromNative(file.directory), journal = QByteArray::fromStdString(file.fileJournal),
-         typed = file.input] {
+         typed = file.input, examined = inquest.inputs->store()] {
             const CreatedStore store = createReplayStore(QDir::tempPath(), path, journal);
-            return store.lease ? readInputFiles(store.lease->ofRun(0), directory, typed)
+            return store.lease ? readInputFiles(store.lease->ofRun(0), directory, typed, *examined)
                                : std::vector<InputFile>();
         };
     std::vector<InputFile> files = co_await Inquest::inBackground(read);
@@ -289,7 +289,9 @@ Task<bool> explainChangedInput(Inquest& inquest) {
     GoodResults recording;
     co_await recording.open(path);
     const RecordingFile& good = recording.file();
-    if (good.ranks.empty() || good.fileJournal.empty() || !inputs->store()) {
+    const bool hidesInputs =
+        inputs->files().empty() && !inquest.session.recording.openedRecording().isEmpty();
+    if (hidesInputs || good.ranks.empty() || good.fileJournal.empty() || !inputs->store()) {
         co_return false;
     }
     const std::vector<InputFile> goodFiles = co_await inputsOfGoodRun(inquest, path, good);
