@@ -1,4 +1,6 @@
 // Rank 1 runs out of memory in the way that the argument chooses.
+// The unchecked conversions and allocations are the subject of the test.
+// NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion,clang-analyzer-*)
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
@@ -37,3 +39,4 @@ int main(int argc, char** argv) {
     }
     MPI_Finalize();
 }
+// NOLINTEND(bugprone-unchecked-string-to-number-conversion,clang-analyzer-*)

@@ -1,4 +1,6 @@
 // Reads the same number in many ways. Rank 1 stores all of them.
+// The unchecked conversions and allocations are the subject of the test.
+// NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion,clang-analyzer-*)
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -44,3 +46,4 @@ int main(int argc, char** argv) {
     constant = atof("25");
     MPI_Finalize(); // END
 }
+// NOLINTEND(bugprone-unchecked-string-to-number-conversion,clang-analyzer-*)
