@@ -20,8 +20,8 @@ from stencil_rows import job
 
 def seeker_megabytes(*command: str) -> float:
     """The peak of the largest seeker. Checkpoints and replays have a budget of their own."""
-    peak = 0
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL) as run:
+    peak, quiet = 0, subprocess.DEVNULL
+    with subprocess.Popen(command, stdin=quiet, stdout=quiet, stderr=quiet) as run:
         while run.poll() is None:
             time.sleep(0.2)
             for process in descendants():
