@@ -46,7 +46,10 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
     dwarf_getsrclines(&unit, &table, &count);
     std::map<const char*, std::string> paths; // empty for other files
     const bool isFortran = isGnuFortran(unit);
-    const bool mayLackMarks = !isFortran && !marksStatements(unit);
+    const auto mayLackMarks = [&unit] { // the skeleton of a split unit does not name its compiler
+        const Dwarf_Die content = debuginfo::contentOf(unit).value_or(unit);
+        return !isGnuFortran(content) && !marksStatements(content);
+    };
     std::uint64_t previous = 0;
     for (std::size_t i = 0; i < count; ++i) {
         Dwarf_Line* entry = dwarf_onesrcline(table, i);
@@ -62,7 +65,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
         Dwarf_Addr address = 0;
         dwarf_lineaddr(entry, &address);
         point.view = std::exchange(previous, ends ? 0 : address) == address ? point.view + 1 : 0;
-        statement = statement || (mayLackMarks && number == line);
+        statement = statement || (number == line && mayLackMarks());
         const bool continues = isFortran && !rows.empty() && number == rows[0].line;
         if (name == nullptr || !(statement || continues) || ends || number < line ||
             (!rows.empty() && number > rows[0].line)) {
