@@ -157,6 +157,10 @@ void MemoryCheckRun::awaitEnd(const std::function<bool()>& isHopeless, QDeadline
             m_session.findings().noteTimeout();
             break;
         }
+        // The test holds the job, and one that prints new lines does not repeat itself.
+        if (m_output.hasNewLineWithin(interval * 3 / 4) && interval < 60s) {
+            continue;
+        }
         if (isHopeless() || jobIsOver()) {
             break;
         }

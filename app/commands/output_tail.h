@@ -1,7 +1,9 @@
 #pragma once
 
+#include <QByteArrayList>
 #include <QString>
 
+#include <chrono>
 #include <cstdio>
 
 namespace stopline::app {
@@ -19,10 +21,17 @@ class OutputTail {
     void add(const QByteArray& bytes) {
         constexpr qsizetype kKeptBytes = 256 << 10;
         m_bytes += bytes;
+        m_latest = std::chrono::steady_clock::now();
         if (const qsizetype excess = m_bytes.size() - kKeptBytes; excess > 0) {
             m_bytes.remove(0, excess);
             m_omitted += excess;
         }
+    }
+    /// The last line is so recent, and differs from those before it.
+    [[nodiscard]] bool hasNewLineWithin(std::chrono::milliseconds time) const {
+        QByteArrayList lines = m_bytes.left(m_bytes.lastIndexOf('\n') + 1).trimmed().split('\n');
+        const QByteArray last = lines.takeLast();
+        return std::chrono::steady_clock::now() - m_latest < time && !last.isEmpty() && !lines.contains(last);
     }
     [[nodiscard]] QString text() const {
         return (m_omitted > 0 ? QStringLiteral("[%1 earlier bytes are omitted]\n").arg(m_omitted)
@@ -33,6 +42,7 @@ class OutputTail {
   private:
     QByteArray m_bytes;
     qint64 m_omitted = 0;
+    std::chrono::steady_clock::time_point m_latest;
 };
 
 } // namespace stopline::app

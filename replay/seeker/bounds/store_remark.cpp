@@ -33,14 +33,15 @@ std::optional<Address> baseOf(const Site& site, const seek::HistorySearch& searc
     }
     // A loop has advanced the pointer itself.
     const seek::StackFrame frame = search.image().unwind(probe.tracee(), 2).front();
-    const auto made = search.lastIn({seek::Position::on(moment.back(UINT64_MAX)), moment},
-                                    search.inFrame(frame, {site.savedAt}));
-    return made ? std::optional(search.replays()
-                                    .reach(made->moment())
-                                    ->registers()
-                                    .inDwarfOrder()
-                                    .at(site.save.from.reg))
-                : std::nullopt;
+    for (const seek::Window& window : search.windowsBefore(moment)) {
+        if (window.from.at.calls != moment.calls) {
+            break;
+        }
+        if (const auto made = search.lastIn(window, search.inFrame(frame, {site.savedAt}))) {
+            return search.replays().reach(made->moment())->registers().inDwarfOrder().at(site.save.from.reg);
+        }
+    }
+    return std::nullopt;
 }
 
 } // namespace

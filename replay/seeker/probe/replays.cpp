@@ -91,6 +91,7 @@ void Replays::refresh() {
 }
 
 bool Replays::addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop) {
+    m_idle.reset();
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         if (holdsStop(slot, stop) && !m_assignments.contains(stop)) {
             m_assignments[stop] = {
@@ -128,6 +129,11 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
             best = one;
         }
     }
+    if (auto idle = std::move(m_idle);
+        idle && m_idleAt.calls == moment.calls && m_idleAt.leadsTo(moment) && start.leadsTo(m_idleAt)) {
+        start = m_idleAt;
+        return idle;
+    }
     for (const auto& [stop, one] : m_assignments) {
         if (one.moment.leadsTo(moment) && start.leadsTo(one.moment)) {
             start = one.moment;
@@ -146,6 +152,26 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
         return probe;
     }
     return startAt(root);
+}
+
+/// Other threads would run on.
+void Replays::park(std::unique_ptr<Probe> probe, const Mark& moment) {
+    if (m_reuses && m_assignments.empty() && !m_inquiry.sawThreads && !probe->tracee().hasThreads() &&
+        (moment.hops.empty() || moment.hops.back().trigger.kind <= Trigger::Kind::Write)) {
+        m_idle = std::move(probe);
+        m_idleAt = moment;
+    }
+}
+
+std::set<std::uint64_t> Replays::quickWritesBefore(const Mark& moment) const {
+    std::set<std::uint64_t> distances;
+    for (const Snapshot& one : m_snapshots) {
+        if (one.moment.calls == moment.calls && one.moment.endsWith(Trigger::Kind::Write) &&
+            one.moment.leadsTo(moment)) {
+            distances.insert(moment.length() - one.moment.length());
+        }
+    }
+    return distances;
 }
 
 /// A later step back will need the starts of the segments before it, which took longest to reach.
@@ -235,6 +261,12 @@ std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
 
 bool Replays::trimSnapshots(std::uint64_t bytes) {
     constexpr int kMostSnapshots = 12;
+    constexpr int kMostInSegments = 7; // the starts of segments take longer to reach again
+    if (m_snapshots.size() > kMostSnapshots) {
+        m_snapshots.remove_if([count = 0](const Snapshot& one) mutable {
+            return !one.moment.hops.empty() && ++count > kMostInSegments;
+        });
+    }
     m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
         return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
     });
@@ -282,10 +314,13 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     }
     auto begin = Clock::now();
     Mark at;
+    const bool onlyForks = !m_idle;
     auto probe = startBefore(moment, at);
     STOPLINE_ASSERT(at.leadsTo(moment), "a probe starts on the way to its destination");
     STOPLINE_LOG("probe ", probe->tracee().pid(), " goes from ", at.text(), " to ", moment.text());
-    m_forkTime = Clock::now() - begin;
+    if (onlyForks) {
+        m_forkTime = Clock::now() - begin;
+    }
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     begin = Clock::now();
     for (const Mark& stage : stagesTo(moment)) {
@@ -307,11 +342,25 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     return probe;
 }
 
+bool Replays::isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const {
+    return Clock::now() - m_reached >= forksApart * m_forkTime && !hit.skimmed && !hit.inCall &&
+           !probe.tracee().hasThreads() && m_inquiry.control.interval != 0 &&
+           m_inquiry.control.refusal.load() <= trace::DataLimit::Budget && canAfford(probe);
+}
+
+bool Replays::keepForLater(Probe& probe, const Hit& hit) {
+    constexpr int kForksApart = 4;
+    if (!isWorthKeeping(probe, hit, kForksApart)) {
+        return false;
+    }
+    probe.tracee().patches().removeAll();
+    keep(probe, hit.position.at);
+    return true;
+}
+
 bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 20;
-    if (Clock::now() - m_reached < kForksApart * m_forkTime || hit.skimmed || hit.inCall ||
-        probe.tracee().hasThreads() || m_inquiry.control.interval == 0 ||
-        m_inquiry.control.refusal.load() > trace::DataLimit::Budget || !canAfford(probe)) {
+    if (!isWorthKeeping(probe, hit, kForksApart)) {
         return false;
     }
     probe.tracee().patches().removeAll();

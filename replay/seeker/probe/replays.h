@@ -19,6 +19,21 @@ struct Root {
 /// Brings probes to moments. It keeps snapshots at those that took long to reach.
 class Replays {
   public:
+    /// While it exists, the probe of a look() goes on to the next destination if that lies ahead.
+    class Reuse {
+      public:
+        explicit Reuse(Replays& replays) : m_replays(replays) { replays.m_reuses = true; }
+        ~Reuse() {
+            m_replays.m_reuses = false;
+            m_replays.m_idle.reset();
+        }
+        Reuse(const Reuse&) = delete;
+        Reuse& operator=(const Reuse&) = delete;
+
+      private:
+        Replays& m_replays;
+    };
+
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
     /// For another thread. It knows the same checkpoints, and has no snapshots.
     Replays(Inquiry& inquiry, const Replays& other)
@@ -37,9 +52,21 @@ class Replays {
     /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
     [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
+    /// Returns `read(probe)` for a probe at the moment. It must neither move nor change the probe.
+    template <typename Read>
+    auto look(const Mark& moment, const Read& read) {
+        std::unique_ptr<Probe> probe = reach(moment);
+        auto result = read(*probe);
+        park(std::move(probe), moment);
+        return result;
+    }
+    /// The snapshots at writes on the way to a moment in their segment, by their distance in occurrences.
+    [[nodiscard]] std::set<std::uint64_t> quickWritesBefore(const Mark& moment) const;
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);
+    /// The same for a hit to which the next probes will go.
+    bool keepForLater(Probe& probe, const Hit& hit);
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
     bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
@@ -65,6 +92,8 @@ class Replays {
     /// Null unless a shortcut lies after `start` and leads to `moment`. Otherwise it moves `start`.
     std::unique_ptr<Probe> takeShortcut(const Root& root, const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;
+    [[nodiscard]] bool isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const;
+    void park(std::unique_ptr<Probe> probe, const Mark& moment);
     bool keep(Probe& probe, const Mark& moment);
 
     Inquiry& m_inquiry;
@@ -74,6 +103,9 @@ class Replays {
     std::vector<Root> m_shortcuts;   ///< of shadows, latest first; their lineage is that of their slots
     std::list<Snapshot> m_snapshots; ///< most recently used first
     std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
+    bool m_reuses = false;
+    std::unique_ptr<Probe> m_idle;
+    Mark m_idleAt;
 };
 
 } // namespace stopline::seek

@@ -68,7 +68,9 @@ std::vector<Window> HistorySearch::windowsBefore(const Mark& moment) const {
         }
         add(from);
     };
-    for (const std::uint64_t occurrences : {1UL, 16UL, 4096UL, UINT64_MAX}) {
+    std::set<std::uint64_t> distances = m_replays.quickWritesBefore(moment);
+    distances.insert({1, 16, 4096, UINT64_MAX});
+    for (const std::uint64_t occurrences : distances) {
         extend(moment.back(occurrences));
     }
     const std::vector<Root>& roots = m_replays.roots();
@@ -156,16 +158,19 @@ std::optional<Found> HistorySearch::firstIn(Window window, const Wanted& wanted)
 /// Stopping at every line of a loop would be slow. So an address is ignored after a few hits, and the search
 /// starts again from the last hit that was seen. Its address is the rarest, as that of an outer loop, and is
 /// then counted to the end. A loop nest costs the sum of its lengths, not their product.
-std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) const {
+std::optional<Found> HistorySearch::narrow(Window window, const Wanted& wanted) const {
     constexpr int kHitsPerAddress = 4;
-    std::optional<Hit> best;
+    std::optional<Found> best;
     std::set<Address, std::greater<>> shared; // after the exit of a loop, its head need not be counted
     for (bool complete = false; !complete;) {
         const Mark start = window.from.at;
         const auto probe = m_replays.reach(start);
+        if (wanted.onStart) {
+            wanted.onStart(*probe);
+        }
         FilteredWalk hits(*probe, window, wanted);
         const Trigger counted =
-            best ? best->trigger
+            best ? best->hit.trigger
                  : Trigger::code(wanted.observed.code.size() == 1 ? wanted.observed.code[0] : 0);
         std::map<Address, int> seen;
         complete = true;
@@ -178,12 +183,20 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
             if (hit->threadPc == 0) {
                 window.from = hit->position;
             }
-            best = std::move(hit);
-            if (best->trigger == counted && best->position.at != start &&
-                m_replays.keepOnTheWay(*probe, *best)) {
+            // The stack of a rare write saves a replay to it.
+            const bool isRareWrite = hit->trigger.kind == Trigger::Kind::Write && !hit->skimmed &&
+                                     !hit->inCall && !m_replays.sawThreads() &&
+                                     !probe->tracee().hasThreads() && wanted.observed.code.size() <= 1 &&
+                                     ++seen[hit->trigger.address] <= 2 * kHitsPerAddress;
+            best = isRareWrite ? describe(*hit, *probe) : Found{*hit, {}};
+            if (hit->trigger == counted && hit->position.at != start &&
+                m_replays.keepOnTheWay(*probe, *hit)) {
                 complete = false;
                 break;
             }
+        }
+        if (complete && wanted.onEnd) {
+            wanted.onEnd(*probe);
         }
         shared.insert(probe->tracee().sharedCode().begin(), probe->tracee().sharedCode().end());
     }
@@ -191,9 +204,9 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
     for (const Address address : shared) {
         Wanted one{{{address}, {}, wanted.observed.skims}, wanted.accepts};
         one.observed.thread = wanted.observed.thread;
-        if (const auto hit = narrow(window, one)) {
-            best = hit;
-            window.from = hit->position;
+        if (const auto found = narrow(window, one)) {
+            best = found;
+            window.from = found->hit.position;
         }
     }
     return best;
@@ -201,22 +214,26 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
 
 std::optional<Found> HistorySearch::lastIn(const Window& window, const Wanted& wanted) const {
     // The last hit is mostly acceptable, and without looking at each the kernel can count them.
-    Wanted any{wanted.observed, {}, wanted.onlyChanges};
+    Wanted any = wanted;
+    any.accepts = {};
     any.observed.skims = !wanted.onlyChanges;
-    auto hit = narrow(window, any);
+    auto found = narrow(window, any);
     STOPLINE_LOG("window from ", window.from.at.text(), " to ", window.to.text(), ": ",
-                 hit ? hit->position.at.text() : "no hit");
+                 found ? found->moment().text() : "no hit");
     STOPLINE_ASSERT(
-        !hit || (window.from.at.calls <= hit->position.at.calls && hit->position.at.calls <= window.to.calls),
+        !found || (window.from.at.calls <= found->moment().calls && found->moment().calls <= window.to.calls),
         "a hit lies in its window");
-    if (hit) {
-        const auto probe = m_replays.reach(hit->position.at);
-        if (!wanted.accepts || hit->threadPc != 0 || wanted.accepts(*hit, *probe)) {
-            return describe(*hit, *probe);
-        }
-        hit = narrow(window, wanted);
+    if (!found || (!wanted.accepts && !found->stack.empty())) {
+        return found;
     }
-    return hit ? std::optional(describe(*hit, *m_replays.reach(hit->position.at))) : std::nullopt;
+    const Hit hit = found->hit;
+    found = m_replays.look(hit.position.at, [&](Probe& probe) {
+        return !wanted.accepts || hit.threadPc != 0 || wanted.accepts(hit, probe)
+                   ? std::optional(describe(hit, probe))
+                   : std::nullopt;
+    });
+    found = found ? found : narrow(window, wanted);
+    return found && found->stack.empty() ? describe(found->hit, *m_replays.reach(found->moment())) : found;
 }
 
 std::optional<Found> HistorySearch::last(const Mark& before, const Wanted& wanted) const {
@@ -259,32 +276,51 @@ Found HistorySearch::lastRow(const Mark& before, const StackFrame& frame) const 
     throw nothingFound("earlier line");
 }
 
-/// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
-/// counting the iterations up to it.
-Mark HistorySearch::throughNeighbour(const Found& write) const {
-    constexpr Address kDistance = 192; // a multiple of common element sizes, and wider than a vector store
+Mark HistorySearch::throughWriteBeside(const Mark& write, Address distance) const {
     constexpr int kMostHits = 200;
-    Mark moment = write.moment();
-    if (moment.endsWith(Trigger::Kind::Write)) {
-        if (m_lastDetour.first == moment) {
-            return m_lastDetour.second;
-        }
-        std::vector<Trigger> neighbours(2, write.hit.trigger);
-        neighbours[0].address -= kDistance;
-        neighbours[1].address += kDistance;
-        int hits = 0;
-        forEach({Position::on(moment.back(1)), write.moment()}, {{{}, neighbours}},
-                [&](const Hit& hit, Probe& probe) {
-                    // Libraries use the stack differently from replay to replay, which would spoil the count.
-                    if (hit.threadPc != 0 || m_image.functionAt(probe.registers().pc()) == nullptr) {
-                        return false;
-                    }
-                    moment = hit.position.onTo(write.moment());
-                    return ++hits < kMostHits;
-                });
-        m_lastDetour = {write.moment(), moment};
+    std::vector<Trigger> neighbours(2, write.hops.back().trigger);
+    neighbours[0].address -= distance;
+    neighbours[1].address += distance;
+    Position last = Position::on(write.back(1));
+    int hits = 0;
+    for (bool goesOn = true; std::exchange(goesOn, false);) {
+        forEach({last, write}, {{{}, neighbours}}, [&](const Hit& hit, Probe& probe) {
+            // Libraries use the stack differently from replay to replay, which would spoil the count.
+            if (hit.threadPc != 0 || hit.inCall || m_image.functionAt(probe.registers().pc()) == nullptr) {
+                return false;
+            }
+            last = hit.position;
+            goesOn = ++hits == 1 && m_replays.keepForLater(probe, hit);
+            return !goesOn && hits < kMostHits;
+        });
     }
-    return moment;
+    return last.onTo(write);
+}
+
+/// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
+/// counting the iterations up to it. In a large array, one in an earlier row does the same for outer loops.
+Mark HistorySearch::throughNeighbour(const Found& write) const {
+    constexpr Address kNear = 192; // a multiple of common element sizes, and wider than a vector store
+    constexpr Address kFar = 128 * kNear;
+    constexpr Address kLargeArray = 8 << 20;
+    const Mark& moment = write.moment();
+    if (!moment.endsWith(Trigger::Kind::Write)) {
+        return moment;
+    }
+    if (m_lastDetour.first != moment) {
+        const auto isLargeAround =
+            [at = moment.hops.back().trigger.address](const ProcessMemory::Region& one) {
+                return one.kind != ProcessMemory::Region::Kind::Stack && one.end - one.begin >= kLargeArray &&
+                       one.begin < at && at < one.end;
+            };
+        const bool isLarge = !m_replays.sawThreads() && write.stack.front().function != nullptr &&
+                             m_replays.look(moment.back(1), [&](const Probe& probe) {
+                                 return std::ranges::any_of(probe.memory().regions(), isLargeAround);
+                             });
+        m_lastDetour = {moment,
+                        throughWriteBeside(isLarge ? throughWriteBeside(moment, kFar) : moment, kNear)};
+    }
+    return m_lastDetour.second;
 }
 
 Found HistorySearch::rowOfWrite(const Found& write, const StackFrame& frame) const {
@@ -306,7 +342,7 @@ Found HistorySearch::describe(const Hit& hit, Probe& probe) const {
 }
 
 Found HistorySearch::at(const Mark& moment) const {
-    return describe({{}, Position::on(moment)}, *m_replays.reach(moment));
+    return m_replays.look(moment, [&](Probe& probe) { return describe({{}, Position::on(moment)}, probe); });
 }
 
 SearchError HistorySearch::nothingFound(const std::string& what) const {

@@ -16,6 +16,9 @@ struct Wanted {
     /// Looks at the probe at a hit. Empty: every hit counts.
     std::function<bool(const Hit&, Probe&)> accepts = {};
     bool onlyChanges = false; ///< a write of the old value does not count
+    /// For lastIn(). They see the probe at the start and the end of each replay up to the window's end.
+    std::function<void(Probe&)> onStart = {};
+    std::function<void(Probe&)> onEnd = {};
 };
 
 struct Found {
@@ -62,7 +65,10 @@ class HistorySearch {
     [[nodiscard]] SearchError nothingFound(const std::string& what) const;
 
   private:
-    [[nodiscard]] std::optional<Hit> narrow(Window window, const Wanted& wanted) const;
+    /// The result has a stack only if that was cheap.
+    [[nodiscard]] std::optional<Found> narrow(Window window, const Wanted& wanted) const;
+    /// Leads the way to a write through the last one at this distance in memory.
+    [[nodiscard]] Mark throughWriteBeside(const Mark& write, Address distance) const;
 
     Replays& m_replays;
     ProgramImage& m_image;

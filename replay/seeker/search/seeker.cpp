@@ -39,8 +39,15 @@ Answer Seeker::answer(const Query& query) {
     m_inquiry.doubts.clear();
     m_inquiry.passes = 0;
     STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ", query.mark.text());
+    std::string key;
     try {
         m_inquiry.tick();
+        m_replays.refresh();
+        key = AnswerCache::keyOf(query, m_inquiry, m_replays);
+        if (const Answer* known = m_answers.find(key)) {
+            return *known;
+        }
+        const Replays::Reuse reuse(m_replays);
         perform(query, result);
     } catch (const SearchError& error) {
         result.error = error.what();
@@ -62,6 +69,7 @@ Answer Seeker::answer(const Query& query) {
     for (const std::string& doubt : result.doubts) {
         STOPLINE_LOG("doubt: ", doubt);
     }
+    m_answers.add(key, result);
     return result;
 }
 
@@ -90,7 +98,6 @@ void Seeker::takeCheckpoint(const Query& query) {
 void Seeker::perform(const Query& query, Answer& result) {
     using Kind = Query::Kind;
     const QueryContext& context = m_inquiry.context;
-    m_replays.refresh();
     m_inquiry.coverage =
         Coverage(double(context.end.calls + 1) -
                  double(std::min(m_replays.roots().front().firstSegment, context.end.calls)));

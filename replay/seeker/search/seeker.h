@@ -1,10 +1,11 @@
 #pragma once
 
+#include "replay/seeker/search/answer_cache.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::seek {
 
-/// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
+/// Answers the queries about one rank. It keeps line tables, snapshots and answers from one to the next.
 class Seeker {
   public:
     using Extension = std::function<void(Inquiry&, const HistorySearch&, const Query&, Answer&)>;
@@ -29,6 +30,7 @@ class Seeker {
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};
+    AnswerCache m_answers;
 };
 
 } // namespace stopline::seek

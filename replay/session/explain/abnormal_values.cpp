@@ -52,14 +52,19 @@ Task<> blameIndex(Inquest& inquest, QJsonValue found, Step crash) {
 
 } // namespace
 
+bool isSubnormal(const Scalar& scalar) {
+    std::uint64_t bits = 0;
+    scalar.cell.bytes.copy(reinterpret_cast<char*>(&bits), sizeof bits);
+    const std::uint64_t leastNormal = std::uint64_t{1}
+                                      << (scalar.cell.bytes.size() == sizeof(float) ? 23 : 52);
+    return scalar.kind == u"real" && bits != 0 && bits < leastNormal;
+}
+
 bool isReadAsOtherType(const Trail& trail) {
     using enum seek::Link::Kind;
     const seek::Answer& answer = trail.chain.answer;
     const seek::Link& last = answer.links.back();
-    std::uint64_t bits = 0;
-    last.value.copy(reinterpret_cast<char*>(&bits), sizeof bits);
-    const std::uint64_t leastNormal = std::uint64_t{1} << (last.value.size() == sizeof(float) ? 23 : 52);
-    return trail.chain.kind == u"real" && bits != 0 && bits < leastNormal &&
+    return isSubnormal({{}, trail.chain.kind, {0, last.value}}) &&
            (last.kind == Assigned || last.kind == Passed || last.kind == Computed) &&
            answer.computation.gap.empty() &&
            std::ranges::none_of(answer.computation.operands,

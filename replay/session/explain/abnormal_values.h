@@ -5,6 +5,8 @@
 
 namespace stopline::replay {
 
+/// A positive integer or a pointer is so when it is read as a real number.
+[[nodiscard]] bool isSubnormal(const Scalar& scalar);
 /// Completes "The number depends on ..." for the last value of a trail. Empty if nothing is abnormal about
 /// it.
 [[nodiscard]] QString abnormalityAt(const Trail& trail);

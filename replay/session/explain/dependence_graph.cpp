@@ -210,8 +210,9 @@ Task<> DependenceGraph::build() {
     while (goesOn() && !m_open.empty()) {
         for (int count = 0; count < kBridgesBetweenSweeps && goesOn() && !m_open.empty(); ++count) {
             const auto next = std::ranges::min_element(m_open, {}, [](const Open& one) {
-                return std::tuple(one.source.why != SourceWhy::Abnormal, -int(one.source.path.kind),
-                                  one.source.path.distance);
+                const bool isSuspect =
+                    one.source.why == SourceWhy::Abnormal || (one.choice && isSubnormal(one.choice->scalar));
+                return std::tuple(!isSuspect, -int(one.source.path.kind), one.source.path.distance);
             });
             const Open value = std::move(*next);
             m_open.erase(next);

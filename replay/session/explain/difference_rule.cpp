@@ -123,7 +123,10 @@ class DifferenceRule {
         m_results.emplace(m_inquest, m_report, m_options.tolerance);
         co_await m_results->open();
         if (hasFinished()) {
-            m_symptom = co_await m_results->findDifference();
+            std::vector<Task<>> replays;
+            replays.push_back(findSymptom());
+            replays.push_back(prepareNumbers());
+            co_await runAll(replays);
             describeCoverage();
         }
         if (m_symptom) {
@@ -154,6 +157,26 @@ class DifferenceRule {
     [[nodiscard]] bool hasFinished() const { return hasFinishedNormally(m_inquest); }
     [[nodiscard]] bool isNumberInFile() const {
         return m_symptom && m_symptom->output.stream == 0 && m_symptom->difference.isReal();
+    }
+
+    Task<> findSymptom() {
+        m_symptom = co_await m_results->findDifference();
+        co_return Unit{};
+    }
+
+    /// That takes a whole replay of the good run. A failure comes again when the numbers are needed.
+    Task<> prepareNumbers() {
+        if (!m_report.sameRanks && !m_report.differences.empty()) {
+            Future<Result<OriginChain>> prepared;
+            m_inquest.goodRun.prepare(m_options.reference, RankId(0));
+            m_inquest.goodRun.whenReady(prepared.handler());
+            const Result<OriginChain> ready = co_await prepared;
+            co_await nextTurn();
+            if (!ready) {
+                m_inquest.goodRun.close();
+            }
+        }
+        co_return Unit{};
     }
 
     void describeCoverage() {
@@ -387,6 +410,9 @@ class DifferenceRule {
         m_inquest.endQueries();
         m_inquest.setActivity(u"following the difference"_s);
         const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
+        if (values.good.rank == m_inquest.goodRun.rank()) {
+            m_inquest.searches.originCommands().shareGoodReplay(m_inquest.goodRun);
+        }
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
                                                values.bad, values.good, good));
     }

@@ -123,6 +123,22 @@ bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
     return statement.contains(u"vprintf") || statement.contains(u"vfprintf");
 }
 
+/// As in `if (rank == 0) print`.
+Task<bool> onlyTestsRank(Inquest& inquest, const Guard& guard) {
+    constexpr int kMostCopies = 4;
+    const seek::Mark moment = co_await momentOf(inquest, guard);
+    OriginChoice next{guard.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+    Trail trail;
+    for (int copies = 0; copies <= kMostCopies; ++copies) {
+        co_await extendQuietly(inquest, trail, next);
+        if (trail.values().size() != 1 || trail.values().first().scalar.kind == u"real") {
+            break;
+        }
+        next = trail.values().first();
+    }
+    co_return trail.chain.answer.links.back().by == "MPI_Comm_rank";
+}
+
 /// The last test outside error handlers, as the jumps of its line, the latest first. Empty if there is none.
 Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const seek::ExecutedPlace& place) {
     constexpr std::uint64_t kMostCalls = 4;
@@ -138,6 +154,13 @@ Task<std::vector<Guard>> decisiveGuards(Inquest& inquest, RankId rank, const see
                 guard, std::find_if(guard, guards.end(), [&guard](const Guard& one) {
                     return one.decision.branch != guard->decision.branch || one.leadsAway();
                 }));
+            if (line.size() == 1 && inquest.ending.failed.value().phase != RankPhase::Stopped) {
+                const bool choosesPrinter = co_await onlyTestsRank(inquest, *guard);
+                if (choosesPrinter) {
+                    inHandler = inHandler.empty() ? line : inHandler;
+                    continue;
+                }
+            }
             if (place.stack.empty() || guard->decision.branch.function == place.stack.front().function) {
                 co_return line;
             }

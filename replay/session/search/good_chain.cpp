@@ -64,26 +64,39 @@ void GoodChain::open(const QString& recording, RankId rank) {
         m_advance.start();
         return;
     }
-    m_session = m_factory();
-    m_recording = recording;
-    m_rank = rank;
+    adopt(m_factory(), recording, rank);
     m_stage = Stage::Opening;
-    SessionEvents* events = &m_session->events;
-    connect(events, &SessionEvents::originChanged, &m_advance, qOverload<>(&QTimer::start));
-    connect(events, &SessionEvents::operationFinished, this, [this](bool ok, const QString& text) {
-        if (m_stage == Stage::Opening && !ok) {
-            m_recording.clear();
-            finish(Error{ErrorCode::Unavailable, text});
-        } else if (m_stage == Stage::Opening) {
-            m_stage = Stage::Waiting;
-        }
-        m_advance.start();
-    });
     AloneOptions alone;
     alone.rank = rank.value();
     alone.ignoreSends = true; // timings and padding differ
     m_session->job.setReplayOptions(alone, {});
     m_session->job.openRecording(recording);
+}
+
+void GoodChain::shareReplayOf(const GoodChain& other) {
+    if (other.m_stage == Stage::Ready && other.m_status && other.m_session != m_session) {
+        stop();
+        adopt(other.m_session, other.m_recording, other.m_rank);
+    }
+}
+
+void GoodChain::adopt(std::shared_ptr<const Implementations> session, const QString& recording, RankId rank) {
+    m_listener = std::make_unique<QObject>();
+    m_session = std::move(session);
+    m_recording = recording;
+    m_rank = rank;
+    SessionEvents* events = &m_session->events;
+    connect(events, &SessionEvents::originChanged, m_listener.get(), [this] { m_advance.start(); });
+    connect(events, &SessionEvents::operationFinished, m_listener.get(),
+            [this](bool ok, const QString& text) {
+                if (m_stage == Stage::Opening && !ok) {
+                    m_recording.clear();
+                    finish(Error{ErrorCode::Unavailable, text});
+                } else if (m_stage == Stage::Opening) {
+                    m_stage = Stage::Waiting;
+                }
+                m_advance.start();
+            });
 }
 
 void GoodChain::follow(qsizetype choice) {

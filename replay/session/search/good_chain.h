@@ -19,6 +19,8 @@ class GoodChain : public QObject {
     void start(const QString& recording, OriginChoice choice);
     /// Replays a rank for queries, without a chain.
     void prepare(const QString& recording, RankId rank);
+    /// Takes the replay of another chain for the next start(), if that has one. They must not search at once.
+    void shareReplayOf(const GoodChain& other);
     /// Follows a choice of its own chain.
     void follow(qsizetype choice);
     void showTerm(quint64 term);
@@ -43,6 +45,7 @@ class GoodChain : public QObject {
   private:
     enum class Stage : std::uint8_t { Stopped, Opening, Waiting, Searching, Ready };
     void open(const QString& recording, RankId rank);
+    void adopt(std::shared_ptr<const Implementations> session, const QString& recording, RankId rank);
     void request(std::function<Status()> search);
     void advance();
     void finish(const Status& status);
@@ -56,6 +59,7 @@ class GoodChain : public QObject {
     std::function<Status()> m_request; ///< begins the search once the session is free; empty: there is none
     ResultHandler<OriginChain> m_handler;
     QTimer m_advance;
+    std::unique_ptr<QObject> m_listener; ///< of the present session
 };
 
 } // namespace stopline::replay

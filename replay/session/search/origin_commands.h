@@ -52,6 +52,7 @@ class OriginCommands final : public QObject, public OriginApi {
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
     /// Only while the chain is compared with one.
     [[nodiscard]] const OriginChain& goodChain() const { return m_goodChain.chain(); }
+    void shareGoodReplay(const GoodChain& other) { m_goodChain.shareReplayOf(other); }
     [[nodiscard]] const VerdictTest& verdictTest() const { return m_test; }
     [[nodiscard]] const ChainSearch& extension() const { return m_extension; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }

@@ -1,5 +1,6 @@
 #include "replay/seeker/search/origins/allocation_search.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
 #include <elfutils/libdwfl.h>
@@ -39,18 +40,39 @@ std::uint64_t AllocationSearch::lineageOf(const Window& window) const {
 }
 
 /// The library keeps the record, so the replay does not stop at any call.
-AllocationSearch::Scan AllocationSearch::scan(const Window& window, const Trigger& watched) const {
-    Scan result{window, {watched.address, 0, 0, 0, 0, {}, 0}};
-    char* const record = reinterpret_cast<char*>(&result.record);
-    const auto probe = m_search.replays().reach(window.from.at);
-    if (!probe->memory().write(m_watch, {record, sizeof result.record})) {
+AllocationSearch::Scan AllocationSearch::beginScan(const Window& window, const Trigger& watched,
+                                                   const Probe& probe) const {
+    Scan begun{
+        window, {watched.address, 0, 0, 0, 0, {}, 0}, probe.memory().read(watched.address, watched.size)};
+    if (!probe.memory().write(m_watch, {reinterpret_cast<char*>(&begun.record), sizeof begun.record})) {
         throw SearchError("lost a replay process; the host may be out of memory");
     }
-    result.before = probe->memory().read(watched.address, watched.size);
+    return begun;
+}
+
+void AllocationSearch::endScan(Scan& begun, const Trigger& watched, const Probe& probe) const {
+    begun.after = probe.memory().read(watched.address, watched.size);
+    probe.memory()
+        .read(m_watch, sizeof begun.record)
+        .copy(reinterpret_cast<char*>(&begun.record), sizeof begun.record);
+}
+
+AllocationSearch::Scan AllocationSearch::scan(const Window& window, const Trigger& watched) const {
+    const auto probe = m_search.replays().reach(window.from.at);
+    Scan result = beginScan(window, watched, *probe);
     Walk(*probe, window.from, window.to).next();
-    result.after = probe->memory().read(watched.address, watched.size);
-    probe->memory().read(m_watch, sizeof result.record).copy(record, sizeof result.record);
+    endScan(result, watched, *probe);
     return result;
+}
+
+void AllocationSearch::accompany(const Window& window, const Trigger& watched, Wanted& write) {
+    STOPLINE_ASSERT(write.observed.code.empty(), "one replay covers the window");
+    if (m_watch != 0) {
+        write.onStart = [=, this](const Probe& probe) { m_begun = beginScan(window, watched, probe); };
+        write.onEnd = [=, this](const Probe& probe) {
+            endScan(m_accompanied.emplace(m_begun), watched, probe);
+        };
+    }
 }
 
 Wanted AllocationSearch::callOf(const Window& window, Address begin, std::uint64_t bytes) const {
@@ -88,6 +110,7 @@ std::string AllocationSearch::nameOf(const Found& found, trace::Allocator alloca
 
 std::optional<Allocation> AllocationSearch::lastIn(const Window& window, const Trigger& watched,
                                                    const std::optional<Found>& write) {
+    const std::optional<Scan> whole = std::exchange(m_accompanied, std::nullopt);
     Window rest = window;
     const bool inAnyThread = write && write->moment().endsWith(Trigger::Kind::Store);
     if (write) {
@@ -96,10 +119,11 @@ std::optional<Allocation> AllocationSearch::lastIn(const Window& window, const T
                     : inAnyThread     ? Position::on({write->moment().calls})
                                       : write->hit.position;
     }
-    if (m_watch == 0 || (write && write->hit.threadPc != 0) || rest.from.at == rest.to) {
+    if (m_watch == 0 || (write && write->hit.threadPc != 0) || rest.from.at == rest.to ||
+        (write && whole && whole->record.count == 0)) {
         return std::nullopt;
     }
-    Scan now = scan(rest, watched);
+    Scan now = whole && !write ? *whole : scan(rest, watched);
     const BlockWatch::Record block = now.record;
     std::optional<Allocation> allocation;
     if (block.count >

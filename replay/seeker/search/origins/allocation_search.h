@@ -19,6 +19,9 @@ class AllocationSearch {
   public:
     AllocationSearch(Inquiry& inquiry, const HistorySearch& search);
 
+    /// Lets the search for a write to the watched bytes also look for their allocation. If there is none,
+    /// the next lastIn() needs no replay.
+    void accompany(const Window& window, const Trigger& watched, Wanted& write);
     /// The last allocation in the window that covers the watched bytes. It must follow `write`, if there is
     /// one.
     [[nodiscard]] std::optional<Allocation> lastIn(const Window& window, const Trigger& watched,
@@ -39,6 +42,8 @@ class AllocationSearch {
         std::string before = {}; ///< the watched bytes, as the next one
         std::string after = {};
     };
+    [[nodiscard]] Scan beginScan(const Window& window, const Trigger& watched, const Probe& probe) const;
+    void endScan(Scan& begun, const Trigger& watched, const Probe& probe) const;
     [[nodiscard]] Scan scan(const Window& window, const Trigger& watched) const;
     [[nodiscard]] Wanted callOf(const Window& window, Address begin, std::uint64_t bytes) const;
     [[nodiscard]] Found lastCall(const Window& window, Address begin, std::uint64_t bytes) const;
@@ -49,6 +54,8 @@ class AllocationSearch {
     const HistorySearch& m_search;
     Address m_watch; ///< 0: the process has none
     std::vector<Scan> m_scans;
+    Scan m_begun;
+    std::optional<Scan> m_accompanied;
     bool m_changed = false;
 };
 

@@ -1,5 +1,6 @@
 #include "replay/seeker/search/origins/instruction_trace.h"
 
+#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/search/origins/step_recorder.h"
 
@@ -78,7 +79,11 @@ InstructionTrace InstructionTracer::before(const Mark& end, Address inside) cons
     constexpr int kMostLoops = 6;
     auto probe = m_search.replays().reach(end);
     const Stack lastStack = m_search.image().unwind(probe->tracee());
-    Position from = anchorBefore(end, *probe, lastStack, inside);
+    const std::pair key(wire::encode(end), inside);
+    if (!m_anchors.contains(key)) {
+        m_anchors.emplace(key, anchorBefore(end, *probe, lastStack, inside));
+    }
+    Position& from = m_anchors.at(key);
     for (int loops = 0; loops < kMostLoops; ++loops) {
         probe = m_search.replays().reach(from.at);
         StepRecorder recorder(*probe, m_search.image(), m_code, lastStack);

@@ -65,6 +65,8 @@ class InstructionTracer {
 
     const HistorySearch& m_search;
     CodeMap& m_code;
+    /// The terms of a sum share the loads before their loop.
+    mutable std::map<std::pair<std::string, Address>, Position> m_anchors;
 };
 
 } // namespace stopline::seek

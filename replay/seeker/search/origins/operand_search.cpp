@@ -109,10 +109,10 @@ std::optional<Mark> OperandSearch::lastSpill(const Slice::Open& open) const {
 
 Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool real, std::set<Input> ends) {
     const int mostTraces = m_compares ? 40 : 24;
-    auto probe = m_search.replays().reach(end);
-    Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends),
-                m_compares);
-    probe.reset();
+    Slice slice = m_search.replays().look(end, [&](Probe& probe) {
+        return Slice(m_search.image(), probe.memory(), m_search.image().unwind(probe.tracee()),
+                     std::move(ends), m_compares);
+    });
     InstructionTrace trace = m_tracer.before(end);
     const Slice::Want whole = wholeValue(value, real, end);
     std::vector<Slice::Want> wants{flow::isRegister(value.at) ? whole : storedPart(trace, whole)};

@@ -184,16 +184,16 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
     }
     Wanted wanted;
     bool isPrivate = false;
-    {
-        const auto probe = m_search.replays().reach(m_moment);
-        const Stack stack = m_search.image().unwind(probe->tracee());
-        if (const StackFrame* owner = frameHolding(stack, probe->registers().sp(), m_address)) {
-            wanted =
-                m_search.inFrame(*owner, {owner->function->begin}); // earlier writes were to other variables
+    const Trigger write = m_search.replays().look(m_moment, [&](Probe& probe) {
+        const Stack stack = m_search.image().unwind(probe.tracee());
+        if (const StackFrame* owner = frameHolding(stack, probe.registers().sp(), m_address)) {
+            // Earlier writes were to other variables.
+            wanted = m_search.inFrame(*owner, {owner->function->begin});
             isPrivate = isPrivateFrame(stack, *owner);
         }
-        wanted.observed.others = {m_search.watch(*probe, m_address, m_value.size()).front()};
-    }
+        return m_search.watch(probe, m_address, m_value.size()).front();
+    });
+    wanted.observed.others = {write};
     // The way to a store follows the main thread, for which each write of a worker is a stop.
     if (isPrivate && m_moment.endsWith(Trigger::Kind::Store) &&
         m_moment.hops.back().trigger.address != wanted.observed.others.front().address) {
@@ -212,9 +212,14 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         // in the next.
         const bool overlaps =
             m_inquiry.sawThreads && !window.to.hops.empty() && m_search.replays().assignments().empty();
+        const bool isOnHeap = watched.lineage != 0 && wanted.observed.code.empty();
+        Wanted own = wanted;
+        if (isOnHeap && !overlaps) {
+            allocations.accompany(window, watched, own);
+        }
         auto found = ThreadSearch(m_inquiry, m_search)
-                         .lastIn({window.from, overlaps ? m_moment : window.to}, wanted, isPrivate);
-        if (watched.lineage != 0 && wanted.observed.code.empty()) {
+                         .lastIn({window.from, overlaps ? m_moment : window.to}, own, isPrivate);
+        if (isOnHeap) {
             allocation = allocations.lastIn(window, watched, found);
         }
         if (allocation && allocations.sawChange()) {
@@ -272,7 +277,9 @@ bool OriginSearch::followOnce() {
     if (write->hit.inCall) {
         return explainCall(*write);
     }
-    const auto probe = m_search.replays().reach(write->moment());
+    const Mark stored =
+        write->stack.front().function != nullptr ? m_search.throughNeighbour(*write) : write->moment();
+    const auto probe = m_search.replays().reach(stored);
     if (const std::string written = probe->memory().read(m_address, m_value.size());
         written != m_value && !(m_python.present() && isReversed(written, m_value))) {
         if (m_python.covers(write->stack) && m_address % sizeof(double) == 0 &&
@@ -298,7 +305,7 @@ bool OriginSearch::followOnce() {
         return explainLibrary(*write, *frame);
     }
     const std::string remark =
-        m_inquiry.remarkOnStore ? m_inquiry.remarkOnStore(*probe, write->moment(), m_address) : "";
+        m_inquiry.remarkOnStore ? m_inquiry.remarkOnStore(*probe, stored, m_address) : "";
     explainAssignment(*write);
     if (Link& link = m_answer.links.back(); link.kind == Link::Kind::Assigned) {
         link.by = remark;
