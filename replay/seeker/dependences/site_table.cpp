@@ -1,6 +1,7 @@
 #include "replay/seeker/dependences/site_table.h"
 
 #include "replay/seeker/probe/detour_view.h"
+#include "replay/seeker/search/fatal_calls.h"
 #include "replay/seeker/search/origins/discarded_value.h"
 
 namespace stopline::dependences {
@@ -52,9 +53,10 @@ const std::vector<Address>* SiteTable::decidersOf(Entry& entry) {
     if (graph == m_graphs.end()) {
         const std::string bytes =
             seek::DetourView(m_code).code(function.begin, function.end - function.begin);
-        graph =
-            m_graphs.emplace(function.begin, expression::FlowGraph({{function.begin, bytes}}, function.begin))
-                .first;
+        graph = m_graphs
+                    .emplace(function.begin,
+                             seek::graphWithEnds(m_code.pid(), {{function.begin, bytes}}, function.begin))
+                    .first;
     }
     const std::vector<Address>*& known = m_blockDeciders[graph->second.blockOf(code)];
     known = known != nullptr ? known : &*m_deciders.insert(graph->second.jumpsControlling(code)).first;

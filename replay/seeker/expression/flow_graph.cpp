@@ -12,8 +12,9 @@
 namespace stopline::expression {
 
 FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
-                     const std::set<std::uint64_t>& starts) {
-    decode(code, starts);
+                     const std::set<std::uint64_t>& starts,
+                     const std::function<bool(std::uint64_t)>& isFatal) {
+    decode(code, starts, isFatal);
     if (!m_nodeAt.contains(entry)) {
         return;
     }
@@ -30,7 +31,8 @@ FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint
 }
 
 void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
-                       const std::set<std::uint64_t>& starts) {
+                       const std::set<std::uint64_t>& starts,
+                       const std::function<bool(std::uint64_t)>& isFatal) {
     using Branch = flow::Instruction::Branch;
     const flow::Decoder decoder;
     std::vector<std::pair<std::size_t, std::uint64_t>> edges;
@@ -62,7 +64,8 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
             if (one->branch == Branch::Jump) {
                 one->target() != 0 ? void(edges.emplace_back(node, one->target())) : switches.push_back(node);
             }
-            fallsIn = one->fallsThrough;
+            m_hasReturn |= one->branch == Branch::Return;
+            fallsIn = one->fallsThrough && !(isFatal && isFatal(one->address));
             if (fallsIn) {
                 edges.emplace_back(node, one->next);
             }

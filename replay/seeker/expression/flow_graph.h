@@ -20,10 +20,12 @@ class FlowGraph {
     };
 
     /// `code` has the function's parts by their addresses. After an unknown instruction, decoding goes on at
-    /// the next of the `starts`.
+    /// the next of the `starts`. A call returns unless it `isFatal`.
     FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
-              const std::set<std::uint64_t>& starts = {});
+              const std::set<std::uint64_t>& starts = {},
+              const std::function<bool(std::uint64_t)>& isFatal = {});
 
+    [[nodiscard]] bool hasReturn() const { return m_hasReturn; }
     /// Each comes before those inside it.
     [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
     /// The start of the instruction that has the address. The next functions take such starts.
@@ -78,7 +80,8 @@ class FlowGraph {
         int depth = 0; ///< of loops
     };
 
-    void decode(const std::map<std::uint64_t, std::string>& code, const std::set<std::uint64_t>& starts);
+    void decode(const std::map<std::uint64_t, std::string>& code, const std::set<std::uint64_t>& starts,
+                const std::function<bool(std::uint64_t)>& isFatal);
     [[nodiscard]] std::vector<std::size_t> reversePostorder() const;
     void findDominators(const std::vector<std::size_t>& order);
     void findLoops(const std::vector<std::size_t>& order);
@@ -90,6 +93,7 @@ class FlowGraph {
     std::map<std::uint64_t, std::size_t> m_nodeAt; ///< one node for each instruction
     std::vector<Node> m_nodes;
     std::vector<Loop> m_loops;
+    bool m_hasReturn = false;
     std::size_t m_entry = SIZE_MAX;
 };
 

@@ -1,8 +1,8 @@
 #include "replay/seeker/path/context_sites.h"
 
-#include "replay/seeker/expression/flow_graph.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/inquiry.h"
+#include "replay/seeker/search/fatal_calls.h"
 
 #include <algorithm>
 
@@ -107,12 +107,11 @@ void ContextSites::addDecisions(const seek::Function& function, const Seeds& see
     const auto codeOf = [this](const seek::Function& part) {
         return seek::DetourView(m_memory).code(part.begin, part.end - part.begin);
     };
-    const seek::Function* cold = seeds.coldPart;
-    const expression::FlowGraph graph =
-        cold != nullptr
-            ? expression::FlowGraph({{cold->begin, codeOf(*cold)}, {function.begin, codeOf(function)}},
-                                    function.begin)
-            : expression::FlowGraph({{function.begin, codeOf(function)}}, function.begin);
+    std::map<Address, std::string> code{{function.begin, codeOf(function)}};
+    if (const seek::Function* cold = seeds.coldPart) {
+        code[cold->begin] = codeOf(*cold);
+    }
+    const expression::FlowGraph graph = seek::graphWithEnds(m_memory.pid(), code, function.begin);
     for (const auto& [address, distances] : graph.branchesDeciding(seeds.addresses)) {
         const flow::Instruction* branch = m_code.at(m_memory, address);
         const seek::SourceStack& frames = m_places.framesAt(address);

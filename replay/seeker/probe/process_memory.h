@@ -23,6 +23,7 @@ class ProcessMemory {
     ProcessMemory& operator=(const ProcessMemory&) = delete;
 
     /// Shorter where the memory ends.
+    [[nodiscard]] int pid() const { return m_pid; }
     [[nodiscard]] std::string read(Address address, std::uint64_t size) const;
     /// 0 if it cannot be read.
     [[nodiscard]] std::uint64_t word(Address address, std::uint64_t size = sizeof(std::uint64_t)) const;

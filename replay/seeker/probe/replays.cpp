@@ -260,15 +260,13 @@ std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
 }
 
 bool Replays::trimSnapshots(std::uint64_t bytes) {
-    constexpr int kMostSnapshots = 12;
-    constexpr int kMostInSegments = 7; // the starts of segments take longer to reach again
+    constexpr std::size_t kMostSnapshots = 12;
     if (m_snapshots.size() > kMostSnapshots) {
-        m_snapshots.remove_if([count = 0](const Snapshot& one) mutable {
-            return !one.moment.hops.empty() && ++count > kMostInSegments;
-        });
+        m_snapshots.erase(std::ranges::min_element(std::prev(m_snapshots.end(), kMostSnapshots / 2),
+                                                   m_snapshots.end(), {}, &Snapshot::cost));
     }
-    m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
-        return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
+    m_snapshots.remove_if([&, used = std::uint64_t{0}](const Snapshot& one) mutable {
+        return (used += one.slot->info.bytes) > bytes;
     });
     return !m_snapshots.empty();
 }
@@ -281,7 +279,7 @@ bool Replays::canAfford(Probe& probe) const {
                std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
-bool Replays::keep(Probe& probe, const Mark& moment) {
+bool Replays::keep(Probe& probe, const Mark& moment, Clock::time_point since) {
     if (!probe.tracee().hasThreads()) {
         probe.tracee().adoptThreads(); // a new one may not have had its first stop
     }
@@ -297,7 +295,8 @@ bool Replays::keep(Probe& probe, const Mark& moment) {
     const auto slot = probe.snapshot();
     if (slot) {
         STOPLINE_LOG("snapshot at ", moment.text());
-        m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
+        m_snapshots.push_front(
+            {moment, rootOf(moment.calls).lineage, probe.registers(), slot, false, Clock::now() - since});
         trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
     }
     return slot != nullptr;
@@ -332,7 +331,7 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
             probe->fail();
         }
         at = stage;
-        if (Clock::now() - begin > worthKeeping && keep(*probe, at)) {
+        if (Clock::now() - begin > worthKeeping && keep(*probe, at, begin)) {
             probe = startBefore(moment, at);
             begin = Clock::now();
         }
@@ -354,8 +353,26 @@ bool Replays::keepForLater(Probe& probe, const Hit& hit) {
         return false;
     }
     probe.tracee().patches().removeAll();
-    keep(probe, hit.position.at);
+    keep(probe, hit.position.at, m_reached);
     return true;
+}
+
+std::vector<Mark> Replays::waypoints(const Mark& from, const Mark& to) const {
+    constexpr std::uint64_t kLastPart = 8;
+    const std::uint64_t calls = to.calls - from.calls;
+    if (calls < kLastPart || m_inquiry.sawThreads) {
+        return {to};
+    }
+    return {{to.calls - calls / 2}, {to.calls - calls / kLastPart}, to};
+}
+
+std::unique_ptr<Probe> Replays::passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment) {
+    constexpr int kForksApart = 60;
+    if (m_assignments.empty() && isWorthKeeping(*probe, {}, kForksApart) && keep(*probe, moment, m_reached)) {
+        probe.reset();
+        return reach(moment);
+    }
+    return probe;
 }
 
 bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
@@ -365,7 +382,7 @@ bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     }
     probe.tracee().patches().removeAll();
     m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
-    if (keep(probe, hit.position.at)) {
+    if (keep(probe, hit.position.at, m_reached)) {
         m_snapshots.front().onTheWay = true;
     }
     return true;

@@ -67,6 +67,10 @@ class Replays {
     bool keepOnTheWay(Probe& probe, const Hit& hit);
     /// The same for a hit to which the next probes will go.
     bool keepForLater(Probe& probe, const Hit& hit);
+    /// A scan from one moment to another passes these, and ends with the last. Later searches start there.
+    [[nodiscard]] std::vector<Mark> waypoints(const Mark& from, const Mark& to) const;
+    /// Keeps a snapshot if the way there took long. Returns the probe with which the scan goes on.
+    [[nodiscard]] std::unique_ptr<Probe> passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment);
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
     bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
@@ -74,14 +78,15 @@ class Replays {
     [[nodiscard]] std::vector<Mark> assignments() const;
 
   private:
+    using Clock = std::chrono::steady_clock;
     struct Snapshot {
         Mark moment;
         std::uint64_t lineage;
         Registers registers;
         std::shared_ptr<trace::CheckpointSlot> slot;
         bool onTheWay = false;
+        Clock::duration cost{}; ///< of the way from the snapshot or checkpoint before it
     };
-    using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
     void touch(std::list<Snapshot>::iterator used);
@@ -94,7 +99,7 @@ class Replays {
     [[nodiscard]] bool canAfford(Probe& probe) const;
     [[nodiscard]] bool isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const;
     void park(std::unique_ptr<Probe> probe, const Mark& moment);
-    bool keep(Probe& probe, const Mark& moment);
+    bool keep(Probe& probe, const Mark& moment, Clock::time_point since);
 
     Inquiry& m_inquiry;
     Clock::duration m_forkTime{};

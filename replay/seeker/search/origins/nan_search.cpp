@@ -95,10 +95,22 @@ void NanSearch::run(const std::function<Mark()>& present) {
     }
 }
 
-std::uint64_t NanSearch::scan(const Mark& from, const Mark& to) {
-    constexpr std::uint64_t kEnoughRepeats = 500;
-    const auto probe = m_search.replays().reach(from);
+std::uint64_t NanSearch::scan(Mark from, const Mark& to) {
+    Replays& replays = m_search.replays();
+    auto probe = replays.reach(from);
     probe->tracee().awaitRestoredThreads();
+    for (const Mark& next : replays.waypoints(from, to)) {
+        if (const std::uint64_t stopped = scanPart(*probe, std::exchange(from, next), next);
+            stopped != 0 || next == to) {
+            return stopped;
+        }
+        probe = replays.passWaypoint(std::move(probe), next);
+    }
+    return 0;
+}
+
+std::uint64_t NanSearch::scanPart(Probe& probe, const Mark& from, const Mark& to) {
+    constexpr std::uint64_t kEnoughRepeats = 500;
     Position position = Position::on(from);
     std::uint32_t trapped = flow::kFloatExceptions;
     Address pauseEnd = 0;
@@ -110,11 +122,11 @@ std::uint64_t NanSearch::scan(const Mark& from, const Mark& to) {
         Observed observed;
         observed.code.assign(pauses && pauseEnd != 0 ? 1 : 0, pauseEnd);
         observed.others.assign(trapped != 0 ? 1 : 0, exceptionTrigger(trapped));
-        Walk walk(*probe, position, goal, observed);
+        Walk walk(probe, position, goal, observed);
         std::optional<Hit> hit;
         std::uint32_t frequent = 0;
         while (frequent == 0 && (hit = walk.next()) && hit->trigger.kind == Trigger::Kind::Exception) {
-            frequent = onException(*hit, *probe, trapped) & trapped;
+            frequent = onException(*hit, probe, trapped) & trapped;
         }
         if (!hit &&
             (goal == to || (m_repeats > kEnoughRepeats && !m_answer.links.empty() && !m_range.toTheEnd))) {
@@ -126,7 +138,7 @@ std::uint64_t NanSearch::scan(const Mark& from, const Mark& to) {
         }
         position = hit ? hit->position : Position::on(goal);
         trapped = frequent != 0 ? trapped & ~frequent : flow::kFloatExceptions;
-        pauseEnd = frequent != 0 ? endOfPause(*probe) : 0;
+        pauseEnd = frequent != 0 ? endOfPause(probe) : 0;
         m_segment.repeats = 0;
     }
 }

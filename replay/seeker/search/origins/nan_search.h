@@ -30,7 +30,8 @@ class NanSearch {
     [[nodiscard]] std::uint64_t firstSuspectSegment() const;
     [[nodiscard]] bool mayClearFlags() const;
     /// Returns the segment at which it has ended early, or 0.
-    std::uint64_t scan(const Mark& from, const Mark& to);
+    std::uint64_t scan(Mark from, const Mark& to);
+    std::uint64_t scanPart(Probe& probe, const Mark& from, const Mark& to);
     /// Returns the exceptions to ignore for a while, because known lines keep raising them.
     std::uint32_t onException(const Hit& hit, Probe& probe, std::uint32_t trapped);
     /// Optimised code computes both branches of a choice, and lanes that it does not store.

@@ -73,21 +73,34 @@ class LineMatcher {
 
     std::optional<Found> searchIn(const HistorySearch& search, const Window& window) {
         const Trigger output{Trigger::Kind::Output, static_cast<Address>(m_stream), 0, 0};
-        std::optional<Found> found;
-        search.forEach(window, {{{}, {output}}}, [&](const Hit& hit, Probe& probe) {
-            for (const char c : bytesToWrite(probe)) {
-                if (c == '\n' && matches(std::exchange(m_line, {})) && --m_left == 0) {
-                    found = search.describe(hit, probe);
-                } else if (c != '\n' && c != '\r') {
-                    m_line += c;
+        Replays& replays = search.replays();
+        std::unique_ptr<Probe> probe;
+        Mark from = window.from.at;
+        for (const Mark& to : replays.waypoints(from, window.to)) {
+            probe = probe ? replays.passWaypoint(std::move(probe), from) : replays.reach(from);
+            Walk walk(*probe, Position::on(std::exchange(from, to)), to, {{}, {output}});
+            while (const auto hit = walk.next()) {
+                if (completesLine(bytesToWrite(*probe))) {
+                    return search.describe(*hit, *probe);
                 }
             }
-            return !found;
-        });
-        return found;
+        }
+        return std::nullopt;
     }
 
   private:
+    bool completesLine(const std::string& bytes) {
+        bool isFound = false;
+        for (const char c : bytes) {
+            if (c == '\n' && matches(std::exchange(m_line, {})) && --m_left == 0) {
+                isFound = true;
+            } else if (c != '\n' && c != '\r') {
+                m_line += c;
+            }
+        }
+        return isFound;
+    }
+
     [[nodiscard]] bool matches(const std::string& line) const {
         return (m_ignoresNumbers ? withoutNumbers(line) : line) == m_text;
     }
