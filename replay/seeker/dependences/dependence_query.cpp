@@ -2,7 +2,9 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/dependences/sweep.h"
+#include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/numbers/sampled_replay.h"
+#include "replay/seeker/search/code_map.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
 #include <ranges>
@@ -160,6 +162,29 @@ class DependenceQuery {
     bool m_isAtStart = false;
 };
 
+bool multipliesByZero(seek::Probe& probe, const std::string& factor) {
+    seek::CodeMap code;
+    const flow::Instruction* instruction = code.at(probe.memory(), probe.registers().pc());
+    if (instruction == nullptr) {
+        return false;
+    }
+    bool isUsed = false;
+    for (const flow::Flow& one : flow::flowsOf(*instruction, probe.tracee().machine())) {
+        const bool multiplies = one.real && (one.operation == flow::Operation::Multiply ||
+                                             one.operation == flow::Operation::MultiplyAdd);
+        for (std::size_t i = 0; i < one.from.size(); ++i) {
+            if (one.from[i].value != factor || one.operation == flow::Operation::Copy) {
+                continue;
+            }
+            if (!multiplies || i > 1 || flow::realOf(one.from.at(1 - i).value) != 0) {
+                return false;
+            }
+            isUsed = true;
+        }
+    }
+    return isUsed;
+}
+
 } // namespace
 
 std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
@@ -167,6 +192,11 @@ std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& sea
     const auto request = wire::decode<Request>(encoded);
     if (!request) {
         throw seek::SearchError("got a request that it cannot read");
+    }
+    if (!request->factor.empty()) {
+        return multipliesByZero(*search.replays().reach(request->read.moment), request->factor)
+                   ? request->factor
+                   : std::string();
     }
     if (const Place& place = request->read; place.size != 0) {
         return search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size);

@@ -34,6 +34,17 @@ std::optional<dependences::Seed> seedOf(const Trail& trail, const dependences::P
     return std::nullopt;
 }
 
+/// Many schemes give an unset earlier stage the weight 0.
+Task<bool> isMultipliedByZero(Inquest& inquest, const OriginChoice& value, const seek::Spot& user) {
+    if (user.pc == 0 || !value.scalar.isFinite() || value.query.kind != seek::Query::Kind::Operand) {
+        co_return false;
+    }
+    const seek::Query query =
+        dependences::Request{.read = {user.moment}, .factor = value.scalar.cell.bytes}.query();
+    const Result<seek::Answer> answer = co_await attempt(inquest.ask(value.rank, query));
+    co_return answer && !answer.value().data.empty();
+}
+
 } // namespace
 
 dependences::Path DependenceGraph::add(const Node& node) {
@@ -119,8 +130,15 @@ Task<> DependenceGraph::follow(Open value) {
     }
     STOPLINE_LOG("bridge from rank ", value.rank.value(), " for the reason ", value.source.why, " to ",
                  trail.end().placeText().toStdString(), ": ", trail.end().what.toStdString());
+    const bool isAbnormal = !abnormalityAt(trail).isEmpty();
+    if (isAbnormal) {
+        const bool vanishes = co_await isMultipliedByZero(m_inquest, *value.choice, value.source.user);
+        if (vanishes) {
+            co_return Unit{};
+        }
+    }
     m_bridges.push_back({trail, value.source.path, value.source.user});
-    m_isAbnormal = !abnormalityAt(trail).isEmpty();
+    m_isAbnormal = isAbnormal;
     if (!trail.values().isEmpty() || m_bridges.size() == 1) { // a distant constant is not worth a record
         ends.push_back({trail, path});
     }

@@ -97,6 +97,7 @@ Task<> followComparison(Inquest& inquest, Status begun) {
         Task<> step = inquest.await(origin.follow({}));
         co_await step;
     }
+    inquest.sawThreads |= std::ranges::count(origin.chain().answer.doubts, seek::kSeveralThreads) != 0;
     for (const QString& note : origin.chain().notes.mid(0, 2)) {
         inquest.note(note);
     }
@@ -485,6 +486,11 @@ class DifferenceRule {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, links.last().placeText()));
             m_inquest.verdicts.clear();
+            if (!m_results->coverage().otherFiles.empty()) {
+                m_inquest.result.interruption =
+                    u"The runs compute different numbers from %1 on, and not all files could be compared."_s
+                        .arg(links.last().placeText());
+            }
             co_return Unit{};
         }
         if (!m_inquest.result.hasSymptom()) {

@@ -117,14 +117,16 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
             continue;
         }
         explain::Verdict& verdict = addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
-        if (!isTied &&
-            pathToSymptom(inquest, found[i]) != nullptr) { // but the graph folds a line's executions
+        const bool reaches = pathToSymptom(inquest, found[i]) != nullptr;
+        if (!isTied && reaches) { // but the graph folds a line's executions
             verdict.claim =
                 found[i].text +
                 u" Values of that statement reach the symptom, but no experiment shows that this matters."_s;
         }
         const bool mayFollow = inquest.keepsFirstLead && (isTied || !damagesMemory(found[i]));
-        if (!mayFollow && (isTied || (hasCrashed && damagesMemory(found[i])))) {
+        // A comparison of replays cannot be trusted behind a race.
+        const bool spoilsChain = races && reaches && inquest.result.kind == explain::Symptom::Difference;
+        if (!mayFollow && (isTied || spoilsChain || (hasCrashed && damagesMemory(found[i])))) {
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
         }
     }

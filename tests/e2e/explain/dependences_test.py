@@ -142,6 +142,54 @@ class Tests(ExplainCase):
         self.expect_traced("TEST")
         self.expect_no_symptom(*program, "none")
 
+    def test_failure_in_a_program_that_never_returns(self):
+        for options in ("-O0", "-O2"):
+            self.explain(*self.case("stages.f90", options=options))
+            self.assertEqual(self.expect_traced("TEST")["claim"], "This is the last test that has led to the failure.")
+
+    def test_unset_stage_with_a_weight(self):
+        self.explain(*self.case("stages.f90", ("[0d0,", "[0.5d0,"), options="-O0"))
+        self.assertIn("The failure depends on memory that was never set.",
+                      [one["claim"] for one in self.reply["verdicts"]])
+
+    def test_graph_of_stored_runs(self):
+        program = *self.case("far_causes.c", ("if (strcmp(fault, \"announced\") == 0 && field[30] > 0)",
+                                              "if (field[30] > 0) abort(); else")), "overflow"
+        self.stopline("record", "--last", "3600s", "-o", "flight.stopline", *program, code=None)
+        self.script("run; wait; save saved.stopline", *program)
+        for run in ("flight.stopline", "saved.stopline"):
+            self.explain(run)
+            self.assertIn("70000 * 70000", self.expect("lead", "AREA")["claim"])
+
+    def test_unreceived_message(self):
+        self.explain(*self.case("missed_stop.c", options="-O0"))
+        self.assertIn("Rank 1 has not received a message with tag 9 from rank 0.", self.reply["verdicts"][0]["claim"])
+        self.assertIn("STOP", self.lines("input"))
+
+    def test_restart_repeats_the_set_up(self):
+        program = self.build("dependences/scaled_twice.c")
+        self.record(program)
+        self.explain(*REFERENCE, *job(program, "restart"))
+        self.assertIn("The restart executes this statement with the value that it has read",
+                      self.expect_traced("UNITS")["claim"])
+
+    def test_race_goes_before_the_comparison(self):
+        self.environment.update(OMP_WAIT_POLICY="passive", OMP_NUM_THREADS="1")
+        program = self.build("dependences/shared_temporary.c", options="-O0 -fopenmp")
+        self.record(program)
+        self.environment["OMP_NUM_THREADS"] = "4"
+        self.assertRegex(self.explain(*REFERENCE, *job(program))["verdicts"][0]["claim"],
+                         "`weight`.*without synchronisation")
+
+    def test_links_in_a_large_array(self):
+        """The ways to these stores lead through earlier rows."""
+        program = self.build("../../../bench/targets/stencil.f90", options="-O2 -cpp -DCELLS=110")
+        output = self.script("break app.f90:45; run; wait; focus 0; origin u(50,60,2); operand 1; operand 5; operand 1",
+                             *job(program, 2))
+        self.assertEqual(re.findall(r"(\S+)  assigned to (\S+):", output),
+                         [(str(1 / 6 / 6), "u(50,60,2)"), (str(1 / 6 / 6), "v(50,60,2)"),
+                          (str(1 / 6), "u(50,60,1)"), (str(1 / 6), "v(50,60,1)")])
+
     def test_extra_call_of_a_wrapper(self):
         self.explain(*self.case("far_causes.c", ("/* EXTRA */", "share(&side); /* EXTRA */"), options="-O0"), "none")
         self.assertIn("Rank 1 makes one call more than rank 0", self.expect_either("EXTRA")["claim"])
