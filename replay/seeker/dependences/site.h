@@ -22,7 +22,7 @@ using Sample = const std::uint64_t*;
 
 class Site {
   public:
-    Site(flow::Instruction decoded, Owner ownedBy);
+    Site(flow::Instruction decoded, Owner ownedBy, bool mayBeFaulty);
 
     [[nodiscard]] bool isRecorded() const;
     [[nodiscard]] const translation::Sampling& sampling() const { return m_sampling; }

@@ -3,6 +3,7 @@
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/search/fatal_calls.h"
 #include "replay/seeker/search/origins/discarded_value.h"
+#include "replay/seeker/search/origins/math_call.h"
 
 namespace stopline::dependences {
 
@@ -33,7 +34,11 @@ std::uint32_t SiteTable::numberOf(const seek::ProcessMemory& memory, Address cod
     if (!instruction) {
         return kNone;
     }
-    Entry entry{{*std::move(instruction), ownerAt(code)}};
+    const Owner owner = ownerAt(code);
+    const bool mayBeFaulty =
+        owner == Owner::Author ||
+        (owner == Owner::Library && instruction->name == "imul" && seek::computesForAuthor(m_image, code));
+    Entry entry{{*std::move(instruction), owner, mayBeFaulty}};
     if (entry.site.isRecorded()) {
         entry.leavesMalloc = entry.site.owner == Owner::Runtime && !entry.site.instruction.fallsThrough &&
                              m_image.files().symbolAt(code) == "malloc";

@@ -244,6 +244,10 @@ seek::Operand findPrintedValue(const Setup& setup) {
             return formatted->argument;
         }
     }
+    // A helper or an operator<< can have returned before the line is flushed.
+    if (const auto formatted = findFormatted(search, window, formattersOf(search.image()), text, false)) {
+        return formatted->argument;
+    }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
 }
 

@@ -10,11 +10,10 @@ namespace {
 
 class SampledReplay {
   public:
-    SampledReplay(seek::Inquiry& inquiry, const seek::Root& root, std::uint64_t segment, SampleReader& reader)
-        : m_reader(reader), m_probe(inquiry, *root.slot),
-          m_cache(translation::mapCodeCache(m_probe, root.firstSegment), {translation::Checks::Samples}),
+    SampledReplay(seek::Replays& replays, std::uint64_t segment, SampleReader& reader)
+        : m_reader(reader), m_mapped(translation::reachWithCodeCache(replays, segment)),
+          m_cache(m_mapped.control, {translation::Checks::Samples}),
           m_streams(m_probe.tracee().pid(), reader) {
-        seek::Walk(m_probe, seek::Position::on({root.firstSegment}), {segment}).next();
         m_probe.holdCallsForThreads(false);
         enterCache();
     }
@@ -87,7 +86,8 @@ class SampledReplay {
     }
 
     SampleReader& m_reader;
-    seek::Probe m_probe;
+    translation::ProbeWithCache m_mapped;
+    seek::Probe& m_probe = *m_mapped.probe;
     translation::CodeCache m_cache;
     SampleStreams m_streams;
 };
@@ -101,7 +101,7 @@ void replaySampled(seek::Inquiry& inquiry, const seek::HistorySearch& search, st
     for (std::uint64_t segment = first; segment < end && !reader.hasEnough(); ++segment) {
         if (const seek::Root& root = search.replays().rootOf(segment);
             std::exchange(assignments, root.info.assignments) != root.info.assignments || !replay) {
-            replay.emplace(inquiry, root, segment, reader);
+            replay.emplace(search.replays(), segment, reader);
         }
         inquiry.tick();
         replay->run(segment);

@@ -222,9 +222,9 @@ class PathSearch {
 
     std::uint64_t numberOf(const seek::Probe& probe, Address thread) {
         if (!m_slotOffset) {
-            m_slotOffset = RecordingReplay(m_inquiry, m_search.replays(),
-                                           m_search.replays().roots().front().firstSegment)
-                               .slotOffset();
+            m_slotOffset =
+                RecordingReplay(m_search.replays(), m_search.replays().roots().front().firstSegment)
+                    .slotOffset();
         }
         return probe.memory().word(thread + Address(*m_slotOffset), sizeof(std::uint16_t));
     }
@@ -278,7 +278,7 @@ class PathSearch {
         const seek::Stretch& stretch = m_request.stretch;
         const Mark mark = m_request.hasMark ? m_query.mark : Mark{UINT64_MAX};
         std::uint64_t segment = segmentAfter(stretch.event) + stretch.segment;
-        std::optional<RecordingReplay> replay(std::in_place, m_inquiry, m_search.replays(), segment);
+        std::optional<RecordingReplay> replay(std::in_place, m_search.replays(), segment);
         if (stretch.thread != 0) {
             m_slotOffset = replay->slotOffset();
             const Address thread = m_request.hasMark ? mark.threadOfHops().pointer : pointerOfThread(segment);
@@ -313,7 +313,7 @@ class PathSearch {
                 return record;
             }
             if (startsRoot(++segment)) { // marks hold only in the replays of their own checkpoint
-                replay.emplace(m_inquiry, m_search.replays(), segment);
+                replay.emplace(m_search.replays(), segment);
                 replay->start(m_search.image(), sites, mark, m_request.mostRecords);
             } else if (!runTo({segment})) {
                 return record;

@@ -1,7 +1,6 @@
 #include "replay/seeker/path/recording_replay.h"
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/seeker/translation/cache_mapping.h"
 
 #include <algorithm>
 #include <utility>
@@ -25,11 +24,8 @@ void store(const seek::ProcessMemory& memory, Address address, T value) {
 
 } // namespace
 
-RecordingReplay::RecordingReplay(seek::Inquiry& inquiry, const seek::Replays& replays, std::uint64_t segment)
-    : m_probe(inquiry, *replays.rootOf(segment).slot), m_at{replays.rootOf(segment).firstSegment} {
-    m_control = translation::mapCodeCache(m_probe, m_at.calls);
-    runTo({segment});
-}
+RecordingReplay::RecordingReplay(seek::Replays& replays, std::uint64_t segment)
+    : m_mapped(translation::reachWithCodeCache(replays, segment)), m_at{segment} {}
 
 void RecordingReplay::start(seek::ProgramImage& image, const std::vector<Site>& sites, const Mark& mark,
                             std::uint64_t mostRecords) {
@@ -49,7 +45,7 @@ void RecordingReplay::start(seek::ProgramImage& image, const std::vector<Site>& 
             plan.entries.insert(hop.trigger.address);
         }
     }
-    m_cache.emplace(m_control, plan);
+    m_cache.emplace(m_mapped.control, plan);
     m_cache->install({&m_probe.memory(),
                       [&image](Address address) {
                           constexpr Address kExtent = 4096;

@@ -2,7 +2,7 @@
 
 #include "replay/seeker/path/context_sites.h"
 #include "replay/seeker/probe/replays.h"
-#include "replay/seeker/translation/code_cache.h"
+#include "replay/seeker/translation/cache_mapping.h"
 
 namespace stopline::path {
 
@@ -11,11 +11,11 @@ namespace stopline::path {
 class RecordingReplay {
   public:
     /// Runs to the start of the segment.
-    RecordingReplay(seek::Inquiry& inquiry, const seek::Replays& replays, std::uint64_t segment);
+    RecordingReplay(seek::Replays& replays, std::uint64_t segment);
 
     [[nodiscard]] seek::Probe& probe() { return m_probe; }
     [[nodiscard]] const seek::Mark& moment() const { return m_at; }
-    [[nodiscard]] std::int64_t slotOffset() const { return m_control.slotOffset; }
+    [[nodiscard]] std::int64_t slotOffset() const { return m_mapped.control.slotOffset; }
 
     /// `mark` is the only moment with hops that the thread is to run to.
     void start(seek::ProgramImage& image, const std::vector<Site>& sites, const seek::Mark& mark,
@@ -30,8 +30,8 @@ class RecordingReplay {
     /// False if the trap is not the cache's.
     bool serveTrap();
 
-    seek::Probe m_probe;
-    trace::MemoryControl m_control{};
+    translation::ProbeWithCache m_mapped;
+    seek::Probe& m_probe = *m_mapped.probe;
     std::optional<translation::CodeCache> m_cache;
     std::map<Address, Address> m_entries;
     seek::Mark m_at;

@@ -246,10 +246,13 @@ std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& momen
     return nullptr;
 }
 
-std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
+std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint, const std::function<void(Probe&)>& prepare) {
     auto probe = std::make_unique<Probe>(m_inquiry, *checkpoint.slot);
     if (probe->replay().calls.load() != checkpoint.info.position.calls) {
         throw SearchError("has replaced a checkpoint during the search; pause the job first");
+    }
+    if (prepare) {
+        prepare(*probe);
     }
     probe->replay().probe.afterCalls = checkpoint.firstSegment;
     if (probe->run({}).kind != Trap::Kind::Library ||
@@ -338,6 +341,33 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     }
     STOPLINE_ASSERT(at == moment, "the last stage is the destination");
     m_reached = Clock::now();
+    return probe;
+}
+
+std::unique_ptr<Probe> Replays::reachPrepared(std::uint64_t segment,
+                                              const std::function<void(Probe&)>& prepare) {
+    const Root& root = rootOf(segment);
+    const auto usesSnapshots = [this] { return !m_inquiry.sawThreads && m_assignments.empty(); };
+    if (usesSnapshots() && segment != root.firstSegment &&
+        m_inquiry.control.spareBytes.load() >= root.info.bytes) {
+        reach({segment}); // it leaves them for the next replays too
+    }
+    m_idle.reset();
+    Mark start{root.firstSegment};
+    const Snapshot* best = nullptr;
+    for (const Snapshot& one : m_snapshots) {
+        if (usesSnapshots() && one.lineage == root.lineage && one.moment.hops.empty() &&
+            start.calls < one.moment.calls && one.moment.calls <= segment) {
+            start = one.moment;
+            best = &one;
+        }
+    }
+    auto probe = best != nullptr ? std::make_unique<Probe>(m_inquiry, *best->slot) : startAt(root, prepare);
+    if (best != nullptr) {
+        prepare(*probe);
+        probe->returnTo(best->registers);
+    }
+    Walk(*probe, Position::on(start), {segment}).next();
     return probe;
 }
 

@@ -52,6 +52,9 @@ class Replays {
     /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
     [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
+    /// A probe at the start of a segment. `prepare` gets it right after its fork, and no snapshot inherits
+    /// that.
+    std::unique_ptr<Probe> reachPrepared(std::uint64_t segment, const std::function<void(Probe&)>& prepare);
     /// Returns `read(probe)` for a probe at the moment. It must neither move nor change the probe.
     template <typename Read>
     auto look(const Mark& moment, const Read& read) {
@@ -93,7 +96,7 @@ class Replays {
     /// Latest first.
     [[nodiscard]] std::vector<std::uint64_t> shortcutsFrom(const Root& root) const;
     /// A probe at the checkpoint's first segment.
-    std::unique_ptr<Probe> startAt(const Root& checkpoint);
+    std::unique_ptr<Probe> startAt(const Root& checkpoint, const std::function<void(Probe&)>& prepare = {});
     /// Null unless a shortcut lies after `start` and leads to `moment`. Otherwise it moves `start`.
     std::unique_ptr<Probe> takeShortcut(const Root& root, const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;

@@ -152,6 +152,15 @@ class Tests(ExplainCase):
         self.assertIn("The failure depends on memory that was never set.",
                       [one["claim"] for one in self.reply["verdicts"]])
 
+    def test_overflow_in_an_integer_power(self):
+        self.explain(*self.case("stages.f90", ("u = 2", "u = 2.5d0 * 10**(25 + rank * error) ! POWER"), options="-O0"))
+        self.assertIn("in an integer power", self.reply["verdicts"][0]["claim"])
+        self.assertIn("POWER", self.lines("cause") + self.lines("input"))
+
+    def test_number_that_a_helper_formats(self):
+        self.explain(*self.case("column_writer.cpp", options="-O0"))
+        self.assertIn("0 / 0", self.expect("confirmed", "MEAN")["claim"])
+
     def test_graph_of_stored_runs(self):
         program = *self.case("far_causes.c", ("if (strcmp(fault, \"announced\") == 0 && field[30] > 0)",
                                               "if (field[30] > 0) abort(); else")), "overflow"

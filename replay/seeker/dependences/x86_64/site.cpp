@@ -60,7 +60,7 @@ class Site::SampledMachine : public flow::Machine {
     std::uint64_t m_threadPointer;
 };
 
-Site::Site(flow::Instruction decoded, Owner ownedBy)
+Site::Site(flow::Instruction decoded, Owner ownedBy, bool mayBeFaulty)
     : instruction(std::move(decoded)), owner(ownedBy), m_flows(flow::flowsOf(instruction, UniformMachine())) {
     const std::string& name = instruction.name;
     savesRegister = name == "push" || name == "pop" || name == "leave";
@@ -87,7 +87,7 @@ Site::Site(flow::Instruction decoded, Owner ownedBy)
                    return one.condition.size + one.position.size != 0;
                });
     m_varies ? recordChoices() : recordAddresses();
-    if (owner == Owner::Author && !m_varies && !m_flows.empty() && m_flows[0].from.size() - 1 < 2) {
+    if (mayBeFaulty && !m_varies && !m_flows.empty() && m_flows[0].from.size() - 1 < 2) {
         recordSuspects();
     }
 }

@@ -92,4 +92,10 @@ std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa, std:
     return flows;
 }
 
+bool computesForAuthor(ProgramImage& image, Address code) {
+    const Function* function = image.functionAt(code);
+    return function != nullptr ? function->isAuthors()
+                               : image.files().symbolAt(code).starts_with("_gfortran_pow_i4");
+}
+
 } // namespace stopline::seek

@@ -18,4 +18,7 @@ enum class MathCode : std::uint8_t { None, Scalar, Vector };
 [[nodiscard]] std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa,
                                                 std::vector<flow::Part> vectors);
 
+/// An overflow there is the program's: in its own code, or in the power that a compiler calls for it.
+[[nodiscard]] bool computesForAuthor(ProgramImage& image, Address code);
+
 } // namespace stopline::seek

@@ -5,6 +5,7 @@
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/flow/bitwise.h"
+#include "replay/seeker/search/origins/math_call.h"
 #include "replay/seeker/search/origins/merged_updates.h"
 #include "tracelib/machine/machine.h"
 
@@ -192,8 +193,8 @@ void Slice::noteArithmetic(const Step& step, const flow::Flow& flow) {
         m_exception = flow::formulaOf(flow) + inLine();
     }
     if (const std::string formula = flow::overflowOf(flow);
-        !formula.empty() && function != nullptr && function->isAuthors()) {
-        m_overflow = formula + inLine();
+        !formula.empty() && computesForAuthor(m_image, step.frame.code)) {
+        m_overflow = formula + (function != nullptr ? inLine() : " in an integer power");
     }
     // Unoptimised code stores the outcome of a comparison in a register, and then tests that.
     if (std::vector<double> compared = flow::comparedBy(flow);
