@@ -72,11 +72,16 @@ std::vector<std::string> SeekerProcess::receive() {
             bodies.push_back(encodeData({DataHeader::Kind::Answer, number}, wire::encode(answer)));
         }
         m_queue.clear();
+        m_sent = 0;
         return bodies;
     }
     if (!m_queue.empty()) {
-        const ssize_t sent = ::send(m_socket, m_queue.data(), m_queue.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-        m_queue.erase(0, static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
+        const ssize_t sent =
+            ::send(m_socket, m_queue.data() + m_sent, m_queue.size() - m_sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+        m_sent += static_cast<std::size_t>(std::max<ssize_t>(sent, 0));
+        if (m_sent >= m_queue.size() / 2) { // a query can have many megabytes
+            m_queue.erase(0, std::exchange(m_sent, 0));
+        }
     }
     std::array<char, 65536> buffer;
     for (ssize_t got = 0; (got = ::recv(m_socket, buffer.data(), buffer.size(), MSG_DONTWAIT)) > 0;) {

@@ -40,6 +40,7 @@ class SeekerProcess {
     int m_startError = 0;
     int m_socket = -1;
     std::string m_queue;
+    std::size_t m_sent = 0; ///< of its bytes
     FrameReader m_reader;
     std::set<std::uint64_t> m_unanswered;
 };
