@@ -18,7 +18,7 @@ enum class Extent : std::uint8_t {
 };
 
 struct Request {
-    enum class Kind : std::uint8_t { Compare, FindNan, Read };
+    enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure };
     Kind kind = Kind::Compare;
     std::string path = {};
     // Of Compare.
@@ -61,8 +61,9 @@ struct Answer {
     std::uint64_t differing = 0;
     std::uint64_t agreeing = 0;
     std::uint64_t varying = 0;
+    std::vector<Element> means = {}; ///< of Measure: the mean magnitude of each floating-point variable
     auto fields() {
-        return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying);
+        return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying, means);
     }
 };
 

@@ -13,4 +13,7 @@ namespace stopline::data_files {
 [[nodiscard]] Answer findRawNan(const Request& request);
 [[nodiscard]] Answer readRaw(const Request& request);
 
+[[nodiscard]] Answer measureVariables(const Variables& all);
+[[nodiscard]] Answer measureRaw(const Request& request);
+
 } // namespace stopline::data_files

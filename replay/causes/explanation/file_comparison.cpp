@@ -1,6 +1,7 @@
 #include "replay/causes/explanation/file_comparison.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/causes/explanation/file_overlay.h"
 #include "replay/causes/explanation/output_files.h"
 #include "replay/causes/explanation/text_file_comparison.h"
 
@@ -16,50 +17,29 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// Returns the reason of a failure.
-QString overlayPart(QFile& whole, const QString& path, QDeadlineTimer deadline) {
-    constexpr qint64 kPieceBytes = 1 << 20;
-    QFile part(path);
-    bool works = part.open(QIODevice::ReadOnly) && whole.resize(std::max(whole.size(), part.size()));
-    for (qint64 at = 0; works && at < part.size(); at += kPieceBytes) {
-        const QByteArray own = part.read(kPieceBytes);
-        if (deadline.hasExpired()) {
-            return kNoTimeForFile;
-        }
-        if (own.count('\0') == own.size()) {
-            continue;
-        }
-        whole.seek(at);
-        QByteArray merged = whole.read(own.size());
-        const char* next = own.constData();
-        for (char& byte : merged) {
-            if (byte != 0 && *next != 0 && byte != *next) {
-                return u"several ranks of the good run append to it or overwrite each other; give a folder with the good files as the reference"_s;
-            }
-            byte = char(byte | *next++);
-        }
-        works = whole.seek(at) && whole.write(merged) == own.size() && whole.flush();
-    }
-    return works ? QString() : u"its good copy cannot be stored; set TMPDIR to a directory with more room"_s;
-}
-
-/// Leaves one part for each version. Returns the reason of a failure.
-QString joinParts(GoodFile& good, std::list<QTemporaryFile>& joined, QDeadlineTimer deadline) {
+/// Leaves one part for each version.
+Overlay joinParts(const QString& path, GoodFile& good, std::list<QTemporaryFile>& joined,
+                  QDeadlineTimer deadline) {
+    Overlay real;
     for (GoodFile::Version& version : good.versions) {
         if (!std::ranges::all_of(version.parts, [](const QString& one) { return QFileInfo(one).isFile(); })) {
-            return u"a replay cannot place the good run's writes, as with a shared file pointer; give a folder with the good files as the reference"_s;
+            return {
+                u"a replay cannot place the good run's writes, as with a shared file pointer; give a folder with the good files as the reference"_s};
         }
         if (version.parts.size() > 1) {
+            const bool isReal = joined.empty();
             QTemporaryFile& whole = joined.emplace_back();
             std::ignore = whole.open(); // a failure shows in the first write
-            for (const QString& part : std::exchange(version.parts, {whole.fileName()})) {
-                if (QString why = overlayPart(whole, part, deadline); !why.isEmpty()) {
-                    return why;
-                }
+            Overlay overlay =
+                overlayParts(whole, version.parts, isReal ? path : joined.front().fileName(), deadline);
+            if (!overlay.error.isEmpty()) {
+                return overlay;
             }
+            real = isReal ? overlay : real;
+            version.parts = {whole.fileName()};
         }
     }
-    return {};
+    return real;
 }
 
 OutputComparison compareBinaryFile(const QString& path, const GoodFile& good, const FileRules& rules) {
@@ -90,18 +70,21 @@ OutputComparison compareBinaryFile(const QString& path, const GoodFile& good, co
 
 OutputComparison compareFile(const QString& path, GoodFile good, const FileRules& rules) {
     std::list<QTemporaryFile> joined;
-    if (const QString why =
-            rules.deadline.hasExpired() ? QString(kNoTimeForFile) : joinParts(good, joined, rules.deadline);
-        !why.isEmpty()) {
-        return {.gap = why};
+    const Overlay overlay =
+        rules.deadline.hasExpired() ? Overlay{kNoTimeForFile} : joinParts(path, good, joined, rules.deadline);
+    if (!overlay.error.isEmpty()) {
+        return {.gap = overlay.error};
     }
     const QString real = good.versions.front().parts.first();
     const qint64 size = QFileInfo(path).size();
-    if (haveEqualBytes(path, real)) {
-        return {.agreeing = size};
+    OutputComparison found = haveEqualBytes(path, real)            ? OutputComparison{.agreeing = size}
+                             : isTextFile(size != 0 ? path : real) ? compareTextFile(path, good, rules)
+                                                                   : compareBinaryFile(path, good, rules);
+    if (overlay.hasGuessed && found.gap.isEmpty()) {
+        found.gap =
+            u"the ranks of the good run may overwrite each other in some places; give a folder with the good files as the reference"_s;
     }
-    return isTextFile(size != 0 ? path : real) ? compareTextFile(path, good, rules)
-                                               : compareBinaryFile(path, good, rules);
+    return found;
 }
 
 QSet<QString> unevenSeries(const QStringList& own, const QStringList& good) {

@@ -5,8 +5,10 @@
 #include <QRegularExpression>
 
 #include <algorithm>
-#include <array>
+#include <cmath>
+#include <map>
 #include <optional>
+#include <tuple>
 
 namespace stopline::explain {
 
@@ -94,6 +96,13 @@ bool isWholeNumber(const PrintedNumber& number) {
 
 } // namespace
 
+bool OutputDifference::isFaint() const {
+    constexpr double kFaint = 1e-10;
+    return kind == Kind::Real && std::abs(number.toDouble()) < kFaint &&
+           std::abs(goodNumber.toDouble()) < kFaint && PrintedNumber{number}.isFinite() &&
+           PrintedNumber{goodNumber}.isFinite();
+}
+
 class GoodOutput::Comparer {
   public:
     Comparer(const GoodOutput& good, const QByteArray& bad, const OutputRules& rules)
@@ -119,7 +128,7 @@ class GoodOutput::Comparer {
             compareWords(good, bad);
         }
         std::ranges::stable_sort(m_found.differences, {}, [](const OutputDifference& one) {
-            return std::pair(one.kind, one.position);
+            return std::tuple(one.kind, one.isFaint(), one.position);
         });
         return m_found;
     }
@@ -132,7 +141,7 @@ class GoodOutput::Comparer {
         ++(varies ? m_found.varying : m_found.unexplained);
         if (varies && m_found.firstVarying.isEmpty()) {
             m_found.firstVarying = difference.line;
-        } else if (!varies && m_counts.at(std::size_t(difference.kind))++ < kMostOfKind) {
+        } else if (!varies && m_counts[{difference.kind, difference.isFaint()}]++ < kMostOfKind) {
             m_found.differences << difference;
         }
     }
@@ -189,7 +198,7 @@ class GoodOutput::Comparer {
     const QStringList m_lines;
     const QStringList m_patterns;
     const QStringList m_goodPatterns;
-    std::array<int, std::size_t(Kind::Bytes)> m_counts{};
+    std::map<std::pair<Kind, bool>, int> m_counts;
     OutputComparison m_found;
 };
 

@@ -26,6 +26,8 @@ struct OutputDifference {
     data_files::Answer data = {}; ///< of a binary file
 
     [[nodiscard]] bool isReal() const { return kind == Kind::Real || data.element.isReal(); }
+    /// Both numbers of a text are as small as the rest of a cancellation, so any other difference tells more.
+    [[nodiscard]] bool isFaint() const;
 };
 
 struct OutputRules {

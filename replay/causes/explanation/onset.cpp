@@ -143,8 +143,9 @@ class ChangeCurve {
         constexpr double kRunaway = 1e6;
         const bool runsAway = std::min({gain, swelling, peak.size}) > kRunaway && found.rate > kViolent &&
                               m_samples[found.start].size > 1 / kRunaway;
+        const bool wasAtRest = found.isAbrupt && found.start == 0;
         return peak.size > 1 && found.gain > kLeastGain && (lateGain > kLeastLateGain || runsAway) &&
-               ((isViolent && isNew) || swelling > kLeastLateGain);
+               ((isViolent && isNew && !wasAtRest) || swelling > kLeastLateGain);
     }
 
     std::span<const Sample> m_samples;

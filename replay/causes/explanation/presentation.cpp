@@ -243,6 +243,10 @@ QStringList GradualText::facts(const Explanation* soFar) {
     if (soFar == nullptr || !m_shown.isEmpty()) {
         return {};
     }
+    // Above the symptom, a fact about the input would look like the program's output.
+    if (!soFar->hasSymptom() && std::ranges::count(soFar->facts, Fact::Kind::Input, &Fact::kind) != 0) {
+        return {};
+    }
     return m_shown = textLines(*soFar, Part::Facts);
 }
 

@@ -115,6 +115,16 @@ std::vector<Census> takeCensus(const QString& path, const QVector<OutputDifferen
     return all;
 }
 
+/// The rounding error of a sum that is zero has any sign, and its neighbours in the line show the scale.
+bool isCancelled(const OutputDifference& one, double residue) {
+    const double bad = one.number.toDouble();
+    const double good = one.goodNumber.toDouble();
+    return one.isFaint() && bad * good <= 0 &&
+           std::ranges::any_of(numbersIn(one.goodLine), [&](const PrintedNumber& other) {
+               return std::abs(bad - good) < residue * std::min(std::abs(other.text.toDouble()), 1.0);
+           });
+}
+
 /// Another layout can give each rank a line, order a table by ranks, and change the rounding.
 void dropEffectsOfLayout(OutputComparison& found, const QString& path, const QString& goodPath,
                          const FileRules& rules) {
@@ -125,7 +135,8 @@ void dropEffectsOfLayout(OutputComparison& found, const QString& path, const QSt
     for (std::size_t i = 0; i < bad.size(); ++i) {
         const OutputDifference& one = suspects[qsizetype(i)];
         const bool isResidue =
-            std::abs(one.number.toDouble() - one.goodNumber.toDouble()) < kResidue * good[i].largest;
+            std::abs(one.number.toDouble() - one.goodNumber.toDouble()) < kResidue * good[i].largest ||
+            isCancelled(one, kResidue);
         if (rules.deadline.hasExpired()) {
             found.gap = kNoTimeForFile;
         } else if (!one.isReal() || (bad[i].lines == good[i].lines &&

@@ -135,6 +135,15 @@ class DifferenceRule {
             }
             co_return Unit{};
         }
+        if (m_inquest.changedInput &&
+            (m_symptom ||
+             !m_report.differences.empty())) { // the runs would part at the first read of a changed value
+            if (!m_symptom) {
+                setSymptom(m_report.differences.front());
+            }
+            m_inquest.addFirstVerdict(*m_inquest.changedInput);
+            co_return Unit{};
+        }
         const Status searched = co_await attempt(searchCause());
         if (m_symptom && m_symptom->output.stream != 0 &&
             m_symptom->difference.kind <= explain::OutputDifference::Kind::Text) {
@@ -206,7 +215,10 @@ class DifferenceRule {
         if (differs) {
             setSymptom(m_report.differences.front());
         }
-        if (m_symptom || !m_report.sameRanks) {
+        if (m_report.sameRanks && isNumberInFile()) {
+            co_await attempt(followWrites());
+        }
+        if (m_inquest.verdicts.empty() && (m_symptom || !m_report.sameRanks)) {
             const Status compared = co_await attempt(compareNumbers());
             if (!compared) {
                 m_inquest.note(compared.error().text);
@@ -219,6 +231,10 @@ class DifferenceRule {
             if (!m_report.differences.empty()) {
                 co_await followMessage();
             }
+        }
+        if (!m_inquest.result.hasSymptom() && m_skipsGather) {
+            co_return failure(
+                u"gathered data differs, and the files cannot tell whether only its order does; a good run with the same number of ranks can"_s);
         }
         if (!m_inquest.result.hasSymptom() && hasFinished() && m_results->coverage().ranks.isEmpty()) {
             co_return failure(u"no output could be compared with that of the good run"_s);
@@ -298,6 +314,7 @@ class DifferenceRule {
                                                      {{u"it differs, and not all results were compared"_s}}});
             }
             m_options.ignored << site;
+            m_skipsGather = true;
             co_return true;
         }
         if (!difference.values || difference.senders.empty()) {
@@ -389,6 +406,16 @@ class DifferenceRule {
         const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
                                                values.bad, values.good, good));
+    }
+
+    /// With equal messages, the fault lies shortly before the write. It need not compute any number.
+    Task<> followWrites() {
+        const Pair writes = co_await locateBothWrites(m_inquest, *m_symptom);
+        const Status followed = co_await attempt(followPair(writes));
+        if (!followed || !m_inquest.session.origin.chain().verdict) {
+            m_inquest.verdicts.clear();
+        }
+        co_return Unit{};
     }
 
     /// The earliest wrong number that is known: in a message, or else in the output or a file.
@@ -652,6 +679,7 @@ class DifferenceRule {
     std::optional<ResultComparison> m_results;
     std::optional<DifferingResult> m_symptom;
     std::map<QString, int> m_excuses; ///< by site
+    bool m_skipsGather = false;
 };
 
 } // namespace
@@ -666,7 +694,7 @@ Task<> explainDifference(Inquest& inquest) {
     DifferenceRule rule(inquest);
     co_await rule.run();
     const auto& fault = inquest.session.origin.chain().verdict;
-    if (inquest.result.hasSymptom() && !inquest.hasConfirmed() &&
+    if (inquest.result.hasSymptom() && !inquest.hasConfirmed() && !inquest.changedInput &&
         (!fault || (fault->basis == FaultVerdict::Basis::None && !fault->certain) || inquest.sawThreads)) {
         co_await searchCorruption(inquest, false);
     }

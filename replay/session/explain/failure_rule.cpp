@@ -1,6 +1,7 @@
 // A crash, an abort, an exception or an error exit.
 #include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/growth/growth_rule.h"
+#include "replay/session/explain/growth/large_values.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
@@ -227,7 +228,16 @@ Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& 
                                 frame.line, frame.function},
                                Step::Role::Effect, outcome));
     Trail branch = co_await examineInstruction(inquest, rank, moment);
-    for (std::size_t i = 1; i < std::min(guards.size(), kMostJumps); ++i) { // as in `failed && rank == 0`
+    const auto test = std::prev(inquest.verdicts.end());
+    const auto isFinite = [&branch] {
+        return std::ranges::all_of(branch.values(), &Scalar::isFinite, &OriginChoice::scalar);
+    };
+    const bool testsReal = largestOperand(branch).has_value(); // a blow-up then needs no other jump
+    if (testsReal && isFinite()) {
+        co_await explainGrowth(inquest, branch);
+    }
+    const std::size_t jumps = testsReal && hasGrowth(inquest) ? 1 : std::min(guards.size(), kMostJumps);
+    for (std::size_t i = 1; i < jumps; ++i) { // as in `failed && rank == 0`
         const seek::Mark earlier = co_await momentOf(inquest, guards[i]);
         const Trail part = co_await examineInstruction(inquest, rank, earlier);
         for (const OriginChoice& one : part.chain.choices) {
@@ -239,8 +249,7 @@ Task<> followLastTest(Inquest& inquest, RankId rank, const seek::ExecutedPlace& 
             }
         }
     }
-    const auto test = std::prev(inquest.verdicts.end());
-    if (std::ranges::all_of(branch.values(), &Scalar::isFinite, &OriginChoice::scalar)) {
+    if (!testsReal && isFinite()) {
         co_await explainGrowth(inquest, branch);
     }
     if (hasGrowth(inquest)) { // the test has only noticed it

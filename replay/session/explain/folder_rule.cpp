@@ -71,7 +71,12 @@ FolderFindings compareWithFolder(const QStringList& paths, const QString& root,
         }
         if (!one.differences.isEmpty() && one.differences.first().isReal()) {
             if (!uneven.contains(own.fileName())) {
-                found.first = DifferingResult{RankId(0), {0, name}, one.differences.first()};
+                const DifferingResult result{RankId(0), {0, name}, one.differences.first()};
+                if (result.difference.isFaint()) {
+                    found.first = found.first.value_or(result);
+                    continue;
+                }
+                found.first = result;
                 break;
             }
             one = {.gap = explain::kUnevenSeries};

@@ -42,9 +42,15 @@ Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& p
 
 Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard) {
     const seek::Query query = pathQuery(guard.request);
-    const seek::Answer answer = co_await inquest.ask(guard.rank, query);
-    co_return answer.spot.pc != 0 ? Result<seek::Mark>(answer.spot.moment)
-                                  : failure(rankSentence(guard.rank, "takes other branches in each replay"));
+    const std::pair key(guard.rank, query.text);
+    if (!inquest.branchMoments.contains(key)) { // each search replays from a checkpoint
+        const seek::Answer answer = co_await inquest.ask(guard.rank, query);
+        if (answer.spot.pc == 0) {
+            co_return failure(rankSentence(guard.rank, "takes other branches in each replay"));
+        }
+        inquest.branchMoments[key] = answer.spot.moment;
+    }
+    co_return inquest.branchMoments.at(key);
 }
 
 } // namespace stopline::replay

@@ -10,6 +10,8 @@ namespace stopline::replay {
 Task<bool> explainChangedInput(Inquest& inquest);
 /// Lists the keys of the input that the program does not know, and tests their likely spelling.
 Task<> explainUnknownKeys(Inquest& inquest);
+/// Tests whether a Courant number above 1 causes the symptom.
+Task<> explainCourantNumber(Inquest& inquest);
 /// A rule: the rank fails while it reads a file.
 Task<> explainFailedRead(Inquest& inquest);
 /// A rule: an allocation has failed, or a rank was killed.

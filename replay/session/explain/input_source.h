@@ -23,5 +23,7 @@ struct InputSource {
 /// The inputs from which an operand is copied or computed, the nearest first. It follows at most so many
 /// computations, and gives what it has found by then. It adds nothing to the answer, and never fails.
 Task<std::vector<InputSource>> findInputSources(Inquest& inquest, OriginChoice operand, int computations = 6);
+/// The same for the last link of a trail, whose search is not repeated.
+Task<std::vector<InputSource>> findInputSources(Inquest& inquest, Trail searched, int computations);
 
 } // namespace stopline::replay

@@ -44,6 +44,9 @@ class Inquest : public ExplainAccess {
     std::shared_ptr<DependenceGraph> graph;
     std::shared_ptr<JobInputs> inputs;                ///< see JobInputs::of()
     std::vector<std::shared_ptr<const Trail>> trails; ///< the last link of each search, with its operands
+    std::optional<explain::Verdict>
+        changedInput; ///< the lead for a difference, if only the input has changed
+    std::map<std::pair<RankId, std::string>, seek::Mark> branchMoments; ///< by request; see momentOf()
     bool hasNamedInputs = false;
     bool hasFacts = false;
     bool sawThreads = false;

@@ -293,7 +293,7 @@ Task<> ResultComparison::compareFiles() {
         }
         if (!found.differences.isEmpty()) {
             m_found.push_back({writers.first(), name, found.differences.first()});
-            if (found.differences.first().isReal()) {
+            if (found.differences.first().isReal() && !found.differences.first().isFaint()) {
                 break;
             }
         } else if (found.gap.isEmpty()) {
@@ -308,11 +308,13 @@ Task<> ResultComparison::compareFiles() {
 Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
     m_inquest.setActivity(u"comparing the results"_s);
     const auto kindOf = [](const DifferingResult& one) {
-        return one.difference.isReal() ? OutputDifference::Kind::Real : one.difference.kind;
+        return std::pair(one.difference.isReal() ? OutputDifference::Kind::Real : one.difference.kind,
+                         one.difference.isFaint());
     };
     const auto hasNumber = [&] {
-        return !m_found.empty() &&
-               kindOf(std::ranges::min(m_found, {}, kindOf)) < OutputDifference::Kind::Text;
+        return std::ranges::any_of(m_found, [](const DifferingResult& one) {
+            return one.difference.kind < OutputDifference::Kind::Text && !one.difference.isFaint();
+        });
     };
     for (int rank = 0; rank < m_inquest.timeline().rankCount() && !hasNumber(); ++rank) {
         co_await compareStreams(RankId(rank));

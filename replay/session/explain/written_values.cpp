@@ -1,5 +1,6 @@
 #include "replay/session/explain/written_values.h"
 
+#include "replay/session/explain/result_comparison.h"
 #include "replay/session/jobs/job_files.h"
 
 #include <QRegularExpression>
@@ -76,6 +77,25 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
             written.number));
     }
     co_return *best;
+}
+
+Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result) {
+    explain::WrittenNumber written = result.written();
+    const PrintedValue bad = co_await locateWritten(inquest, written);
+    const RankId rank = bad.choice.rank;
+    written.number = result.difference.goodNumber;
+    written.element.value = result.difference.data.goodValue;
+    const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank)).query();
+    const seek::Answer answer = co_await inquest.askGoodRun(rank, query);
+    if (answer.computation.operands.empty()) {
+        co_return failure(rankSentence(rank, "does not write the good value in the good run"));
+    }
+    parting::Both<OriginChoice> writes;
+    writes.bad = bad.choice;
+    writes.good =
+        PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot, written.number)
+            .choice;
+    co_return writes;
 }
 
 void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps) {

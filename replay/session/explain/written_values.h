@@ -1,6 +1,7 @@
 // From a number in a file to the statement that has written it.
 #pragma once
 
+#include "replay/causes/differences/source_versions.h"
 #include "replay/causes/explanation/written_numbers.h"
 #include "replay/rewind/files/file_check.h"
 #include "replay/session/explain/trail.h"
@@ -13,6 +14,9 @@ Task<FileFindings> listWrittenFiles(Inquest& inquest);
 [[nodiscard]] std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank);
 /// The journal does not tell which rank has written a file, so this searches all for the value.
 Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written);
+struct DifferingResult;
+/// For a number in a file, if both runs make the same calls.
+Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result);
 /// Names the first few files that could not be compared.
 void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps);
 

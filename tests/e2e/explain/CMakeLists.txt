@@ -5,6 +5,7 @@ include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 stopline_case_tests(explain reference openmpi ${MPIRUN_OPENMPI} .
     "result_with_unit|harmless_change_first|readings_and_unread_bytes|mean_of_ranks|thread_pool")
 stopline_case_tests(explain inputs openmpi ${MPIRUN_OPENMPI} . "untidy_text_gives_the_same_lines|changed_result|overflowed_size")
+stopline_case_tests(explain second_jobs openmpi ${MPIRUN_OPENMPI} . files_stay)
 if(FILES_HDF5_WORKS AND FILES_NETCDF_WORKS)
     stopline_case_tests(explain output_files openmpi ${MPIRUN_OPENMPI} . "wrong_only_in_file|folder")
     stopline_case_tests(explain file_reader openmpi ${MPIRUN_OPENMPI} . "guessed_types|layouts|damage")

@@ -83,6 +83,20 @@ class Tests(ExplainCase):
         self.assertEqual(self.explain(*self.rod(dt=4))["kind"], "nan")
         self.expect_growth("settings.dt *", "from step 1 on", "rod.in:2: dt 4")
 
+    def explain_with_courant_number(self, omega):
+        run = self.rod(("    Field heat(", "settings.dt /= 2; Field heat("))
+        (self.folder / "rod.in").write_text(f"steps 400\ncfl 1.4\nomega {omega}\nlimit 1e20\n")
+        self.explain("--budget", 400, *run)
+
+    def test_courant_number(self):
+        self.explain_with_courant_number(omega=0)
+        self.assertIn("with 0.4 in a private copy of rod.in, the symptom is gone", str(self.expect_traced("cfl 1.4")))
+        self.assertEqual(self.reply["verdicts"][1]["growth"]["start"], 1)
+
+    def test_innocent_courant_number(self):
+        self.explain_with_courant_number(omega=2.3)
+        self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")
+
     def test_iteration_limit(self):
         self.explain(*self.rod(omega=2.3))
         self.assertEqual(self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")["start"], 1)

@@ -82,6 +82,46 @@ class Tests(ExplainCase):
         self.expect_text("facts", "misspelt_key.in:6: conductivty = 401", "has `conductivity`")
         self.assertEqual(self.files(), before)
 
+    def test_misspelt_key_and_a_number_in_a_table(self):
+        self.case("misspelt_key.c")
+        self.edit("misspelt_key.in", "1358", "1e9")
+        program = self.build("inputs/misspelt_key.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
+                                                       'rank == 0 ? fopen("table.dat", "w") : NULL;'),
+                             ('printf("step %d: hottest = %.2f', 'fprintf(table, "%d %.6f'))
+        self.record(program)
+        row = (self.folder / "table.dat").read_text().splitlines()[1]
+        output = self.stopline("explain", "--budget", 400, "--number", row.split()[1], *job(program), code=1)
+        self.assertRegex(output, "(?s)Symptom: Line 2 of table.dat.*may be unused.*Lead: The input has `conductivty`"
+                                 f'.*the result is "100 [0-9.]+" instead of "{row}"')
+
+    def test_inputs_of_a_saved_run(self):
+        program = self.case("misspelt_key.c")
+        self.script("run; wait; save run.stopline", *job(program))
+        self.edit("misspelt_key.in", "conductivty", "conductivity")
+        self.explain("run.stopline")
+        self.expect_text("facts", "misspelt_key.in:6: conductivty = 401")
+
+    def test_default_behind_a_grid(self):
+        self.explain("--number", "mass =", *job(self.case("shell.f90", "-O0"), "print"))
+        self.expect_text("facts", "= 30 is a default: shell.nml does not set `outer`")
+
+    def changed_shell(self, tilt):
+        program = self.case("shell.f90", "-O0")
+        self.record(program)
+        for old, new in (("1.5", "1.6"), ("2.7", "27"), ("0.001", tilt)):
+            self.edit("shell.nml", old, new)
+        self.explain(*REFERENCE, *job(program))
+
+    def test_changed_input_and_a_nan_in_a_binary_file(self):
+        self.changed_shell("0.05")
+        self.expect_lines("confirmed", "  tilt = 0.05")
+        self.expect_text("symptom", "of shell.bin is -nan")
+
+    def test_changes_ranked_by_a_binary_file(self):
+        self.changed_shell("0.01")
+        self.assertEqual(self.lines("traced").split()[::3], ["density", "tilt", "inner"], self.reply)
+        self.expect_text("symptom", "mean magnitude of shell.bin")
+
     def test_harmless_misspelling_is_no_cause(self):
         program = self.case("misspelt_key.c")
         self.edit("misspelt_key.in", "melting = 1358", "melting = 13.58")
@@ -109,6 +149,14 @@ class Tests(ExplainCase):
         self.expect_lines("confirmed", "  relaxation = 1.09")
         self.expect_text("facts", "several_changes.nml:4: recharge = 0.035 (good run: recharge = 0.02)")
         self.assertEqual(self.files(), before)
+
+    def test_untidy_inputs_differ_in_the_same_line(self):
+        program = self.depths()
+        self.record(program)
+        (self.folder / "depths.in").write_bytes(b"depths.bin\r\n\t2.0\t! as before\r\n4\r\n\t0 ! none")
+        self.explain(*REFERENCE, *job(program))
+        self.expect_lines("confirmed", "\t0 ! none")
+        self.assertEqual(str(self.reply["facts"]).count("(good run:"), 1, self.reply)
 
     def depths(self, text="depths.bin\n2.0\n4\n8\n", size=384):
         (self.folder / "depths.in").write_text(text)

@@ -1,4 +1,6 @@
 """`explain` finds wrong values and NaNs in the files that a job writes."""
+import json
+import re
 import subprocess
 import unittest
 
@@ -104,10 +106,34 @@ class Tests(ExplainCase):
 
     def test_files_that_depend_on_the_layout(self):
         files = ("blocks.bin", "blocks.txt", "shares.log", "ordered.mpi", "part")
-        self.expect_no_symptom(*REFERENCE, *job(self.record_formats(*files), *files))
+        output = self.stopline("explain", "--json", *REFERENCE, *job(self.record_formats(*files), *files), code=2)
+        self.reply = json.loads(re.findall('^{".*', output, re.M)[0])
+        self.assertEqual((self.reply["symptom"], self.reply["verdicts"]), (None, []))
+        self.expect_text("incomplete", "Gathered data differs")
         self.expect_text("notes", "same values in another order", "blocks.txt could not", "shares.log could not",
                          "shared file pointer", "In all, 6 files")
         self.expect_text("notRuledOut", "values in the data gathered at")
+
+    def test_netcdf_written_in_turns(self):
+        program = self.record_formats("turns.nc", ranks=2)
+        self.expect_no_symptom(*REFERENCE, *job(program, "turns.nc"))
+        self.expect_text("ruledOut", "and in 1 file")
+        self.explain(*REFERENCE, *job(self.formats(WRONG), "turns.nc"))
+        self.expect_text("symptom", f"turns.nc:temp[0,3,5] is {DOUBLES}")
+        self.expect_step("42.25")
+
+    def test_rounding_of_a_zero(self):
+        files = ("balance.log", "out.bin")
+        self.expect_no_symptom("--reference", "good", *job(self.keep_in_folder(*files), *files))
+        self.record_formats(*files)
+        self.explain(*REFERENCE, *job(self.formats(WRONG), *files))
+        self.expect_text("symptom", SYMPTOMS["out.bin"])
+
+    def test_wrong_index_before_the_write(self):
+        self.record_formats("out.bin", ranks=2)
+        program = self.formats(("= blocks[i];", "= blocks[i / 2 * 2];"), ("0.9 / ranks", "0.8 / ranks"))
+        self.explain(*REFERENCE, *job(program, "out.bin"))
+        self.assertIn("blocks[i / 2 * 2]", self.reply["verdicts"][0]["steps"][0]["source"], self.reply)
 
     def test_folder(self):
         self.keep_in_folder("out.nc")

@@ -24,6 +24,8 @@ Answer answerRequest(const Request& request) {
             return all ? findNanInVariables(*all) : findRawNan(request);
         case Request::Kind::Read:
             return all ? readVariable(request, *all) : readRaw(request);
+        case Request::Kind::Measure:
+            return all ? measureVariables(*all) : measureRaw(request);
         }
         return {.gap = "stopline-files belongs to another version of Stopline"};
     } catch (const std::exception& error) {

@@ -242,8 +242,7 @@ class GrowthRule {
     Task<> blameSource(const Trail& trail) {
         constexpr int kComputations = 2;
         setSteps(trail);
-        const std::vector<InputSource> sources =
-            co_await findInputSources(m_inquest, trail.last, kComputations);
+        const std::vector<InputSource> sources = co_await findInputSources(m_inquest, trail, kComputations);
         if (sources.empty() || sources.front().distance != 0) {
             co_return co_await blameStatement(trail, true);
         }

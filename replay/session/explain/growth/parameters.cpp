@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/session/explain/growth/large_values.h"
+#include "replay/session/explain/growth/onset_search.h"
 #include "replay/session/search/input_search.h"
 
 #include <QRegularExpression>
@@ -28,15 +29,18 @@ class ParameterSearch {
     Task<> run(const Trail& statement, ParameterScope scope) {
         constexpr int kSearchesForUpdate = 32;
         constexpr int kSearchesNearby = 10;
+        const Result<StepLoop> loop = co_await attempt(timeLoopOf(m_inquest, statement.end().rank));
+        m_loopStart = loop ? loop.value().steps->bounds(1).first : EventIndex(0);
         visit(statement, {});
         const auto hasUpdate = [this] {
             return std::ranges::any_of(m_found, [](const Parameter& one) { return one.update.has_value(); });
         };
         while (!m_open.empty() && m_searches < kSearchesForUpdate) {
             const auto next = std::ranges::max_element(m_open, {}, [](const Open& one) {
-                return std::tuple(one.update != nullptr, one.isRound == (one.update != nullptr), one.depth);
+                return std::tuple(one.update != nullptr, !one.isOfSetup || one.update != nullptr,
+                                  one.isRound == (one.update != nullptr), one.depth);
             });
-            if (next->update == nullptr && (next->isRound || hasUpdate())) {
+            if (next->update == nullptr && (next->isRound || next->isOfSetup || hasUpdate())) {
                 break;
             }
             co_await follow(next);
@@ -63,8 +67,14 @@ class ParameterSearch {
         int depth = 0;
         int order = 0; ///< among its statement's operands, the largest first
         bool isRound = false;
+        bool isOfSetup = false; ///< its user runs before the time loop, so no update lies behind it
         std::optional<Parameter> copy = {}; ///< the later use of a value that is only copied here
     };
+
+    /// The first step can begin before its first call.
+    [[nodiscard]] bool isInSetup(const OriginLink& link) const {
+        return link.event.value() + 1 < m_loopStart.value();
+    }
 
     /// As `a += b * c` or `a = old(i) - b * c`.
     bool isUpdate(const Trail& trail) {
@@ -101,7 +111,7 @@ class ParameterSearch {
                 (hasRound ? isRound(operands[i]) : i + 1 == operands.size()) &&
                 (update != &user || operands[i].scalar.cell.address != user.end().cell.address);
             m_open.push_back({operands[i], &user, isCoefficient ? update : nullptr,
-                              from.depth + (isCopy ? 0 : 1), i, isRound(operands[i])});
+                              from.depth + (isCopy ? 0 : 1), i, isRound(operands[i]), isInSetup(user.end())});
         }
     }
 
@@ -110,6 +120,9 @@ class ParameterSearch {
         const Open open = std::move(*next);
         m_open.erase(next);
         if (!m_seen.emplace(open.operand.scalar.cell.address, open.operand.scalar.cell.bytes).second) {
+            co_return Unit{};
+        }
+        if (!m_found.empty() && magnitudeOf(open.operand) == 1) { // it would be listed last
             co_return Unit{};
         }
         ++m_searches;
@@ -135,8 +148,14 @@ class ParameterSearch {
         if (!open.isRound && open.update == nullptr) {
             co_return Unit{}; // it is rather initial data
         }
-        const OriginChoice last = end.kind == seek::Link::Kind::Unknown ? use.operand : trail.last;
-        const std::vector<InputSource> sources = co_await findInputSources(m_inquest, last, 1);
+        if (!inputOf(trail.chain) && end.kind == seek::Link::Kind::Assigned && end.event > m_loopStart &&
+            magnitudeOf(open.operand) == 1) {
+            co_return Unit{}; // to rule out each 1 of the input would take many long replays
+        }
+        Task<std::vector<InputSource>> search = end.kind == seek::Link::Kind::Unknown
+                                                    ? findInputSources(m_inquest, use.operand, 1)
+                                                    : findInputSources(m_inquest, trail, 1);
+        const std::vector<InputSource> sources = co_await search;
         for (const InputSource& source : sources) {
             m_found.push_back({source, use.operand, use.user, use.depth + source.distance,
                                open.update != nullptr ? std::optional(*open.update) : std::nullopt});
@@ -145,6 +164,7 @@ class ParameterSearch {
     }
 
     Inquest& m_inquest;
+    EventIndex m_loopStart{0};
     int m_searches = 0;
     std::list<Trail> m_statements;
     std::list<Open> m_open;

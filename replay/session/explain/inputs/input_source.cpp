@@ -1,7 +1,10 @@
 #include "replay/session/explain/input_source.h"
 
+#include "gdbmi/agent/protocol/growth_protocol.h"
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/source/input_text.h"
 #include "replay/session/explain/dependence_graph.h"
+#include "replay/session/explain/growth/large_values.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/inputs/job_inputs.h"
@@ -39,12 +42,43 @@ Step earliestStepOf(const Trail& trail) {
     return Step::of(placed != links.rend() ? *placed : trail.end(), Step::Role::Input);
 }
 
+/// For a value that was never written. Its readers may know it only as an argument.
+Task<growth::Element> staticVariableOf(Inquest& inquest, const OriginChoice& choice) {
+    const seek::Cell& cell = choice.query.cell;
+    const double value = choice.scalar.text().toDouble();
+    const growth::Request request{
+        .kind = growth::Request::Kind::Element,
+        .arrays = {{cell.address, cell.bytes.size(), cell.bytes.size() == sizeof(float)}},
+        .sample = {.change = std::abs(value), .value = value, .call = choice.query.mark.calls + 1}};
+    return inquest.get<growth::Element>(choice.rank, request.query());
+}
+
 /// Searches breadth first from some operands to the inputs.
 class InputWalk {
   public:
     InputWalk(Inquest& inquest, int computations) : m_inquest(inquest), m_computations(computations) {}
 
     void add(const OriginChoice& operand) { m_open.push_back({operand}); }
+    void add(Trail searched) {
+        QVector<OriginLink>& links = searched.chain.links;
+        const auto isOther = [value = links.last().value](const OriginLink& one) {
+            return one.value != value;
+        };
+        links.remove(0, links.rend() - std::find_if(links.rbegin(), links.rend(), isOther));
+        m_open.push_back({.operand = searched.last, .searched = searched});
+    }
+
+    /// A grid or an initial field lies many computations away from its settings, so this goes depth first.
+    Task<> descendFrom(const Trail& trail) {
+        constexpr int kComputations = 10;
+        m_open.clear();
+        m_isDescending = true;
+        m_computations = kComputations;
+        m_mostSources = m_found.size() + 2;
+        addOperandsOf(trail, 1);
+        return run();
+    }
+
     void addOperandsOf(const Trail& trail, int distance) {
         constexpr qsizetype kMostOperands = 8;
         QVector<OriginChoice> operands = trail.chain.choices;
@@ -60,6 +94,17 @@ class InputWalk {
             return std::tuple(name.isEmpty() || name.endsWith(u')') || name.endsWith(u']'),
                               size != 0 || trail.end().isReduction, -size);
         });
+        if (m_isDescending) {
+            operands.removeIf(
+                [](const OriginChoice& one) { return one.scalar.kind != u"real" || magnitudeOf(one) == 0; });
+            std::ranges::stable_sort(operands, {}, [](const OriginChoice& one) {
+                return std::pair(isRound(one), magnitudeOf(one));
+            });
+            std::ranges::for_each(operands, [&](const OriginChoice& one) {
+                m_open.push_front({one, distance});
+            });
+            return;
+        }
         QSet<QString> values;
         for (const OriginChoice& one : operands.mid(0, trail.end().isReduction ? 1 : kMostOperands)) {
             if (const QString key =
@@ -72,12 +117,14 @@ class InputWalk {
     }
 
     Task<> run() {
-        constexpr std::size_t kMostSources = 6;
         m_inputs = co_await JobInputs::of(m_inquest);
-        for (; !m_open.empty() && m_found.size() < kMostSources; m_open.pop_front()) {
-            const seek::Cell cell = m_open.front().operand.query.cell;
-            if (m_seen.emplace(cell.address, cell.bytes).second) {
-                co_await attempt(visit(m_open.front()));
+        while (!m_open.empty() && m_found.size() < m_mostSources) {
+            const Node node = std::move(m_open.front());
+            m_open.pop_front();
+            const seek::Cell& cell = node.operand.query.cell;
+            const bool isDeadEnd = m_isDescending && m_computations <= 0 && !isRound(node.operand);
+            if (!isDeadEnd && m_seen.emplace(cell.address, cell.bytes).second) {
+                co_await attempt(visit(node));
             }
         }
         co_return Unit{};
@@ -91,6 +138,7 @@ class InputWalk {
         OriginChoice operand;
         int distance = 0;
         QStringList names = {}; ///< of the variables that have held the value, the latest first
+        std::optional<Trail> searched = {};
     };
 
     /// Follows the copies of a value.
@@ -101,7 +149,11 @@ class InputWalk {
         std::optional<OriginChoice> next = node.operand;
         for (int copies = 0; next && copies < kMostCopies; ++copies) {
             node.names << variableOf(*next);
-            co_await extendQuietly(m_inquest, trail, *next);
+            if (copies == 0 && node.searched) {
+                trail = *node.searched;
+            } else {
+                co_await extendQuietly(m_inquest, trail, *next);
+            }
             if (const QString statement = m_inquest.statementAt(trail.end().location);
                 trail.end().kind == seek::Link::Kind::Assigned && statement.count(u'=') == 1) {
                 node.names << QString::fromStdString(lastNameIn(statement.section(u'=', 0, 0)));
@@ -116,7 +168,15 @@ class InputWalk {
                                 values.first().scalar.text() == trail.end().value;
             next = isCopy ? std::optional(values.first()) : std::nullopt;
         }
+        if (trail.end().kind == seek::Link::Kind::Initial && trail.chain.kind == u"real") {
+            const Result<growth::Element> variable =
+                co_await attempt(staticVariableOf(m_inquest, trail.last));
+            node.names << (variable ? QString::fromStdString(variable.value().name) : QString());
+        }
         node.names.removeAll(QString());
+        STOPLINE_LOG("operand ", node.names.join(u' ').toStdString(), " = ", trail.end().value.toStdString(),
+                     " is from ", trail.end().placeText().toStdString(), ": ",
+                     trail.end().what.toStdString());
         if (const auto input = inputOf(trail.chain)) {
             addInput(node, trail, *input);
         } else if (trail.end().kind == seek::Link::Kind::Unknown) {
@@ -128,7 +188,7 @@ class InputWalk {
             }
             co_await addDefault(node, trail);
         } else if (++m_visits[trail.end().placeText()] <= kMostAtOneLine && m_computations > 0) {
-            m_computations -= m_found.empty() ? 1 : 2; // distant inputs tell less
+            m_computations -= m_found.empty() || m_isDescending ? 1 : 2; // distant inputs tell less
             addOperandsOf(trail, node.distance + 1);
         }
         co_return Unit{};
@@ -221,6 +281,8 @@ class InputWalk {
 
     Inquest& m_inquest;
     int m_computations; ///< that may still be followed
+    std::size_t m_mostSources = 6;
+    bool m_isDescending = false;
     JobInputs* m_inputs = nullptr;
     std::deque<Node> m_open;
     std::set<std::pair<seek::Address, std::string>> m_seen;
@@ -246,6 +308,27 @@ Task<> addGuards(Inquest& inquest, InputWalk& walk, Step step) {
     co_return Unit{};
 }
 
+/// Goes on from the nearest values of the graph that were computed early in the run.
+Task<> walkFromSetup(Inquest& inquest, InputWalk& walk) {
+    constexpr std::size_t kMostStarts = 3;
+    std::vector<DependenceGraph::Bridge> bridges = inquest.graph->bridges();
+    std::erase_if(bridges, [&inquest](const auto& one) {
+        const OriginLink& end = one.trail.end();
+        return realOperands(one.trail).isEmpty() ||
+               4 * end.event.value() > inquest.timeline().lastEvent(end.rank).value();
+    });
+    std::ranges::stable_sort(bridges, {}, [](const auto& one) {
+        return std::pair(one.path.distance, -std::abs(one.trail.end().value.toDouble()));
+    });
+    std::set<QString> starts;
+    for (const DependenceGraph::Bridge& bridge : bridges) {
+        if (starts.size() < kMostStarts && starts.insert(bridge.trail.end().placeText()).second) {
+            co_await walk.descendFrom(bridge.trail);
+        }
+    }
+    co_return Unit{};
+}
+
 Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
     constexpr int kMostFlags = 3;
     const QVector<Step> steps = inquest.verdicts.front().steps;
@@ -259,7 +342,7 @@ Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
             return !one.trail.values().isEmpty() || one.trail.last.query.cell.bytes.empty();
         });
         std::ranges::stable_sort(bridges, &dependences::Path::isBetterThan, &DependenceGraph::Bridge::path);
-        std::ranges::for_each(bridges, [&walk](const auto& one) { walk.add(one.trail.last); });
+        std::ranges::for_each(bridges, [&walk](const auto& one) { walk.add(one.trail); });
     }
     for (const Step& step : steps) {
         const auto trail =
@@ -282,17 +365,29 @@ Task<> walkFromLead(Inquest& inquest, InputWalk& walk) {
         co_await walk.run();
         guarded = walk.takeFlag();
     }
+    if (inquest.graph && inquest.verdicts.front().blame == Blame::None) {
+        co_await walkFromSetup(inquest, walk);
+    }
     co_return Unit{};
+}
+
+template <typename Start>
+Task<std::vector<InputSource>> walkFromValue(Inquest& inquest, Start start, int computations) {
+    InputWalk walk(inquest, computations);
+    walk.add(std::move(start));
+    co_await attempt(walk.run());
+    inquest.hasNamedInputs = inquest.hasNamedInputs || !walk.found().empty();
+    co_return walk.found();
 }
 
 } // namespace
 
 Task<std::vector<InputSource>> findInputSources(Inquest& inquest, OriginChoice operand, int computations) {
-    InputWalk walk(inquest, computations);
-    walk.add(operand);
-    co_await attempt(walk.run());
-    inquest.hasNamedInputs = inquest.hasNamedInputs || !walk.found().empty();
-    co_return walk.found();
+    return walkFromValue(inquest, std::move(operand), computations);
+}
+
+Task<std::vector<InputSource>> findInputSources(Inquest& inquest, Trail searched, int computations) {
+    return walkFromValue(inquest, std::move(searched), computations);
 }
 
 Task<> nameInputsOfLead(Inquest& inquest) {

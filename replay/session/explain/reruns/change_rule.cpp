@@ -24,10 +24,12 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
                                              const RecordingFile& file) {
     const std::function<std::vector<InputFile>()> read =
         [path, directory = fromNative(file.directory), journal = QByteArray::fromStdString(file.fileJournal),
-         typed = file.input, examined = inquest.inputs->store()] {
+         typed = file.input, examined = inquest.inputs->store(),
+         isRecording = !inquest.session.recording.openedRecording().isEmpty()] {
             const CreatedStore store = createReplayStore(QDir::tempPath(), path, journal);
-            return store.lease ? readInputFiles(store.lease->ofRun(0), directory, typed, *examined)
-                               : std::vector<InputFile>();
+            return store.lease
+                       ? readInputFiles(store.lease->ofRun(0), directory, typed, *examined, isRecording)
+                       : std::vector<InputFile>();
         };
     std::vector<InputFile> files = co_await Inquest::inBackground(read);
     for (InputFile& one : files) {
@@ -93,7 +95,7 @@ class ChangeSearch {
         const Selection none;
         const Selection culprits = co_await fewestHarmful(none, m_all);
         const Outcome* alone = co_await restoring(allBut(culprits));
-        if (!alone->hasSymptom) {
+        if (!hasSymptom(*alone)) {
             m_inquest.note(u"A second job with the same input does not have the symptom"_s);
             co_return false;
         }
@@ -107,7 +109,7 @@ class ChangeSearch {
         explain::Verdict& added = m_inquest.addFirstVerdict(verdict);
         if (culprits != m_all) {
             const Outcome* others = co_await restoring(culprits);
-            added.experiment += others->isHealthy
+            added.experiment += others->isHealthy && !hasSymptom(*others)
                                     ? u" With all other changes, the job ends well."_s
                                     : u" With all other changes, the job does not end well either."_s;
         }
@@ -119,10 +121,19 @@ class ChangeSearch {
         const Selection none;
         const Outcome* good = co_await restoring(m_all);
         const Outcome* bad = co_await restoring(none);
-        const Outcome again = co_await m_jobs.run(m_changes.restoring(m_all));
-        const std::function<ResultDistance()> make = [first = good->results, again, echoes = changedNumbers(),
-                                                      wanted = m_inquest.request.output] {
-            return ResultDistance(first, again.results, echoes, wanted);
+        const QString wanted = m_inquest.request.output;
+        m_isWrittenNan = wanted.isEmpty() && bad->writesNan && !good->writesNan;
+        if (m_isWrittenNan) {
+            co_return co_await explainSymptom();
+        }
+        Outcome other = *bad;
+        if (wanted.isEmpty()) {
+            other = co_await m_jobs.run(m_changes.restoring(m_all));
+        }
+        const std::function<ResultDistance()> make = [first = good->results, other, echoes = changedNumbers(),
+                                                      wanted] {
+            return wanted.isEmpty() ? ResultDistance(first, other.results, echoes)
+                                    : ResultDistance(first, other.results, wanted);
         };
         m_distance = co_await Inquest::inBackground(make);
         const ResultDistance::Distance whole = co_await distanceOf(*bad);
@@ -141,8 +152,20 @@ class ChangeSearch {
         co_return true;
     }
 
+    [[nodiscard]] explain::Verdict untestedLead() const {
+        explain::Verdict lead = verdictOn(
+            m_all,
+            u"The program is that of the good run, but these input lines differ. No second job has shown which of them matter."_s);
+        lead.blame = Blame::None;
+        return lead;
+    }
+
   private:
     using Outcome = PrivateJobs::Outcome;
+
+    [[nodiscard]] bool hasSymptom(const Outcome& outcome) const {
+        return outcome.hasSymptom || (m_isWrittenNan && outcome.writesNan);
+    }
 
     [[nodiscard]] Selection allBut(const Selection& some) const {
         Selection rest;
@@ -178,7 +201,7 @@ class ChangeSearch {
         for (const Selection& half : halves) {
             const Selection undone = allBut(joined(made, half));
             const Outcome* outcome = co_await restoring(undone);
-            if (outcome->hasSymptom) {
+            if (hasSymptom(*outcome)) {
                 co_return co_await fewestHarmful(made, half);
             }
         }
@@ -256,6 +279,7 @@ class ChangeSearch {
     const InputChanges& m_changes;
     PrivateJobs& m_jobs;
     Selection m_all;
+    bool m_isWrittenNan = false;
     std::map<Selection, Outcome> m_outcomes; ///< by the changes that are undone
     std::optional<ResultDistance> m_distance;
     std::multimap<double, std::pair<std::size_t, QString>, std::greater<>> m_effects;
@@ -289,9 +313,7 @@ Task<bool> explainChangedInput(Inquest& inquest) {
     GoodResults recording;
     co_await recording.open(path);
     const RecordingFile& good = recording.file();
-    const bool hidesInputs =
-        inputs->files().empty() && !inquest.session.recording.openedRecording().isEmpty();
-    if (hidesInputs || good.ranks.empty() || good.fileJournal.empty() || !inputs->store()) {
+    if (good.ranks.empty() || good.fileJournal.empty() || !inputs->store()) {
         co_return false;
     }
     const std::vector<InputFile> goodFiles = co_await inputsOfGoodRun(inquest, path, good);
@@ -316,6 +338,10 @@ Task<bool> explainChangedInput(Inquest& inquest) {
     // Otherwise the job with the good input is not the good run, as in a restart or with another layout.
     const bool isOnlyDifference = others.isEmpty() && hasSameProgram(inquest, good);
     const bool isEvident = hasEvidentSymptom(inquest) && inquest.request.output.isEmpty();
+    if (!changes.all().empty() && !isOnlyDifference && !isEvident) {
+        inquest.note(
+            u"The changed input lines were not tested, because the runs differ in more than these. A difference can be their effect"_s);
+    }
     if (changes.all().empty() || !inquest.request.values.isEmpty() || (!isEvident && !isOnlyDifference)) {
         co_return false;
     }
@@ -327,6 +353,9 @@ Task<bool> explainChangedInput(Inquest& inquest) {
     const Result<bool> isCause = co_await attempt(std::move(task));
     if (!isCause) {
         inquest.note(u"The test of the changed input lines is incomplete: "_s + isCause.error().text);
+    }
+    if (isOnlyDifference && !isEvident && inquest.result.verdicts.empty()) {
+        inquest.changedInput = search.untestedLead();
     }
     // A comparison of the runs would stop at the first changed value, however harmless it is.
     co_return isCause ? isCause.value() : (isEvident && isOnlyDifference) || !inquest.result.verdicts.empty();

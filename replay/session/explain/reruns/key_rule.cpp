@@ -28,9 +28,9 @@ Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
     const QString opening = u"In a second job with `%1` in a private copy of %2, "_s.arg(right, file.name);
     if (const QString& wanted = inquest.request.output; !wanted.isEmpty()) {
         const QString effect =
-            ResultDistance(control.results, control.results, {}, wanted).of(changed.results).largest;
+            ResultDistance(control.results, control.results, wanted).of(changed.results).largest;
         verdict.evidence = effect.isEmpty() ? effect : opening + u"the result is %1."_s.arg(effect);
-    } else if (control.hasSymptom && changed.isHealthy) {
+    } else if (changed.cures(control)) {
         verdict.experiment = opening + u"the symptom is gone."_s;
     }
     if (verdict.isConfirmed() || !verdict.evidence.isEmpty()) {
@@ -46,13 +46,18 @@ Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
 Task<> explainUnknownKeys(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.35;
     constexpr std::size_t kMostTests = 2;
-    if (!inquest.result.verdicts.empty() ||
-        (!hasEvidentSymptom(inquest) && inquest.request.output.isEmpty())) {
+    if (!inquest.result.verdicts.empty() || inquest.ending.kind == explain::Symptom::Killed) {
         co_return Unit{};
     }
     JobInputs* inputs = co_await JobInputs::of(inquest);
     const KeyCatalog* catalog = co_await inputs->keys(inquest);
     const std::vector<KeyCatalog::UnknownKey>& keys = catalog->unknownKeys();
+    if (!keys.empty() && inquest.request.output.isEmpty()) {
+        const bool hasSymptom = co_await hasTestableSymptom(inquest);
+        if (!hasSymptom) {
+            co_return Unit{};
+        }
+    }
     QStringList lines;
     for (const KeyCatalog::UnknownKey& key : keys) {
         lines << inputs->files()[key.file].lineText(key.line) +

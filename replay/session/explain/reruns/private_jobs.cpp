@@ -1,6 +1,7 @@
 #include "replay/session/explain/reruns/private_jobs.h"
 
 #include "gdbmi/agent/host/host_limits.h"
+#include "gdbmi/agent/launcher/job_hosts.h"
 #include "gdbmi/agent/protocol/input_protocol.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/launch/launch_plan.h"
@@ -8,12 +9,14 @@
 #include "replay/rewind/files/journal_archive.h"
 #include "replay/rewind/files/store_setup.h"
 #include "replay/session/explain/nan_signs.h"
+#include "replay/session/explain/reruns/private_results.h"
 #include "replay/session/explain/written_values.h"
 #include "replay/session/record/current_recording.h"
 
 #include <QFile>
 #include <QScopeGuard>
 
+#include <QProcessEnvironment>
 #include <unistd.h>
 
 namespace stopline::replay {
@@ -22,29 +25,10 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-constexpr qint64 kMostResultBytes = 1 << 20;
-
 bool writeNewFile(const QString& path, const std::string& bytes) {
     QFile file(path);
     return file.open(QIODevice::NewOnly) &&
            file.write(bytes.data(), std::ssize(bytes)) == std::ssize(bytes) && file.flush();
-}
-
-std::map<QString, QByteArray> readPrivateFiles(const files::Store& store) {
-    constexpr std::size_t kMostFiles = 16;
-    const files::Layer layer = files::Layer::ofRun(1);
-    std::set<std::string, std::greater<>> paths; // the last ones of a series tell most
-    store.forEach(layer.changes(),
-                  [&](std::string_view, const files::Path& path) { paths.emplace(path.view()); });
-    std::map<QString, QByteArray> results;
-    for (const std::string& path : paths) {
-        QFile file(fromNative(store.entry(layer.files(), path).c_str()));
-        if (results.size() < kMostFiles && file.open(QIODevice::ReadOnly)) {
-            file.seek(std::max<qint64>(file.size() - kMostResultBytes, 0));
-            results[fromNative(path)] = file.read(kMostResultBytes);
-        }
-    }
-    return results;
 }
 
 } // namespace
@@ -101,6 +85,21 @@ bool hasEvidentSymptom(const Inquest& inquest) {
            (kind == None && !printedNans(inquest, "nan", 1).empty());
 }
 
+Task<bool> hasTestableSymptom(Inquest& inquest) {
+    if (hasEvidentSymptom(inquest) || inquest.ending.kind != explain::Symptom::None) {
+        co_return hasEvidentSymptom(inquest);
+    }
+    const FileFindings journal = co_await listWrittenFiles(inquest);
+    const std::function<explain::FileSearch()> search = std::bind_front(
+        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 8));
+    const explain::FileSearch found = co_await Inquest::inBackground(search);
+    co_return found.first.has_value();
+}
+
+bool PrivateJobs::Outcome::cures(const Outcome& control) const {
+    return isHealthy && (control.hasSymptom || (control.writesNan && !writesNan));
+}
+
 PrivateJobs::PrivateJobs(Inquest& inquest, const JobInputs& inputs, double share,
                          std::chrono::milliseconds usual)
     : m_inquest(inquest), m_inputs(inputs),
@@ -108,10 +107,16 @@ PrivateJobs::PrivateJobs(Inquest& inquest, const JobInputs& inputs, double share
 
 QString PrivateJobs::whyUnsafe() const {
     const LaunchSpec& launch = m_inquest.recording.execution().spec;
-    if (launch.alone || !m_inquest.ranks.loneRanks().empty() || m_inquest.ranks.isExternal()) {
+    if (launch.alone || !m_inquest.ranks.loneRanks().empty() || m_inquest.ranks.isExternal() ||
+        m_inquest.ranks.restored()) {
         return u"these ranks have no launcher"_s;
     }
-    if (planLaunch(launch, Installation::find()).otherHosts) {
+    // With --listen on the loopback address, the agents of other hosts can come through a tunnel.
+    const Result<agent::LauncherCommand> command = checkLaunch(launch, Installation::find()).command;
+    if (!command ||
+        agent::usesOtherHosts(command.value(), QProcessEnvironment::systemEnvironment(),
+                              launch.workingDirectory) ||
+        planLaunch(launch, Installation::find()).otherHosts) {
         return u"the job occupies an allocation or other hosts"_s;
     }
     std::uint64_t resident = 0;
@@ -208,10 +213,15 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
                     : symptom == explain::Symptom::Failure ? fails
                                                            : run->printsNan,
                     !fails && !run->printsNan, code.has_value()};
-    const std::function<std::map<QString, QByteArray>()> read = [lease] {
-        return readPrivateFiles(lease->ofRun(1));
-    };
-    outcome.results = co_await Inquest::inBackground(read);
+    if (symptom == explain::Symptom::None || !m_inquest.request.output.isEmpty()) {
+        const std::function<PrivateResults()> read = [lease, wanted = m_inquest.request.output,
+                                                      deadline = m_inquest.deadline] {
+            return readPrivateResults(lease->ofRun(1), wanted, deadline);
+        };
+        const PrivateResults written = co_await Inquest::inBackground(read);
+        outcome.results = written.texts;
+        outcome.writesNan = written.hasNan;
+    }
     outcome.results[QString()] = run->output;
     co_return outcome;
 }

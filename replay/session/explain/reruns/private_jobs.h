@@ -13,7 +13,10 @@ class PrivateJobs {
         bool hasSymptom = false; ///< it fails, hangs or prints a NaN, as the examined job does
         bool isHealthy = false;  ///< it ends with code 0, and prints no NaN
         bool hasEnded = false;
-        std::map<QString, QByteArray> results = {}; ///< the ends of its files by name, and of its output
+        std::map<QString, QByteArray> results = {}; ///< as in PrivateResults, and the end of its output
+        bool writesNan = false;                     ///< it can be a mark of missing data
+
+        [[nodiscard]] bool cures(const Outcome& control) const;
     };
 
     /// All jobs together get this share of the remaining budget. `usual` is the time of a good run, if known.
@@ -38,5 +41,7 @@ class PrivateJobs {
 
 /// The examined job has a symptom that Outcome::hasSymptom can show.
 [[nodiscard]] bool hasEvidentSymptom(const Inquest& inquest);
+/// The same, or it has written a NaN.
+Task<bool> hasTestableSymptom(Inquest& inquest);
 
 } // namespace stopline::replay

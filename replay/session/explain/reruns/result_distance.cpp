@@ -2,9 +2,11 @@
 
 #include "gdbmi/source/input_text.h"
 #include "replay/causes/explanation/printed_numbers.h"
+#include "replay/session/explain/reruns/private_results.h"
 
 #include <QRegularExpression>
 
+#include <QHash>
 #include <cmath>
 
 namespace stopline::replay {
@@ -22,9 +24,8 @@ double relativeGap(double one, double other) {
 
 } // namespace
 
-ResultDistance::ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes,
-                               QString wanted)
-    : m_echoes(std::move(echoes)), m_wanted(std::move(wanted)), m_baseline(figuresOf(baseline)) {
+ResultDistance::ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes)
+    : m_echoes(std::move(echoes)), m_baseline(figuresOf(baseline)) {
     const Figures repeated = figuresOf(again);
     std::erase_if(m_baseline, [&repeated](const Figures::value_type& one) {
         const auto other = repeated.find(one.first);
@@ -32,16 +33,46 @@ ResultDistance::ResultDistance(const Results& baseline, const Results& again, st
     });
 }
 
-void ResultDistance::addLine(Figures& figures, const QString& file, const QString& line) const {
+ResultDistance::ResultDistance(const Results& baseline, const Results& examined, const QString& wanted)
+    : m_wanted(placeOf(examined, wanted)), m_baseline(figuresOf(baseline)) {}
+
+ResultDistance::Place ResultDistance::placeOf(const Results& results, const QString& wanted) {
+    for (const auto& [file, bytes] : results) {
+        const QString part = wantedIn(file, wanted);
+        QHash<QString, qsizetype> counts;
+        for (const QString& line :
+             bytes.contains(part.toUtf8()) ? QString::fromUtf8(bytes).split(u'\n') : QStringList()) {
+            const QString pattern = explain::patternOf(line);
+            if (const auto number = explain::numberAt(line, part)) {
+                return {file, pattern, counts[pattern], explain::numbersIn(line.first(number->begin)).size()};
+            }
+            ++counts[pattern];
+        }
+    }
+    return {{}, {}, -1, 0};
+}
+
+ResultDistance::Figures ResultDistance::figureAt(const Results& results, const Place& place) {
+    Figures figures;
+    qsizetype count = 0;
+    const QByteArray bytes = results.contains(place.file) ? results.at(place.file) : QByteArray();
+    for (const QString& line : QString::fromUtf8(bytes).split(u'\n')) {
+        if (count <= place.line &&
+            explain::patternOf(line) == place.pattern) { // of a shorter table, the last row counts
+            const QString number = explain::numbersIn(line).value(place.column).text;
+            figures[{}] = {source::valueOfNumber(number.toStdString()), line.simplified()};
+            ++count;
+        }
+    }
+    return figures;
+}
+
+void ResultDistance::addLine(Figures& figures, const QString& file, const QString& line) {
     // Two runs can take the same time by chance.
     static const QRegularExpression kTiming(
         uR"(elapsed|wall|cpu|took|second|\bsecs?\b|\d ?m?s\b|\d:\d\d|%)"_s,
         QRegularExpression::CaseInsensitiveOption);
-    if (!m_wanted.isEmpty()) {
-        if (const auto number = explain::numberAt(line, m_wanted)) {
-            figures.try_emplace({}, Figure{source::valueOfNumber(number->text.toStdString()), line});
-        }
-    } else if (!line.contains(kTiming)) {
+    if (!line.contains(kTiming)) {
         const QString pattern = explain::patternOf(line);
         int column = 0;
         for (const explain::PrintedNumber& number : explain::numbersIn(line)) {
@@ -60,13 +91,16 @@ void ResultDistance::addLine(Figures& figures, const QString& file, const QStrin
 }
 
 ResultDistance::Figures ResultDistance::figuresOf(const Results& results) const {
+    if (m_wanted) {
+        return figureAt(results, *m_wanted);
+    }
     Figures figures;
     for (const auto& [file, bytes] : results) {
         if (source::isPlainText({bytes.constData(), std::size_t(bytes.size())})) {
             for (const QString& line : QString::fromUtf8(bytes).split(u'\n')) {
                 addLine(figures, file, line.simplified());
             }
-        } else if (m_wanted.isEmpty()) {
+        } else {
             figures[{file, {}, -1}] = {double(qHash(bytes)), {}};
         }
     }
@@ -81,12 +115,12 @@ ResultDistance::Distance ResultDistance::of(const Results& results) const {
     for (const auto& [key, good] : m_baseline) {
         const auto own = figures.find(key);
         if (own == figures.end()) { // a title or a file name can differ
-            distance.size += m_wanted.isEmpty() ? 0 : 1;
+            distance.size += m_wanted ? 1 : 0;
             continue;
         }
         const Figure& bad = own->second;
-        const bool isEcho = m_wanted.isEmpty() && !std::isnan(bad.value) && m_echoes.contains(bad.value) &&
-                            m_echoes.contains(good.value);
+        const bool isEcho =
+            !std::isnan(bad.value) && m_echoes.contains(bad.value) && m_echoes.contains(good.value);
         const double gap = std::min(relativeGap(good.value, bad.value), isEcho                   ? 0
                                                                         : std::get<int>(key) < 0 ? kUnmeasured
                                                                                                  : 1);

@@ -3,6 +3,7 @@
 #include <QString>
 
 #include <map>
+#include <optional>
 #include <set>
 
 namespace stopline::replay {
@@ -17,8 +18,12 @@ class ResultDistance {
     };
 
     /// Numbers that differ between the two runs of the baseline do not count, and neither do the `echoes` of
-    /// the input. With `wanted`, only the number that `--number` chooses counts.
-    ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes, QString wanted);
+    /// the input.
+    ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes);
+    /// Only one number counts: the one that `--number` chooses in the `examined` results. Its digits can be
+    /// part of `wanted`.
+    ResultDistance(const Results& baseline, const Results& examined, const QString& wanted);
+
     [[nodiscard]] Distance of(const Results& results) const;
 
   private:
@@ -28,10 +33,19 @@ class ResultDistance {
     };
     using Figures = std::map<std::tuple<QString, QString, int>, Figure>; ///< by file, pattern and column
     [[nodiscard]] Figures figuresOf(const Results& results) const;
-    void addLine(Figures& figures, const QString& file, const QString& line) const;
+    static void addLine(Figures& figures, const QString& file, const QString& line);
+
+    struct Place {
+        QString file;
+        QString pattern;
+        qsizetype line; ///< among those with the pattern
+        qsizetype column;
+    };
+    [[nodiscard]] static Place placeOf(const Results& results, const QString& wanted);
+    [[nodiscard]] static Figures figureAt(const Results& results, const Place& place);
 
     std::set<double> m_echoes;
-    QString m_wanted;
+    std::optional<Place> m_wanted;
     Figures m_baseline;
 };
 

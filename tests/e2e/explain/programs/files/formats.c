@@ -75,6 +75,29 @@ static void write_netcdf(const char* name) {
     nc_close(file);
 }
 
+// Each rank opens the file in turn. The first one fills the record.
+static void write_in_turns(const char* name) {
+    int file, axes[3], temp = 0;
+    for (int turn = 0; turn < ranks; turn++) {
+        if (rank == turn && rank == 0) {
+            nc_create(name, NC_CLOBBER, &file);
+            nc_def_dim(file, "time", NC_UNLIMITED, &axes[0]);
+            nc_def_dim(file, "y", ROWS, &axes[1]);
+            nc_def_dim(file, "x", COLUMNS, &axes[2]);
+            nc_def_var(file, "temp", NC_DOUBLE, 3, axes, &temp);
+            nc_close(file);
+        }
+        if (rank == turn) {
+            nc_open(name, NC_WRITE, &file);
+            for (int row = 0; row < ROWS; row++) {
+                nc_put_vara_double(file, temp, (size_t[]){0, row, rank * width}, (size_t[]){1, 1, width}, &own[row][1]);
+            }
+            nc_close(file);
+        }
+        MPI_Barrier(MPI_COMM_WORLD);
+    }
+}
+
 static void write_record(FILE* file, const void* data, int bytes) {
     fwrite(&bytes, sizeof bytes, 1, file);
     fwrite(data, 1, bytes, file);
@@ -92,6 +115,8 @@ static void write_plain(const char* name) {
     } else if (strstr(name, ".unf")) {
         write_record(file, (int[]){CELLS, -1, -1}, 3 * sizeof(int));
         write_record(file, values, sizeof field);
+    } else if (strcmp(name, "balance.log") == 0) {
+        fprintf(file, "mass 0.75 momentum %g\n", ranks == 1 ? 0 : 0.1 + 0.2 - 0.3);
     } else if (strcmp(name, "shares.log") == 0) {
         for (int i = 0; i < ranks; i++) {
             fprintf(file, "share %.3f\n", 0.9 / ranks);
@@ -125,6 +150,8 @@ int main(int argc, char** argv) {
     for (int i = 1; i < argc; i++) {
         if (strstr(argv[i], ".mpi")) {
             write_together(argv[i]);
+        } else if (strcmp(argv[i], "turns.nc") == 0) {
+            write_in_turns(argv[i]);
         } else if (strcmp(argv[i], "part") == 0) {
             write_own_part();
         } else {

@@ -72,6 +72,14 @@ TEST(Onset, IsMissingInHealthyRuns) {
     }
 }
 
+TEST(Onset, IsMissingWhereAFrontArrives) {
+    growth::Series series{.typical = 1};
+    for (const double change : {1e-11, 1e-7, 1e-4, 1e-2, 0.2, 1.2}) {
+        series.samples.push_back({10 + series.samples.size(), 1 + change, change, 1, 1 + change});
+    }
+    EXPECT_FALSE(findOnset(series));
+}
+
 TEST(GrowthPlot, MarksTheStartAndEscapesNames) {
     const GrowthPlot plot{
         QStringLiteral("a<b>"), QStringLiteral("step"), {{1, 1, 1}, {2, 1, 1}, {3, 1e3, 1}, {4, 1e7, 1}}, 3};

@@ -1,0 +1,89 @@
+#include "replay/session/explain/reruns/private_results.h"
+
+#include "gdbmi/base/native/native_text.h"
+#include "replay/causes/explanation/written_numbers.h"
+#include "tracelib/files/store.h"
+
+#include <QDir>
+#include <QFile>
+#include <QFileInfo>
+
+#include <ranges>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+QByteArray endOfResultFile(const QString& copy) {
+    QFile file(copy);
+    return file.open(QIODevice::ReadOnly) && file.seek(std::max<qint64>(file.size() - kMostResultBytes, 0))
+               ? file.read(kMostResultBytes)
+               : QByteArray();
+}
+
+/// Data of an unknown type stays as it is.
+QByteArray describeBinaryResult(const QString& path, const QString& copy, QDeadlineTimer deadline) {
+    constexpr int kDigits = 9;
+    const data_files::Answer answer =
+        explain::askAboutFile({data_files::Request::Kind::Measure, toNative(copy)}, deadline);
+    QString text;
+    for (const data_files::Element& one : answer.means) {
+        const QString name = QFileInfo(path).fileName();
+        text +=
+            u"mean magnitude of %1 = %2\n"_s.arg(one.name.empty() ? name : explain::elementText(name, one),
+                                                 QString::number(one.value, 'g', kDigits));
+    }
+    return text.isEmpty() ? endOfResultFile(copy) : text.toUtf8();
+}
+
+} // namespace
+
+QString wantedIn(const QString& path, const QString& wanted) {
+    for (qsizetype colon = wanted.indexOf(u':'); colon >= 0; colon = wanted.indexOf(u':', colon + 1)) {
+        if (path.endsWith(QDir::cleanPath(u'/' + wanted.first(colon)))) {
+            return wanted.sliced(colon + 1);
+        }
+    }
+    return wanted;
+}
+
+PrivateResults readPrivateResults(const files::Store& store, const QString& wanted, QDeadlineTimer deadline) {
+    constexpr qint64 kMostTextBytes = 16 * kMostResultBytes;
+    constexpr int kMostBinaries = 8;
+    const files::Layer layer = files::Layer::ofRun(1);
+    std::map<QString, QString> paths; // by their copies
+    QStringList copies;
+    store.forEach(layer.changes(), [&](std::string_view, const files::Path& path) {
+        copies << fromNative(store.entry(layer.files(), path).c_str());
+        paths[copies.last()] = fromNative(path.c_str());
+    });
+    copies = explain::oldestFirst(copies);
+    PrivateResults results;
+    QStringList read;
+    qint64 textBytes = 0;
+    int binaries = 0;
+    for (const QString& copy : std::views::reverse(copies)) { // the last ones of a series tell most
+        const QString& path = paths.at(copy);
+        const QString part = wantedIn(path, wanted);
+        const bool isText = explain::isTextFile(copy);
+        if (isText && (textBytes < kMostTextBytes || part != wanted)) {
+            results.texts[path] = endOfResultFile(copy);
+            textBytes += results.texts[path].size();
+            read << copy;
+        } else if (part != wanted) {
+            const explain::FileSearch found =
+                explain::findWrittenNumber({copy}, copy + u':' + part, deadline);
+            results.texts[path] =
+                found.first ? u"%1 = %2"_s.arg(wanted, found.first->number).toUtf8() : QByteArray();
+        } else if (!isText && wanted.isEmpty() && binaries++ < kMostBinaries) {
+            results.texts[path] = describeBinaryResult(path, copy, deadline);
+            read << copy;
+        }
+    }
+    results.hasNan = explain::findWrittenNan(read, deadline).first.has_value();
+    return results;
+}
+
+} // namespace stopline::replay
