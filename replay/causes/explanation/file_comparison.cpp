@@ -21,6 +21,9 @@ namespace {
 Overlay joinParts(const QString& path, GoodFile& good, std::list<QTemporaryFile>& joined,
                   QDeadlineTimer deadline) {
     Overlay real;
+    if (!isTextFile(path) || QFileInfo(path).size() == 0) { // of binary data, only complete variants count
+        std::erase_if(good.versions, [](const GoodFile::Version& one) { return !one.isComplete; });
+    }
     for (GoodFile::Version& version : good.versions) {
         if (!std::ranges::all_of(version.parts, [](const QString& one) { return QFileInfo(one).isFile(); })) {
             return {
@@ -50,9 +53,7 @@ OutputComparison compareBinaryFile(const QString& path, const GoodFile& good, co
                                 .relative = rules.tolerance.relative,
                                 .absolute = rules.tolerance.absolute};
     for (std::size_t i = 1; i < good.versions.size(); ++i) {
-        if (good.versions[i].isComplete) {
-            request.variants.push_back(toNative(good.versions[i].parts.first()));
-        }
+        request.variants.push_back(toNative(good.versions[i].parts.first()));
     }
     const data_files::Answer answer = askAboutFile(request, rules.deadline);
     OutputComparison found{.unexplained = qsizetype(answer.differing),

@@ -96,7 +96,8 @@ Overlay overlayParts(QFile& whole, const QStringList& parts, const QString& simi
             }
             // A written zero looks like a hole, so it is unknown whether a fill value has stayed.
             const bool isOpen = one.hasConflict || (one.data == 0 && one.hasSimilar && (*words)[i] != 0);
-            overlay.hasGuessed = overlay.hasGuessed || isOpen;
+            const bool countsRecords = at == 0 && i == 1; // a wrong count shows in the size too
+            overlay.hasGuessed = overlay.hasGuessed || (isOpen && !(countsRecords && sample.size() == size));
             (*words)[i] = isOpen ? (*words)[i] : one.data;
         }
         if (whole.write(reinterpret_cast<const char*>(words->data()), bytes) != bytes || !whole.flush()) {

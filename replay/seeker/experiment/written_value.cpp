@@ -1,8 +1,11 @@
 // Finds an element of a binary file in the buffers that a rank has given to the functions that write.
+// The answer's address identifies the call. As the `until` of a request to another run, it admits only the
+// same call, and only the offset that is the address of the witness.
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/flow/flow.h"
 #include "replay/seeker/search/call_log.h"
 
+#include <array>
 #include <bit>
 #include <map>
 #include <regex>
@@ -55,7 +58,8 @@ std::map<seek::Address, const Writer*> writersOf(seek::ProgramImage& image) {
 /// Keeps the place that fits the element best.
 class BufferScan {
   public:
-    explicit BufferScan(const WrittenElement& wanted) : m_wanted(wanted) {}
+    BufferScan(const WrittenElement& wanted, std::optional<std::uint64_t> offset)
+        : m_wanted(wanted), m_offset(offset) {}
 
     /// At the entry of the function. True if its buffer has a better place.
     bool examine(const Writer& writer, seek::Probe& probe, bool isIndirect) {
@@ -109,7 +113,7 @@ class BufferScan {
             const WriteFit fit{int(!holds<Real>(bytes, i - 1, m_wanted.before)) +
                                    int(!holds<Real>(bytes, i + 1, m_wanted.after)),
                                start.isIndirect, start.offset + i * sizeof(Real)};
-            if (!m_fit || fit < *m_fit) {
+            if ((!m_fit || fit < *m_fit) && fit.offset == m_offset.value_or(fit.offset)) {
                 m_fit = fit;
                 m_cell = {buffer + fit.offset, bytes.substr(i * sizeof(Real), sizeof(Real))};
             }
@@ -117,6 +121,7 @@ class BufferScan {
     }
 
     WrittenElement m_wanted;
+    std::optional<std::uint64_t> m_offset;
     std::optional<WriteFit> m_fit;
     seek::Cell m_cell;
 };
@@ -136,19 +141,26 @@ void findWrittenElement(const Setup& setup, seek::Answer& answer) {
     seek::Wanted wanted;
     std::ranges::transform(writers, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
-    BufferScan scan(*element);
+    const std::uint64_t onlyCall = setup.request.until;
+    BufferScan scan(*element,
+                    onlyCall != 0 ? std::optional(setup.request.witness.cell.address) : std::nullopt);
+    std::array<std::uint64_t, 2 * std::size(kWriters)> counts{};
     search.forEach({seek::Position::on(begin), seek::Mark::endOf(end - 1)}, wanted,
                    [&](const seek::Hit& hit, seek::Probe& probe) {
                        const seek::Address caller = probe.memory().word(probe.registers().sp());
-                       if (scan.examine(*writers.at(hit.trigger.address), probe,
-                                        search.image().functionAt(caller - 1) == nullptr)) {
+                       const Writer* writer = writers.at(hit.trigger.address);
+                       const bool isIndirect = search.image().functionAt(caller - 1) == nullptr;
+                       const std::size_t kind = 2 * std::size_t(writer - kWriters) + (isIndirect ? 1 : 0);
+                       const std::uint64_t call = ++counts.at(kind) * counts.size() + kind;
+                       if ((onlyCall == 0 || call == onlyCall) && scan.examine(*writer, probe, isIndirect)) {
+                           answer.address = call;
                            seek::Operand operand{.cell = scan.cell(), .real = true};
                            operand.moment = hit.position.at;
                            answer.computation.operands = {operand};
                            answer.spot = seek::authorsSpot(search.image(), search.describe(hit, probe));
                            answer.data = wire::encode(scan.fit());
                        }
-                       return true;
+                       return call != onlyCall;
                    });
 }
 

@@ -400,10 +400,10 @@ class DifferenceRule {
         co_return Unit{};
     }
 
-    Task<> followPair(const Pair& values) {
+    Task<> followPair(const Pair& values, bool sameLayout = false) {
         m_inquest.endQueries();
         m_inquest.setActivity(u"following the difference"_s);
-        const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
+        const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = sameLayout};
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
                                                values.bad, values.good, good));
     }
@@ -411,7 +411,7 @@ class DifferenceRule {
     /// With equal messages, the fault lies shortly before the write. It need not compute any number.
     Task<> followWrites() {
         const Pair writes = co_await locateBothWrites(m_inquest, *m_symptom);
-        const Status followed = co_await attempt(followPair(writes));
+        const Status followed = co_await attempt(followPair(writes, true));
         if (!followed || !m_inquest.session.origin.chain().verdict) {
             m_inquest.verdicts.clear();
         }
@@ -431,24 +431,25 @@ class DifferenceRule {
         } else if (printed && printed.value().bad.scalar.kind == u"real") {
             suspects = co_await m_numbers.sourcesOf(printed.value().bad);
         } else if (isNumberInFile()) {
-            const double value = co_await unroundedValue();
-            for (int rank = 0; rank < m_inquest.timeline().rankCount(); ++rank) {
-                suspects.push_back({RankId(rank), lastCallEvent(m_inquest, RankId(rank)) - 1, value});
-            }
+            suspects = co_await suspectsOfFile();
         }
         co_return suspects;
     }
 
-    /// A text or a float in a file may have been computed with more digits.
-    Task<double> unroundedValue() {
+    /// The write tells when the number was computed, and has the digits that a text or a float lacks.
+    Task<std::vector<SuspectNumber>> suspectsOfFile() {
         const explain::WrittenNumber number = m_symptom->written();
-        if (number.element.type != data_files::Element::Type::Double) {
-            const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
-            if (written) {
-                co_return realIn(written.value().choice.scalar.cell);
-            }
+        const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
+        std::vector<SuspectNumber> suspects;
+        if (written && !isCommonNumber(number)) {
+            suspects = co_await m_numbers.sourcesOf(written.value().choice);
         }
-        co_return number.element.value;
+        const double value = written ? realIn(written.value().choice.scalar.cell) : number.element.value;
+        const int ranks = suspects.empty() ? m_inquest.timeline().rankCount() : 0;
+        for (int rank = 0; rank < ranks; ++rank) {
+            suspects.push_back({RankId(rank), lastCallEvent(m_inquest, RankId(rank)) - 1, value});
+        }
+        co_return suspects;
     }
 
     /// True if the chains lead to evidence of a fault, and not only to another value.

@@ -4,6 +4,7 @@
 #include "replay/session/jobs/job_files.h"
 
 #include <QRegularExpression>
+#include <array>
 
 namespace stopline::replay {
 
@@ -22,15 +23,41 @@ experiment::Request requestForWrite(const explain::WrittenNumber& written, std::
     return {experiment::Request::Kind::Written, {.value = wire::encode(wanted), .event = event}};
 }
 
-/// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.
+/// Finds the write in the `first` run by its value, and in the other one by its place.
+Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
+                                                  const parting::Both<explain::WrittenNumber>& numbers,
+                                                  parting::Run first) {
+    parting::Both<OriginChoice> writes;
+    seek::Answer answer;
+    const std::array runs{first, parting::otherThan(first)};
+    for (const parting::Run run : runs) {
+        experiment::Request request = requestForWrite(numbers[run], lastCallEvent(inquest, rank));
+        if (const auto fit = wire::decode<experiment::WriteFit>(answer.data)) {
+            request.until = answer.address;
+            request.witness.cell.address = fit->offset;
+        }
+        const seek::Query query = request.query();
+        Task<seek::Answer> asked =
+            run == parting::Run::Good ? inquest.askGoodRun(rank, query) : inquest.ask(rank, query);
+        answer = co_await asked;
+        if (answer.computation.operands.empty()) {
+            co_return failure(rankSentence(rank, "does not write that value"));
+        }
+        writes[run] = PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
+                                       numbers[run].number)
+                          .choice;
+    }
+    co_return writes;
+}
+
+} // namespace
+
 bool isCommonNumber(const explain::WrittenNumber& written) {
     static const QRegularExpression kDistinct(uR"(nan|[1-9](\.?\d){3,}\.?[1-9])"_s);
     const data_files::Element& one = written.element;
     return !written.number.contains(kDistinct) ||
            (!written.isText() && (one.before == one.value || one.after == one.value));
 }
-
-} // namespace
 
 Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     Future<FileFindings> listed;
@@ -80,22 +107,24 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
 }
 
 Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result) {
-    explain::WrittenNumber written = result.written();
-    const PrintedValue bad = co_await locateWritten(inquest, written);
-    const RankId rank = bad.choice.rank;
-    written.number = result.difference.goodNumber;
-    written.element.value = result.difference.data.goodValue;
-    const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank)).query();
-    const seek::Answer answer = co_await inquest.askGoodRun(rank, query);
-    if (answer.computation.operands.empty()) {
-        co_return failure(rankSentence(rank, "does not write the good value in the good run"));
+    parting::Both<explain::WrittenNumber> numbers{result.written(), result.written()};
+    numbers.good.number = result.difference.goodNumber;
+    numbers.good.element.value = result.difference.data.goodValue;
+    if (numbers.bad.isText() && (isCommonNumber(numbers.bad) || isCommonNumber(numbers.good))) {
+        co_return failure(u"the number has too few digits to find its write"_s);
     }
-    parting::Both<OriginChoice> writes;
-    writes.bad = bad.choice;
-    writes.good =
-        PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot, written.number)
-            .choice;
-    co_return writes;
+    const int ranks = inquest.timeline().rankCount();
+    for (int i = 0; i < ranks; ++i) {
+        const RankId rank((result.rank.value() + i) % ranks);
+        for (const parting::Run first : parting::kRuns) { // one of the values can be a common one
+            const Result<parting::Both<OriginChoice>> writes =
+                co_await attempt(locateSameWrite(inquest, rank, numbers, first));
+            if (writes) {
+                co_return writes;
+            }
+        }
+    }
+    co_return failure(u"no rank writes both values from the same place"_s);
 }
 
 void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps) {

@@ -12,6 +12,8 @@ namespace stopline::replay {
 Task<FileFindings> listWrittenFiles(Inquest& inquest);
 /// The begin of the rank's last call; 0 without one.
 [[nodiscard]] std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank);
+/// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.
+[[nodiscard]] bool isCommonNumber(const explain::WrittenNumber& written);
 /// The journal does not tell which rank has written a file, so this searches all for the value.
 Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber written);
 struct DifferingResult;

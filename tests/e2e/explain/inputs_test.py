@@ -103,7 +103,7 @@ class Tests(ExplainCase):
 
     def test_default_behind_a_grid(self):
         self.explain("--number", "mass =", *job(self.case("shell.f90", "-O0"), "print"))
-        self.expect_text("facts", "= 30 is a default: shell.nml does not set `outer`")
+        self.expect_text("facts", "= 30 is a default: shell.nml does not set `outer`", "['outer = 30d0 (app.f90:5)']")
 
     def changed_shell(self, tilt):
         program = self.case("shell.f90", "-O0")

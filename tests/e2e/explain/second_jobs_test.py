@@ -55,7 +55,12 @@ class Tests(ExplainCase):
         self.expect_refusal("an allocation or other hosts", "--listen", "127.0.0.1")
 
     def test_killed_rank(self):
-        self.prepare((ABORT, "raise(SIGKILL);"))
+        """A killed job cannot search the good run's log, so that run keeps its input."""
+        self.program = self.build("inputs/housekeeping.c", (ABORT, "raise(SIGKILL);"),
+                                  ("MPI_File shared;", "return MPI_Finalize(); MPI_File shared;"))
+        self.furnish(1)
+        self.script("run; wait exited; keep-good good.stopline", *job(self.program))
+        self.furnish(9)
         self.expect_refusal("may lack the memory")
 
     def test_untested_change_blames_no_read(self):

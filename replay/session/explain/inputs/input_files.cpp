@@ -37,8 +37,7 @@ explain::Step InputFile::stepAt(int line, const QString& text) const {
 }
 
 std::vector<InputFile> readInputFiles(const files::Store& store, const QString& directory,
-                                      const std::string& standardInput, const files::Store& examined,
-                                      bool examinesRecording) {
+                                      const std::string& standardInput, const files::Store& examined) {
     constexpr std::uint64_t kMostBytes = 64 << 20;
     const QString prefix = QDir(directory).canonicalPath() + u'/';
     std::multimap<std::uint64_t, std::pair<std::string, files::FileState>> bySize;
@@ -51,10 +50,11 @@ std::vector<InputFile> readInputFiles(const files::Store& store, const QString& 
     });
     // A saved run keeps its inputs among the originals too, so the examined job tells which ones are outputs.
     std::set<std::string> written;
+    const bool isReplay = examined.settings().run != 0;
     examined.forEach(files::kOriginals, [&](std::string_view, const files::Path& path) {
         // Only a real change leaves a sample of the old contents.
         const files::FileState original = examined.get(files::kOriginals, path).value_or(files::FileState());
-        const bool isKeptInput = examinesRecording && original.size != 0 && original.sample == 0 &&
+        const bool isKeptInput = isReplay && original.size != 0 && original.sample == 0 &&
                                  original.flags == 0 && examined.has(files::kInputs, path);
         if (!isKeptInput) {
             written.emplace(files::nameOf(path));

@@ -31,6 +31,6 @@ struct InputFile {
 /// Reads the disk: keep it off the window's thread. Names are relative to `directory`.
 [[nodiscard]] std::vector<InputFile> readInputFiles(const files::Store& store, const QString& directory,
                                                     const std::string& standardInput,
-                                                    const files::Store& examined, bool examinesRecording);
+                                                    const files::Store& examined);
 
 } // namespace stopline::replay

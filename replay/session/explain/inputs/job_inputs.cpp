@@ -18,16 +18,15 @@ Task<JobInputs*> JobInputs::of(Inquest& inquest) {
     const auto inputs = std::make_shared<JobInputs>();
     if (const auto settings = files::Settings::decode(inquest.files.settings().toStdString())) {
         inputs->m_store = std::make_shared<files::Store>(*settings);
-        const std::function<std::vector<InputFile>()> read =
-            [store = inputs->m_store, launch = inquest.recording.execution().spec,
-             typed = inquest.recording.execution().io.input,
-             isRecording = !inquest.session.recording.openedRecording().isEmpty()] {
-                return readInputFiles(*store, launch.workingDirectory,
-                                      launch.inputFile.isEmpty()
-                                          ? typed.toStdString()
-                                          : source::readText(toNative(launch.inputFile)),
-                                      *store, isRecording);
-            };
+        const std::function<std::vector<InputFile>()> read = [store = inputs->m_store,
+                                                              launch = inquest.recording.execution().spec,
+                                                              typed =
+                                                                  inquest.recording.execution().io.input] {
+            return readInputFiles(*store, launch.workingDirectory,
+                                  launch.inputFile.isEmpty() ? typed.toStdString()
+                                                             : source::readText(toNative(launch.inputFile)),
+                                  *store);
+        };
         inputs->m_files = co_await Inquest::inBackground(read);
     }
     inquest.inputs = inputs;

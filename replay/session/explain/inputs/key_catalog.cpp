@@ -4,8 +4,11 @@
 #include "gdbmi/source/source_file.h"
 
 #include <QDir>
+#include <QRegularExpression>
 
 namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
 
 namespace {
 
@@ -90,6 +93,7 @@ void KeyCatalog::addSource(const std::string& path) {
     for (const source::Statement& statement : file.statements()) {
         const std::vector<Key> own = keysOfStatement(statement, name);
         std::ranges::copy(own, std::back_inserter(keys));
+        addConstants(statement, own, name);
         const bool belongsToKey = own.size() == 1 || (followsKey && own.empty());
         for (const source::Token& token : statement.tokens) {
             for (const std::string& word : source::inputWords(token.text)) {
@@ -118,6 +122,44 @@ void KeyCatalog::addSource(const std::string& path) {
             return !given.contains(source::lowerCase(key.name));
         });
     }
+}
+
+/// As in `real :: dt = 0.1_dp` and `get("dt", 0.1)`.
+void KeyCatalog::addConstants(const source::Statement& statement, const std::vector<Key>& keys,
+                              const QString& file) {
+    static const QRegularExpression kConstant(
+        uR"((?:(\w+)=|,"?)(-?(?:\d+\.\d*|\.\d+|\d+(?=[ed]))(?:[ed][-+]?\d+)?)(?:_\w+|f)?(?=[",;)]|$))"_s,
+        QRegularExpression::CaseInsensitiveOption);
+    std::string text;
+    for (const source::Token& token : statement.tokens) {
+        text += (token.text == "double" || token.text == "float") ? " " : token.text;
+    }
+    for (const QRegularExpressionMatch& match : kConstant.globalMatch(QString::fromStdString(text))) {
+        const std::string name = match.hasCaptured(1) ? match.captured(1).toStdString()
+                                 : keys.empty()       ? ""
+                                                      : keys.back().name;
+        if (!name.empty()) {
+            m_constants.emplace(
+                source::lowerCase(name),
+                std::pair(match.captured(2), SourceLocation{file, statement.tokens.front().line, {}, {}}));
+        }
+    }
+}
+
+QStringList KeyCatalog::realDefaults() const {
+    QStringList lines;
+    for (const Key& key : m_unset) {
+        if (const std::string name = source::lowerCase(key.name);
+            m_constants.count(name) == 1 && !m_setVariables.contains(name)) {
+            const auto& [value, place] = m_constants.find(name)->second;
+            if (source::valueOfNumber(value.toStdString()) != 0) {
+                lines << u"%1 = %2 (%3:%4)"_s.arg(QString::fromStdString(name), value,
+                                                  place.file.section(u'/', -1), QString::number(place.line));
+            }
+        }
+    }
+    lines.removeDuplicates();
+    return lines;
 }
 
 void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {

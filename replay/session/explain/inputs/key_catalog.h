@@ -5,6 +5,10 @@
 #include <map>
 #include <set>
 
+namespace stopline::source {
+struct Statement;
+}
+
 namespace stopline::replay {
 
 /// Compares the keys of the input with those in the program's sources: the words in strings and namelists.
@@ -32,11 +36,15 @@ class KeyCatalog {
     /// These two give a key that the input lacks, or null.
     [[nodiscard]] const Key* unsetKeyAt(const SourceLocation& statement) const;
     [[nodiscard]] const Key* unsetKeyOf(const std::string& variable) const;
+    /// "r1 = 30.0 (solver.f90:19)" for each key that the input lacks, and whose default is a real number
+    /// other than 0.
+    [[nodiscard]] QStringList realDefaults() const;
     [[nodiscard]] bool hasSources() const { return !m_sourceWords.empty(); }
     [[nodiscard]] bool isInSources(const std::string& word) const { return m_sourceWords.contains(word); }
 
   private:
     void addSource(const std::string& path);
+    void addConstants(const source::Statement& statement, const std::vector<Key>& keys, const QString& file);
     void addUnknownKeys(const InputFile& input, std::size_t index);
     [[nodiscard]] std::optional<Key> similarTo(const std::string& name) const;
 
@@ -44,6 +52,7 @@ class KeyCatalog {
     std::set<std::string> m_sourceWords;
     std::set<std::string> m_quotedWords;
     std::set<std::string> m_setVariables; ///< of the keys that the input has
+    std::multimap<std::string, std::pair<QString, SourceLocation>> m_constants; ///< by variable or key
     std::vector<Key> m_unset;
     std::vector<UnknownKey> m_unknown;
 };

@@ -24,12 +24,10 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
                                              const RecordingFile& file) {
     const std::function<std::vector<InputFile>()> read =
         [path, directory = fromNative(file.directory), journal = QByteArray::fromStdString(file.fileJournal),
-         typed = file.input, examined = inquest.inputs->store(),
-         isRecording = !inquest.session.recording.openedRecording().isEmpty()] {
+         typed = file.input, examined = inquest.inputs->store()] {
             const CreatedStore store = createReplayStore(QDir::tempPath(), path, journal);
-            return store.lease
-                       ? readInputFiles(store.lease->ofRun(0), directory, typed, *examined, isRecording)
-                       : std::vector<InputFile>();
+            return store.lease ? readInputFiles(store.lease->ofRun(0), directory, typed, *examined)
+                               : std::vector<InputFile>();
         };
     std::vector<InputFile> files = co_await Inquest::inBackground(read);
     for (InputFile& one : files) {

@@ -82,6 +82,16 @@ Task<> explainUnknownKeys(Inquest& inquest) {
             break;
         }
     }
+    // A chain seldom reaches all settings of a result in time. A long list would tell nothing.
+    constexpr qsizetype kMostDefaults = 8;
+    if (const QStringList defaults = catalog->realDefaults();
+        !inquest.request.output.isEmpty() && inquest.result.verdicts.empty() && !defaults.isEmpty() &&
+        defaults.size() <= kMostDefaults) {
+        addInputFact(
+            inquest,
+            u"The input does not set these keys, for which the sources have a default. They need not enter the number:"_s,
+            defaults);
+    }
     co_return Unit{};
 }
 

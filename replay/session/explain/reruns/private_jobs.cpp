@@ -45,9 +45,8 @@ class PrivateJobs::Run : public QObject {
         m_job.captureOutput();
         connect(&m_job, &RecordingJob::finished, this, [this](int code) { exitCode = code; });
         connect(&m_job, &RecordingJob::output, this, [this](int stream, const QByteArray& bytes) {
-            static const QRegularExpression kNan(uR"(\bnan\b)"_s, QRegularExpression::CaseInsensitiveOption);
             announces = announces || announcesFailure(bytes);
-            printsNan = printsNan || QString::fromLatin1(bytes).contains(kNan);
+            printsNan = printsNan || hasNanText(bytes);
             output = stream == 1 ? (output + bytes).right(kMostResultBytes) : output;
         });
     }

@@ -7,6 +7,7 @@
 #include <QDir>
 #include <QFile>
 #include <QFileInfo>
+#include <QRegularExpression>
 
 #include <ranges>
 
@@ -16,11 +17,18 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-QByteArray endOfResultFile(const QString& copy) {
+QByteArray endOfResultFile(const QString& copy, qint64 from = 0) {
     QFile file(copy);
-    return file.open(QIODevice::ReadOnly) && file.seek(std::max<qint64>(file.size() - kMostResultBytes, 0))
+    return file.open(QIODevice::ReadOnly) && file.seek(std::max<qint64>(file.size() - kMostResultBytes, from))
                ? file.read(kMostResultBytes)
                : QByteArray();
+}
+
+/// The bytes of earlier runs in a file to which the job appends. The journal needs no copy of these.
+qint64 keptBytesOf(const files::Store& store, const QString& name) {
+    const files::Path path(toNative(name));
+    const auto original = store.get(files::kOriginals, path);
+    return original && original->flags == 0 && !store.has(files::kSaved, path) ? qint64(original->size) : 0;
 }
 
 /// Data of an unknown type stays as it is.
@@ -39,6 +47,11 @@ QByteArray describeBinaryResult(const QString& path, const QString& copy, QDeadl
 }
 
 } // namespace
+
+bool hasNanText(const QByteArray& text) {
+    static const QRegularExpression kNan(uR"(\bnan\b)"_s, QRegularExpression::CaseInsensitiveOption);
+    return QString::fromLatin1(text).contains(kNan);
+}
 
 QString wantedIn(const QString& path, const QString& wanted) {
     for (qsizetype colon = wanted.indexOf(u':'); colon >= 0; colon = wanted.indexOf(u':', colon + 1)) {
@@ -61,28 +74,28 @@ PrivateResults readPrivateResults(const files::Store& store, const QString& want
     });
     copies = explain::oldestFirst(copies);
     PrivateResults results;
-    QStringList read;
+    QStringList binaries;
     qint64 textBytes = 0;
-    int binaries = 0;
     for (const QString& copy : std::views::reverse(copies)) { // the last ones of a series tell most
         const QString& path = paths.at(copy);
         const QString part = wantedIn(path, wanted);
         const bool isText = explain::isTextFile(copy);
         if (isText && (textBytes < kMostTextBytes || part != wanted)) {
-            results.texts[path] = endOfResultFile(copy);
-            textBytes += results.texts[path].size();
-            read << copy;
+            const QByteArray text = endOfResultFile(copy, wanted.isEmpty() ? keptBytesOf(store, path) : 0);
+            results.texts[path] = text;
+            results.hasNan = results.hasNan || hasNanText(text);
+            textBytes += text.size();
         } else if (part != wanted) {
             const explain::FileSearch found =
                 explain::findWrittenNumber({copy}, copy + u':' + part, deadline);
             results.texts[path] =
                 found.first ? u"%1 = %2"_s.arg(wanted, found.first->number).toUtf8() : QByteArray();
-        } else if (!isText && wanted.isEmpty() && binaries++ < kMostBinaries) {
+        } else if (!isText && wanted.isEmpty() && binaries.size() < kMostBinaries) {
             results.texts[path] = describeBinaryResult(path, copy, deadline);
-            read << copy;
+            binaries << copy;
         }
     }
-    results.hasNan = explain::findWrittenNan(read, deadline).first.has_value();
+    results.hasNan = results.hasNan || explain::findWrittenNan(binaries, deadline).first.has_value();
     return results;
 }
 

@@ -23,6 +23,8 @@ struct PrivateResults {
 [[nodiscard]] PrivateResults readPrivateResults(const files::Store& store, const QString& wanted,
                                                 QDeadlineTimer deadline);
 
+[[nodiscard]] bool hasNanText(const QByteArray& text);
+
 /// The rest of `wanted` if it begins with a name of this file and a colon; otherwise all of it.
 [[nodiscard]] QString wantedIn(const QString& path, const QString& wanted);
 

@@ -2,7 +2,7 @@
 module sphere
   implicit none
   integer, parameter :: n = 14
-  real(8) :: inner = 1, outer = 30, density = 1, tilt = 0
+  real(8) :: inner = 1, outer = 30d0, density = 1, tilt = 0
   real(8) :: edges(0:n), centres(n), cells(n)
 contains
   subroutine divide(from, to)
