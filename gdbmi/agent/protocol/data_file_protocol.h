@@ -18,7 +18,7 @@ enum class Extent : std::uint8_t {
 };
 
 struct Request {
-    enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure };
+    enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure, FindFill };
     Kind kind = Kind::Compare;
     std::string path = {};
     // Of Compare.

@@ -16,4 +16,8 @@ namespace stopline::data_files {
 [[nodiscard]] Answer measureVariables(const Variables& all);
 [[nodiscard]] Answer measureRaw(const Request& request);
 
+/// The first NaN or common fill value.
+[[nodiscard]] Answer findFillInVariables(const Variables& all);
+[[nodiscard]] Answer findRawFill(const Request& request);
+
 } // namespace stopline::data_files

@@ -204,6 +204,17 @@ class DifferenceRule {
     Task<> searchCause() {
         co_await skipHarmlessMessages();
         const bool differs = !m_report.differences.empty();
+        // A differing flag can be the unset token with which the ranks take turns at the file.
+        const auto hasIntegers = [](const compare::Difference& one) {
+            return one.values && !one.values->first.isReal();
+        };
+        if (m_report.sameRanks && isNumberInFile() &&
+            std::ranges::all_of(m_report.differences, hasIntegers)) {
+            co_await attempt(followWrites());
+            if (!m_inquest.verdicts.empty()) {
+                co_return Unit{};
+            }
+        }
         if (m_report.sameRanks && (differs || m_comparison.pausedRank())) {
             co_await followMessage();
             const auto isEmpty = [](const explain::Verdict& one) { return one.steps.isEmpty(); };
@@ -215,10 +226,7 @@ class DifferenceRule {
         if (differs) {
             setSymptom(m_report.differences.front());
         }
-        if (m_report.sameRanks && isNumberInFile()) {
-            co_await attempt(followWrites());
-        }
-        if (m_inquest.verdicts.empty() && (m_symptom || !m_report.sameRanks)) {
+        if (m_symptom || !m_report.sameRanks) {
             const Status compared = co_await attempt(compareNumbers());
             if (!compared) {
                 m_inquest.note(compared.error().text);
@@ -499,6 +507,10 @@ class DifferenceRule {
                 text);
         }
         if (wrong.counterparts.size() > 1 && !isExplained) {
+            if (!m_report.sameRanks && (!fault || fault->basis == FaultVerdict::Basis::None)) {
+                m_inquest.verdicts.back().claim +=
+                    u" This can be a harmless effect of the layout, as in a ghost cell."_s;
+            }
             m_inquest.note(
                 u"Several computations of the good run fit that one about equally well, so the good values may be those of another element"_s);
         }

@@ -135,6 +135,7 @@ Task<> applyRules(Inquest& inquest) {
         }
     }
     if (!inquest.request.onlyEndless) {
+        co_await listFillValues(inquest);
         co_await nameInputsOfLead(inquest);
         co_await nameCallers(inquest);
         co_await nameTimeSteps(inquest);

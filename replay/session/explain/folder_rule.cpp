@@ -100,7 +100,7 @@ Task<> explainAgainstFolder(Inquest& inquest) {
         co_return failure(
             u"a section can be compared only with a recording, but the reference is a folder"_s);
     }
-    if (!inquest.session.recording.openedRecording().isEmpty()) {
+    if (replaysRecording(inquest)) {
         co_return failure(u"a recording has no files to compare with a folder; let `explain` run the job"_s);
     }
     if (!hasFinishedNormally(inquest)) {

@@ -47,6 +47,7 @@ class Inquest : public ExplainAccess {
     std::optional<explain::Verdict>
         changedInput; ///< the lead for a difference, if only the input has changed
     std::map<std::pair<RankId, std::string>, seek::Mark> branchMoments; ///< by request; see momentOf()
+    bool hasEqualInput = false; ///< its files and arguments are those of the good run
     bool hasNamedInputs = false;
     bool hasFacts = false;
     bool sawThreads = false;

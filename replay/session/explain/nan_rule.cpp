@@ -152,7 +152,13 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     if (trail.suspect() || trail.end().kind > seek::Link::Kind::Initial || !trail.chain.listsAll) {
         co_await blameFirstNan(inquest);
         const Trail first{inquest.session.origin.chain()};
-        co_return co_await addParametersOf(inquest, inquest.verdicts.back(), first);
+        explain::Verdict& lead = inquest.verdicts.back();
+        if (std::ranges::count(trail.chain.links, firstPlace, &OriginLink::placeText) !=
+            0) { // the chain ties it to the symptom
+            inquest.verdicts.splice(std::prev(inquest.verdicts.end(), 2), inquest.verdicts,
+                                    std::prev(inquest.verdicts.end()));
+        }
+        co_return co_await addParametersOf(inquest, lead, first);
     }
 
     Cure cure = finiteWitness(trail, isBinary ? u"writes"_s : u"prints"_s);
@@ -196,6 +202,7 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
             verdict.evidence = text + u" The rest of the way to the output was not tested."_s;
         }
     }
+    co_await doubtLateNan(inquest, verdict, trail);
     // Zeros make quotients fail, and negative numbers roots and logarithms.
     QVector<OriginChoice> operands = trail.values();
     std::ranges::stable_sort(operands, {}, [](const OriginChoice& one) {

@@ -249,7 +249,7 @@ Task<> ResultComparison::compareStreams(RankId rank) {
 
 Task<QString> ResultComparison::loadAllRanks() {
     // The replay of a recording has private files, and the real ones may be those of any run.
-    if (!m_inquest.session.recording.openedRecording().isEmpty()) {
+    if (replaysRecording(m_inquest)) {
         co_return u"this run is a recording, and the file may be that of another run"_s;
     }
     for (int rank = 0; rank < m_good.file().rankCount(); ++rank) {

@@ -2,6 +2,7 @@
 
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/jobs/job_files.h"
+#include "tracelib/files/store.h"
 
 #include <QRegularExpression>
 #include <array>
@@ -66,6 +67,13 @@ Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     const std::function<QStringList()> sort = std::bind_front(explain::oldestFirst, journal.outputs);
     journal.outputs = co_await Inquest::inBackground(sort);
     co_return journal;
+}
+
+bool replaysRecording(const Inquest& inquest) {
+    // Only a store that can publish its files has write logs.
+    const auto settings = files::Settings::decode(inquest.files.settings().toStdString());
+    return settings && settings->run != 0 &&
+           !files::FileState::of(files::Store(*settings).at(files::kWriteLogs).c_str()).exists();
 }
 
 std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank) {

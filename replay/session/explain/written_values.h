@@ -10,6 +10,8 @@ namespace stopline::replay {
 
 /// Its outputs are regular files, in the order in which they were finished.
 Task<FileFindings> listWrittenFiles(Inquest& inquest);
+/// The job replays a recording, so the real files can be those of any run.
+[[nodiscard]] bool replaysRecording(const Inquest& inquest);
 /// The begin of the rank's last call; 0 without one.
 [[nodiscard]] std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank);
 /// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.

@@ -104,6 +104,11 @@ class Tests(ExplainCase):
         self.explain_with_courant_number(omega=2.3)
         self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")
 
+    def test_negative_state_does_not_blame_its_root(self):
+        self.explain(*self.rod(("heat[i] * heat[i];", "next[i] = std::sqrt(heat[i]);"), ("1 + std", "2 + std"),
+                               ("exchange(heat);", "exchange(heat); heat[20] -= 0.7 * rank;"), steps=30))
+        self.assertIn("The statement can be correct", self.expect_traced("std::sqrt")["claim"])
+
     def test_iteration_limit(self):
         self.explain(*self.rod(omega=2.3))
         self.assertEqual(self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")["start"], 1)

@@ -86,7 +86,7 @@ class Tests(ExplainCase):
         self.case("misspelt_key.c")
         self.edit("misspelt_key.in", "1358", "1e9")
         program = self.build("inputs/misspelt_key.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
-                                                       'rank == 0 ? fopen("table.dat", "w") : NULL;'),
+                                                       'rank == 0 ? fopen("table.dat", "a") : NULL;'),
                              ('printf("step %d: hottest = %.2f', 'fprintf(table, "%d %.6f'))
         self.record(program)
         row = (self.folder / "table.dat").read_text().splitlines()[1]
@@ -182,6 +182,20 @@ class Tests(ExplainCase):
     def test_number_from_a_binary_file(self):
         self.explain("--number", "deepest =", *job(self.depths()))
         self.expect_text("facts", "comes from byte 240 of depths.bin", "comes from depths.in:2: 2.0")
+
+    def test_fill_value_in_a_data_file(self):
+        self.depths("depths.bin\n2.0\n4\n0\n")
+        values = [-9999 if i == 60 else 34.1 + i / 7 for i in range(96)]
+        (self.folder / "depths.bin").write_bytes(struct.pack("96f", *values))
+        self.explain(*job(self.build("inputs/depths.f90", ("big_endian", "native"))))
+        self.expect_text("facts", "the float at byte 240 of depths.bin is -9999")
+
+    def test_missing_component(self):
+        (self.folder / "missing_key.nml").write_text("&soil mix%sand = 0.35 /\n")
+        self.explain(*job(self.build(
+            "inputs/missing_key.f90", ("/ sand, clay", "/ mix"), ("= sand", "= mix%sand"), ("= clay", "= mix%clay"),
+            (", sand = 0, clay = 0", "; type parts; real(8) :: sand, clay; end type\ntype(parts) :: mix"))))
+        self.expect_text("facts", "missing_key.nml does not set `mix%clay`")
 
     def test_crash(self):
         self.explain(*job(self.depths("depths.bin\n0\n4\n0\n")))

@@ -153,6 +153,14 @@ class Tests(ExplainCase):
         self.assertIn("has overwritten the good file",
                       self.stopline("explain", "--reference", ".", *job(program, "out.bin"), code=2))
 
+    def test_recording_has_no_files(self):
+        """The file on the disk is that of a later, correct run."""
+        self.keep_in_folder("out.bin")
+        self.stopline("record", "--data=all", "-o", "bad.stopline", *job(self.formats(WRONG), "out.bin"))
+        (self.folder / "out.bin").write_bytes((self.folder / "good/out.bin").read_bytes())
+        self.assertIn("has no files to compare",
+                      self.stopline("explain", "--reference", "good", "bad.stopline", code=2))
+
     def test_nans(self):
         program = self.formats(NAN)
         for file, symptom in (("out.nc4", "out.nc4:temp[3,5] is -nan"), ("out.unf", "double at byte 256 of out.unf"),

@@ -26,6 +26,8 @@ Answer answerRequest(const Request& request) {
             return all ? readVariable(request, *all) : readRaw(request);
         case Request::Kind::Measure:
             return all ? measureVariables(*all) : measureRaw(request);
+        case Request::Kind::FindFill:
+            return all ? findFillInVariables(*all) : findRawFill(request);
         }
         return {.gap = "stopline-files belongs to another version of Stopline"};
     } catch (const std::exception& error) {

@@ -334,7 +334,36 @@ Step testStep(const Trail& branch) {
     return step;
 }
 
+Task<> doubtLateNan(Inquest& inquest, explain::Verdict& verdict, const Trail& statement) {
+    constexpr std::uint32_t kFirstLateStep = 6;
+    const auto isNegativeState = [](const OriginChoice& one) {
+        return !isRound(one) && one.scalar.text().toDouble() < 0;
+    };
+    if (verdict.isConfirmed() || isMadeByZero(statement) ||
+        std::ranges::none_of(realOperands(statement), isNegativeState)) {
+        co_return Unit{};
+    }
+    const Result<StepLoop> loop = co_await attempt(timeLoopOf(inquest, statement.end().rank));
+    if (loop && loop.value().steps->count() >= kFirstLateStep &&
+        statement.end().event >= loop.value().steps->bounds(kFirstLateStep).first) {
+        verdict.blame = Blame::None;
+        verdict.claim +=
+            u" The statement can be correct: an operand is negative after several time steps, as when the step is too large."_s;
+    }
+    co_return Unit{};
+}
+
 Task<> addParametersOf(Inquest& inquest, explain::Verdict& verdict, const Trail& statement) {
+    if (statement.end().kind != seek::Link::Kind::Decided && isMadeByZero(statement)) {
+        constexpr int kComputations = 3;
+        const QVector<OriginChoice> operands = realOperands(statement);
+        const OriginChoice zero = *std::ranges::min_element(operands, {}, magnitudeOf);
+        const std::vector<InputSource> sources = co_await findInputSources(inquest, zero, kComputations);
+        for (const InputSource& source : sources) {
+            verdict.claim += u" %1."_s.arg(source.sentence);
+        }
+        co_return Unit{};
+    }
     if (std::ranges::all_of(realOperands(statement), isRound)) {
         co_return Unit{};
     }

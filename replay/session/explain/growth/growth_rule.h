@@ -22,6 +22,8 @@ Task<explain::Verdict*> explainGrowthOfMessages(Inquest& inquest, RankId rank);
 [[nodiscard]] bool isMadeByZero(const Trail& operation);
 /// The branch at the end of a trail, as an effect.
 [[nodiscard]] explain::Step testStep(const Trail& branch);
+/// Takes the blame from a statement that makes a NaN of a negative state, after some time steps.
+Task<> doubtLateNan(Inquest& inquest, explain::Verdict& verdict, const Trail& statement);
 /// For a computation in the time loop that goes wrong too fast to show a growth.
 Task<> addParametersOf(Inquest& inquest, explain::Verdict& verdict, const Trail& statement);
 

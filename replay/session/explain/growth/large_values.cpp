@@ -63,7 +63,11 @@ QVector<OriginChoice> realOperands(const Trail& trail) {
     all.removeIf([](const OriginChoice& one) {
         return one.scalar.kind != u"real" || one.scalar.cell.bytes.size() > sizeof(double);
     });
-    return all;
+    // A minimum or a maximum comes from one rank.
+    const auto chosen = std::ranges::find_if(all, [&trail](const OriginChoice& one) {
+        return trail.end().isReduction && one.scalar.text() == trail.end().value;
+    });
+    return chosen != all.end() ? QVector{*chosen} : all;
 }
 
 std::optional<OriginChoice> largestOperand(const Trail& trail) {

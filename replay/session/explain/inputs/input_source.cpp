@@ -30,7 +30,7 @@ QString variableOf(const OriginChoice& choice) {
 
 /// "dt" of "solver->dt[2]".
 std::string lastNameIn(const QString& expression) {
-    static const QRegularExpression kName(uR"((\w+)\s*(\[[^=]*\]|\([^=]*\))?\s*$)"_s);
+    static const QRegularExpression kName(uR"((\w+)\s*(\[(?:[^][]|(?2))*\]|\((?:[^()]|(?2))*\))*\s*$)"_s);
     return kName.match(expression).captured(1).toStdString();
 }
 
@@ -257,7 +257,9 @@ class InputWalk {
 
     Task<> addDefault(const Node& node, const Trail& trail) {
         const KeyCatalog* keys = co_await m_inputs->keys(m_inquest);
-        const KeyCatalog::Key* key = nullptr;
+        const std::optional<KeyCatalog::Key> component =
+            keys->unsetComponent(node.names.value(node.names.size() - 1).toStdString());
+        const KeyCatalog::Key* key = component ? &*component : nullptr;
         for (const OriginLink& link : trail.chain.links) {
             key = key != nullptr ? key : keys->unsetKeyAt(link.location);
         }
@@ -395,6 +397,10 @@ Task<> nameInputsOfLead(Inquest& inquest) {
     constexpr int kMostComputations = 12;
     if (inquest.verdicts.empty() || !inquest.result.verdicts.empty() ||
         std::exchange(inquest.hasNamedInputs, true)) {
+        co_return Unit{};
+    }
+    // An input that the good run has too cannot be the cause.
+    if (inquest.result.kind == explain::Symptom::Difference && inquest.hasEqualInput) {
         co_return Unit{};
     }
     const JobInputs* inputs = co_await JobInputs::of(inquest);

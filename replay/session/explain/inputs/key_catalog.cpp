@@ -42,6 +42,11 @@ std::string keyInLiteral(std::string_view literal) {
     return isPlainName(name) ? std::string(name) : "";
 }
 
+bool isOutputStatement(const source::Statement& statement) {
+    const std::string first = source::lowerCase(statement.tokens.front().text);
+    return first == "write" || first == "print" || first == "printf" || first == "fprintf";
+}
+
 /// Also takes the members of a namelist, and the argument of a macro such as READ(dt).
 std::vector<KeyCatalog::Key> keysOfStatement(const source::Statement& statement, const QString& file) {
     const std::span<const source::Token> tokens = statement.tokens;
@@ -91,7 +96,12 @@ void KeyCatalog::addSource(const std::string& path) {
     std::vector<Key> keys;
     bool followsKey = false;
     for (const source::Statement& statement : file.statements()) {
-        const std::vector<Key> own = keysOfStatement(statement, name);
+        std::vector<Key> own = keysOfStatement(statement, name);
+        if (isOutputStatement(statement)) {
+            std::ranges::for_each(
+                own, [this](const Key& key) { m_quotedWords.insert(source::lowerCase(key.name)); });
+            own.clear();
+        }
         std::ranges::copy(own, std::back_inserter(keys));
         addConstants(statement, own, name);
         const bool belongsToKey = own.size() == 1 || (followsKey && own.empty());
@@ -114,6 +124,7 @@ void KeyCatalog::addSource(const std::string& path) {
         m_quotedWords.insert(word);
         if (m_inputWords.contains(word)) {
             given.insert(word);
+            m_given.try_emplace(word, key.location);
             m_setVariables.insert(key.variables.begin(), key.variables.end());
         }
     }
@@ -152,7 +163,7 @@ QStringList KeyCatalog::realDefaults() const {
         if (const std::string name = source::lowerCase(key.name);
             m_constants.count(name) == 1 && !m_setVariables.contains(name)) {
             const auto& [value, place] = m_constants.find(name)->second;
-            if (source::valueOfNumber(value.toStdString()) != 0) {
+            if (source::valueOfNumber(value.toStdString()) != 0 && place.file == key.location.file) {
                 lines << u"%1 = %2 (%3:%4)"_s.arg(QString::fromStdString(name), value,
                                                   place.file.section(u'/', -1), QString::number(place.line));
             }
@@ -205,6 +216,15 @@ const KeyCatalog::Key* KeyCatalog::unsetKeyAt(const SourceLocation& statement) c
         return key.location.line == statement.line && key.location.file == file;
     };
     return std::ranges::count_if(m_unset, isThere) == 1 ? &*std::ranges::find_if(m_unset, isThere) : nullptr;
+}
+
+std::optional<KeyCatalog::Key> KeyCatalog::unsetComponent(const std::string& variable) const {
+    const std::vector<std::string> words = source::inputWords(variable);
+    if (variable.find('%') == std::string::npos || words.size() < 2 || m_inputWords.contains(words.back()) ||
+        !m_given.contains(words.end()[-2])) {
+        return std::nullopt;
+    }
+    return Key{words.end()[-2] + '%' + words.back(), m_given.at(words.end()[-2])};
 }
 
 const KeyCatalog::Key* KeyCatalog::unsetKeyOf(const std::string& variable) const {

@@ -36,6 +36,8 @@ class KeyCatalog {
     /// These two give a key that the input lacks, or null.
     [[nodiscard]] const Key* unsetKeyAt(const SourceLocation& statement) const;
     [[nodiscard]] const Key* unsetKeyOf(const std::string& variable) const;
+    /// For "run%dt", if the input sets only other components of the namelist's member `run`.
+    [[nodiscard]] std::optional<Key> unsetComponent(const std::string& variable) const;
     /// "r1 = 30.0 (solver.f90:19)" for each key that the input lacks, and whose default is a real number
     /// other than 0.
     [[nodiscard]] QStringList realDefaults() const;
@@ -53,6 +55,7 @@ class KeyCatalog {
     std::set<std::string> m_quotedWords;
     std::set<std::string> m_setVariables; ///< of the keys that the input has
     std::multimap<std::string, std::pair<QString, SourceLocation>> m_constants; ///< by variable or key
+    std::map<std::string, SourceLocation> m_given;
     std::vector<Key> m_unset;
     std::vector<UnknownKey> m_unknown;
 };

@@ -332,6 +332,7 @@ Task<bool> explainChangedInput(Inquest& inquest) {
                                                                     goodCommand.mid(1).join(u' '));
     }
     addChangesFact(inquest, changes, others);
+    inquest.hasEqualInput = changes.all().empty() && others.isEmpty();
 
     // Otherwise the job with the good input is not the good run, as in a restart or with another layout.
     const bool isOnlyDifference = others.isEmpty() && hasSameProgram(inquest, good);

@@ -81,7 +81,7 @@ PrivateResults readPrivateResults(const files::Store& store, const QString& want
         const QString part = wantedIn(path, wanted);
         const bool isText = explain::isTextFile(copy);
         if (isText && (textBytes < kMostTextBytes || part != wanted)) {
-            const QByteArray text = endOfResultFile(copy, wanted.isEmpty() ? keptBytesOf(store, path) : 0);
+            const QByteArray text = endOfResultFile(copy, keptBytesOf(store, path));
             results.texts[path] = text;
             results.hasNan = results.hasNan || hasNanText(text);
             textBytes += text.size();

@@ -27,9 +27,22 @@ double relativeGap(double one, double other) {
 ResultDistance::ResultDistance(const Results& baseline, const Results& again, std::set<double> echoes)
     : m_echoes(std::move(echoes)), m_baseline(figuresOf(baseline)) {
     const Figures repeated = figuresOf(again);
-    std::erase_if(m_baseline, [&repeated](const Figures::value_type& one) {
+    // A rounded timer can keep its value by chance, but seldom together with its neighbours.
+    std::set<std::pair<QString, QString>> unsteady; // files and patterns
+    std::erase_if(m_baseline, [&](const Figures::value_type& one) {
         const auto other = repeated.find(one.first);
-        return other == repeated.end() || relativeGap(one.second.value, other->second.value) != 0;
+        const bool varies =
+            other == repeated.end() || relativeGap(one.second.value, other->second.value) != 0;
+        if (varies) {
+            unsteady.emplace(std::get<0>(one.first), std::get<1>(one.first));
+        }
+        return varies;
+    });
+    std::erase_if(m_baseline, [&unsteady](const Figures::value_type& one) {
+        const auto& [file, pattern, column] = one.first;
+        const double value = one.second.value;
+        return QString::number(value, 'g', 3).toDouble() == value && std::abs(value) < 1 &&
+               (unsteady.contains({file, pattern}) || pattern.contains(u"time", Qt::CaseInsensitive));
     });
 }
 
@@ -121,9 +134,14 @@ ResultDistance::Distance ResultDistance::of(const Results& results) const {
         const Figure& bad = own->second;
         const bool isEcho =
             !std::isnan(bad.value) && m_echoes.contains(bad.value) && m_echoes.contains(good.value);
-        const double gap = std::min(relativeGap(good.value, bad.value), isEcho                   ? 0
-                                                                        : std::get<int>(key) < 0 ? kUnmeasured
-                                                                                                 : 1);
+        // A flag or a count is often an echo too, and a tiny number the rest of a cancellation.
+        constexpr double kTiny = 1e-10;
+        const bool tellsLittle =
+            !m_wanted && ((std::abs(good.value) < kTiny && std::abs(bad.value) < kTiny) ||
+                          (good.value == std::floor(good.value) && bad.value == std::floor(bad.value)));
+        const double gap = isEcho ? 0
+                                  : relativeGap(good.value, bad.value) *
+                                        (tellsLittle || std::get<int>(key) < 0 ? kUnmeasured : 1);
         distance.size += gap;
         if (gap > largest) {
             largest = gap;
