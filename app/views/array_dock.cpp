@@ -22,6 +22,7 @@
 #include <QStackedWidget>
 #include <QTextDocument>
 #include <QVBoxLayout>
+#include <functional>
 #include <tuple>
 
 namespace stopline::app {
@@ -195,8 +196,14 @@ void ArrayDock::reload() {
     m_session.inspector().stack(
         look().rank(), ifCurrent([this, ranks = *ranks](const Result<QVector<mi::Frame>>& stack) {
             const QVector<mi::Frame> frames = stack ? stack.value() : QVector<mi::Frame>();
-            const auto active = std::ranges::find_first_of(m_scopes, frames, {}, {}, &mi::Frame::function);
-            read(ranks, active != m_scopes.end() ? *active : QString());
+            // The function of a blow-up's array lacks the module or class that gdb adds.
+            const auto isIn = [](const QString& scope, const mi::Frame& frame) {
+                return frame.function == scope || frame.function.endsWith(QStringLiteral("::") + scope);
+            };
+            const auto active = std::ranges::find_first_of(m_scopes, frames, isIn);
+            read(ranks, active != m_scopes.end()
+                            ? std::ranges::find_if(frames, std::bind_front(isIn, *active))->function
+                            : QString());
         }));
 }
 

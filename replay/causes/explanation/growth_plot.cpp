@@ -18,7 +18,16 @@ namespace {
 /// From 0 to 1.
 double logarithmicShare(double value, double low, double high) {
     const double span = std::log(high) - std::log(low);
-    return span > 0 ? (std::log(value) - std::log(low)) / span : 0;
+    return span > 0 ? (std::log(std::min(value, high)) - std::log(low)) / span : 0;
+}
+
+/// The last steps of a nonlinear blow-up would flatten its start, so the scale can end below them.
+double topOfScale(const GrowthPlot& plot, double low, double high) {
+    constexpr double kLeastRoom = 1e3;
+    const qint64 step = std::min((plot.start + plot.points.back().step) / 2, plot.points.back().step);
+    const double middle = std::ranges::lower_bound(plot.points, step, {}, &GrowthPlot::Point::step)->size;
+    const double top = middle * std::max(kLeastRoom, std::pow(middle / low, 2));
+    return high > top * kLeastRoom ? top : high;
 }
 
 QString threeDigits(double value) {
@@ -34,13 +43,13 @@ QString GrowthPlot::text() const {
     const qint64 first = points.front().step;
     const qint64 steps = points.back().step - first + 1;
     const qint64 count = std::min(kMostBars, steps);
+    const double top = topOfScale(*this, low.size, high.size);
     QString bars;
     qsizetype before = 0;
     for (qint64 bar = 1; bar <= count; ++bar) {
         const qint64 last = first + bar * steps / count - 1;
         const Point& point = *std::prev(std::ranges::upper_bound(points, last, {}, &Point::step));
-        bars +=
-            kBars[std::lround(logarithmicShare(point.size, low.size, high.size) * double(kBars.size() - 1))];
+        bars += kBars[std::lround(logarithmicShare(point.size, low.size, top) * double(kBars.size() - 1))];
         before += last < start ? 1 : 0;
     }
     return u"%1 %2 %3 (largest magnitude in %4, %5s %6 to %7, logarithmic; | is %5 %8)"_s.arg(
@@ -60,11 +69,12 @@ GrowthPlot::Drawing GrowthPlot::drawing(int width) const {
         low = std::min({low, one.size, one.change});
         high = std::max({high, one.size, one.change});
     }
+    const double top = topOfScale(*this, low, high);
     const qint64 first = std::min(start, points.front().step);
     const qint64 last = std::max({start, points.back().step, first + 1});
     const auto at = [&](qint64 step, double value) {
         return QPointF(frame.left() + frame.width() * double(step - first) / double(last - first),
-                       frame.bottom() - frame.height() * logarithmicShare(value, low, high));
+                       frame.bottom() - frame.height() * logarithmicShare(value, low, top));
     };
     Drawing::Line sizes{Size, {}};
     Drawing::Line changes{Change, {}};
@@ -80,7 +90,10 @@ GrowthPlot::Drawing GrowthPlot::drawing(int width) const {
          changes,
          sizes,
          {Start, {{mark, frame.top()}, {mark, frame.bottom()}}}},
-        {{Axis, {kLeft - kGap, frame.top()}, true, threeDigits(high)},
+        {{Axis,
+          {kLeft - kGap, frame.top()},
+          true,
+          top < high ? u">%1"_s.arg(top, 0, 'g', 1) : threeDigits(high)},
          {Axis, {kLeft - kGap, frame.bottom()}, true, threeDigits(low)},
          {Axis, {kLeft, below}, false, QString::number(first)},
          {Axis, {frame.right(), below}, true, QString::number(last)},

@@ -2,7 +2,7 @@
 
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/jobs/job_files.h"
-#include "tracelib/files/store.h"
+#include "tracelib/files/write_log.h"
 
 #include <QRegularExpression>
 #include <array>

@@ -80,6 +80,14 @@ TEST(Onset, IsMissingWhereAFrontArrives) {
     EXPECT_FALSE(findOnset(series));
 }
 
+TEST(GrowthPlot, ShowsTheStartOfARunaway) {
+    const GrowthPlot plot{QStringLiteral("u"),
+                          QStringLiteral("step"),
+                          {{1, 1, 1}, {2, 4, 1}, {3, 10, 1}, {4, 1e9, 1}, {5, 1e80, 1}},
+                          2};
+    EXPECT_EQ(plot.text().section(u' ', 0, 2).toStdString(), "1 ▁|▂▃██ 1e+80");
+}
+
 TEST(GrowthPlot, MarksTheStartAndEscapesNames) {
     const GrowthPlot plot{
         QStringLiteral("a<b>"), QStringLiteral("step"), {{1, 1, 1}, {2, 1, 1}, {3, 1e3, 1}, {4, 1e7, 1}}, 3};
