@@ -1,7 +1,9 @@
 #include "replay/seeker/dependences/site_table.h"
 
 #include "replay/seeker/probe/detour_view.h"
+#include "replay/seeker/search/fatal_calls.h"
 #include "replay/seeker/search/origins/discarded_value.h"
+#include "replay/seeker/search/origins/math_call.h"
 
 namespace stopline::dependences {
 
@@ -32,7 +34,11 @@ std::uint32_t SiteTable::numberOf(const seek::ProcessMemory& memory, Address cod
     if (!instruction) {
         return kNone;
     }
-    Entry entry{{*std::move(instruction), ownerAt(code)}};
+    const Owner owner = ownerAt(code);
+    const bool mayBeFaulty =
+        owner == Owner::Author ||
+        (owner == Owner::Library && instruction->name == "imul" && seek::computesForAuthor(m_image, code));
+    Entry entry{{*std::move(instruction), owner, mayBeFaulty}};
     if (entry.site.isRecorded()) {
         entry.leavesMalloc = entry.site.owner == Owner::Runtime && !entry.site.instruction.fallsThrough &&
                              m_image.files().symbolAt(code) == "malloc";
@@ -52,9 +58,10 @@ const std::vector<Address>* SiteTable::decidersOf(Entry& entry) {
     if (graph == m_graphs.end()) {
         const std::string bytes =
             seek::DetourView(m_code).code(function.begin, function.end - function.begin);
-        graph =
-            m_graphs.emplace(function.begin, expression::FlowGraph({{function.begin, bytes}}, function.begin))
-                .first;
+        graph = m_graphs
+                    .emplace(function.begin,
+                             seek::graphWithEnds(m_code.pid(), {{function.begin, bytes}}, function.begin))
+                    .first;
     }
     const std::vector<Address>*& known = m_blockDeciders[graph->second.blockOf(code)];
     known = known != nullptr ? known : &*m_deciders.insert(graph->second.jumpsControlling(code)).first;

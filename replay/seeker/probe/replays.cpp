@@ -91,6 +91,7 @@ void Replays::refresh() {
 }
 
 bool Replays::addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop) {
+    m_idle.reset();
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         if (holdsStop(slot, stop) && !m_assignments.contains(stop)) {
             m_assignments[stop] = {
@@ -128,6 +129,11 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
             best = one;
         }
     }
+    if (auto idle = std::move(m_idle);
+        idle && m_idleAt.calls == moment.calls && m_idleAt.leadsTo(moment) && start.leadsTo(m_idleAt)) {
+        start = m_idleAt;
+        return idle;
+    }
     for (const auto& [stop, one] : m_assignments) {
         if (one.moment.leadsTo(moment) && start.leadsTo(one.moment)) {
             start = one.moment;
@@ -146,6 +152,26 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
         return probe;
     }
     return startAt(root);
+}
+
+/// Other threads would run on.
+void Replays::park(std::unique_ptr<Probe> probe, const Mark& moment) {
+    if (m_reuses && m_assignments.empty() && !m_inquiry.sawThreads && !probe->tracee().hasThreads() &&
+        (moment.hops.empty() || moment.hops.back().trigger.kind <= Trigger::Kind::Write)) {
+        m_idle = std::move(probe);
+        m_idleAt = moment;
+    }
+}
+
+std::set<std::uint64_t> Replays::quickWritesBefore(const Mark& moment) const {
+    std::set<std::uint64_t> distances;
+    for (const Snapshot& one : m_snapshots) {
+        if (one.moment.calls == moment.calls && one.moment.endsWith(Trigger::Kind::Write) &&
+            one.moment.leadsTo(moment)) {
+            distances.insert(moment.length() - one.moment.length());
+        }
+    }
+    return distances;
 }
 
 /// A later step back will need the starts of the segments before it, which took longest to reach.
@@ -220,10 +246,13 @@ std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& momen
     return nullptr;
 }
 
-std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
+std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint, const std::function<void(Probe&)>& prepare) {
     auto probe = std::make_unique<Probe>(m_inquiry, *checkpoint.slot);
     if (probe->replay().calls.load() != checkpoint.info.position.calls) {
         throw SearchError("has replaced a checkpoint during the search; pause the job first");
+    }
+    if (prepare) {
+        prepare(*probe);
     }
     probe->replay().probe.afterCalls = checkpoint.firstSegment;
     if (probe->run({}).kind != Trap::Kind::Library ||
@@ -234,9 +263,13 @@ std::unique_ptr<Probe> Replays::startAt(const Root& checkpoint) {
 }
 
 bool Replays::trimSnapshots(std::uint64_t bytes) {
-    constexpr int kMostSnapshots = 12;
-    m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
-        return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
+    constexpr std::size_t kMostSnapshots = 12;
+    if (m_snapshots.size() > kMostSnapshots) {
+        m_snapshots.erase(std::ranges::min_element(std::prev(m_snapshots.end(), kMostSnapshots / 2),
+                                                   m_snapshots.end(), {}, &Snapshot::cost));
+    }
+    m_snapshots.remove_if([&, used = std::uint64_t{0}](const Snapshot& one) mutable {
+        return (used += one.slot->info.bytes) > bytes;
     });
     return !m_snapshots.empty();
 }
@@ -249,7 +282,7 @@ bool Replays::canAfford(Probe& probe) const {
                std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
-bool Replays::keep(Probe& probe, const Mark& moment) {
+bool Replays::keep(Probe& probe, const Mark& moment, Clock::time_point since) {
     if (!probe.tracee().hasThreads()) {
         probe.tracee().adoptThreads(); // a new one may not have had its first stop
     }
@@ -265,7 +298,8 @@ bool Replays::keep(Probe& probe, const Mark& moment) {
     const auto slot = probe.snapshot();
     if (slot) {
         STOPLINE_LOG("snapshot at ", moment.text());
-        m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
+        m_snapshots.push_front(
+            {moment, rootOf(moment.calls).lineage, probe.registers(), slot, false, Clock::now() - since});
         trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
     }
     return slot != nullptr;
@@ -282,10 +316,13 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     }
     auto begin = Clock::now();
     Mark at;
+    const bool onlyForks = !m_idle;
     auto probe = startBefore(moment, at);
     STOPLINE_ASSERT(at.leadsTo(moment), "a probe starts on the way to its destination");
     STOPLINE_LOG("probe ", probe->tracee().pid(), " goes from ", at.text(), " to ", moment.text());
-    m_forkTime = Clock::now() - begin;
+    if (onlyForks) {
+        m_forkTime = Clock::now() - begin;
+    }
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     begin = Clock::now();
     for (const Mark& stage : stagesTo(moment)) {
@@ -297,7 +334,7 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
             probe->fail();
         }
         at = stage;
-        if (Clock::now() - begin > worthKeeping && keep(*probe, at)) {
+        if (Clock::now() - begin > worthKeeping && keep(*probe, at, begin)) {
             probe = startBefore(moment, at);
             begin = Clock::now();
         }
@@ -307,16 +344,75 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     return probe;
 }
 
+std::unique_ptr<Probe> Replays::reachPrepared(std::uint64_t segment,
+                                              const std::function<void(Probe&)>& prepare) {
+    const Root& root = rootOf(segment);
+    const auto usesSnapshots = [this] { return !m_inquiry.sawThreads && m_assignments.empty(); };
+    if (usesSnapshots() && segment != root.firstSegment &&
+        m_inquiry.control.spareBytes.load() >= root.info.bytes) {
+        reach({segment}); // it leaves them for the next replays too
+    }
+    m_idle.reset();
+    Mark start{root.firstSegment};
+    const Snapshot* best = nullptr;
+    for (const Snapshot& one : m_snapshots) {
+        if (usesSnapshots() && one.lineage == root.lineage && one.moment.hops.empty() &&
+            start.calls < one.moment.calls && one.moment.calls <= segment) {
+            start = one.moment;
+            best = &one;
+        }
+    }
+    auto probe = best != nullptr ? std::make_unique<Probe>(m_inquiry, *best->slot) : startAt(root, prepare);
+    if (best != nullptr) {
+        prepare(*probe);
+        probe->returnTo(best->registers);
+    }
+    Walk(*probe, Position::on(start), {segment}).next();
+    return probe;
+}
+
+bool Replays::isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const {
+    return Clock::now() - m_reached >= forksApart * m_forkTime && !hit.skimmed && !hit.inCall &&
+           !probe.tracee().hasThreads() && m_inquiry.control.interval != 0 &&
+           m_inquiry.control.refusal.load() <= trace::DataLimit::Budget && canAfford(probe);
+}
+
+bool Replays::keepForLater(Probe& probe, const Hit& hit) {
+    constexpr int kForksApart = 4;
+    if (!isWorthKeeping(probe, hit, kForksApart)) {
+        return false;
+    }
+    probe.tracee().patches().removeAll();
+    keep(probe, hit.position.at, m_reached);
+    return true;
+}
+
+std::vector<Mark> Replays::waypoints(const Mark& from, const Mark& to) const {
+    constexpr std::uint64_t kLastPart = 8;
+    const std::uint64_t calls = to.calls - from.calls;
+    if (calls < kLastPart || m_inquiry.sawThreads) {
+        return {to};
+    }
+    return {{to.calls - calls / 2}, {to.calls - calls / kLastPart}, to};
+}
+
+std::unique_ptr<Probe> Replays::passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment) {
+    constexpr int kForksApart = 60;
+    if (m_assignments.empty() && isWorthKeeping(*probe, {}, kForksApart) && keep(*probe, moment, m_reached)) {
+        probe.reset();
+        return reach(moment);
+    }
+    return probe;
+}
+
 bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 20;
-    if (Clock::now() - m_reached < kForksApart * m_forkTime || hit.skimmed || hit.inCall ||
-        probe.tracee().hasThreads() || m_inquiry.control.interval == 0 ||
-        m_inquiry.control.refusal.load() > trace::DataLimit::Budget || !canAfford(probe)) {
+    if (!isWorthKeeping(probe, hit, kForksApart)) {
         return false;
     }
     probe.tracee().patches().removeAll();
     m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
-    if (keep(probe, hit.position.at)) {
+    if (keep(probe, hit.position.at, m_reached)) {
         m_snapshots.front().onTheWay = true;
     }
     return true;

@@ -19,6 +19,21 @@ struct Root {
 /// Brings probes to moments. It keeps snapshots at those that took long to reach.
 class Replays {
   public:
+    /// While it exists, the probe of a look() goes on to the next destination if that lies ahead.
+    class Reuse {
+      public:
+        explicit Reuse(Replays& replays) : m_replays(replays) { replays.m_reuses = true; }
+        ~Reuse() {
+            m_replays.m_reuses = false;
+            m_replays.m_idle.reset();
+        }
+        Reuse(const Reuse&) = delete;
+        Reuse& operator=(const Reuse&) = delete;
+
+      private:
+        Replays& m_replays;
+    };
+
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
     /// For another thread. It knows the same checkpoints, and has no snapshots.
     Replays(Inquiry& inquiry, const Replays& other)
@@ -37,9 +52,28 @@ class Replays {
     /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
     [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
+    /// A probe at the start of a segment. `prepare` gets it right after its fork, and no snapshot inherits
+    /// that.
+    std::unique_ptr<Probe> reachPrepared(std::uint64_t segment, const std::function<void(Probe&)>& prepare);
+    /// Returns `read(probe)` for a probe at the moment. It must neither move nor change the probe.
+    template <typename Read>
+    auto look(const Mark& moment, const Read& read) {
+        std::unique_ptr<Probe> probe = reach(moment);
+        auto result = read(*probe);
+        park(std::move(probe), moment);
+        return result;
+    }
+    /// The snapshots at writes on the way to a moment in their segment, by their distance in occurrences.
+    [[nodiscard]] std::set<std::uint64_t> quickWritesBefore(const Mark& moment) const;
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);
+    /// The same for a hit to which the next probes will go.
+    bool keepForLater(Probe& probe, const Hit& hit);
+    /// A scan from one moment to another passes these, and ends with the last. Later searches start there.
+    [[nodiscard]] std::vector<Mark> waypoints(const Mark& from, const Mark& to) const;
+    /// Keeps a snapshot if the way there took long. Returns the probe with which the scan goes on.
+    [[nodiscard]] std::unique_ptr<Probe> passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment);
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
     bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
@@ -47,25 +81,28 @@ class Replays {
     [[nodiscard]] std::vector<Mark> assignments() const;
 
   private:
+    using Clock = std::chrono::steady_clock;
     struct Snapshot {
         Mark moment;
         std::uint64_t lineage;
         Registers registers;
         std::shared_ptr<trace::CheckpointSlot> slot;
         bool onTheWay = false;
+        Clock::duration cost{}; ///< of the way from the snapshot or checkpoint before it
     };
-    using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
     void touch(std::list<Snapshot>::iterator used);
     /// Latest first.
     [[nodiscard]] std::vector<std::uint64_t> shortcutsFrom(const Root& root) const;
     /// A probe at the checkpoint's first segment.
-    std::unique_ptr<Probe> startAt(const Root& checkpoint);
+    std::unique_ptr<Probe> startAt(const Root& checkpoint, const std::function<void(Probe&)>& prepare = {});
     /// Null unless a shortcut lies after `start` and leads to `moment`. Otherwise it moves `start`.
     std::unique_ptr<Probe> takeShortcut(const Root& root, const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;
-    bool keep(Probe& probe, const Mark& moment);
+    [[nodiscard]] bool isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const;
+    void park(std::unique_ptr<Probe> probe, const Mark& moment);
+    bool keep(Probe& probe, const Mark& moment, Clock::time_point since);
 
     Inquiry& m_inquiry;
     Clock::duration m_forkTime{};
@@ -74,6 +111,9 @@ class Replays {
     std::vector<Root> m_shortcuts;   ///< of shadows, latest first; their lineage is that of their slots
     std::list<Snapshot> m_snapshots; ///< most recently used first
     std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
+    bool m_reuses = false;
+    std::unique_ptr<Probe> m_idle;
+    Mark m_idleAt;
 };
 
 } // namespace stopline::seek

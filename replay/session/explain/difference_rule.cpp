@@ -97,6 +97,7 @@ Task<> followComparison(Inquest& inquest, Status begun) {
         Task<> step = inquest.await(origin.follow({}));
         co_await step;
     }
+    inquest.sawThreads |= std::ranges::count(origin.chain().answer.doubts, seek::kSeveralThreads) != 0;
     for (const QString& note : origin.chain().notes.mid(0, 2)) {
         inquest.note(note);
     }
@@ -123,7 +124,10 @@ class DifferenceRule {
         m_results.emplace(m_inquest, m_report, m_options.tolerance);
         co_await m_results->open();
         if (hasFinished()) {
-            m_symptom = co_await m_results->findDifference();
+            std::vector<Task<>> replays;
+            replays.push_back(findSymptom());
+            replays.push_back(prepareNumbers());
+            co_await runAll(replays);
             describeCoverage();
         }
         if (m_symptom) {
@@ -163,6 +167,26 @@ class DifferenceRule {
     [[nodiscard]] bool hasFinished() const { return hasFinishedNormally(m_inquest); }
     [[nodiscard]] bool isNumberInFile() const {
         return m_symptom && m_symptom->output.stream == 0 && m_symptom->difference.isReal();
+    }
+
+    Task<> findSymptom() {
+        m_symptom = co_await m_results->findDifference();
+        co_return Unit{};
+    }
+
+    /// That takes a whole replay of the good run. A failure comes again when the numbers are needed.
+    Task<> prepareNumbers() {
+        if (!m_report.sameRanks && !m_report.differences.empty()) {
+            Future<Result<OriginChain>> prepared;
+            m_inquest.goodRun.prepare(m_options.reference, RankId(0));
+            m_inquest.goodRun.whenReady(prepared.handler());
+            const Result<OriginChain> ready = co_await prepared;
+            co_await nextTurn();
+            if (!ready) {
+                m_inquest.goodRun.close();
+            }
+        }
+        co_return Unit{};
     }
 
     void describeCoverage() {
@@ -412,6 +436,9 @@ class DifferenceRule {
         m_inquest.endQueries();
         m_inquest.setActivity(u"following the difference"_s);
         const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = sameLayout};
+        if (values.good.rank == m_inquest.goodRun.rank()) {
+            m_inquest.searches.originCommands().shareGoodReplay(m_inquest.goodRun);
+        }
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
                                                values.bad, values.good, good));
     }
@@ -495,6 +522,11 @@ class DifferenceRule {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, links.last().placeText()));
             m_inquest.verdicts.clear();
+            if (!m_results->coverage().otherFiles.empty()) {
+                m_inquest.result.interruption =
+                    u"The runs compute different numbers from %1 on, and not all files could be compared."_s
+                        .arg(links.last().placeText());
+            }
             co_return Unit{};
         }
         if (!m_inquest.result.hasSymptom()) {
