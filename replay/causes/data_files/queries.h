@@ -13,4 +13,11 @@ namespace stopline::data_files {
 [[nodiscard]] Answer findRawNan(const Request& request);
 [[nodiscard]] Answer readRaw(const Request& request);
 
+[[nodiscard]] Answer measureVariables(const Variables& all);
+[[nodiscard]] Answer measureRaw(const Request& request);
+
+/// The first NaN or common fill value.
+[[nodiscard]] Answer findFillInVariables(const Variables& all);
+[[nodiscard]] Answer findRawFill(const Request& request);
+
 } // namespace stopline::data_files

@@ -139,6 +139,15 @@ class DifferenceRule {
             }
             co_return Unit{};
         }
+        if (m_inquest.changedInput &&
+            (m_symptom ||
+             !m_report.differences.empty())) { // the runs would part at the first read of a changed value
+            if (!m_symptom) {
+                setSymptom(m_report.differences.front());
+            }
+            m_inquest.addFirstVerdict(*m_inquest.changedInput);
+            co_return Unit{};
+        }
         const Status searched = co_await attempt(searchCause());
         if (m_symptom && m_symptom->output.stream != 0 &&
             m_symptom->difference.kind <= explain::OutputDifference::Kind::Text) {
@@ -219,6 +228,17 @@ class DifferenceRule {
     Task<> searchCause() {
         co_await skipHarmlessMessages();
         const bool differs = !m_report.differences.empty();
+        // A differing flag can be the unset token with which the ranks take turns at the file.
+        const auto hasIntegers = [](const compare::Difference& one) {
+            return one.values && !one.values->first.isReal();
+        };
+        if (m_report.sameRanks && isNumberInFile() &&
+            std::ranges::all_of(m_report.differences, hasIntegers)) {
+            co_await attempt(followWrites());
+            if (!m_inquest.verdicts.empty()) {
+                co_return Unit{};
+            }
+        }
         if (m_report.sameRanks && (differs || m_comparison.pausedRank())) {
             co_await followMessage();
             const auto isEmpty = [](const explain::Verdict& one) { return one.steps.isEmpty(); };
@@ -243,6 +263,10 @@ class DifferenceRule {
             if (!m_report.differences.empty()) {
                 co_await followMessage();
             }
+        }
+        if (!m_inquest.result.hasSymptom() && m_skipsGather) {
+            co_return failure(
+                u"gathered data differs, and the files cannot tell whether only its order does; a good run with the same number of ranks can"_s);
         }
         if (!m_inquest.result.hasSymptom() && hasFinished() && m_results->coverage().ranks.isEmpty()) {
             co_return failure(u"no output could be compared with that of the good run"_s);
@@ -322,6 +346,7 @@ class DifferenceRule {
                                                      {{u"it differs, and not all results were compared"_s}}});
             }
             m_options.ignored << site;
+            m_skipsGather = true;
             co_return true;
         }
         if (!difference.values || difference.senders.empty()) {
@@ -407,15 +432,25 @@ class DifferenceRule {
         co_return Unit{};
     }
 
-    Task<> followPair(const Pair& values) {
+    Task<> followPair(const Pair& values, bool sameLayout = false) {
         m_inquest.endQueries();
         m_inquest.setActivity(u"following the difference"_s);
-        const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = false};
+        const GoodRun good{.recording = m_options.reference, .differs = differs(), .sameLayout = sameLayout};
         if (values.good.rank == m_inquest.goodRun.rank()) {
             m_inquest.searches.originCommands().shareGoodReplay(m_inquest.goodRun);
         }
         return followComparison(m_inquest, m_inquest.searches.originCommands().startWithCounterpart(
                                                values.bad, values.good, good));
+    }
+
+    /// With equal messages, the fault lies shortly before the write. It need not compute any number.
+    Task<> followWrites() {
+        const Pair writes = co_await locateBothWrites(m_inquest, *m_symptom);
+        const Status followed = co_await attempt(followPair(writes, true));
+        if (!followed || !m_inquest.session.origin.chain().verdict) {
+            m_inquest.verdicts.clear();
+        }
+        co_return Unit{};
     }
 
     /// The earliest wrong number that is known: in a message, or else in the output or a file.
@@ -431,24 +466,25 @@ class DifferenceRule {
         } else if (printed && printed.value().bad.scalar.kind == u"real") {
             suspects = co_await m_numbers.sourcesOf(printed.value().bad);
         } else if (isNumberInFile()) {
-            const double value = co_await unroundedValue();
-            for (int rank = 0; rank < m_inquest.timeline().rankCount(); ++rank) {
-                suspects.push_back({RankId(rank), lastCallEvent(m_inquest, RankId(rank)) - 1, value});
-            }
+            suspects = co_await suspectsOfFile();
         }
         co_return suspects;
     }
 
-    /// A text or a float in a file may have been computed with more digits.
-    Task<double> unroundedValue() {
+    /// The write tells when the number was computed, and has the digits that a text or a float lacks.
+    Task<std::vector<SuspectNumber>> suspectsOfFile() {
         const explain::WrittenNumber number = m_symptom->written();
-        if (number.element.type != data_files::Element::Type::Double) {
-            const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
-            if (written) {
-                co_return realIn(written.value().choice.scalar.cell);
-            }
+        const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
+        std::vector<SuspectNumber> suspects;
+        if (written && !isCommonNumber(number)) {
+            suspects = co_await m_numbers.sourcesOf(written.value().choice);
         }
-        co_return number.element.value;
+        const double value = written ? realIn(written.value().choice.scalar.cell) : number.element.value;
+        const int ranks = suspects.empty() ? m_inquest.timeline().rankCount() : 0;
+        for (int rank = 0; rank < ranks; ++rank) {
+            suspects.push_back({RankId(rank), lastCallEvent(m_inquest, RankId(rank)) - 1, value});
+        }
+        co_return suspects;
     }
 
     /// True if the chains lead to evidence of a fault, and not only to another value.
@@ -503,6 +539,10 @@ class DifferenceRule {
                 text);
         }
         if (wrong.counterparts.size() > 1 && !isExplained) {
+            if (!m_report.sameRanks && (!fault || fault->basis == FaultVerdict::Basis::None)) {
+                m_inquest.verdicts.back().claim +=
+                    u" This can be a harmless effect of the layout, as in a ghost cell."_s;
+            }
             m_inquest.note(
                 u"Several computations of the good run fit that one about equally well, so the good values may be those of another element"_s);
         }
@@ -684,6 +724,7 @@ class DifferenceRule {
     std::optional<ResultComparison> m_results;
     std::optional<DifferingResult> m_symptom;
     std::map<QString, int> m_excuses; ///< by site
+    bool m_skipsGather = false;
 };
 
 } // namespace
@@ -698,7 +739,7 @@ Task<> explainDifference(Inquest& inquest) {
     DifferenceRule rule(inquest);
     co_await rule.run();
     const auto& fault = inquest.session.origin.chain().verdict;
-    if (inquest.result.hasSymptom() && !inquest.hasConfirmed() &&
+    if (inquest.result.hasSymptom() && !inquest.hasConfirmed() && !inquest.changedInput &&
         (!fault || (fault->basis == FaultVerdict::Basis::None && !fault->certain) || inquest.sawThreads)) {
         co_await searchCorruption(inquest, false);
     }

@@ -71,7 +71,12 @@ FolderFindings compareWithFolder(const QStringList& paths, const QString& root,
         }
         if (!one.differences.isEmpty() && one.differences.first().isReal()) {
             if (!uneven.contains(own.fileName())) {
-                found.first = DifferingResult{RankId(0), {0, name}, one.differences.first()};
+                const DifferingResult result{RankId(0), {0, name}, one.differences.first()};
+                if (result.difference.isFaint()) {
+                    found.first = found.first.value_or(result);
+                    continue;
+                }
+                found.first = result;
                 break;
             }
             one = {.gap = explain::kUnevenSeries};
@@ -95,7 +100,7 @@ Task<> explainAgainstFolder(Inquest& inquest) {
         co_return failure(
             u"a section can be compared only with a recording, but the reference is a folder"_s);
     }
-    if (!inquest.session.recording.openedRecording().isEmpty()) {
+    if (replaysRecording(inquest)) {
         co_return failure(u"a recording has no files to compare with a folder; let `explain` run the job"_s);
     }
     if (!hasFinishedNormally(inquest)) {

@@ -249,7 +249,7 @@ Task<> ResultComparison::compareStreams(RankId rank) {
 
 Task<QString> ResultComparison::loadAllRanks() {
     // The replay of a recording has private files, and the real ones may be those of any run.
-    if (!m_inquest.session.recording.openedRecording().isEmpty()) {
+    if (replaysRecording(m_inquest)) {
         co_return u"this run is a recording, and the file may be that of another run"_s;
     }
     for (int rank = 0; rank < m_good.file().rankCount(); ++rank) {
@@ -293,7 +293,7 @@ Task<> ResultComparison::compareFiles() {
         }
         if (!found.differences.isEmpty()) {
             m_found.push_back({writers.first(), name, found.differences.first()});
-            if (found.differences.first().isReal()) {
+            if (found.differences.first().isReal() && !found.differences.first().isFaint()) {
                 break;
             }
         } else if (found.gap.isEmpty()) {
@@ -308,11 +308,13 @@ Task<> ResultComparison::compareFiles() {
 Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
     m_inquest.setActivity(u"comparing the results"_s);
     const auto kindOf = [](const DifferingResult& one) {
-        return one.difference.isReal() ? OutputDifference::Kind::Real : one.difference.kind;
+        return std::pair(one.difference.isReal() ? OutputDifference::Kind::Real : one.difference.kind,
+                         one.difference.isFaint());
     };
     const auto hasNumber = [&] {
-        return !m_found.empty() &&
-               kindOf(std::ranges::min(m_found, {}, kindOf)) < OutputDifference::Kind::Text;
+        return std::ranges::any_of(m_found, [](const DifferingResult& one) {
+            return one.difference.kind < OutputDifference::Kind::Text && !one.difference.isFaint();
+        });
     };
     for (int rank = 0; rank < m_inquest.timeline().rankCount() && !hasNumber(); ++rank) {
         co_await compareStreams(RankId(rank));

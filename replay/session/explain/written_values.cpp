@@ -1,8 +1,11 @@
 #include "replay/session/explain/written_values.h"
 
+#include "replay/session/explain/result_comparison.h"
 #include "replay/session/jobs/job_files.h"
+#include "tracelib/files/write_log.h"
 
 #include <QRegularExpression>
+#include <array>
 
 namespace stopline::replay {
 
@@ -21,15 +24,41 @@ experiment::Request requestForWrite(const explain::WrittenNumber& written, std::
     return {experiment::Request::Kind::Written, {.value = wire::encode(wanted), .event = event}};
 }
 
-/// A number with few digits is likely to occur elsewhere too. Any written NaN is as good as another.
+/// Finds the write in the `first` run by its value, and in the other one by its place.
+Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
+                                                  const parting::Both<explain::WrittenNumber>& numbers,
+                                                  parting::Run first) {
+    parting::Both<OriginChoice> writes;
+    seek::Answer answer;
+    const std::array runs{first, parting::otherThan(first)};
+    for (const parting::Run run : runs) {
+        experiment::Request request = requestForWrite(numbers[run], lastCallEvent(inquest, rank));
+        if (const auto fit = wire::decode<experiment::WriteFit>(answer.data)) {
+            request.until = answer.address;
+            request.witness.cell.address = fit->offset;
+        }
+        const seek::Query query = request.query();
+        Task<seek::Answer> asked =
+            run == parting::Run::Good ? inquest.askGoodRun(rank, query) : inquest.ask(rank, query);
+        answer = co_await asked;
+        if (answer.computation.operands.empty()) {
+            co_return failure(rankSentence(rank, "does not write that value"));
+        }
+        writes[run] = PrintedValue::of(inquest, rank, answer.computation.operands.front(), answer.spot,
+                                       numbers[run].number)
+                          .choice;
+    }
+    co_return writes;
+}
+
+} // namespace
+
 bool isCommonNumber(const explain::WrittenNumber& written) {
     static const QRegularExpression kDistinct(uR"(nan|[1-9](\.?\d){3,}\.?[1-9])"_s);
     const data_files::Element& one = written.element;
     return !written.number.contains(kDistinct) ||
            (!written.isText() && (one.before == one.value || one.after == one.value));
 }
-
-} // namespace
 
 Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     Future<FileFindings> listed;
@@ -38,6 +67,13 @@ Task<FileFindings> listWrittenFiles(Inquest& inquest) {
     const std::function<QStringList()> sort = std::bind_front(explain::oldestFirst, journal.outputs);
     journal.outputs = co_await Inquest::inBackground(sort);
     co_return journal;
+}
+
+bool replaysRecording(const Inquest& inquest) {
+    // Only a store that can publish its files has write logs.
+    const auto settings = files::Settings::decode(inquest.files.settings().toStdString());
+    return settings && settings->run != 0 &&
+           !files::FileState::of(files::Store(*settings).at(files::kWriteLogs).c_str()).exists();
 }
 
 std::uint64_t lastCallEvent(const Inquest& inquest, RankId rank) {
@@ -76,6 +112,27 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
             written.number));
     }
     co_return *best;
+}
+
+Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result) {
+    parting::Both<explain::WrittenNumber> numbers{result.written(), result.written()};
+    numbers.good.number = result.difference.goodNumber;
+    numbers.good.element.value = result.difference.data.goodValue;
+    if (numbers.bad.isText() && (isCommonNumber(numbers.bad) || isCommonNumber(numbers.good))) {
+        co_return failure(u"the number has too few digits to find its write"_s);
+    }
+    const int ranks = inquest.timeline().rankCount();
+    for (int i = 0; i < ranks; ++i) {
+        const RankId rank((result.rank.value() + i) % ranks);
+        for (const parting::Run first : parting::kRuns) { // one of the values can be a common one
+            const Result<parting::Both<OriginChoice>> writes =
+                co_await attempt(locateSameWrite(inquest, rank, numbers, first));
+            if (writes) {
+                co_return writes;
+            }
+        }
+    }
+    co_return failure(u"no rank writes both values from the same place"_s);
 }
 
 void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps) {

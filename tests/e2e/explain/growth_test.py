@@ -83,6 +83,32 @@ class Tests(ExplainCase):
         self.assertEqual(self.explain(*self.rod(dt=4))["kind"], "nan")
         self.expect_growth("settings.dt *", "from step 1 on", "rod.in:2: dt 4")
 
+    def explain_with_courant_number(self, omega):
+        run = self.rod(("    Field heat(", "settings.dt /= 2; Field heat("))
+        (self.folder / "rod.in").write_text(f"steps 400\ncfl 1.4\nomega {omega}\nlimit 1e20\n")
+        self.explain("--budget", 400, *run)
+
+    def test_courant_number(self):
+        self.explain_with_courant_number(omega=0)
+        self.assertIn("with 0.4 in a private copy of rod.in, the symptom is gone", str(self.expect_traced("cfl 1.4")))
+        self.assertEqual(self.reply["verdicts"][1]["growth"]["start"], 1)
+
+    def test_courant_number_and_an_appended_log(self):
+        run = self.rod(('std::printf("energy', 'std::fprintf(std::fopen("rod.log", "a"), "energy'))
+        (self.folder / "rod.in").write_text("steps 400\ncfl 4\nomega 0\nlimit 0\n")
+        (self.folder / "rod.log").write_text("energy nan\n")
+        self.explain("--budget", 400, *run)
+        self.expect_traced("cfl 4")
+
+    def test_innocent_courant_number(self):
+        self.explain_with_courant_number(omega=2.3)
+        self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")
+
+    def test_negative_state_does_not_blame_its_root(self):
+        self.explain(*self.rod(("heat[i] * heat[i];", "next[i] = std::sqrt(heat[i]);"), ("1 + std", "2 + std"),
+                               ("exchange(heat);", "exchange(heat); heat[20] -= 0.7 * rank;"), steps=30))
+        self.assertIn("The statement can be correct", self.expect_traced("std::sqrt")["claim"])
+
     def test_iteration_limit(self):
         self.explain(*self.rod(omega=2.3))
         self.assertEqual(self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")["start"], 1)

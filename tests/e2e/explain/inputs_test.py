@@ -82,6 +82,46 @@ class Tests(ExplainCase):
         self.expect_text("facts", "misspelt_key.in:6: conductivty = 401", "has `conductivity`")
         self.assertEqual(self.files(), before)
 
+    def test_misspelt_key_and_a_number_in_a_table(self):
+        self.case("misspelt_key.c")
+        self.edit("misspelt_key.in", "1358", "1e9")
+        program = self.build("inputs/misspelt_key.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
+                                                       'rank == 0 ? fopen("table.dat", "a") : NULL;'),
+                             ('printf("step %d: hottest = %.2f', 'fprintf(table, "%d %.6f'))
+        self.record(program)
+        row = (self.folder / "table.dat").read_text().splitlines()[1]
+        output = self.stopline("explain", "--budget", 400, "--number", row.split()[1], *job(program), code=1)
+        self.assertRegex(output, "(?s)Symptom: Line 2 of table.dat.*may be unused.*Lead: The input has `conductivty`"
+                                 f'.*the result is "100 [0-9.]+" instead of "{row}"')
+
+    def test_inputs_of_a_saved_run(self):
+        program = self.case("misspelt_key.c")
+        self.script("run; wait; save run.stopline", *job(program))
+        self.edit("misspelt_key.in", "conductivty", "conductivity")
+        self.explain("run.stopline")
+        self.expect_text("facts", "misspelt_key.in:6: conductivty = 401")
+
+    def test_default_behind_a_grid(self):
+        self.explain("--number", "mass =", *job(self.case("shell.f90", "-O0"), "print"))
+        self.expect_text("facts", "= 30 is a default: shell.nml does not set `outer`", "['outer = 30d0 (app.f90:5)']")
+
+    def changed_shell(self, tilt):
+        program = self.case("shell.f90", "-O0")
+        self.record(program)
+        for old, new in (("1.5", "1.6"), ("2.7", "27"), ("0.001", tilt)):
+            self.edit("shell.nml", old, new)
+        self.explain(*REFERENCE, *job(program))
+
+    def test_changed_input_and_a_nan_in_a_binary_file(self):
+        self.changed_shell("0.05")
+        self.expect_lines("confirmed", "  tilt = 0.05")
+        self.expect_text("symptom", "of shell.bin is -nan")
+
+    def test_changes_ranked_by_a_binary_file(self):
+        self.changed_shell("0.01")
+        self.assertEqual(self.lines("traced").split()[::3], ["density", "tilt", "inner"], self.reply)
+        self.expect_text("symptom", "mean magnitude of shell.bin")
+
     def test_harmless_misspelling_is_no_cause(self):
         program = self.case("misspelt_key.c")
         self.edit("misspelt_key.in", "melting = 1358", "melting = 13.58")
@@ -110,6 +150,14 @@ class Tests(ExplainCase):
         self.expect_text("facts", "several_changes.nml:4: recharge = 0.035 (good run: recharge = 0.02)")
         self.assertEqual(self.files(), before)
 
+    def test_untidy_inputs_differ_in_the_same_line(self):
+        program = self.depths()
+        self.record(program)
+        (self.folder / "depths.in").write_bytes(b"depths.bin\r\n\t2.0\t! as before\r\n4\r\n\t0 ! none")
+        self.explain(*REFERENCE, *job(program))
+        self.expect_lines("confirmed", "\t0 ! none")
+        self.assertEqual(str(self.reply["facts"]).count("(good run:"), 1, self.reply)
+
     def depths(self, text="depths.bin\n2.0\n4\n8\n", size=384):
         (self.folder / "depths.in").write_text(text)
         (self.folder / "depths.bin").write_bytes(struct.pack(">96f", *[34.5] * 96)[:size])
@@ -134,6 +182,20 @@ class Tests(ExplainCase):
     def test_number_from_a_binary_file(self):
         self.explain("--number", "deepest =", *job(self.depths()))
         self.expect_text("facts", "comes from byte 240 of depths.bin", "comes from depths.in:2: 2.0")
+
+    def test_fill_value_in_a_data_file(self):
+        self.depths("depths.bin\n2.0\n4\n0\n")
+        values = [-9999 if i == 60 else 34.1 + i / 7 for i in range(96)]
+        (self.folder / "depths.bin").write_bytes(struct.pack("96f", *values))
+        self.explain(*job(self.build("inputs/depths.f90", ("big_endian", "native"))))
+        self.expect_text("facts", "the float at byte 240 of depths.bin is -9999")
+
+    def test_missing_component(self):
+        (self.folder / "missing_key.nml").write_text("&soil mix%sand = 0.35 /\n")
+        self.explain(*job(self.build(
+            "inputs/missing_key.f90", ("/ sand, clay", "/ mix"), ("= sand", "= mix%sand"), ("= clay", "= mix%clay"),
+            (", sand = 0, clay = 0", "; type parts; real(8) :: sand, clay; end type\ntype(parts) :: mix"))))
+        self.expect_text("facts", "missing_key.nml does not set `mix%clay`")
 
     def test_crash(self):
         self.explain(*job(self.depths("depths.bin\n0\n4\n0\n")))

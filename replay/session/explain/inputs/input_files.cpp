@@ -50,8 +50,15 @@ std::vector<InputFile> readInputFiles(const files::Store& store, const QString& 
     });
     // A saved run keeps its inputs among the originals too, so the examined job tells which ones are outputs.
     std::set<std::string> written;
-    examined.forEach(files::kOriginals, [&written](std::string_view, const files::Path& path) {
-        written.emplace(files::nameOf(path));
+    const bool isReplay = examined.settings().run != 0;
+    examined.forEach(files::kOriginals, [&](std::string_view, const files::Path& path) {
+        // Only a real change leaves a sample of the old contents.
+        const files::FileState original = examined.get(files::kOriginals, path).value_or(files::FileState());
+        const bool isKeptInput = isReplay && original.size != 0 && original.sample == 0 &&
+                                 original.flags == 0 && examined.has(files::kInputs, path);
+        if (!isKeptInput) {
+            written.emplace(files::nameOf(path));
+        }
     });
     std::vector<InputFile> inputs;
     if (!standardInput.empty()) {

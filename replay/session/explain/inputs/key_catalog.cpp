@@ -4,8 +4,11 @@
 #include "gdbmi/source/source_file.h"
 
 #include <QDir>
+#include <QRegularExpression>
 
 namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
 
 namespace {
 
@@ -37,6 +40,11 @@ std::string keyInLiteral(std::string_view literal) {
     name = name.substr(0, name.find_last_not_of("\"' =:") + 1);
     name.remove_prefix(name.find_last_of("./") + 1);
     return isPlainName(name) ? std::string(name) : "";
+}
+
+bool isOutputStatement(const source::Statement& statement) {
+    const std::string first = source::lowerCase(statement.tokens.front().text);
+    return first == "write" || first == "print" || first == "printf" || first == "fprintf";
 }
 
 /// Also takes the members of a namelist, and the argument of a macro such as READ(dt).
@@ -88,8 +96,14 @@ void KeyCatalog::addSource(const std::string& path) {
     std::vector<Key> keys;
     bool followsKey = false;
     for (const source::Statement& statement : file.statements()) {
-        const std::vector<Key> own = keysOfStatement(statement, name);
+        std::vector<Key> own = keysOfStatement(statement, name);
+        if (isOutputStatement(statement)) {
+            std::ranges::for_each(
+                own, [this](const Key& key) { m_quotedWords.insert(source::lowerCase(key.name)); });
+            own.clear();
+        }
         std::ranges::copy(own, std::back_inserter(keys));
+        addConstants(statement, own, name);
         const bool belongsToKey = own.size() == 1 || (followsKey && own.empty());
         for (const source::Token& token : statement.tokens) {
             for (const std::string& word : source::inputWords(token.text)) {
@@ -110,6 +124,7 @@ void KeyCatalog::addSource(const std::string& path) {
         m_quotedWords.insert(word);
         if (m_inputWords.contains(word)) {
             given.insert(word);
+            m_given.try_emplace(word, key.location);
             m_setVariables.insert(key.variables.begin(), key.variables.end());
         }
     }
@@ -118,6 +133,44 @@ void KeyCatalog::addSource(const std::string& path) {
             return !given.contains(source::lowerCase(key.name));
         });
     }
+}
+
+/// As in `real :: dt = 0.1_dp` and `get("dt", 0.1)`.
+void KeyCatalog::addConstants(const source::Statement& statement, const std::vector<Key>& keys,
+                              const QString& file) {
+    static const QRegularExpression kConstant(
+        uR"((?:(\w+)=|,"?)(-?(?:\d+\.\d*|\.\d+|\d+(?=[ed]))(?:[ed][-+]?\d+)?)(?:_\w+|f)?(?=[",;)]|$))"_s,
+        QRegularExpression::CaseInsensitiveOption);
+    std::string text;
+    for (const source::Token& token : statement.tokens) {
+        text += (token.text == "double" || token.text == "float") ? " " : token.text;
+    }
+    for (const QRegularExpressionMatch& match : kConstant.globalMatch(QString::fromStdString(text))) {
+        const std::string name = match.hasCaptured(1) ? match.captured(1).toStdString()
+                                 : keys.empty()       ? ""
+                                                      : keys.back().name;
+        if (!name.empty()) {
+            m_constants.emplace(
+                source::lowerCase(name),
+                std::pair(match.captured(2), SourceLocation{file, statement.tokens.front().line, {}, {}}));
+        }
+    }
+}
+
+QStringList KeyCatalog::realDefaults() const {
+    QStringList lines;
+    for (const Key& key : m_unset) {
+        if (const std::string name = source::lowerCase(key.name);
+            m_constants.count(name) == 1 && !m_setVariables.contains(name)) {
+            const auto& [value, place] = m_constants.find(name)->second;
+            if (source::valueOfNumber(value.toStdString()) != 0 && place.file == key.location.file) {
+                lines << u"%1 = %2 (%3:%4)"_s.arg(QString::fromStdString(name), value,
+                                                  place.file.section(u'/', -1), QString::number(place.line));
+            }
+        }
+    }
+    lines.removeDuplicates();
+    return lines;
 }
 
 void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
@@ -163,6 +216,15 @@ const KeyCatalog::Key* KeyCatalog::unsetKeyAt(const SourceLocation& statement) c
         return key.location.line == statement.line && key.location.file == file;
     };
     return std::ranges::count_if(m_unset, isThere) == 1 ? &*std::ranges::find_if(m_unset, isThere) : nullptr;
+}
+
+std::optional<KeyCatalog::Key> KeyCatalog::unsetComponent(const std::string& variable) const {
+    const std::vector<std::string> words = source::inputWords(variable);
+    if (variable.find('%') == std::string::npos || words.size() < 2 || m_inputWords.contains(words.back()) ||
+        !m_given.contains(words.end()[-2])) {
+        return std::nullopt;
+    }
+    return Key{words.end()[-2] + '%' + words.back(), m_given.at(words.end()[-2])};
 }
 
 const KeyCatalog::Key* KeyCatalog::unsetKeyOf(const std::string& variable) const {

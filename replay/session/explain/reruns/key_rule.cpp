@@ -28,9 +28,9 @@ Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
     const QString opening = u"In a second job with `%1` in a private copy of %2, "_s.arg(right, file.name);
     if (const QString& wanted = inquest.request.output; !wanted.isEmpty()) {
         const QString effect =
-            ResultDistance(control.results, control.results, {}, wanted).of(changed.results).largest;
+            ResultDistance(control.results, control.results, wanted).of(changed.results).largest;
         verdict.evidence = effect.isEmpty() ? effect : opening + u"the result is %1."_s.arg(effect);
-    } else if (control.hasSymptom && changed.isHealthy) {
+    } else if (changed.cures(control)) {
         verdict.experiment = opening + u"the symptom is gone."_s;
     }
     if (verdict.isConfirmed() || !verdict.evidence.isEmpty()) {
@@ -46,13 +46,18 @@ Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
 Task<> explainUnknownKeys(Inquest& inquest) {
     constexpr double kShareOfBudget = 0.35;
     constexpr std::size_t kMostTests = 2;
-    if (!inquest.result.verdicts.empty() ||
-        (!hasEvidentSymptom(inquest) && inquest.request.output.isEmpty())) {
+    if (!inquest.result.verdicts.empty() || inquest.ending.kind == explain::Symptom::Killed) {
         co_return Unit{};
     }
     JobInputs* inputs = co_await JobInputs::of(inquest);
     const KeyCatalog* catalog = co_await inputs->keys(inquest);
     const std::vector<KeyCatalog::UnknownKey>& keys = catalog->unknownKeys();
+    if (!keys.empty() && inquest.request.output.isEmpty()) {
+        const bool hasSymptom = co_await hasTestableSymptom(inquest);
+        if (!hasSymptom) {
+            co_return Unit{};
+        }
+    }
     QStringList lines;
     for (const KeyCatalog::UnknownKey& key : keys) {
         lines << inputs->files()[key.file].lineText(key.line) +
@@ -76,6 +81,16 @@ Task<> explainUnknownKeys(Inquest& inquest) {
             inquest.note(u"The similar key was not tested: "_s + tested.error().text);
             break;
         }
+    }
+    // A chain seldom reaches all settings of a result in time. A long list would tell nothing.
+    constexpr qsizetype kMostDefaults = 8;
+    if (const QStringList defaults = catalog->realDefaults();
+        !inquest.request.output.isEmpty() && inquest.result.verdicts.empty() && !defaults.isEmpty() &&
+        defaults.size() <= kMostDefaults) {
+        addInputFact(
+            inquest,
+            u"The input does not set these keys, for which the sources have a default. They need not enter the number:"_s,
+            defaults);
     }
     co_return Unit{};
 }
