@@ -3,12 +3,12 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dies.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
+#include "gdbmi/debuginfo/locations.h"
 #include "gdbmi/debuginfo/struct_members.h"
 
 #include <dwarf.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 
 namespace stopline::debuginfo {
@@ -120,67 +120,46 @@ bool isPointerPlace(const trace::BufferPlace& place) {
     return place.use == trace::PlaceUse::Pointer;
 }
 
-std::span<const Dwarf_Op> locationOf(Dwarf_Die die, unsigned name, std::uint64_t code) {
-    Dwarf_Attribute attribute;
-    Dwarf_Op* operations = nullptr;
-    std::size_t count = 0;
-    const int found =
-        dwarf_getlocation_addr(dwarf_attr(&die, name, &attribute), code, &operations, &count, 1);
-    return {operations, found == 1 ? count : 0};
+/// 0 unless it is the frame pointer or the stack pointer.
+std::uint64_t frameRegister(std::uint64_t number, const trace::BufferPlace& place) {
+    return number == processor::kFramePointer ? place.framePointer
+           : number == processor::kSp         ? place.stackPointer
+                                              : 0;
 }
 
-/// A variable's location if it is a single operation at this code address, otherwise null.
-const Dwarf_Op* simpleLocation(Dwarf_Die variable, std::uint64_t code) {
-    const auto operations = locationOf(variable, DW_AT_location, code);
-    return operations.size() == 1 ? operations.data() : nullptr;
+/// 0 if it is no address in the frame.
+std::uint64_t addressInFrame(const Anchor& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
+    const std::uint64_t base = at.kind == Anchor::Kind::FromFrameBase      ? frameBase
+                               : at.kind == Anchor::Kind::FromFrameAddress ? place.frameAddress
+                               : at.kind == Anchor::Kind::FromRegister     ? frameRegister(at.number, place)
+                                                                           : 0;
+    return base != 0 ? base + at.offset : 0;
 }
 
 /// Returns 0 unless it follows from the frame address, the frame pointer or the stack pointer.
 std::uint64_t frameBaseOf(Dwarf_Die function, const trace::BufferPlace& place) {
-    const auto base = locationOf(function, DW_AT_frame_base, place.code);
-    if (std::ranges::equal(base, std::array{DW_OP_call_frame_cfa, DW_OP_consts, DW_OP_plus}, {},
-                           &Dwarf_Op::atom)) {
-        return place.frameAddress + base[1].number; // Clang without a frame pointer
-    }
-    const unsigned atom = base.size() == 1 ? base.front().atom : 0;
-    return atom == DW_OP_call_frame_cfa                    ? place.frameAddress
-           : atom == DW_OP_reg0 + processor::kFramePointer ? place.framePointer
-           : atom == DW_OP_reg0 + processor::kSp           ? place.stackPointer
-                                                           : 0;
-}
-
-/// 0 if the operation gives no address in the frame.
-std::uint64_t addressInFrame(const Dwarf_Op& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
-    const std::uint64_t base = at.atom == DW_OP_fbreg                              ? frameBase
-                               : at.atom == DW_OP_breg0 + processor::kFramePointer ? place.framePointer
-                               : at.atom == DW_OP_breg0 + processor::kSp           ? place.stackPointer
-                                                                                   : 0;
-    return base != 0 ? base + at.number : 0;
+    const Anchor base = LocationExpression::at(attributeOf(function, DW_AT_frame_base), place.code).direct();
+    return base.kind == Anchor::Kind::Register ? frameRegister(base.number, place)
+                                               : addressInFrame(base, place, 0);
 }
 
 std::optional<ProgramVariable> localPointer(Dwarf_Die die, const trace::BufferPlace& place,
                                             std::uint64_t frameBase) {
-    const auto location = locationOf(die, DW_AT_location, place.code);
-    if (location.empty()) {
-        return std::nullopt;
-    }
-    const Dwarf_Op& at = location.front();
+    const LocationExpression location = ownLocationOf(die, place.code);
+    const Anchor at = location.direct();
     if (place.inRegister != 0) {
-        const bool holds =
-            at.atom == DW_OP_reg0 + place.inRegister - 1; // also as the first piece of a struct
-        const bool refers =
-            at.atom == DW_OP_breg0 + place.inRegister - 1 && at.number == 0 && location.size() == 1;
-        return holds    ? describeTarget(die, 0, place)
-               : refers ? describeTarget(die, std::nullopt, place)
-                        : std::nullopt;
+        const unsigned number = place.inRegister - 1U;
+        if (location.anchor(0).isRegister(number)) { // also as the first piece of a struct
+            return describeTarget(die, 0, place);
+        }
+        return at.isFrom(number) && at.offset == 0 ? describeTarget(die, std::nullopt, place) : std::nullopt;
     }
-    const std::uint64_t address = addressInFrame(at, place, frameBase);
-    if (address != 0 && location.size() == 1) {
+    if (const std::uint64_t address = addressInFrame(at, place, frameBase); address != 0) {
         return describeTarget(die, place.address - address, place);
     }
-    const bool dummyArgument =
-        address == place.address && location.size() == 2 && location[1].atom == DW_OP_deref;
-    return dummyArgument ? describeTarget(die, std::nullopt, place) : std::nullopt;
+    const std::uint64_t dummyArgument = addressInFrame(location.indirect(), place, frameBase);
+    return dummyArgument != 0 && dummyArgument == place.address ? describeTarget(die, std::nullopt, place)
+                                                                : std::nullopt;
 }
 
 /// The line at which a scope calls the inlined function with this code; 0 if there is none.
@@ -214,10 +193,12 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
             if (const auto target = localPointer(child, place, frameBase)) {
                 found.push_back(*target);
             }
-        } else if (const Dwarf_Op* at = simpleLocation(child, place.code)) {
-            const std::uint64_t address = addressInFrame(*at, place, frameBase);
+        } else {
+            const Anchor at = ownLocationOf(child, place.code).direct();
+            const std::uint64_t address = addressInFrame(at, place, frameBase);
             // A Fortran dummy argument may be declared smaller than the array that it stands for.
-            const bool byReference = tag == DW_TAG_formal_parameter && (depth > 0 || at->atom != DW_OP_fbreg);
+            const bool byReference =
+                tag == DW_TAG_formal_parameter && (depth > 0 || at.kind != Anchor::Kind::FromFrameBase);
             const auto variable =
                 address != 0 && !byReference ? describeVariable(child, address) : std::nullopt;
             if (variable && place.address - variable->address < variable->bytes &&
@@ -237,10 +218,7 @@ void collectInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int
         if (tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) {
             inner.resize(inner.size() + (depth < kDeepestScope && dwarf_haspc(&child, code) > 0 ? 1 : 0),
                          child);
-        } else if (const Dwarf_Op* at = simpleLocation(child, code);
-                   at != nullptr &&
-                   (at->atom == DW_OP_regx ? at->number == number
-                                           : number < 32 && at->atom == DW_OP_reg0 + number)) {
+        } else if (ownLocationOf(child, code).direct().isRegister(number)) {
             names.push_back(dieName(child));
         }
     });
@@ -252,15 +230,8 @@ void collectInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int
 }
 
 std::uint64_t staticAddressOf(Dwarf_Die variable) {
-    const Dwarf_Op* at = simpleLocation(variable, 0);
-    Dwarf_Attribute location;
-    Dwarf_Attribute indexed;
-    Dwarf_Addr address = at != nullptr && at->atom == DW_OP_addr ? at->number : 0;
-    if (at != nullptr && (at->atom == DW_OP_addrx || at->atom == DW_OP_GNU_addr_index) &&
-        dwarf_getlocation_attr(dwarf_attr(&variable, DW_AT_location, &location), at, &indexed) == 0) {
-        dwarf_formaddr(&indexed, &address);
-    }
-    return address;
+    const Anchor at = ownLocationOf(variable, 0).direct();
+    return at.kind == Anchor::Kind::Fixed ? at.offset : 0;
 }
 
 } // namespace

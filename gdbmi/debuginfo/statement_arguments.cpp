@@ -1,6 +1,7 @@
 #include "gdbmi/debuginfo/statement_arguments.h"
 
 #include "gdbmi/debuginfo/dies.h"
+#include "gdbmi/debuginfo/locations.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -32,14 +33,7 @@ StatementArguments::StatementArguments(ProcessImage& image, std::uint64_t code) 
 
 bool StatementArguments::occupy(unsigned number, std::uint64_t code) const {
     return std::ranges::any_of(m_parameters, [&](Dwarf_Die parameter) {
-        Dwarf_Attribute attribute;
-        Dwarf_Op* at = nullptr;
-        std::size_t count = 0;
-        return dwarf_getlocation_addr(dwarf_attr(&parameter, DW_AT_location, &attribute), code - m_bias, &at,
-                                      &count, 1) == 1 &&
-               count == 1 &&
-               (at->atom == DW_OP_regx ? at->number == number
-                                       : number < 32 && at->atom == DW_OP_reg0 + number);
+        return ownLocationOf(parameter, code - m_bias).direct().isRegister(number);
     });
 }
 

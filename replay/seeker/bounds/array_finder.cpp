@@ -1,5 +1,6 @@
 #include "replay/seeker/bounds/array_finder.h"
 
+#include "gdbmi/debuginfo/locations.h"
 #include "gdbmi/source/source_file.h"
 
 #include <algorithm>
@@ -30,12 +31,10 @@ std::set<std::string, std::less<>> subscriptedIn(const source::Statement& statem
 
 /// It has a place of its own in the frame, and is no alias of other memory.
 bool liesInFrame(Dwarf_Die variable) {
-    auto location = debuginfo::attributeOf(variable, DW_AT_location);
-    Dwarf_Op* first = nullptr;
-    std::size_t count = 0;
-    return location && dwarf_getlocation(&*location, &first, &count) == 0 && count == 1 &&
-           (first->atom == DW_OP_fbreg || first->atom == DW_OP_breg0 + processor::kSp ||
-            first->atom == DW_OP_breg0 + processor::kFramePointer);
+    const auto at =
+        debuginfo::LocationExpression::of(debuginfo::attributeOf(variable, DW_AT_location)).direct();
+    return at.kind == debuginfo::Anchor::Kind::FromFrameBase || at.isFrom(processor::kSp) ||
+           at.isFrom(processor::kFramePointer);
 }
 
 /// The line of a scope's own function at which code stands; 0 unless the code is inlined there.

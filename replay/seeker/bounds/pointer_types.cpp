@@ -1,8 +1,7 @@
 #include "replay/seeker/bounds/pointer_types.h"
 
 #include "gdbmi/debuginfo/dwarf_lines.h"
-#include "replay/seeker/expression/location_list.h"
-#include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/expression/types.h"
 #include "replay/seeker/process_state/array_shape.h"
 
 #include <algorithm>
@@ -20,15 +19,11 @@ using debuginfo::tagOf;
 namespace {
 
 std::optional<std::int64_t> frameBaseOf(Dwarf_Die function) {
-    auto attribute = debuginfo::attributeOf(function, DW_AT_frame_base);
-    Dwarf_Op* operations = nullptr;
-    std::size_t count = 0;
-    if (!attribute || dwarf_getlocation(&*attribute, &operations, &count) != 0 || count != 1) {
-        return std::nullopt;
-    }
+    const auto base =
+        debuginfo::LocationExpression::of(debuginfo::attributeOf(function, DW_AT_frame_base)).direct();
     constexpr std::int64_t kCaller = sizeof(Address);
-    return operations->atom == DW_OP_call_frame_cfa ? std::optional(kCaller)
-           : operations->atom == DW_OP_reg0 + processor::kFramePointer
+    return base == debuginfo::Anchor{debuginfo::Anchor::Kind::FromFrameAddress} ? std::optional(kCaller)
+           : base.isRegister(processor::kFramePointer)
                ? std::optional(kCaller - std::int64_t(processor::kFrameRecord))
                : std::nullopt;
 }
@@ -86,35 +81,28 @@ void PointerTypes::addLocations(Dwarf_Die variable, ArrayHolders& holders) {
     if (!attribute || !plainTypeOf(variable)) {
         return;
     }
-    try {
-        expression::forEachLocation(*attribute, {}, [&](auto from, auto to, std::span<Dwarf_Op> operations) {
-            addLocation(variable, {from.first, to.first}, operations, holders);
-            return true;
-        });
-    } catch (const expression::Unsupported&) {
-        return; // its other locations only make more accesses checkable
-    }
+    // A damaged entry only leaves fewer accesses checkable.
+    debuginfo::LocationExpression::forEach(*attribute, [&](Address begin, Address end, const auto& location) {
+        addLocation(variable, {begin, end}, location, holders);
+        return true;
+    });
 }
 
-void PointerTypes::addLocation(Dwarf_Die variable, Range code, std::span<const Dwarf_Op> operations,
+void PointerTypes::addLocation(Dwarf_Die variable, Range code, const debuginfo::LocationExpression& location,
                                ArrayHolders& holders) {
     const bool isListed = code.end != UINT64_MAX;
     m_hasLists = m_hasLists || isListed;
-    const bool isReference = operations.size() == 2 && operations[1].atom == DW_OP_deref;
-    if (operations.size() != 1 && !isReference) {
-        return;
-    }
-    const Dwarf_Op& first = operations.front();
+    using Kind = debuginfo::Anchor::Kind;
+    const bool isReference = location.indirect().kind != Kind::None;
+    const debuginfo::Anchor at = isReference ? location.indirect() : location.direct();
     const Address start = isListed                                     ? code.begin + m_file.bias()
                           : tagOf(variable) == DW_TAG_formal_parameter ? m_context.entry
                                                                        : 0;
-    if (const unsigned held = first.atom - DW_OP_reg0; held < processor::kGeneralCount) {
-        m_inRegisters.insert({start, {held, {variable, false}}});
-    } else if (const unsigned reg = first.atom - DW_OP_breg0;
-               reg < processor::kGeneralCount && !isReference && first.number == 0) {
-        m_inRegisters.insert({start, {reg, {variable, true}}});
-    } else if (first.atom == DW_OP_fbreg && m_frameBase && !isListed) {
-        const std::int64_t offset = *m_frameBase + std::int64_t(first.number);
+    const bool pointsToIt = at.kind == Kind::FromRegister && !isReference && at.offset == 0;
+    if ((at.kind == Kind::Register || pointsToIt) && at.number < processor::kGeneralCount) {
+        m_inRegisters.insert({start, {unsigned(at.number), {variable, pointsToIt}}});
+    } else if (at.kind == Kind::FromFrameBase && m_frameBase && !isListed) {
+        const std::int64_t offset = *m_frameBase + std::int64_t(at.offset);
         const Local& local = m_inFrame.insert({offset, {variable, isReference}})->second;
         const std::uint64_t bytes =
             isReference ? sizeof(Address) : sizeOf(expression::typeOf(variable)).value_or(0);

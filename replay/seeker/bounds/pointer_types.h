@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/bounds/program_file.h"
 
 #include <span>
@@ -47,7 +48,7 @@ class PointerTypes {
         bool isReference; ///< its location holds its address
     };
     void addLocations(Dwarf_Die variable, ArrayHolders& holders);
-    void addLocation(Dwarf_Die variable, Range code, std::span<const Dwarf_Op> operations,
+    void addLocation(Dwarf_Die variable, Range code, const debuginfo::LocationExpression& location,
                      ArrayHolders& holders);
     [[nodiscard]] std::optional<Pointee> targetOf(const Local& local, std::uint64_t offset = 0) const;
     [[nodiscard]] std::optional<Pointee> pointerIn(Dwarf_Die type, std::uint64_t offset,

@@ -1,6 +1,7 @@
 #include "replay/seeker/expression/dwarf_machine.h"
 
 #include "gdbmi/base/processor/processor.h"
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/syntax.h"
 
 #include <algorithm>
@@ -11,16 +12,6 @@
 namespace stopline::expression {
 
 namespace {
-
-/// Split DWARF keeps the linker's addresses in a table of the program.
-std::uint64_t indexedAddressOf(Dwarf_Op& operation, Dwarf_Attribute* attribute) {
-    Dwarf_Attribute entry;
-    Dwarf_Addr address = 0;
-    if (dwarf_getlocation_attr(attribute, &operation, &entry) != 0 || dwarf_formaddr(&entry, &address) != 0) {
-        throw Unsupported("a location cannot be read");
-    }
-    return address;
-}
 
 /// Runs the operations of one piece on a stack of terms. At a branch, a copy of it takes the other way.
 class DwarfMachine {
@@ -72,14 +63,15 @@ class DwarfMachine {
 
     Term entryValue(Dwarf_Op& operation, Dwarf_Attribute* attribute) {
         Dwarf_Attribute inner;
-        Dwarf_Op* operations = nullptr;
-        std::size_t count = 0;
-        if (!m_context.point.knowsEntry || dwarf_getlocation_attr(attribute, &operation, &inner) != 0 ||
-            dwarf_getlocation(&inner, &operations, &count) != 0 || count != 1 || !registerOf(*operations)) {
+        const auto source =
+            m_context.point.knowsEntry && dwarf_getlocation_attr(attribute, &operation, &inner) == 0
+                ? debuginfo::LocationExpression::of(inner)
+                : debuginfo::LocationExpression();
+        if (source.operations().size() != 1 || source.registers().empty()) {
             throw Unsupported("a location needs a value at the function's entry");
         }
         DwarfMachine entry(m_context, m_steps);
-        entry.execute(*operations, &inner);
+        entry.execute(source.operations().front(), &inner);
         return (entry.m_value.pieces.empty() ? entry.pop() : entry.m_value.pieces[0].value).atEntry();
     }
 
@@ -100,6 +92,33 @@ class DwarfMachine {
             number < processor::kGeneralCount || number - processor::kFirstVector < processor::kVectorCount;
         return known ? Term::inRegister(static_cast<unsigned>(number))
                      : throw Unsupported("a value is in a special register");
+    }
+
+    bool executeAnchor(const debuginfo::Anchor& at) {
+        using enum debuginfo::Anchor::Kind;
+        switch (at.kind) {
+        case None:
+            return false;
+        case Register:
+            m_value.pieces = {{0, 8, registerTerm(at.number)}};
+            if (at.number >= processor::kFirstVector) {
+                m_value.pieces.push_back({8, 8, Term::leaf(Term::Kind::UpperHalf, at.number)});
+            }
+            break;
+        case FromRegister:
+            push(registerTerm(at.number).apply("+", word(at.offset)));
+            break;
+        case FromFrameBase:
+            push(m_context.frameBase().apply("+", word(at.offset)));
+            break;
+        case FromFrameAddress:
+            push(m_context.frameAddress());
+            break;
+        case Fixed:
+            push(word(at.offset + m_context.point.bias));
+            break;
+        }
+        return true;
     }
 
     bool executeBinary(unsigned atom) {
@@ -219,24 +238,6 @@ class DwarfMachine {
             push(word(atom - DW_OP_lit0));
         } else if (atom >= DW_OP_const1u && atom <= DW_OP_consts) {
             push(word(number));
-        } else if (atom == DW_OP_addr) {
-            push(word(number + m_context.point.bias));
-        } else if (atom == DW_OP_addrx || atom == DW_OP_GNU_addr_index) {
-            push(word(indexedAddressOf(operation, attribute) + m_context.point.bias));
-        } else if (atom == DW_OP_regx || (atom >= DW_OP_reg0 && atom <= DW_OP_reg31)) {
-            const Term low = registerTerm(atom == DW_OP_regx ? number : atom - DW_OP_reg0);
-            m_value.pieces = {{0, 8, low}};
-            if (low->bits >= processor::kFirstVector) {
-                m_value.pieces.push_back({8, 8, Term::leaf(Term::Kind::UpperHalf, low->bits)});
-            }
-        } else if (atom >= DW_OP_breg0 && atom <= DW_OP_breg31) {
-            push(registerTerm(atom - DW_OP_breg0).apply("+", word(number)));
-        } else if (atom == DW_OP_bregx) {
-            push(registerTerm(number).apply("+", word(operation.number2)));
-        } else if (atom == DW_OP_fbreg) {
-            push(m_context.frameBase().apply("+", word(number)));
-        } else if (atom == DW_OP_call_frame_cfa) {
-            push(m_context.frameAddress());
         } else if (atom == DW_OP_entry_value || atom == DW_OP_GNU_entry_value) {
             push(entryValue(operation, attribute));
         } else if (atom == DW_OP_GNU_variable_value) {
@@ -244,7 +245,8 @@ class DwarfMachine {
         } else if (atom == DW_OP_implicit_value &&
                    dwarf_getlocation_implicit_value(attribute, &operation, &block) == 0) {
             m_value = StorageTerm::ofBytes({reinterpret_cast<const char*>(block.data), block.length});
-        } else if (!executeBinary(atom) && !executeOnStack(operation) &&
+        } else if (!executeAnchor(debuginfo::LocationExpression::anchorOf(operation, attribute)) &&
+                   !executeBinary(atom) && !executeOnStack(operation) &&
                    !executeTyped(operation, attribute)) {
             throw Unsupported("a location uses DWARF operation " + std::to_string(atom));
         }
@@ -301,17 +303,6 @@ StorageTerm translateDwarf(std::span<Dwarf_Op> operations, Dwarf_Attribute* attr
 
 Term numberIn(const StorageTerm& result) {
     return result.pieces.empty() ? result.address : result.load({});
-}
-
-std::optional<unsigned> registerOf(const Dwarf_Op& operation) {
-    const unsigned atom = operation.atom;
-    if (atom >= DW_OP_reg0 && atom <= DW_OP_breg31) {
-        return atom - (atom <= DW_OP_reg31 ? DW_OP_reg0 : DW_OP_breg0);
-    }
-    return atom == DW_OP_regx || atom == DW_OP_bregx || atom == DW_OP_regval_type ||
-                   atom == DW_OP_GNU_regval_type
-               ? std::optional(static_cast<unsigned>(operation.number))
-               : std::nullopt;
 }
 
 } // namespace stopline::expression

@@ -21,7 +21,5 @@ struct DwarfContext {
                                          const DwarfContext& context);
 /// The result of an expression that computes a number.
 [[nodiscard]] Term numberIn(const StorageTerm& result);
-/// The register that an operation names or reads.
-[[nodiscard]] std::optional<unsigned> registerOf(const Dwarf_Op& operation);
 
 } // namespace stopline::expression

@@ -1,9 +1,10 @@
 #include "replay/seeker/expression/location.h"
 
 #include "gdbmi/base/processor/processor.h"
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/dwarf_machine.h"
-#include "replay/seeker/expression/location_list.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/expression/view_list.h"
 #include "replay/seeker/names/entries.h"
 
 #include <algorithm>
@@ -14,6 +15,20 @@
 namespace stopline::expression {
 
 namespace {
+
+using debuginfo::LocationExpression;
+
+/// As LocationExpression::forEach(), with the views of both ends. Throws Unsupported.
+template <typename Visit>
+void forEachLocation(Dwarf_Attribute attribute, std::optional<ViewList> views, const Visit& visit) {
+    const auto withViews = [&](std::uint64_t begin, std::uint64_t end, const LocationExpression& one) {
+        const LocationRange::Point from(begin, views ? views->next() : 0);
+        return visit(from, LocationRange::Point(end, views ? views->next() : 0), one);
+    };
+    if (!LocationExpression::forEach(attribute, withViews)) {
+        throw Unsupported("a location cannot be read");
+    }
+}
 
 /// Finds the expressions that hold at one instruction, and those to which they refer.
 class LocationReader {
@@ -48,10 +63,10 @@ class LocationReader {
                                    const std::optional<ViewList>& views = {}) const {
         const LocationRange::Point here(m_point.address - m_point.bias, views ? m_point.view : 0);
         std::span<Dwarf_Op> found;
-        forEachLocation(attribute, views, [&](auto from, auto to, std::span<Dwarf_Op> operations) {
+        forEachLocation(attribute, views, [&](auto from, auto to, const LocationExpression& one) {
             // gdb also takes an empty range, at the entry of a function.
             const bool covers = from <= here && (here < to || (m_point.asGdb && from == here && isAtEntry()));
-            found = covers ? operations : found;
+            found = covers ? one.operations() : found;
             return !covers;
         });
         return translate(found, &attribute, object);
@@ -117,26 +132,20 @@ std::vector<LocationRange> rangesOf(Dwarf_Die variable, std::uint64_t bias) {
         ranges.resize(attributeOf(variable, DW_AT_const_value) ? 1 : 0, {{0, 0}, {UINT64_MAX, 0}});
         return ranges;
     }
-    forEachLocation(*location, ViewList::of(variable), [&](auto from, auto to, std::span<Dwarf_Op> all) {
-        LocationRange range{{from.first + bias, from.second},
-                            {to.first == UINT64_MAX ? to.first : to.first + bias, to.second}};
-        for (const Dwarf_Op& operation : all) {
-            if (const auto number = registerOf(operation);
-                number && *number != processor::kSp && std::ranges::count(range.registers, *number) == 0) {
-                range.registers.push_back(*number);
-            }
-            range.computed = range.computed || operation.atom == DW_OP_stack_value ||
-                             operation.atom == DW_OP_implicit_value;
-            range.needsEntry = range.needsEntry || operation.atom == DW_OP_entry_value ||
-                               operation.atom == DW_OP_GNU_entry_value;
-        }
-        range.isRegister = all.size() == 1 && (all[0].atom == DW_OP_regx ||
-                                               (all[0].atom >= DW_OP_reg0 && all[0].atom <= DW_OP_reg31));
-        if (!all.empty() && from < to) {
-            ranges.push_back(std::move(range));
-        }
-        return true;
-    });
+    forEachLocation(*location, ViewList::of(variable),
+                    [&](auto from, auto to, const LocationExpression& one) {
+                        LocationRange range{{from.first + bias, from.second},
+                                            {to.first == UINT64_MAX ? to.first : to.first + bias, to.second}};
+                        range.registers = one.registers();
+                        std::erase(range.registers, processor::kSp);
+                        range.isRegister = one.direct().kind == debuginfo::Anchor::Kind::Register;
+                        range.computed = one.computesValue();
+                        range.needsEntry = one.readsEntryValue();
+                        if (!one.empty() && from < to) {
+                            ranges.push_back(std::move(range));
+                        }
+                        return true;
+                    });
     return ranges;
 }
 

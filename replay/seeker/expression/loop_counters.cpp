@@ -1,5 +1,6 @@
 #include "replay/seeker/expression/loop_counters.h"
 
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/assignments.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/flow/flow.h"
@@ -71,14 +72,12 @@ class LoopCounter {
     /// GCC can compute a counter from a pointer that was passed on the stack, and name the wrong slot for
     /// that.
     [[nodiscard]] bool readsStackArgument() const {
-        auto location = attributeOf(m_variable, DW_AT_location);
-        Dwarf_Op* operations = nullptr;
-        std::size_t count = 0;
-        return location &&
-               dwarf_getlocation_addr(&*location, m_point.address - m_point.bias, &operations, &count, 1) ==
-                   1 &&
-               count > 1 && std::any_of(operations, operations + count, [](const Dwarf_Op& one) {
-                   return one.atom == DW_OP_fbreg && std::int64_t(one.number) >= 0;
+        const auto all = debuginfo::LocationExpression::at(attributeOf(m_variable, DW_AT_location),
+                                                           m_point.address - m_point.bias)
+                             .operations();
+        return all.size() > 1 && std::ranges::any_of(all, [](const Dwarf_Op& one) {
+                   const auto at = debuginfo::LocationExpression::anchorOf(one, nullptr);
+                   return at.kind == debuginfo::Anchor::Kind::FromFrameBase && std::int64_t(at.offset) >= 0;
                });
     }
 

@@ -1,5 +1,6 @@
 #include "replay/seeker/expression/objects.h"
 
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/names/entries.h"
 
@@ -19,12 +20,11 @@ bool lacksBound(Dwarf_Die range, unsigned name, const CodePoint& point) {
     if (!variable || attributeOf(*variable, DW_AT_const_value)) {
         return false;
     }
-    auto location = attributeOf(*variable, DW_AT_location);
-    Dwarf_Op* operations = nullptr;
-    std::size_t count = 0;
     // That of an array in an OpenMP region lies in the frame of the procedure around it.
-    return !location || nameOf(point.function).find("._omp_fn.") != std::string_view::npos ||
-           dwarf_getlocation_addr(&*location, point.address - point.bias, &operations, &count, 1) != 1;
+    return nameOf(point.function).find("._omp_fn.") != std::string_view::npos ||
+           debuginfo::LocationExpression::at(attributeOf(*variable, DW_AT_location),
+                                             point.address - point.bias)
+               .empty();
 }
 
 /// gfortran omits the stores to those fields of a descriptor that no code reads, such as these two.

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/names/statics.h"
 
@@ -47,11 +48,9 @@ bool isOptimised(const Scope& scope) {
     if (!producer.starts_with("GNU")) {
         // LLVM describes call sites only when it optimises. Flang describes none, but drops the frame
         // pointer.
-        auto base = attributeOf(scope.point.function, DW_AT_frame_base);
-        Dwarf_Op* operations = nullptr;
-        std::size_t count = 0;
-        return (scope.fortran && base && dwarf_getlocation(&*base, &operations, &count) == 0 && count > 0 &&
-                operations->atom != DW_OP_reg0 + processor::kFramePointer) ||
+        const auto base =
+            debuginfo::LocationExpression::of(attributeOf(scope.point.function, DW_AT_frame_base));
+        return (scope.fortran && !base.empty() && !base.anchor(0).isRegister(processor::kFramePointer)) ||
                attributeOf(scope.point.function, DW_AT_call_all_calls) ||
                attributeOf(scope.point.function, DW_AT_GNU_all_call_sites);
     }

@@ -1,6 +1,7 @@
 #include "replay/seeker/expression/unused_arguments.h"
 
 #include "gdbmi/base/processor/processor.h"
+#include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/expression/assignments.h"
 #include "replay/seeker/expression/syntax.h"
 
@@ -12,19 +13,14 @@ namespace stopline::expression {
 
 namespace {
 
-/// The code and the operand of an expression that has one operation; otherwise zeros.
-std::pair<unsigned, std::uint64_t> onlyOperationOf(std::optional<Dwarf_Attribute> attribute) {
-    Dwarf_Op* operations = nullptr;
-    if (std::size_t count = 0;
-        attribute && dwarf_getlocation(&*attribute, &operations, &count) == 0 && count == 1) {
-        return {operations->atom, operations->number};
-    }
-    return {};
+debuginfo::Anchor directPlaceOf(Dwarf_Die entry) {
+    return debuginfo::LocationExpression::of(attributeOf(entry, DW_AT_location)).direct();
 }
 
-std::pair<unsigned, std::uint64_t> passedValueOf(Dwarf_Die argument) {
+debuginfo::Anchor passedValueOf(Dwarf_Die argument) {
     const auto value = attributeOf(argument, DW_AT_call_value);
-    return onlyOperationOf(value ? value : attributeOf(argument, DW_AT_GNU_call_site_value));
+    return debuginfo::LocationExpression::of(value ? value : attributeOf(argument, DW_AT_GNU_call_site_value))
+        .direct();
 }
 
 /// One of the functions around a line, with its callers in the same unit.
@@ -53,9 +49,11 @@ class CalledFunction {
         const std::vector<LocationRange> ranges = rangesOf(parameter, 0);
         const auto isSoleUse = [&ranges](Dwarf_Die argument) {
             const auto value = passedValueOf(argument);
-            const unsigned place = onlyOperationOf(attributeOf(argument, DW_AT_location)).first;
-            if ((value.first != DW_OP_fbreg && value.first != DW_OP_breg0 + processor::kSp) ||
-                (!ranges.empty() && std::ranges::count(ranges[0].registers, place - DW_OP_reg0) == 0)) {
+            const auto isPassedIn = [place = directPlaceOf(argument)](unsigned number) {
+                return place.isRegister(number);
+            };
+            if ((value.kind != debuginfo::Anchor::Kind::FromFrameBase && !value.isFrom(processor::kSp)) ||
+                (!ranges.empty() && std::ranges::none_of(ranges[0].registers, isPassedIn))) {
                 return false;
             }
             const names::Entries around = names::scopesAround(argument);
@@ -148,7 +146,7 @@ bool isMisplaced(const std::string& name, const Scope& scope) {
                            ? parameterNamed(name, scope)
                            : std::nullopt;
     return found && tagOf(found->first) == DW_TAG_subprogram &&
-           onlyOperationOf(attributeOf(found->second, DW_AT_location)).first == DW_OP_fbreg;
+           directPlaceOf(found->second).kind == debuginfo::Anchor::Kind::FromFrameBase;
 }
 
 } // namespace

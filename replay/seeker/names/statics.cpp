@@ -1,5 +1,6 @@
 #include "replay/seeker/names/statics.h"
 
+#include "gdbmi/debuginfo/locations.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/names/block_extent.h"
 
@@ -78,19 +79,8 @@ bool isPrivateCopy(Dwarf_Die variable, const Entries& around, Dwarf_Die function
 } // namespace
 
 std::optional<std::uint64_t> fixedAddressOf(Dwarf_Die variable) {
-    auto location = attributeOf(variable, DW_AT_location);
-    Dwarf_Op* operations = nullptr;
-    if (std::size_t count = 0;
-        !location || dwarf_getlocation(&*location, &operations, &count) != 0 || count != 1) {
-        return std::nullopt;
-    }
-    Dwarf_Attribute indexed;
-    Dwarf_Addr address = operations->number;
-    const bool isFixed = operations->atom == DW_OP_addr ||
-                         ((operations->atom == DW_OP_addrx || operations->atom == DW_OP_GNU_addr_index) &&
-                          dwarf_getlocation_attr(&*location, operations, &indexed) == 0 &&
-                          dwarf_formaddr(&indexed, &address) == 0);
-    return isFixed ? std::optional(address) : std::nullopt;
+    const auto at = debuginfo::LocationExpression::of(attributeOf(variable, DW_AT_location)).direct();
+    return at.kind == debuginfo::Anchor::Kind::Fixed ? std::optional(at.offset) : std::nullopt;
 }
 
 Meaning withTrueAddress(const Viewpoint& from, Meaning local) {
