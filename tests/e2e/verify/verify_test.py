@@ -309,6 +309,10 @@ class Tests(Case):
         self.verify_recording(PROGRAMS / "chance_f_O3", "nowhere", code=0)
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
 
+    def test_thread_keys(self) -> None:
+        self.assertEqual(self.verify_recording(PROGRAMS / "thread_keys", code=0),
+                         "[0] is verified at MPI_Finalize\n[1] is verified at MPI_Finalize\n")
+
     def test_unset_before_main(self) -> None:
         self.assertIn("[0] is verified", self.verify_recording(PROGRAMS / "unset_before_main", code=0))
 

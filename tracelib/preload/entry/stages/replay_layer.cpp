@@ -23,12 +23,12 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
+#include "tracelib/preload/logs/data/init_effects.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/data/send_sampler.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
-#include "tracelib/preload/logs/data/stdout_buffering.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/library_work.h"
@@ -337,7 +337,7 @@ bool ReplayLayer::beginCall() {
 
 void ReplayLayer::replayCall() {
     if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
-        exchangeStdoutBuffering();
+        exchangeInitEffects();
     }
     while (true) {
         const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call);
@@ -384,7 +384,7 @@ void ReplayLayer::end(Word result) {
     }
     m_verification.beforeReturn(threadCall.call, dataLog.state.position.calls);
     if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
-        exchangeStdoutBuffering();
+        exchangeInitEffects();
     }
     const bool replayable = dataLog.logger.after(threadCall.call, result);
     const bool sentNan = watchesNans(*m_control) && result == MPI_SUCCESS &&
