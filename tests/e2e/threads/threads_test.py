@@ -60,6 +60,13 @@ class Tests(Case):
         self.expect_same_alone(program)
         self.expect_serial(self.build("reductions", compiler="clang"))
 
+    def test_runtime_from_dlopen(self):
+        self.environment["OMP_WAIT_POLICY"] = "passive"
+        program = self.build("plug_in", "-fno-openmp", "-ldl").rename(self.folder / "host")
+        for binding in "-Wl,-z,lazy", "-Wl,-z,now", "-fno-plt":
+            with self.subTest(binding):
+                self.expect_same_alone(program, self.build("plug_in", "-DPLUG_IN", "-shared", "-fPIC", binding))
+
     def test_calls_between_turns(self):
         self.expect_same_alone(self.build("timed_chunks"))
 

@@ -34,7 +34,8 @@ enum class LogRevision : std::int32_t {
     HookedMappings,
     SparedHeap,
     RemovedFunctions,
-    Latest = RemovedFunctions
+    LateLocks,
+    Latest = LateLocks
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.

@@ -92,6 +92,7 @@ void examineNewModules(bool atStart) {
 
 void followNewModules() {
     cycleCounter.start();
+    exportedNames.wrapsLateLocks = InputCall::enabled() && InputCall::logHas(LogRevision::LateLocks);
     exportedNames.afterLoad = [] { examineNewModules(false); };
     const LibraryScope programCode(false);
     examineNewModules(true);

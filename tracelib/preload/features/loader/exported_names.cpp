@@ -87,6 +87,9 @@ void ExportedNames::update() {
     if (changes.addModules) {
         ImportBinder(m_library, modules()).bindNewest();
     }
+    if (changes.addModules && wrapsLateLocks) {
+        ImportBinder(m_library, modules()).wrapLateLocks();
+    }
 }
 
 /// The loader appends new modules to its list, so the known ones come first and keep their order.

@@ -21,6 +21,8 @@ class ExportedNames {
 
     /// Called after each update(), when the new modules have not run yet.
     void (*afterLoad)() = nullptr;
+    /// See ImportBinder::wrapLateLocks().
+    bool wrapsLateLocks = false;
 
     [[nodiscard]] const DynamicModule& library() const { return m_library; }
     [[nodiscard]] bool isInLibc(Word address) const { return m_libc.segmentAt(address) != nullptr; }

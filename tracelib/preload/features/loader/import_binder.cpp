@@ -50,6 +50,20 @@ void presetImport(const DynamicModule& module, const Symbol& import, Word target
     });
 }
 
+/// Only exported wrappers log the order of dynamic work. Without that, each thread takes other locks in a
+/// replay.
+bool sharesWorkDynamically(const DynamicModule& module) {
+    constexpr std::string_view kParts[] = {"GOMP_loop_", "GOMP_sections", "GOMP_task", "__kmpc_dispatch",
+                                           "__kmpc_omp_task"};
+    bool shares = false;
+    module.changeNewImports([&](const Symbol& import, Word address) {
+        const std::string_view name = module.nameOf(import);
+        shares = shares || std::ranges::any_of(kParts, [name](auto part) { return name.starts_with(part); });
+        return address;
+    });
+    return shares;
+}
+
 } // namespace
 
 template <typename Find>
@@ -203,6 +217,48 @@ void ImportBinder::bindNewest() const {
     }
     if (hasWithdrawn) {
         bindAll();
+    }
+}
+
+/// Only the loader could choose between two runtimes. A version shows that the module is linked with this
+/// one.
+ImportBinder::Definition ImportBinder::lateLockOf(const DynamicModule& module, const Symbol& import) const {
+    const std::string_view text = module.nameOf(import);
+    if (import.st_shndx != SHN_UNDEF ||
+        !(text.starts_with("GOMP_") || text.starts_with("omp_") || text.starts_with("__kmpc_"))) {
+        return {};
+    }
+    const SymbolName name(text);
+    const std::string_view version = module.versionOf(import);
+    const auto defines = [&name](const ListedModule& one) {
+        return one.definesOurs && one.dynamic.find(name) != nullptr;
+    };
+    if (version.empty() || std::ranges::count_if(m_modules, defines) != 1 ||
+        isDefinedBeforeLibrary(name, version)) {
+        return {};
+    }
+    const ListedModule& runtime = *std::ranges::find_if(m_modules, defines);
+    const Symbol* symbol = runtime.age != ModuleAge::Start ? runtime.dynamic.find(name, version) : nullptr;
+    return symbol != nullptr ? Definition{&runtime, symbol} : Definition();
+}
+
+void ImportBinder::wrapLateLocks() const {
+    for (const ListedModule& listed : m_modules) {
+        const DynamicModule& module = listed.dynamic;
+        if (listed.age != ModuleAge::Newest) {
+            continue;
+        }
+        module.changeNewImports([&](const Symbol& import, Word address) {
+            const Definition lock = lateLockOf(module, import);
+            const Word wrapper = lock.module != nullptr && !sharesWorkDynamically(module)
+                                     ? claimSecondWrapper(lock.module->dynamic, *lock.symbol)
+                                     : 0;
+            if (wrapper == 0) {
+                return address;
+            }
+            presetImport(module, import, wrapper);
+            return address == lock.function() ? wrapper : address;
+        });
     }
 }
 

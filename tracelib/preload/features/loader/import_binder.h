@@ -27,6 +27,8 @@ class ImportBinder {
     void bindAll() const;
     /// Corrects the modules of the latest dlopen, which the loader is about to relocate.
     void bindNewest() const;
+    /// Gives those modules the second wrappers for the locks of an OpenMP runtime from dlopen, as in Python.
+    void wrapLateLocks() const;
 
     /// The visibility of a wrapper that only this class binds. The loader passes over it.
     static constexpr unsigned char kWithdrawn = STV_INTERNAL;
@@ -50,6 +52,7 @@ class ImportBinder {
     [[nodiscard]] Reference examine(const DynamicModule& module, const Symbol& import) const;
     [[nodiscard]] bool isDefinedBeforeLibrary(const SymbolName& name, std::string_view version) const;
     [[nodiscard]] Word targetOf(const Reference& reference) const;
+    [[nodiscard]] Definition lateLockOf(const DynamicModule& module, const Symbol& import) const;
     [[nodiscard]] bool bypassesLibrary(const DynamicModule& module) const;
     void bindStartModule(const DynamicModule& module) const;
     void bindLateModule(const DynamicModule& module) const;
