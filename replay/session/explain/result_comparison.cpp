@@ -137,9 +137,12 @@ void ResultComparison::dropExpected(OutputComparison& found, const OutputName& n
 }
 
 /// Their replays leave the changed messages that the rank's next replays receive.
-Task<> ResultComparison::varyPeers(RankId rank) {
+Task<> ResultComparison::varyPeers(RankId rank, QString line) {
+    // Most wrong results differ in a reduction, so that alone is not worth the replays.
+    static const QRegularExpression kDuration(uR"(elapsed|wall|cpu|took|\d ?(m?s|secs?|seconds)\b)"_s,
+                                              QRegularExpression::CaseInsensitiveOption);
     const bool mayPassReadings =
-        !m_messages.sameRanks ||
+        !m_messages.sameRanks || line.contains(kDuration) ||
         std::ranges::any_of(m_messages.differences, [](const compare::Difference& one) {
             return !one.reduction && one.bytes <= trace::varied::kMostMessageBytes;
         });
@@ -196,7 +199,8 @@ Task<OutputComparison> ResultComparison::compareOutput(QVector<RankId> writers, 
             break;
         }
         if (variants == kVariations) {
-            co_await varyPeers(rank);
+            const QString line = found.differences.first().line;
+            co_await varyPeers(rank, line);
         }
         for (const RankId writer : std::as_const(writers)) {
             if (variantsOf(writer) == variants) {

@@ -64,7 +64,7 @@ class ResultComparison {
     comparisonOf(const QVector<RankId>& writers, const OutputName& name, const QByteArray& own) const;
     /// Varies the good run until that explains no further difference.
     Task<explain::OutputComparison> compareOutput(QVector<RankId> writers, OutputName name, QByteArray own);
-    Task<> varyPeers(RankId rank);
+    Task<> varyPeers(RankId rank, QString line);
     void dropExpected(explain::OutputComparison& found, const OutputName& name);
     [[nodiscard]] bool isReduced(const explain::OutputDifference& difference) const;
     [[nodiscard]] bool hasSameLayout() const {

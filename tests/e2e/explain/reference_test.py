@@ -63,6 +63,10 @@ class Tests(Case):
         notes = self.expect_clean(self.record("unused_seed.cpp", "used"))
         self.assertIn('were left out: 1 difference, as in "total =', notes)
 
+    def test_times_of_workers(self):
+        self.assertIn('left out: 1 difference, as in "workers:', self.expect_clean(self.record("times_of_workers.c")))
+        self.expect(self.build("times_of_workers.c", ("1.25", "1.75")), "prints 1.75 instead of 1.25")
+
     def test_mean_of_ranks(self):
         self.assertRegex(self.expect_clean(self.record("mean_of_ranks.c", ranks=1)),
                          "Only messages differ.*good 31.5, bad 63")

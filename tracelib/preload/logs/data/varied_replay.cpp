@@ -4,12 +4,14 @@
 #include "tracelib/preload/base/aside.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -20,6 +22,8 @@ constinit VariedReplay variedReplay{};
 namespace {
 
 constexpr std::size_t kVariedWord = 4;
+constexpr std::uint64_t kMostVariedMessages = 2000;
+constexpr std::size_t kMostContributionBytes = 256;
 
 bool combinesAtOnce(const LoggedCall& call) {
     return (call.spec->action == Action::Reduce || call.spec->action == Action::Allreduce) &&
@@ -121,18 +125,55 @@ bool VariedReplay::compare(std::span<const std::byte> sent, std::uint64_t event)
     return true;
 }
 
+std::uint64_t VariedReplay::numberOfReduction(const LoggedCall& call, const Effect& effect,
+                                              std::uint64_t event) {
+    if (!combinesAtOnce(call) || effect.value > kMostContributionBytes ||
+        call.get<MPI_Comm>(Role::Comm) != mpi.predefined.world) {
+        return 0;
+    }
+    return m_reductions += std::exchange(m_reductionEvent, event) != event ? 1 : 0;
+}
+
+long VariedReplay::openReduction(std::uint64_t number, int flags) const {
+    return open(stopline::files::Name(varied::kMessages).descend("reduction-").hex(number), flags);
+}
+
+void VariedReplay::shareContribution(std::uint64_t reduction, std::span<const std::byte> own) {
+    if (reduction != 0 && m_contributions++ < kMostVariedMessages) {
+        const long file = openReduction(reduction, O_WRONLY | O_CREAT);
+        writeFully(file, own.data(), own.size(), 0);
+        writeFully(file, m_buffers->unchanged, own.size(), own.size());
+        kernel(SYS_close, file);
+    }
+}
+
+void VariedReplay::varyByPeer(std::uint64_t reduction, const Effect& effect) {
+    if (const long file = varies() && reduction != 0 ? openReduction(reduction, O_RDONLY) : -1; file >= 0) {
+        std::byte theirs[kMostContributionBytes] = {};
+        if (kernel(SYS_read, file, theirs, effect.value) == toWord(effect.value) &&
+            kernel(SYS_read, file, m_buffers->unchanged, effect.value) == toWord(effect.value)) {
+            varyResult(effect, theirs);
+        }
+        kernel(SYS_close, file);
+    }
+}
+
 void VariedReplay::noteSent(const LoggedCall& call, const Effect& effect, LogState& state,
                             std::uint64_t event) {
-    constexpr std::uint64_t kMostMessages = 2000;
+    const std::uint64_t reduction = numberOfReduction(call, effect, event);
     m_lastSentBytes = effect.value;
     if (effect.value > varied::kMostMessageBytes) {
         return;
     }
     const std::span sent(state.packed(effect, state.base(call, effect.base)), effect.value);
     const std::span logged(m_buffers->unchanged, effect.value);
+    if (!compare(sent, event)) {
+        return;
+    }
+    shareContribution(reduction, sent);
     // Data such as a zero or a small count would be taken for other messages.
-    if (compare(sent, event) && !combinesAtOnce(call) &&
-        std::ssize(logged) - std::ranges::count(logged, std::byte{}) > 1 && m_messages++ < kMostMessages) {
+    if (!combinesAtOnce(call) && std::ssize(logged) - std::ranges::count(logged, std::byte{}) > 1 &&
+        m_messages++ < kMostVariedMessages) {
         const long file = openMessage(logged, O_WRONLY | O_CREAT);
         writeFully(file, sent.data(), sent.size(), 0);
         kernel(SYS_close, file);
@@ -179,8 +220,12 @@ const std::byte* VariedReplay::delivery(const LoggedCall& call, const Effect& ef
         const std::byte* const own =
             isRoot ? nullptr
                    : state.packed(effect, isInPlace(from) ? state.base(call, effect.base) : toWord(from));
+        const std::uint64_t reduction = numberOfReduction(call, effect, event);
         if (own != nullptr && compare({own, effect.value}, event)) {
+            shareContribution(isInPlace(from) ? reduction : 0, {own, effect.value});
             varyResult(effect, own);
+        } else {
+            varyByPeer(reduction, effect);
         }
     } else if (varies()) {
         const bool gathers = call.spec->action == Action::Gather || call.spec->action == Action::Allgather;

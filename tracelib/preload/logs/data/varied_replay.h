@@ -46,6 +46,12 @@ class VariedReplay {
     /// True if the data differs from that of the unchanged replay, which is then in its buffer.
     bool compare(std::span<const std::byte> sent, std::uint64_t event);
     void varyResult(const Effect& effect, const std::byte* own);
+    /// Equal on all ranks. 0 for a large one, and outside MPI_COMM_WORLD, where the ranks count differently.
+    std::uint64_t numberOfReduction(const LoggedCall& call, const Effect& effect, std::uint64_t event);
+    [[nodiscard]] long openReduction(std::uint64_t number, int flags) const;
+    /// After compare() has found a change: leaves it for ranks that contribute a constant.
+    void shareContribution(std::uint64_t reduction, std::span<const std::byte> own);
+    void varyByPeer(std::uint64_t reduction, const Effect& effect);
 
     const char* m_folder = nullptr;
     trace::varied::Variation m_variation = trace::varied::Variation::None;
@@ -58,6 +64,9 @@ class VariedReplay {
     std::uint64_t m_changedWords = 0;
     std::uint64_t m_messages = 0;
     std::uint64_t m_lastSentBytes = 0;
+    std::uint64_t m_reductions = 0;
+    std::uint64_t m_reductionEvent = 0;
+    std::uint64_t m_contributions = 0;
 };
 extern VariedReplay variedReplay;
 
