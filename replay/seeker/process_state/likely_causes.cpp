@@ -15,12 +15,21 @@ bool isInPythonPackage(const std::string& path) {
            path.find("/dist-packages/") != std::string::npos;
 }
 
+/// Distributions put the libraries of a package into the interpreter's prefix, such as /usr/lib.
+bool isBesideInterpreter(const std::string& path, const LoadedFiles& files) {
+    return std::ranges::any_of(files.all(), [&path](const LoadedFile& file) {
+        const std::size_t end = file.path.rfind("/bin/python");
+        return end != std::string::npos && path.starts_with(file.path.substr(0, end) + "/lib");
+    });
+}
+
 /// The first library, if only the globals of installed packages lead to the differences.
-std::string installedOwnerOf(const MemoryDifferences& differences) {
+std::string installedOwnerOf(const MemoryDifferences& differences, const LoadedFiles& files) {
     std::string first;
     for (const MemoryDifferences::Entry* entry : differences.entries()) {
         const Root& root = differences.roots()[differences.objects()[entry->object].root];
-        if (root.kind != Root::Kind::Data || !isInPythonPackage(root.name)) {
+        if (root.kind != Root::Kind::Data ||
+            (!isInPythonPackage(root.name) && !isBesideInterpreter(root.name, files))) {
             return {};
         }
         first = first.empty() ? fileNameOf(root.name) : first;
@@ -47,7 +56,7 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
         return "the private state of " + collector;
     }
     const bool isPython = ofScript != nullptr;
-    if (const std::string library = installedOwnerOf(differences);
+    if (const std::string library = installedOwnerOf(differences, files);
         isPython && ofScript->empty() && !library.empty() &&
         std::ranges::all_of(variables, &std::string::empty, &Variable::live)) {
         return "the private state of " + library;

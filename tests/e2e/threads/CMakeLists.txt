@@ -18,7 +18,7 @@ macro(thread_programs mpi cc cxx fortran)
 endmacro()
 
 thread_programs(openmpi ${STOPLINE_MPICC} ${STOPLINE_MPICXX} ${STOPLINE_MPIFORT})
-stopline_case_tests(threads threads openmpi ${MPIRUN_OPENMPI} . "schedules|pool|polling_thread|concurrent_calls|serial_threads|tasks_alone|steps_beside_a_blocked_call|undo_in_a_live_worker_beside_a_blocked_call")
+stopline_case_tests(threads threads openmpi ${MPIRUN_OPENMPI} . "schedules|pool|runtime_from_dlopen|polling_thread|concurrent_calls|serial_threads|tasks_alone|steps_beside_a_blocked_call|undo_in_a_live_worker_beside_a_blocked_call")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPICXX_MPICH AND STOPLINE_MPIFORT_MPICH)
     thread_programs(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPICXX_MPICH} ${STOPLINE_MPIFORT_MPICH})
     stopline_case_tests(threads threads mpich ${STOPLINE_MPIRUN_MPICH} "schedules|polling_thread|concurrent_calls|steps_beside_a_blocked_call" "")

@@ -36,7 +36,7 @@ foreach(level O0 O3)
     verify_program(openmpi/chance_f_${level} ${STOPLINE_MPIFORT} chance.f90 -${level} -J${level})
 endforeach()
 stopline_case_tests(verify verify openmpi ${MPIRUN_OPENMPI} .
-    "c|growing_heap|optimised_fortran|noise|python|rank_in_the_past|editor|live_rank_as_truth|recording")
+    "c|growing_heap|optimised_fortran|noise|python|rank_in_the_past|editor|live_rank_as_truth|recording|thread_keys")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     verify_program(mpich/chance ${STOPLINE_MPICC_MPICH} chance.c)
     stopline_case_tests(verify verify mpich ${STOPLINE_MPIRUN_MPICH} "c\\(|rank_in_the_past|live_rank_as_truth|recording\\(" "")

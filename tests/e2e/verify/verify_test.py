@@ -204,6 +204,15 @@ class Tests(Case):
             output = verify(*arguments)
             self.assertEqual((names(output), "data race" in output), (expected, race), output)
 
+    def test_library_beside_the_interpreter(self) -> None:
+        for folder in "bin", "lib":
+            (self.gates / folder).mkdir()
+        python = shutil.copy(self.python(), self.gates / "bin")
+        library = shutil.copy(PROGRAMS / "libpackage.so", self.gates / "lib")
+        self.assertRegex(self.script(f"break {line('LAST', 'package.py')}; run; wait; verify all", *NEVER,
+                                     *job(python, SOURCES / "package.py", library, ranks=1), code=1),
+                         "cannot be verified .* the private state of libpackage.so")
+
     def test_caches_of_cython(self) -> None:
         programs = toolchain("python_cython") / "bin"
         for where, expected in ("nowhere", set()), ("global", {"total"}):
