@@ -205,8 +205,11 @@ bool MemoryCheckRun::runJob(const std::function<bool()>& isHopeless) {
         m_session.control().pause();
         waitUntil([&ranks] { return ranks.allStopped() || !ranks.jobExists(); }, QDeadlineTimer(20s));
     }
-    findings.update();
-    waitUntil([&findings] { return !findings.busy(); });
+    // An explanation makes the findings itself, and those of a job that has exited need no watching.
+    if (const bool isKeptForSearch = m_timeLimit.has_value(); !isKeptForSearch || !ranks.retired()) {
+        findings.update();
+        waitUntil([&findings] { return !findings.busy(); });
+    }
     findings.setWatching(false);
     return ranks.rankCount() > 0;
 }
