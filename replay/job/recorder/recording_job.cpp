@@ -11,6 +11,7 @@
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
+#include "gdbmi/agent/host/buffer_reuse.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -274,6 +275,9 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     config.jitter = m_jitter;
     config.findRaces = m_findRaces;
     config.data.use = m_storeData ? agent::DataUse::Store : agent::DataUse::Off;
+    if (m_storeData) {
+        agent::keepFreedBuffers();
+    }
     if (m_flight) {
         m_flight->add(RankId(number), link, config);
     }

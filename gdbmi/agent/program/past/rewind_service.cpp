@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/past/rewind_service.h"
 
 #include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/host/buffer_reuse.h"
 #include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/protocol/debug_build_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
@@ -748,6 +749,7 @@ void RewindService::listMessages() {
 /// The rank does not depend on the agent, so waiting for the recorder here never blocks it.
 void RewindService::sendLog() {
     constexpr int kPatienceMs = 10'000;
+    keepFreedBuffers();
     const trace::LogPosition end = m_files.flush();
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
         for (std::uint64_t& at = m_sent.bytes[stream]; at < end.bytes[stream] && m_window.open();) {
