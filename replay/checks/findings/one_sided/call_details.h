@@ -10,17 +10,27 @@ class CallDetails {
   public:
     explicit CallDetails(const Timeline& timeline) : m_timeline(timeline) {}
 
+    [[nodiscard]] Call events(CallRef call) const { return decode(call); }
     [[nodiscard]] DetailsPtr arguments(CallRef call) const {
         return m_timeline.sharedDetails(call.rank, decode(call).beginDetails);
     }
     [[nodiscard]] trace::CallClass classOf(CallRef call) const {
-        return trace::functionClass(arguments(call)->function);
+        decode(call);
+        return m_class;
+    }
+    /// Equal on all members of the window that a call is about. 0 if it has none.
+    [[nodiscard]] std::uint64_t windowIdOf(CallRef call) const {
+        const CommIndex index = classOf(call) != trace::CallClass::WinCreate ? arguments(call)->comm
+                                : m_events.end.value() != 0
+                                    ? m_timeline.sharedDetails(call.rank, m_events.endDetails)->newComm
+                                    : kNoComm;
+        return index == kNoComm ? 0 : m_timeline.comm(call.rank, index).id;
     }
     /// False while the call has not returned.
     [[nodiscard]] bool failed(CallRef call) const {
-        const Call& events = decode(call);
-        return events.end.value() != 0 &&
-               m_timeline.sharedDetails(call.rank, events.endDetails)->error != trace::ErrorClass::Success;
+        decode(call);
+        return m_events.end.value() != 0 &&
+               m_timeline.sharedDetails(call.rank, m_events.endDetails)->error != trace::ErrorClass::Success;
     }
 
   private:
@@ -28,6 +38,8 @@ class CallDetails {
         if (m_latest != MaybeCall(call)) {
             m_latest = call;
             m_events = m_timeline.call(call);
+            m_class =
+                trace::functionClass(m_timeline.sharedDetails(call.rank, m_events.beginDetails)->function);
         }
         return m_events;
     }
@@ -35,6 +47,7 @@ class CallDetails {
     const Timeline& m_timeline;
     mutable MaybeCall m_latest;
     mutable Call m_events;
+    mutable trace::CallClass m_class = {};
 };
 
 } // namespace stopline::replay

@@ -47,7 +47,7 @@ void CallEdges::begin(CallRef call) {
     if (m_details.classOf(call) != trace::CallClass::WinSync) {
         return;
     }
-    const std::uint64_t window = windowIdOf(m_evidence, call);
+    const std::uint64_t window = m_details.windowIdOf(call);
     if (function == trace::FunctionId::Win_post) {
         for (const RankId origin : m_exposed[{window, call.rank}] = groupOf(call)) {
             m_posts[{window, origin, call.rank}].push_back(beginOf(call));
@@ -68,7 +68,7 @@ std::vector<CallEdges::Link> CallEdges::awaitedLinks(CallRef call) const {
                        (function == trace::FunctionId::Win_test && m_evidence.results(call).flag);
     std::vector<Link> links;
     if (starts || waits) {
-        const std::uint64_t window = windowIdOf(m_evidence, call);
+        const std::uint64_t window = m_details.windowIdOf(call);
         const auto& groups = starts ? m_accessed : m_exposed;
         if (const auto group = groups.find({window, call.rank}); group != groups.end()) {
             for (const RankId peer : group->second) {

@@ -68,7 +68,7 @@ void PassiveEdges::begin(CallRef call) {
                 m_clocks.passed(call.rank);
         }
     } else if (function == Win_sync) {
-        const std::uint64_t id = windowIdOf(m_evidence, call);
+        const std::uint64_t id = m_details.windowIdOf(call);
         if (const WindowFacts::Window* window = facts.window(id); window != nullptr && window->shared) {
             m_sharedSyncs[id][call.rank] = m_clocks.passed(call.rank);
         }
@@ -96,7 +96,7 @@ void PassiveEdges::end(CallRef call) {
     const DetailsPtr arguments = m_details.arguments(call);
     const trace::FunctionId function = arguments->function;
     if (function == Win_sync) {
-        own.polled = windowIdOf(m_evidence, call);
+        own.polled = m_details.windowIdOf(call);
         learnWrites(call.rank, *own.polled);
     } else if (function >= Win_lock && function <= Win_flush_local_all) {
         // MPI may take a lock as late as at the first flush or at the unlock.

@@ -65,7 +65,9 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
         const auto found = window.locks.find(target);
         return found != window.locks.end() ? MaybeCall(found->second) : MaybeCall();
     };
-    const QString noLock = u"is called without a lock on target %1"_s;
+    const auto unlessLocked = [&arguments](bool locked, const QString& text) {
+        return locked ? Verdict() : Verdict(Violation{text.arg(arguments->sendPeer)});
+    };
     switch (arguments->function) {
     case Win_fence:
         if ((arguments->mode & trace::kNoPrecede) != 0 && window.pending) {
@@ -85,13 +87,14 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     case Win_post:
         return whileOpen(window.post);
     case Win_unlock:
-        return unless(window.locks.contains(arguments->sendPeer),
-                      u"has no MPI_Win_lock on target %1"_s.arg(arguments->sendPeer));
+        return unlessLocked(window.locks.contains(arguments->sendPeer),
+                            u"has no MPI_Win_lock on target %1"_s);
     case Win_unlock_all:
         return unless(window.locks.contains(kAllTargets), u"has no MPI_Win_lock_all"_s);
     case Win_flush:
     case Win_flush_local:
-        return unless(lockOn(arguments->sendPeer) || lockOn(kAllTargets), noLock.arg(arguments->sendPeer));
+        return unlessLocked(lockOn(arguments->sendPeer) || lockOn(kAllTargets),
+                            u"is called without a lock on target %1"_s);
     case Win_flush_all:
     case Win_flush_local_all:
         return unless(!window.locks.empty(), u"is called without a lock"_s);

@@ -108,7 +108,7 @@ RankEvent RmaWalk::eventOf(const MaybeCall& call, bool atEnd) const {
     if (!call) {
         return {};
     }
-    const Call events = m_evidence.timeline.call(*call);
+    const Call events = m_details.events(*call);
     return {call->rank, (atEnd ? events.end : events.begin).value()};
 }
 
@@ -156,7 +156,7 @@ void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList
     WindowAccess access;
     access.call = call;
     access.owner = RankId(worldRank(m_evidence.timeline, call.rank, arguments->comm, arguments->sendPeer));
-    access.lockedWindow = access.window = windowIdOf(m_evidence, call);
+    access.lockedWindow = access.window = m_details.windowIdOf(call);
     access.use = &use;
     const bool isKnown = access.owner.value() >= 0 && access.owner.value() < std::ssize(m_facts);
     const WindowFacts::Window* window =

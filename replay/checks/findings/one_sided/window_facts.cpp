@@ -1,15 +1,9 @@
 #include "replay/checks/findings/one_sided/window_facts.h"
 
+#include "replay/checks/findings/one_sided/call_details.h"
 #include "tracelib/format/functions/function_forms.h"
 
 namespace stopline::replay {
-
-std::uint64_t windowIdOf(const Evidence& evidence, CallRef call) {
-    const CommIndex index = evidence.classOf(call) == trace::CallClass::WinCreate
-                                ? evidence.results(call).newComm
-                                : evidence.arguments(call).comm;
-    return index == kNoComm ? 0 : evidence.timeline.comm(call.rank, index).id;
-}
 
 WindowFacts::WindowFacts(const Evidence& evidence, const CheckResults& results) : m_cutOff(results.cutOff()) {
     using Kind = trace::AccessRecord::Kind;
@@ -48,7 +42,7 @@ void WindowFacts::addMemory(const Evidence& evidence, CallRef call, const trace:
     using enum trace::FunctionId;
     const trace::FunctionId function = trace::plainFunction(evidence.arguments(call).function);
     const Memory memory{call, record.address, record.bytes, record.argument};
-    const std::uint64_t id = windowIdOf(evidence, call);
+    const std::uint64_t id = CallDetails(evidence.timeline).windowIdOf(call);
     if (function != Win_attach) {
         m_windows[id] = {
             memory, record.unit, function == Win_create_dynamic, function == Win_allocate_shared, {}};

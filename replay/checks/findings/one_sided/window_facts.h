@@ -66,7 +66,4 @@ class WindowFacts {
     std::optional<EventIndex> m_cutOff;
 };
 
-/// Equal on all members of the window that a call is about. 0 if it has none.
-[[nodiscard]] std::uint64_t windowIdOf(const Evidence& evidence, CallRef call);
-
 } // namespace stopline::replay
