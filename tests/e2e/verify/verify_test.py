@@ -204,6 +204,15 @@ class Tests(Case):
             output = verify(*arguments)
             self.assertEqual((names(output), "data race" in output), (expected, race), output)
 
+    def test_library_beside_the_interpreter(self) -> None:
+        for folder in "bin", "lib":
+            (self.gates / folder).mkdir()
+        python = shutil.copy(self.python(), self.gates / "bin")
+        library = shutil.copy(PROGRAMS / "libpackage.so", self.gates / "lib")
+        self.assertRegex(self.script(f"break {line('LAST', 'package.py')}; run; wait; verify all", *NEVER,
+                                     *job(python, SOURCES / "package.py", library, ranks=1), code=1),
+                         "cannot be verified .* the private state of libpackage.so")
+
     def test_caches_of_cython(self) -> None:
         programs = toolchain("python_cython") / "bin"
         for where, expected in ("nowhere", set()), ("global", {"total"}):
@@ -308,6 +317,10 @@ class Tests(Case):
         self.assertIn(": pair\n", self.verify_recording(CHANCE, "pair", code=1))  # as large as an address
         self.verify_recording(PROGRAMS / "chance_f_O3", "nowhere", code=0)
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
+
+    def test_thread_keys(self) -> None:
+        self.assertEqual(self.verify_recording(PROGRAMS / "thread_keys", code=0),
+                         "[0] is verified at MPI_Finalize\n[1] is verified at MPI_Finalize\n")
 
     def test_unset_before_main(self) -> None:
         self.assertIn("[0] is verified", self.verify_recording(PROGRAMS / "unset_before_main", code=0))
