@@ -52,7 +52,7 @@ class DebuggingRun:
         self._add("stacks", "stacks", "threads")
         if save:
             self._add("save", f"save {save}")
-        self._add("rollback", "rollback", "rollback", "ranks", "rollback")
+        self._add("rollback", "rollback", "ranks", "rollback", "ranks", "rollback")
         self._add("undo", "undo")
         points = [(0, EARLY_EVENT, "past")]
         for _ in range(random_stoplines):
@@ -120,6 +120,8 @@ class DebuggingRun:
             self._judge_refusal(stage, verb, reply["error"]["message"])
         elif verb == "ranks":
             self._judge_ranks(stage, states)
+        elif verb == "rollback":
+            self._remembered = places_of(self._states)
         elif verb == "stacks":
             stage.require(data["tree"], "`stacks` shows no frames")
         elif verb == "stack 0":
@@ -145,6 +147,8 @@ class DebuggingRun:
         has_lines = any(state["rank"] == 0 and "line" in state.get("location", {}) for state in self._states)
         if verb.startswith("reverse-") and not has_lines and NO_LINES.search(message):
             stage.notes.append("no line information")
+        elif verb == "rollback" and (0, "before", 1) in places_of(self._states):
+            stage.notes.append("no earlier call")
         elif verb == "reverse-finish" and ("outermost Python frame" in message or
                                            ("outermost function" in message and not self._has_caller)):
             stage.notes.append("no caller")
@@ -167,8 +171,6 @@ class DebuggingRun:
         elif stage.name == "present":
             stage.require(not any(state["past"] for state in states), "a rank is still in the past")
             self._require_places(stage, states, self._present)
-        else:
-            self._remembered = places_of(states)
 
     def _judge_return_to_pause(self, stage: Stage, states: list[dict]) -> None:
         """A rank that was paused inside a call returns to before it, and takes the ranks along that depend on it."""

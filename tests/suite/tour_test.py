@@ -4,11 +4,14 @@
 usage: tour_test.py BIN PROGRAM     PROGRAM: that of toured.c, stripped
 """
 
+import json
 import re
 import subprocess
 import sys
 import unittest
 from pathlib import Path
+
+from tour_moves import DebuggingRun
 
 BIN, PROGRAM = sys.argv[1:3]
 PARTS = {"check", "debug", "alone", "verify", "explain", "reference", "flight"}
@@ -34,6 +37,16 @@ class Tests(unittest.TestCase):
                                         "toured:"])
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
         self.assertRegex(stages["undo-finish"], r"^ok +\d+\.\d s, the longest verb \d+\.\d s$")
+
+    def test_fewer_calls_than_rollbacks(self):
+        run = DebuggingRun([3])
+        run.steps = [step for step in run.steps if step[0].name in ("rollback", "undo")]
+        at = {event: {"line": 1, "ok": True, "data": {"ranks": [
+            {"rank": 0, "state": "stopped", "past": True, "side": "before", "event": event}]}} for event in (1, 3, 5)}
+        refusal = {"line": 1, "ok": False, "error": {"message": "refused"}}
+        for first, second, failures in (3, 1, []), (5, 3, ["`rollback`: refused"]):
+            run.judge("\n".join(map(json.dumps, [at[first], at[first], at[second], at[second], refusal, at[first]])))
+            self.assertEqual(run.stages["rollback"].failures + run.stages["undo"].failures, failures)
 
     def test_re_execution(self):
         stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", *only("debug"), "--", PROGRAM,
