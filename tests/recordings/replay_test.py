@@ -25,6 +25,7 @@ EXPECTED = {"ring": ("rank 1 sum 5790\n", 79, "step = 4"), "reader": ("total 104
             "draws-any-site": ("rank 1 hash 4271838360\n", 23, "total = 4271838360"),
             "draws-hooked-mappings": ("rank 1 hash 3474912626\n", 23, "total = 3474912626"),
             "draws-spared-heap": ("rank 1 hash 1694081176\n", 23, "total = 1694081176"),
+            "draws-late-locks": ("rank 1 hash 2388923416\n", 23, "total = 2388923416"),
             "tasks": ("rank 1 hash 2372329088\n", 23, "total = 2391155873"),
             "tasks-observed": ("rank 1 hash 2653364798\n", 23, "total = 379287713"),
             "tasks-unordered": ("rank 1 hash 4242196496\n", 23, "total = 3234527256")}
