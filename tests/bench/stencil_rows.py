@@ -1,4 +1,5 @@
 """The rows of targets.py for a stencil whose ranks rewrite all their memory in each step."""
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from statistics import median
@@ -46,6 +47,27 @@ def moves(stopline: Path, rounds: int) -> Iterator[Row]:
                     ratios.setdefault(f"{name}, {when}", []).append(seconds / plain)
     for name, column in ratios.items():
         yield f"Stencil: {name} / plain", median(column), f"plain {median(plains):.2f} s; {spread(column)}"
+
+
+def rollbacks(stopline: Path, rounds: int) -> Iterator[Row]:
+    """A rollback replays the steps since the last checkpoint. More checkpoints slow the job down instead."""
+    steps, command = 60, job(200, 60)
+    columns: dict[str, list[float]] = {}
+    plains = []
+    for _ in range(rounds):
+        plains.append(plain := run(*command).wall)
+        for when, rest, options in (("at once", 0, ()), ("after a rest", plain, ()),
+                                    ("a checkpoint every 16 steps", 0, ("--checkpoint-interval", "64events"))):
+            result = script(stopline, f"break stencil.f90:{LAST}; run; wait; echo; sleep {rest:.1f}; checkpoints; "
+                            "focus 0; rollback; echo", *options, *command)
+            start = min(map(int, re.findall(r"checkpoints at events[^;]* (\d+);", result.text())))
+            for name, figure in (("rollback / plain", result.between("rollback")[0] / plain),
+                                 ("share of the steps that it replays", 1 - (start - 2) / (4 * steps)),
+                                 ("debugging run / plain", result.between("run")[0] / plain)):
+                columns.setdefault(f"{name}, {when}", []).append(figure)
+    for name, column in columns.items():
+        yield (f"Stencil: {name}", median(column),
+               f"plain {median(plains):.2f} s; " + " ".join(f"{one:.2f}" for one in column))
 
 
 def all_searches(cells: int, steps: int) -> dict[str, str]:

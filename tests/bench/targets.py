@@ -169,6 +169,10 @@ class Rows:
         for row in stencil_rows.moves(self.stopline, self.options.repeat):
             show(*row)
 
+    def rollbacks(self) -> None:
+        for row in stencil_rows.rollbacks(self.stopline, self.options.repeat):
+            show(*row)
+
     def scaling(self) -> None:
         for row in stencil_rows.scaling(self.stopline):
             show(*row)
@@ -239,7 +243,7 @@ class Rows:
 
 
 ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
-        "search", "stencil", "scaling", "symbols", "imports", "locks")
+        "search", "stencil", "rollbacks", "scaling", "symbols", "imports", "locks")
 
 
 def main() -> None:
