@@ -30,7 +30,7 @@ std::optional<CourantNumber> largeCourantNumberIn(const InputFile& file) {
         const std::string_view line = source::withoutComment(whole);
         for (const std::string_view key : source::inputKeys(line)) {
             const auto values = source::inputNumbers(line.substr(std::size_t(key.data() - line.data())));
-            if (QString::fromUtf8(key.data(), std::ssize(key)).contains(kKey) && !values.empty() &&
+            if (QString::fromStdString(std::string(key)).contains(kKey) && !values.empty() &&
                 source::valueOfNumber(values.front().text) > 1) {
                 return CourantNumber{&file, number, values.front().text};
             }

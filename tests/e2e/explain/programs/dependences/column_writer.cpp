@@ -12,6 +12,6 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     mean = sum / count; // MEAN
     column(std::cout);
-    std::cout << std::endl;
+    std::cout << '\n' << std::flush;
     MPI_Finalize();
 }
