@@ -105,7 +105,8 @@ class Tests(ExplainCase):
         self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")
 
     def test_negative_state_does_not_blame_its_root(self):
-        self.explain(*self.rod(("heat[i] * heat[i];", "next[i] = std::sqrt(heat[i]);"), ("1 + std", "2 + std"),
+        self.explain(*self.rod(("energy += heat[i] * heat[i];", "volatile double root = std::sqrt(heat[i]);\n"
+                                                                "energy += root;"), ("1 + std", "2 + std"),
                                ("exchange(heat);", "exchange(heat); heat[20] -= 0.7 * rank;"), steps=30))
         self.assertIn("The statement can be correct", self.expect_traced("std::sqrt")["claim"])
 
