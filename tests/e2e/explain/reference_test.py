@@ -101,6 +101,11 @@ class Tests(Case):
             with self.subTest(edit):
                 self.expect(self.build("readings.c", edit), symptom)
 
+    def test_round_pids(self):
+        command = self.build("readings.c", ("getpid()", "(getpid() % 251 + 1) * 256"))
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job(*command))
+        self.expect_clean(command)
+
     def test_missing_good_program(self):
         self.record("result_with_unit.c")[0].unlink()
         output = self.stopline("explain", "--reference", "good.stopline", *job(*self.build("result_with_unit.c")))

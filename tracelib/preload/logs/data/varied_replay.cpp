@@ -171,9 +171,10 @@ void VariedReplay::noteSent(const LoggedCall& call, const Effect& effect, LogSta
         return;
     }
     shareContribution(reduction, sent);
-    // Data such as a zero or a small count would be taken for other messages.
-    if (!combinesAtOnce(call) && std::ssize(logged) - std::ranges::count(logged, std::byte{}) > 1 &&
-        m_messages++ < kMostVariedMessages) {
+    // Data such as a zero or a small count would be taken for other messages. A pid can be a multiple of 256.
+    const bool mayBePid = variesProcess() && logged.size() == sizeof(pid_t) && logged[0] == std::byte{};
+    const auto usedBytes = std::ssize(logged) - std::ranges::count(logged, std::byte{});
+    if (!combinesAtOnce(call) && usedBytes > (mayBePid ? 0 : 1) && m_messages++ < kMostVariedMessages) {
         const long file = openMessage(logged, O_WRONLY | O_CREAT);
         writeFully(file, sent.data(), sent.size(), 0);
         kernel(SYS_close, file);
