@@ -161,8 +161,15 @@ LineCopies::Addresses LineCopies::runFrom(std::uint64_t start) const {
         if (loop != nullptr && loop->header == to) {
             return !m_text.repeats && m_text.isReadable && !loop->body.contains(from);
         }
-        return !m_text.repeats || (m_graph.depthOf(to) == m_graph.depthOf(from) &&
-                                   (!isFork(step.instruction) || m_order.isOwn(from)));
+        if (!m_text.repeats) {
+            return true;
+        }
+        if (m_graph.depthOf(to) == m_graph.depthOf(from)) {
+            return !isFork(step.instruction) || m_order.isOwn(from);
+        }
+        // Jump threading makes an inner loop, which a test within the statement can leave.
+        return m_text.tests && isFork(step.instruction) && m_order.isOwn(from) && m_order.isOfLine(to) &&
+               !m_order.steps().at(to).row.begins;
     };
     Addresses run;
     std::ranges::copy_if(m_graph.reachedFrom(start, goesOn), std::back_inserter(run),
