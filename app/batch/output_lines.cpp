@@ -9,7 +9,7 @@ using namespace Qt::StringLiterals;
 OutputLines::OutputLines(replay::Uses<replay::ControlApi> session) : m_session(session) {
     m_due.setSingleShot(true);
     m_due.setInterval(std::chrono::milliseconds(200));
-    connect(&m_due, &QTimer::timeout, this, &OutputLines::flush);
+    connect(&m_due, &QTimer::timeout, this, &OutputLines::passOverdueLines);
     connect(session.events(), &replay::SessionEvents::outputAdded, this, &OutputLines::onOutput);
 }
 
@@ -22,8 +22,11 @@ void OutputLines::onOutput(RankId rank, int stream, const QByteArray& bytes) {
     if (!m_session.control().operation().isEmpty()) {
         return; // a rewind repeats output that is already on the screen
     }
-    QByteArray& pending = m_partialLines[{rank, stream}].append(bytes);
-    if (const qsizetype end = pending.lastIndexOf('\n'); end >= 0) {
+    auto& [pending, due] = m_partialLines[{rank, stream}];
+    if (pending.isEmpty() || bytes.contains('\n')) {
+        due.setRemainingTime(m_due.interval());
+    }
+    if (const qsizetype end = pending.append(bytes).lastIndexOf('\n'); end >= 0) {
         pass(rank, stream, pending.left(end));
         pending.remove(0, end + 1);
     }
@@ -32,11 +35,24 @@ void OutputLines::onOutput(RankId rank, int stream, const QByteArray& bytes) {
     }
 }
 
+void OutputLines::passOverdueLines() {
+    for (auto& [source, line] : m_partialLines) {
+        if (line.bytes.isEmpty()) {
+            continue;
+        }
+        if (line.due.hasExpired()) {
+            pass(source.first, source.second, std::exchange(line.bytes, {}));
+        } else {
+            m_due.start();
+        }
+    }
+}
+
 void OutputLines::flush() {
     m_due.stop();
-    for (const auto& [source, bytes] : std::exchange(m_partialLines, {})) {
-        if (!bytes.isEmpty()) {
-            pass(source.first, source.second, bytes);
+    for (auto& [source, line] : m_partialLines) {
+        if (!line.bytes.isEmpty()) {
+            pass(source.first, source.second, std::exchange(line.bytes, {}));
         }
     }
 }

@@ -2,6 +2,7 @@
 
 #include "replay/session/api/uses.h"
 
+#include <QDeadlineTimer>
 #include <QTimer>
 
 namespace stopline::app {
@@ -19,12 +20,18 @@ class OutputLines : public QObject {
     void ready(int stream, const QString& lines);
 
   private:
+    struct PartialLine {
+        QByteArray bytes;
+        QDeadlineTimer due;
+    };
+
+    void passOverdueLines();
     void onOutput(RankId rank, int stream, const QByteArray& bytes);
     void pass(RankId rank, int stream, const QByteArray& lines);
 
     replay::Uses<replay::ControlApi> m_session;
     QTimer m_due;
-    std::map<std::pair<RankId, int>, QByteArray> m_partialLines; ///< by rank and stream
+    std::map<std::pair<RankId, int>, PartialLine> m_partialLines; ///< by rank and stream
 };
 
 } // namespace stopline::app
