@@ -2,6 +2,7 @@
 import os
 import subprocess
 import unittest
+from pathlib import Path
 
 from site_case import FINISH, NO_RERUN, Case, job, line
 from checkpoint_case import BUILD
@@ -45,6 +46,13 @@ class Tests(Case):
     def test_sessions_of_openmpi5(self) -> None:
         self.build_with(self.use("openmpi5"), "sessions")
         self.check_sessions()
+
+    def test_killed_sessions_leave_no_segments(self) -> None:
+        self.build_with(self.use("openmpi5"), "sessions")
+        output = self.script(f"break {line('PRINT', 'sessions.c')}; run; wait; gdb 0 info proc mappings; rollback",
+                             *job("./sessions"))
+        segments = {Path(word) for word in output.split() if word.startswith("/dev/shm/sm_segment")}
+        self.assertEqual([segment.exists() for segment in segments], [False, False])
 
     def check_mpi41(self) -> None:
         verbs = (f"break {line('PRINT', 'mpi41.c')}; run; wait; delete all; point 0 15 before; stopline past; go; "

@@ -91,6 +91,7 @@ bool startSessionRecording() {
         complain("the session does not tell the group of all ranks", 0);
         return false;
     }
+    listSegments(trace::kMappedAfterInit);
     rank.multiple = true; // another session may have another level of thread support
     rank.tagUpperBound = kLeastTagBound;
     waitAtGate(trace::Gate::Init);
