@@ -4,6 +4,7 @@
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
 #include "app/commands/terminal_consent.h"
+#include "gdbmi/agent/link/rewind_state.h"
 #include "gdbmi/agent/protocol/digest_protocol.h"
 #include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/agent/protocol/wire.h"
@@ -40,7 +41,11 @@ class StoredRankVerifier {
         : m_path(path), m_file(file), m_options(std::move(options)) {}
 
     Verdict run() {
-        const std::string& stored = m_file.ranks[std::size_t(m_options.rank)].data.digest;
+        const replay::StoredDataLog& log = m_file.ranks[std::size_t(m_options.rank)].data;
+        const std::string& stored = log.digest;
+        if (stored.empty() && log.limit != trace::DataLimit::None) {
+            return impossible(agent::RewindState().explain(log.limit).toStdString());
+        }
         const std::optional<Digest> recorded = wire::decode<Digest>(stored);
         if (!recorded || recorded->version != Digest::kVersion) {
             return impossible(stored.empty()

@@ -325,6 +325,11 @@ class Tests(Case):
     def test_unset_before_main(self) -> None:
         self.assertIn("[0] is verified", self.verify_recording(PROGRAMS / "unset_before_main", code=0))
 
+    def test_recording_whose_log_ends_early(self) -> None:
+        self.stopline("record", "--data=all", "-o", "run.stopline", *job(BUILD / "tests/programs/reexec", "before"))
+        self.assertIn("[0] cannot be verified at MPI_Finalize: it runs more than one program that is linked to MPI",
+                      self.stopline("verify", "run.stopline", code=1))
+
     def test_recording_without_hashes(self) -> None:
         self.stopline("record", "-o", "plain.stopline", *job(CHANCE, "nowhere"))
         self.assertIn("has no data log of rank 0", self.stopline("verify", "plain.stopline", code=1))
