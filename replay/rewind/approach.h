@@ -101,6 +101,7 @@ class Approach : public QObject {
     [[nodiscard]] bool mayCome(std::size_t rank) const;
     [[nodiscard]] static Place placeOf(const RankProcess& process);
     void tick();
+    void giveUpAtCollective(const Cut& cut);
     void looked();
     void openGates();
     void check();

@@ -1,6 +1,7 @@
 // Watching ranks on their way: where they are, and who waits for whom.
 #include "replay/rewind/approach.h"
 #include "replay/history/describe/words.h"
+#include "replay/rewind/cuts.h"
 
 #include <algorithm>
 
@@ -81,6 +82,27 @@ qint64 Approach::longestRecordedStepMs(const Cut& cut) const {
     return longest / 1'000'000;
 }
 
+/// All ranks on their way wait in calls. If one needs a rank that stays behind, none of them gets further.
+void Approach::giveUpAtCollective(const Cut& cut) {
+    const qint64 longest = kBrokenMs + kSlowdown * longestRecordedStepMs(cut);
+    QString cause;
+    for (const Traveller& traveller : m_travellers) {
+        const bool travels = traveller.leg == Leg::Travelling;
+        if (traveller.leg == Leg::RunningOn || traveller.leg == Leg::Failing || (travels && traveller.still.elapsed() <= longest)) {
+            return;
+        }
+        if (travels && cause.isEmpty() && !traveller.process->view().past) {
+            cause = whyCollectiveWaits(m_recording.timeline(), cut, traveller.process->rank());
+        }
+    }
+    for (Traveller& traveller : m_travellers) {
+        if (traveller.leg == Leg::Travelling && !cause.isEmpty()) {
+            traveller.leg = Leg::Stuck;
+            traveller.reason = cause;
+        }
+    }
+}
+
 void Approach::looked() {
     if (m_finished || m_released || m_cancelling) {
         return;
@@ -130,8 +152,8 @@ void Approach::looked() {
         return traveller.leg != Leg::Absent && traveller.leg != Leg::Gated &&
                (traveller.leg != Leg::Travelling || (placeOf(*traveller.process).inside && traveller.still.elapsed() > kBrokenMs));
     };
-    if (std::ranges::all_of(m_travellers, waitsInCall)) {
-        endDelays();
+    if (std::ranges::all_of(m_travellers, waitsInCall) && !endDelays()) {
+        giveUpAtCollective(cut);
     }
     const bool overdue = std::ranges::any_of(m_travellers, [](const Traveller& traveller) {
         return traveller.leg == Leg::Travelling && traveller.still.isValid() && traveller.still.elapsed() > kStillMs;

@@ -165,6 +165,29 @@ QString whyUnreachable(const Timeline& timeline, const Cut& cut) {
     return {};
 }
 
+QString whyCollectiveWaits(const Timeline& timeline, const Cut& cut, RankId rank) {
+    const auto call = timeline.callAt(rank, cut.at(std::size_t(rank.value())).event);
+    const auto index = call ? timeline.collectiveOf(*call) : std::nullopt;
+    if (!index) {
+        return {};
+    }
+    const Collective collective = timeline.collectives()[index->value()];
+    for (const MaybeCall entry : collective.arrived) {
+        if (!entry || std::size_t(entry->rank.value()) >= cut.size()) {
+            continue;
+        }
+        const Place place = cut[std::size_t(entry->rank.value())];
+        if (!place.inside && place.event <= timeline.call(*entry).begin) {
+            const std::string_view name = trace::functionName(collective.function);
+            return QStringLiteral(
+                       "rank %1 waits in %2, which this MPI does not complete before rank %3 enters it")
+                .arg(rankText(rank), QString::fromUtf8(name.data(), qsizetype(name.size())),
+                     rankText(entry->rank));
+        }
+    }
+    return {};
+}
+
 bool canRunForward(const RankView& view, const Target& from, const Target& to) {
     const bool ended = view.phase == RankPhase::Exited || view.phase == RankPhase::Lost;
     // Two positions after the same event have no known order.

@@ -22,6 +22,9 @@ namespace stopline::replay {
 [[nodiscard]] QString whyBeforeStart(const Timeline& timeline, const Cut& cut);
 /// As whyBeforeStart(), and also for events after the end of a truncated recording.
 [[nodiscard]] QString whyUnreachable(const Timeline& timeline, const Cut& cut);
+/// Names a member that has not entered the collective in which the rank waits; empty if there is none.
+/// MPI may pass the data through any member, which the recording does not show.
+[[nodiscard]] QString whyCollectiveWaits(const Timeline& timeline, const Cut& cut, RankId rank);
 /// Whether a process that stopped at `from` can reach `to` by continuing.
 [[nodiscard]] bool canRunForward(const RankView& view, const Target& from, const Target& to);
 /// A rank that has a process and no event yet is somewhere between its start and MPI_Init: that is not "not

@@ -7,7 +7,7 @@ import unittest
 from collections.abc import Callable
 from pathlib import Path
 
-from checkpoint_case import FINISH, MEANWHILE, NO_RERUN, RING, TO_END, Case, go_to, job
+from checkpoint_case import FINISH, MEANWHILE, NO_RERUN, RING, TO_END, Case, go_to, job, line
 
 RARELY = ("--checkpoint-interval", "100s")
 
@@ -40,6 +40,16 @@ class Tests(Case):
                              *job(RING, 20, 10), meanwhile=lambda: self.kill(name, newest))
         self.assertRegex(output, "warning: |error: ")
         self.expect_true_past(output, "sums[8]")
+
+    def test_relayed_broadcast(self) -> None:
+        source = Path(__file__).resolve().parent / "programs/relayed_broadcast.c"
+        subprocess.run(["mpicc.openmpi", "-g", source, "-o", self.folder / "program"], check=True, timeout=120)
+        pipeline = "3"
+        self.environment.update(OMPI_MCA_coll_tuned_use_dynamic_rules="1", OMPI_MCA_coll_tuned_bcast_algorithm=pipeline)
+        output = self.script(f"break {line('SECOND', source.name)}; run; wait; delete all; -rollback; ranks; {FINISH}",
+                             "--rewind", "rerun", *job("./program", ranks=3))
+        self.assertIn("rank 1 waits in MPI_Bcast, which this MPI does not complete before rank 0 enters it", output)
+        self.assertRegex(output, r"\[0\] rolled back +before 5 MPI_Bcast")
 
     def test_unlogged_call(self) -> None:
         output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "unlogged"))
