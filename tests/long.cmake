@@ -55,7 +55,7 @@ set(STOPLINE_REPETITIONS
     "^e2e.(python.*[.]keyword_arguments|python_stops.*[.]before_init|last_values.*[.]split_dwarf)$"
     "^e2e.advice.*[.](library_without_lines|no_memory_search_after_a_clean_one)$"
     # Further cases of replays.
-    "^e2e.(alone.*[.]output|budgets.*[.]move_without_room|cycles.*[.]readings|flight.*[.]changed_program)$"
+    "^e2e.(alone.*[.]output|budgets.*[.]move_without_room|cycles.*[.]readings(_whose_.*)?|flight.*[.]changed_program)$"
     "^e2e.inputs.*[.](python_random|raw_random)$" "^e2e.kept.*[.](overwritten_library|padding_in_a_message)$"
     "^e2e.(outside.*[.]mapped_files|process.*[.](callbacks|signals)|threads.*[.]concurrent_calls)$"
     "^e2e.(verify.*[.](noise|python)|openmp.*[.]ordered_on_libomp|debug_build.*[.]steps_and_searches)$"

@@ -12,6 +12,11 @@ class Tests(OutsideCase):
         self.expect_same_alone(self.record(kind))
 
     def test_readings(self) -> None:
+        self.repeats("plain", "-O2")
+
+    def test_readings_whose_jump_leads_to_the_heap(self) -> None:
+        """At -O3, one reading is followed by bytes that allow only a forward jump."""
+        self.environment["STOPLINE_JUMPS"] = "anywhere"
         self.repeats("plain", "-O3")
 
     def test_readings_at_fixed_addresses(self) -> None:
