@@ -188,12 +188,13 @@ class Tests(Case):
         self.assertIn("the good run has 1.952 from river.c:37, with equal operands", output)
 
     def test_good_program_is_gone(self) -> None:
+        """The recording has kept it."""
         shutil.copy(PROGRAMS / "relax", self.folder / "old")
         self.stopline("record", "--data=all", "-o", "good", *job(self.folder / "old", ranks=3))
         shutil.copy(PROGRAMS / "drift", self.folder / "old")
         output = self.debug("run; wait exited; diff-origin; operand auto", "relax_bad", "--reference", "good")
-        self.assertRegex(output,
-                         r"a sum of 50 terms; the largest are listed\n(.*\n)*note: .* not compared with the good run")
+        self.assertIn("the good run has 31.25 from relax.c:22, with equal operands", output)
+        self.assertIn("rank 0 sends 85865.5 instead of 85834.5 in line 39, as in the good run", output)
 
     def test_differing_call_in_a_debugging_run(self) -> None:
         self.record("good", "drift")
