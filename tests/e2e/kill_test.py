@@ -29,16 +29,16 @@ ROUNDS = 1000
 PATTERNS = {
     "agent": r"\S*stopline-agent .*longrun",
     "gdb": r"\S*gdb .*--interpreter=mi3",
-    "mpirun": r"\S*(mpirun(\.\w+)?|prterun) ",
+    "mpirun": r"\S*(mpirun(\.\w+)?|prterun) (?!--version)",
     "rank": r"\S*longrun ",
 }
 
 
 def until(seconds, condition):
     end = time.monotonic() + seconds
-    while not condition() and time.monotonic() < end:
+    while not (holds := condition()) and time.monotonic() < end:
         time.sleep(0.05)
-    return condition()
+    return holds
 
 
 def is_checkpoint(pid):
