@@ -158,6 +158,9 @@ class DifferenceRule {
             const Result<PrintedValue> written = co_await attempt(locateWritten(m_inquest, number));
             co_await followNumber(m_inquest, written);
         }
+        if (m_results->coverage().hasTimedOut) {
+            noteComparisonTimeout(m_inquest);
+        }
         co_return searched;
     }
 

@@ -133,7 +133,9 @@ Task<> explainAgainstFolder(Inquest& inquest) {
         inquest.result.coverage.push_back(
             {u"Other results in "_s + compare::countText(found.agreeing, u"file"_s)});
     }
-    if (!found.hasCompared) {
+    if (rules.deadline.hasExpired() && !found.gaps.empty()) {
+        noteComparisonTimeout(inquest);
+    } else if (!found.hasCompared) {
         co_return failure(u"no file that the job has written could be compared with one in "_s +
                           options.reference);
     }

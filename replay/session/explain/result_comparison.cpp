@@ -326,6 +326,8 @@ Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
     if (!hasNumber()) {
         co_await compareFiles();
     }
+    m_coverage.hasTimedOut =
+        m_deadline.hasExpired() && !(m_coverage.otherRanks.isEmpty() && m_coverage.otherFiles.empty());
     co_return m_found.empty() ? std::nullopt : std::optional(std::ranges::min(m_found, {}, kindOf));
 }
 

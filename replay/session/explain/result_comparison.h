@@ -36,8 +36,9 @@ class ResultComparison {
         QString firstCount;         ///< a line whose integer may differ because of the layout
         QVector<RankId> otherRanks; ///< whose output was not compared
         std::vector<explain::FileGap> otherFiles;
-        QString error;        ///< of a replay
-        bool mayVary = false; ///< a difference remains, but not all variations have run to the end
+        QString error;            ///< of a replay
+        bool mayVary = false;     ///< a difference remains, but not all variations have run to the end
+        bool hasTimedOut = false; ///< with results left to compare
 
         [[nodiscard]] bool isComplete() const {
             return agreeing + varying > 0 && otherRanks.isEmpty() && otherFiles.empty();

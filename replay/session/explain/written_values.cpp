@@ -145,4 +145,11 @@ void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& 
     }
 }
 
+void noteComparisonTimeout(Inquest& inquest) {
+    if (!inquest.result.hasSymptom()) {
+        inquest.result.interruption =
+            u"The time ran out before all results were compared. Give a larger --budget."_s;
+    }
+}
+
 } // namespace stopline::replay

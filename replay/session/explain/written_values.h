@@ -23,5 +23,7 @@ struct DifferingResult;
 Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result);
 /// Names the first few files that could not be compared.
 void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps);
+/// Marks an answer without a symptom as undecided.
+void noteComparisonTimeout(Inquest& inquest);
 
 } // namespace stopline::replay

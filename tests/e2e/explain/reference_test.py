@@ -119,6 +119,14 @@ class Tests(Case):
         self.expect(self.build("pool.c", ("+ part[3]", "- part[3]")), "prints 0.000000 instead of 30.000000",
                     "lead", "- part[3]")
 
+    def test_good_run_longer_than_the_budget(self):
+        """Only the printed result differs, and its comparison needs a whole replay of the good run."""
+        self.record("long_fraction.c", ranks=1)
+        short = self.build("long_fraction.c", ("3000000000", "3"))
+        output = self.stopline("explain", "--budget", 12, "--reference", "good.stopline", *job(*short, ranks=1), code=2)
+        self.assertIn("No symptom found so far.", output)
+        self.assertIn("The time ran out before all results were compared", output)
+
     def test_python(self):
         command = self.record("local_mean.py", ranks=1)
         self.expect_clean(command, ranks=1)
