@@ -1,7 +1,7 @@
 # Stopline without the window, for rattler-build. conda-forge has no QScintilla for Qt 6.
 package:
   name: stopline
-  version: 0.4.0
+  version: 0.5.0
 
 source:
   path: ../../..
