@@ -120,10 +120,10 @@ class Tests(Case):
                     "lead", "- part[3]")
 
     def test_good_run_longer_than_the_budget(self):
-        """Only the printed result differs, and its comparison needs a whole replay of the good run."""
-        self.record("long_fraction.c", ranks=1)
+        """Rank 0 and the messages agree. The wrong result of rank 1 needs a long replay of the good run."""
+        self.record("long_fraction.c")
         short = self.build("long_fraction.c", ("3000000000", "3"))
-        output = self.stopline("explain", "--budget", 12, "--reference", "good.stopline", *job(*short, ranks=1), code=2)
+        output = self.stopline("explain", "--budget", 12, "--reference", "good.stopline", *job(*short, ranks=2), code=2)
         self.assertIn("No symptom found so far.", output)
         self.assertIn("The time ran out before all results were compared", output)
 
