@@ -50,6 +50,7 @@ TEST(DwarfFile, AMappedFileThatIsTruncatedRaisesNoBusError) {
 }
 
 TEST(DwarfFile, OtherBusErrorsStayFatal) {
+    ASSERT_NE(std::signal(SIGBUS, SIG_DFL), SIG_ERR); // AddressSanitizer's handler exits instead
     const PaddedProgram program;
     const DwarfFile file(program.path);
     const FileDescriptor empty(::memfd_create("empty", MFD_CLOEXEC));
