@@ -32,11 +32,6 @@ bool isGnuFortran(Dwarf_Die unit) {
     return textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
 }
 
-/// GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
-bool marksStatements(Dwarf_Die unit) {
-    return textOf(unit, DW_AT_producer).starts_with("GNU C");
-}
-
 /// Keeps in `rows` those of the first line from `line` on. GNU Fortran can begin a statement before its loop,
 /// so its other rows count too.
 void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,

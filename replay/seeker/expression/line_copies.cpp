@@ -1,8 +1,10 @@
 #include "replay/seeker/expression/line_copies.h"
 
 #include "replay/seeker/flow/flow.h"
+#include "replay/seeker/names/entries.h"
 
 #include <algorithm>
+#include <dwarf.h>
 #include <iterator>
 
 namespace stopline::expression {
@@ -42,8 +44,13 @@ bool accessesLanes(const flow::Instruction& instruction) {
 
 } // namespace
 
+bool marksStatements(Dwarf_Die unit) {
+    return names::textOf(unit, DW_AT_producer).starts_with("GNU C");
+}
+
 LineCopies::LineCopies(const StatementOrder& order, const Scope& scope)
-    : m_order(order), m_graph(order.graph()), m_text(order, scope), m_fortran(scope.fortran) {
+    : m_order(order), m_graph(order.graph()), m_text(order, scope), m_fortran(scope.fortran),
+      m_hasMarks(marksStatements(scope.unit)) {
     findWork(scope);
     const bool loopsItself = m_text.beginsLoop || hasOwnLoop();
     if ((!m_vectorised.empty() || isVectorisedUnderOtherLine() || isChoiceVectorised()) &&
@@ -177,11 +184,16 @@ LineCopies::Addresses LineCopies::runFrom(std::uint64_t start) const {
     return run;
 }
 
+bool LineCopies::continuesBlock(std::uint64_t address) const {
+    const auto step = m_order.steps().find(address);
+    return step != m_order.steps().begin() && !m_graph.isJoin(address) &&
+           m_graph.dominatorOf(address) == std::prev(step)->first &&
+           !isFork(std::prev(step)->second.instruction);
+}
+
 std::uint64_t LineCopies::blockOf(std::uint64_t address) const {
     auto step = m_order.steps().find(address);
-    while (step != m_order.steps().begin() && !m_graph.isJoin(step->first) &&
-           m_graph.dominatorOf(step->first) == std::prev(step)->first &&
-           !isFork(std::prev(step)->second.instruction)) {
+    while (continuesBlock(step->first)) {
         --step;
     }
     return step->first;
@@ -241,6 +253,15 @@ LineCopies::Copy LineCopies::copyAt(std::uint64_t anchor, const Addresses& ancho
         copy.from = address;
         if (isOwn && (step->second.row.begins || !m_order.steps().at(copy.stop).row.begins)) {
             copy.stop = address;
+        }
+    }
+    // GCC can schedule the work before the statement's mark. Only at the mark are the earlier stores done.
+    const auto next = std::ranges::upper_bound(anchors, anchor);
+    if (m_hasMarks && *std::ranges::lower_bound(anchors, block) == anchor &&
+        (next == anchors.end() || blockOf(*next) != block)) {
+        for (auto step = m_order.steps().upper_bound(anchor);
+             step != m_order.steps().end() && continuesBlock(step->first); ++step) {
+            copy.to = step->first;
         }
     }
     return copy;

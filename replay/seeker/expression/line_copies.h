@@ -11,6 +11,9 @@
 
 namespace stopline::expression {
 
+/// GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
+[[nodiscard]] bool marksStatements(Dwarf_Die unit);
+
 /// For one line in one copy of its function.
 class LineCopies {
   public:
@@ -59,6 +62,7 @@ class LineCopies {
     /// One instruction for each execution in a run.
     [[nodiscard]] Addresses anchorsIn(std::uint64_t start, const Addresses& run);
     [[nodiscard]] Copy copyAt(std::uint64_t anchor, const Addresses& anchors) const;
+    [[nodiscard]] bool continuesBlock(std::uint64_t address) const;
     [[nodiscard]] std::uint64_t blockOf(std::uint64_t address) const;
     [[nodiscard]] bool followsItsCondition(std::uint64_t stop) const;
     /// Its block has code of another branch. GCC gives the common end of all branches the line of one.
@@ -72,6 +76,7 @@ class LineCopies {
     const FlowGraph& m_graph;
     LineText m_text;
     bool m_fortran;
+    bool m_hasMarks;
     std::map<std::uint64_t, Work> m_work;
     std::set<const FlowGraph::Loop*> m_vectorised;
     std::vector<Copy> m_copies;

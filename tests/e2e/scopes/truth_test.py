@@ -68,6 +68,10 @@ class Tests(Case):
     def test_c(self):
         self.check(3, "-O2")
 
+    def test_work_before_its_statement(self):
+        self.check(5, "-O2")  # a conversion before the stores of the preceding lines
+        self.check(11, "-O2")  # all of the line's code before its mark
+
     def test_rare_cases(self):
         self.check(145, "-O0")  # ::index beside an argument and another file's static of that name
         self.check(46, "-O2")  # an unused argument whose name the next module has too
