@@ -93,5 +93,14 @@ class Tests(ReverseCase):
         self.assertEqual(len(chains), 12)
         self.assertEqual(chains[0::2], chains[1::2])
 
+    def test_moves_after_many_cancels(self) -> None:
+        """Some of them end a past process while gdb steps over a breakpoint."""
+        start = "goto-output nan; origin u[1]; "
+        rounds = "".join(start * (number % 6 == 0) + f"-operand auto within {0.03 + number / 1000:.3f}; -cancel; wait; "
+                         for number in range(120))
+        output = self.debug(f"run; wait exited; {rounds}{start}expect where 0 nan_through_halo.c:20",
+                            "demo/nan_through_halo", ranks=4, exact=False)
+        self.assertNotIn("could not join", output)
+
 
 unittest.main()

@@ -1,6 +1,5 @@
 #include "gdbmi/agent/program/past/past_session.h"
 
-#include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/live/gdb_watch.h"
 #include "gdbmi/agent/program/live/rank_rescue.h"
@@ -19,6 +18,15 @@ PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
                          std::unique_ptr<ReplayProcess> process, PastWay way)
     : m_window(window), m_number(number), m_gdb(gdb), m_process(std::move(process)), m_way(way) {}
 
+/// If a process dies while gdb steps over a breakpoint, that gdb aborts at its next attach.
+PastSession::~PastSession() {
+    const bool mayBeStepping = m_isResumed && m_process->ended() == trace::PastEnd::None;
+    m_process.reset();
+    if (mayBeStepping) {
+        m_gdb.stop();
+    }
+}
+
 void PastSession::send(Channel channel, std::string_view body) {
     m_window.send(Channel::Past, encodeFrame(channel, {0, 0, m_number}, body));
 }
@@ -29,6 +37,9 @@ void PastSession::handle(const Frame& frame) {
             m_attachAsked = true;
             watchGdb(m_gdb.pid(), m_process->pid());
         }
+        m_commands.append(frame.body, [this](std::string_view line) {
+            m_isResumed = m_isResumed || classifyCommand(line).kind == MiCommandKind::Resume;
+        });
         m_gdb.send(frame.body);
     } else if (frame.channel() == Channel::Command) {
         obey(decodeFields(frame.body));
@@ -69,6 +80,10 @@ void PastSession::onGdbEnded(int status) {
 void PastSession::update(const OutputCopy& liveOutput) {
     constexpr std::int64_t kCheckIntervalNs = 100'000'000;
     const std::string output = m_gdb.receive();
+    m_output.append(output, [this](std::string_view line) {
+        m_isResumed = line.starts_with("*running") ||
+                      (m_isResumed && classifyOutput(line).kind != MiOutputKind::Stopped);
+    });
     if (m_attachAsked && !m_gdbLoss.empty() && tracerOf(m_process->pid()) != 0) {
         m_gdbLoss.clear();
     }

@@ -1,6 +1,7 @@
 // Serves the past process that the user looks at, in the way Session serves the live rank.
 #pragma once
 
+#include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/check_messages.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
 #include "gdbmi/agent/program/logs/output_copy.h"
@@ -17,6 +18,9 @@ class PastSession {
     /// `number` addresses its frames.
     PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
                 std::unique_ptr<ReplayProcess> process, PastWay way);
+    ~PastSession();
+    PastSession(const PastSession&) = delete;
+    PastSession& operator=(const PastSession&) = delete;
 
     [[nodiscard]] std::uint32_t number() const { return m_number; }
     [[nodiscard]] ReplayProcess& process() const { return *m_process; }
@@ -46,6 +50,9 @@ class PastSession {
     std::string m_lastState;
     std::string m_lastProgress;
     std::int64_t m_lastCheck = 0;
+    LineSplitter m_commands;
+    LineSplitter m_output;
+    bool m_isResumed = false;
     bool m_hasArrived = false;
     bool m_attachAsked = false; ///< of the present gdb
     std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches
