@@ -4,6 +4,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
 #include "app/verbs/trace/analysis_scope.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/steps/time_steps.h"
 
 #include <QJsonArray>
