@@ -4,6 +4,7 @@
 #include "app/widgets/look.h"
 #include "replay/causes/explanation/printed_numbers.h"
 #include "replay/checks/findings/memory/memory_findings.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/memory_api.h"
 
 #include <QByteArrayList>

@@ -4,8 +4,9 @@
 #include "app/widgets/look.h"
 #include "replay/session/api/uses.h"
 
+#include <QToolButton>
+
 class QLabel;
-class QToolButton;
 
 namespace stopline::app {
 
