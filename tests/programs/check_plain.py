@@ -12,6 +12,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from mpi_env import OPEN_MPI  # noqa: E402
@@ -113,6 +114,13 @@ def run(launcher, command, seconds, words):
         return None, output.decode(errors="replace")
 
 
+def run_mpich(launcher, command, seconds, words):
+    """Like run. The ranks' standard error goes through a file, because MPICH's launcher can drop it after an abort."""
+    with tempfile.NamedTemporaryFile("r", errors="replace") as errors:
+        code, output = run(launcher, ["sh", "-c", 'exec "$@" 2>>"$0"', errors.name, *command], seconds, words)
+        return code, output + errors.read()
+
+
 def main():
     mpich = sys.argv[1:2] == ["--mpich"]
     launcher = "mpirun.mpich" if mpich else "mpirun.openmpi" if shutil.which("mpirun.openmpi") else "mpirun"
@@ -135,7 +143,8 @@ def main():
         # MPICH's launcher ends with a signal when nobody reads what it is given.
         words = b"ab\nlonger line\n" if name == "stdin" or not mpich else None
         done += 1
-        code, output = run(launcher, [program, *arguments], HANG_SECONDS if expected == HANGS else GRACE_SECONDS, words)
+        seconds = HANG_SECONDS if expected == HANGS else GRACE_SECONDS
+        code, output = (run_mpich if mpich else run)(launcher, [program, *arguments], seconds, words)
         ok = (code is None) if expected == HANGS else code in expected if isinstance(expected, tuple) else code == expected
         if mpich:  # it does not buffer lines, so a part of another rank's line can come first
             pattern = pattern.removeprefix("^")
