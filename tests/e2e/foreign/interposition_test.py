@@ -122,6 +122,13 @@ class Tests(Case):
         self.build("stalled", "stalled_polls.c", "-pthread")
         self.expect_replay("total 269550", job("./stalled"))
 
+    def test_reused_request(self):
+        self.build("libstall.so", "stalled_wait.c", *LIBRARY)
+        self.build("reused", "reused_request.c", "-pthread", "-lstall")
+        for ending in "wait", "test", "free":
+            with self.subTest(ending):
+                self.expect_replay("11 22 33", job("./reused", ending, ranks=1))
+
     def test_errors_with_threads(self):
         self.build("errors", "threaded_errors.c")
         for options in (), ("--data=all",), ("--checks",):

@@ -178,6 +178,9 @@ void CallLogger::threadInput(std::uint64_t key, std::int64_t result, std::span<c
 }
 
 void CallLogger::setAside(std::uint64_t key, InterruptedCall& call) {
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        m_pending.claim(m_number, keyOf(m_requests[i]), toWord(m_requestVariables + i));
+    }
     swapCall(call);
     beginRecord();
     m_record.add(EffectKind::Result, 0, 0, key);
@@ -185,9 +188,16 @@ void CallLogger::setAside(std::uint64_t key, InterruptedCall& call) {
     commit(trace::kCallbackRecord, m_state->position.calls); // a key that never repeats
 }
 
+void CallLogger::takeUp(InterruptedCall& call) {
+    swapCall(call);
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        m_pending.release(m_number, keyOf(m_requests[i]));
+    }
+}
+
 void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) {
     beginRecord();
-    m_callsBefore = m_state->position.calls;
+    m_number = m_state->position.calls + 1;
     if (m_windows.concerns(call)) [[unlikely]] {
         ended() ? m_windows.close() : m_windows.before(call);
     }
@@ -211,6 +221,7 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
         m_requests[0] = call.get<MPI_Request>(Role::RequestValue);
         if (const auto* requests = call.get<const MPI_Request*>(requestRole(call))) {
             std::copy_n(requests, m_requestCount = count, m_requests.data());
+            m_requestVariables = requests;
         }
     } else if (action == Action::Pack && call.get(Role::Position) != 0) {
         m_before = call.element(Role::Position, 0);
@@ -274,12 +285,12 @@ void CallLogger::interruptCompletion(const LoggedCall& call, GapCause cause) {
         return end(DataLimit::Memory);
     }
     m_pending[number].since = m_state->position.calls;
+    m_pending[number].variable = call.get(Role::Request);
     m_pending[number].persistent = m_pending[number].active = false;
     m_pending[number].effects.add(EffectKind::Gap, 0, 0, static_cast<std::uint64_t>(cause));
 }
 
-bool CallLogger::interruptFor(HandleKey request) {
-    const std::uint32_t number = m_pending.find(request);
+bool CallLogger::interruptFor(std::uint32_t number) {
     const std::span<std::byte> effects =
         number != 0 ? m_pending[number].effects.bytes() : std::span<std::byte>();
     const auto* first = reinterpret_cast<const Effect*>(effects.data());
@@ -304,7 +315,7 @@ void CallLogger::logError(const LoggedCall& call) {
         }
     }
     for (std::size_t i = 0; i < m_requestCount; ++i) {
-        const std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+        const std::uint32_t number = m_pending.findFor(m_number, keyOf(m_requests[i]));
         if (number != 0 && call.get<const MPI_Request*>(requestRole(call))[i] == mpi.predefined.requestNull) {
             m_pending.remove(number);
         }
@@ -355,8 +366,8 @@ void CallLogger::act(const LoggedCall& call) {
     case Action::StartGeneralized: // another thread may need MPI's object to complete the request
         interrupt(GapCause::GeneralizedRequest);
         return interruptCompletion(call, GapCause::GeneralizedRequest);
-    case Action::Cancel:
-        interruptFor(keyOf(*call.get<const MPI_Request*>(Role::Request)));
+    case Action::Cancel: // another thread may be waiting for the request
+        interruptFor(m_pending.find(keyOf(*call.get<const MPI_Request*>(Role::Request))));
         return;
     case Action::CompleteGeneralized: // it runs the free function of a freed request
         return m_hasFreedGeneralized ? interrupt(GapCause::GeneralizedRequest) : void();
@@ -556,6 +567,8 @@ void CallLogger::transfer(const LoggedCall& call) {
         }
         PendingTransfers::Entry& entry = m_pending[number];
         entry.since = m_state->position.calls;
+        entry.variable = call.get(Role::Request);
+        entry.hasOwnHandle |= effect.kind == EffectKind::Received;
         entry.persistent = timing == Timing::Persistent;
         entry.active = !entry.persistent;
         const std::uint32_t base = trace::kArgumentBases + kKeptPointers + 2 * number + (isSent ? 1 : 0);
@@ -616,17 +629,13 @@ void CallLogger::complete(const LoggedCall& call) {
 }
 
 void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status) {
-    if (interruptFor(handle) && call.has(Role::RequestValue)) [[unlikely]] {
+    std::uint32_t number = m_pending.findFor(m_number, handle);
+    if (interruptFor(number) && call.has(Role::RequestValue)) [[unlikely]] {
         return; // the request stays
     }
-    for (std::uint32_t number = m_pending.find(handle); number != 0;) {
-        const std::uint32_t next = m_pending.find(handle, number);
+    while (number != 0) {
+        const std::uint32_t next = m_pending.findFor(m_number, handle, number);
         PendingTransfers::Entry& entry = m_pending[number];
-        if (entry.since > m_callsBefore)
-            [[unlikely]] { // another thread has got the handle since MPI freed it
-            number = next;
-            continue;
-        }
         trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
             if (entry.active && effect.kind != EffectKind::Sent) {
                 logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
@@ -642,11 +651,11 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
 
 void CallLogger::freeRequest() {
     const HandleKey handle = keyOf(m_requests[0]);
-    const std::uint32_t number = m_pending.find(handle);
+    const std::uint32_t number = m_pending.findFor(m_number, handle);
     if (number == 0) {
         return;
     }
-    m_hasFreedGeneralized = interruptFor(handle) || m_hasFreedGeneralized;
+    m_hasFreedGeneralized = interruptFor(number) || m_hasFreedGeneralized;
     PendingTransfers::Entry& entry = m_pending[number];
     bool receives = false;
     trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
@@ -734,7 +743,8 @@ void CallLogger::swapCall(InterruptedCall& other) {
     std::swap(m_requestCount, other.requestCount);
     std::swap(m_ownStatuses, other.ownStatuses);
     std::swap(m_statuses, other.statuses);
-    std::swap(m_callsBefore, other.callsBefore);
+    std::swap(m_requestVariables, other.requestVariables);
+    std::swap(m_number, other.number);
     std::swap(m_before, other.packingPosition);
 }
 

@@ -19,9 +19,10 @@ class CallLogger {
         EffectList record;
         Pool<MPI_Request, 16> requests;
         std::size_t requestCount = 0;
+        const MPI_Request* requestVariables = nullptr;
         Pool<MPI_Status, 16> ownStatuses;
         MPI_Status* statuses = nullptr;
-        std::uint64_t callsBefore = 0;
+        std::uint64_t number = 0;
         Word packingPosition = 0;
     };
 
@@ -44,7 +45,7 @@ class CallLogger {
     /// Logs the begin of the call in progress, which has this key, because another thread's call comes
     /// between.
     void setAside(std::uint64_t key, InterruptedCall& call);
-    void takeUp(InterruptedCall& call) { swapCall(call); }
+    void takeUp(InterruptedCall& call);
 
     /// Sets the call in progress aside until takeUp(), and logs the callback with the bases that it chooses.
     void beginCallback(const LoggedCall& call, Callback& callback, bool copies, InterruptedCall& interrupted);
@@ -79,8 +80,8 @@ class CallLogger {
     void interrupt(GapCause cause);
     /// The call that completes the new request will be a gap.
     void interruptCompletion(const LoggedCall& call, GapCause cause);
-    /// Makes the call a gap if the request's completion would be one.
-    bool interruptFor(HandleKey request);
+    /// Makes the call a gap if the completion of this pending transfer would be one.
+    bool interruptFor(std::uint32_t number);
 
     void transfer(const LoggedCall& call);
     void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
@@ -118,10 +119,11 @@ class CallLogger {
     EffectList m_record;
     Pool<MPI_Request, 16> m_requests; ///< as they were before the call
     std::size_t m_requestCount = 0;
+    const MPI_Request* m_requestVariables = nullptr;
     Pool<MPI_Status, 16> m_ownStatuses;
     MPI_Status* m_statuses = nullptr;
-    std::uint64_t m_callsBefore = 0;
-    Word m_before = 0; ///< the packing position
+    std::uint64_t m_number = 0; ///< counted from 1, at its begin
+    Word m_before = 0;          ///< the packing position
     bool m_replayable = false;
 };
 

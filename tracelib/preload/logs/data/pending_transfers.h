@@ -16,6 +16,10 @@ class PendingTransfers {
         HandleKey handle = 0;
         std::uint32_t next = 0;  ///< in its bucket, or among the free entries
         std::uint64_t since = 0; ///< the number of calls before the one that made it
+        Word variable = 0;       ///< the address at which that call stored the handle
+        /// The number of a suspended call that may have completed it. MPI may then have reused the handle.
+        std::uint64_t claimedBy = 0;
+        bool hasOwnHandle = false; ///< certain for a receive, because it has a status
         bool persistent = false;
         bool active = false;
         // Of a one-sided fetch.
@@ -37,6 +41,8 @@ class PendingTransfers {
             return 0;
         }
         m_entries[number].effects.clear();
+        m_entries[number].claimedBy = 0;
+        m_entries[number].hasOwnHandle = false;
         link(number, handle);
         return number;
     }
@@ -58,6 +64,31 @@ class PendingTransfers {
             number = m_entries[number].next;
         }
         return number;
+    }
+    /// Like find(), without the entries of other threads' requests that have the same handle earlier or
+    /// later.
+    std::uint32_t findFor(std::uint64_t call, HandleKey handle, std::uint32_t after = 0) {
+        std::uint32_t number = find(handle, after);
+        while (number != 0 && (m_entries[number].claimedBy != 0 || m_entries[number].since >= call)) {
+            number = find(handle, number);
+        }
+        return number;
+    }
+    /// Hides a request from findFor() until release(). Other requests that share its handle stay visible.
+    void claim(std::uint64_t call, HandleKey handle, Word variable) {
+        for (auto number = findFor(call, handle); number != 0; number = findFor(call, handle, number)) {
+            if (Entry& entry = m_entries[number]; entry.hasOwnHandle || entry.variable == variable) {
+                entry.claimedBy = call;
+                return;
+            }
+        }
+    }
+    void release(std::uint64_t call, HandleKey handle) {
+        for (auto number = find(handle); number != 0; number = find(handle, number)) {
+            if (m_entries[number].claimedBy == call) {
+                m_entries[number].claimedBy = 0;
+            }
+        }
     }
     Entry& operator[](std::uint32_t number) { return m_entries[number]; }
 
