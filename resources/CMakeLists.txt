@@ -20,7 +20,6 @@ else()
     message(STATUS "mpicc not found: the demo programs in C are not built")
 endif()
 if(NOT no_fortran)
-    # gfortran leaves the module file in the working directory, which is this folder's in the build tree.
     stopline_mpi_program(${demo_folder}/heat COMPILER ${STOPLINE_MPIFORT} SOURCES demo/heat.f90)
     list(APPEND demo_outputs ${demo_folder}/heat)
 else()

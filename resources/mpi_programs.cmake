@@ -11,6 +11,18 @@ find_program(STOPLINE_MPICC NAMES mpicc${family} mpicc)
 find_program(STOPLINE_MPICXX NAMES mpicxx${family} mpicxx mpic++)
 find_program(STOPLINE_MPIFORT NAMES mpifort${family} mpifort mpif90)
 
+# stopline_compile_folder(<variable> <output file> <source>...): the working directory for a compilation.
+# Fortran compilers write and read module files there, so each of their compilations gets its own.
+function(stopline_compile_folder variable output)
+    set(folder ${CMAKE_CURRENT_BINARY_DIR})
+    if(ARGN MATCHES "[.][fF](or|tn|[0-9][0-9])?(;|$)")
+        file(RELATIVE_PATH name ${CMAKE_BINARY_DIR} ${output})
+        set(folder ${CMAKE_BINARY_DIR}/fortran-modules/${name})
+        file(MAKE_DIRECTORY ${folder})
+    endif()
+    set(${variable} ${folder} PARENT_SCOPE)
+endfunction()
+
 # stopline_mpi_program(<output file> COMPILER <wrapper> SOURCES <file>... [DEPENDS <file>...] [OPTIONS <option>...]
 #                      [LIBRARIES <option>...])
 # Adds the rule that makes the output file. The caller collects the outputs in a target.
@@ -27,9 +39,10 @@ function(stopline_mpi_program output)
     cmake_path(GET output PARENT_PATH folder)
     cmake_path(GET output FILENAME name)
     file(MAKE_DIRECTORY ${folder})
+    stopline_compile_folder(work ${output} ${sources})
     add_custom_command(OUTPUT ${output}
         COMMAND ${arg_COMPILER} -g -O0 ${warnings} ${arg_OPTIONS} -o ${output} ${sources} ${arg_LIBRARIES}
-        WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
+        WORKING_DIRECTORY ${work}
         DEPENDS ${sources} ${arg_DEPENDS}
         COMMENT "Building MPI program ${name}"
         VERBATIM)

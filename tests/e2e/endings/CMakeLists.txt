@@ -9,7 +9,7 @@ macro(endings_models mpi c cxx fortran)
         SOURCES models/c/main.c models/c/parallel.c models/c/solver.c DEPENDS models/c/model.h)
     stopline_mpi_program(${here}/model_cxx COMPILER ${cxx} OPTIONS -fopenmp -DOMPI_SKIP_MPICXX -DMPICH_SKIP_MPICXX
         SOURCES models/cxx/main.cpp DEPENDS models/cxx/rod.h models/cxx/team.h)
-    stopline_mpi_program(${here}/model_fortran COMPILER ${fortran} OPTIONS -fopenmp -J${here}
+    stopline_mpi_program(${here}/model_fortran COMPILER ${fortran} OPTIONS -fopenmp
         SOURCES models/fortran/parallel.f90 models/fortran/solver.f90 models/fortran/main.f90)
     list(APPEND built ${here}/model_c ${here}/model_cxx ${here}/model_fortran)
 endmacro()

@@ -6,10 +6,8 @@ file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cases/*
 set(shared irecv_into_strided_row.f90 receive_other_than_probed.f90 remainder_truncated.c root_returns_early.c
     threads_share_collective.c)
 list(TRANSFORM shared PREPEND ../faithful/programs/)
-# gfortran looks in the working directory first, where MPICH's build must not find a module of Open MPI's.
-file(MAKE_DIRECTORY ${folder}/modules)
 # These programs make mistakes that the compiler can see.
-set(bindings_options -w -J${folder}/modules)
+set(bindings_options -w)
 set(data_options -w)
 set(causes_options -O3)
 set(fortran_causes_options -O3 -w)
@@ -36,7 +34,7 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     set_tests_properties(e2e.check.mpich PROPERTIES LABELS "e2e;findings" TIMEOUT 120
         ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPICH=${STOPLINE_MPIRUN_MPICH}")
     stopline_mpi_program(${folder}/mpich/bindings COMPILER ${STOPLINE_MPIFORT_MPICH} SOURCES programs/bindings.f90
-        OPTIONS -w -J${folder}/mpich)
+        OPTIONS -w)
     list(APPEND built ${folder}/mpich/bindings)
     foreach(selection data "causes;-k;any_source;-k;members;-k;arguments;-k;lawful;-k;test_communicators"
             "hangs;-k;unstarted;-k;test_probes;-k;communicators"

@@ -10,9 +10,8 @@ foreach(level O0 O2)
     stopline_mpi_program(${folder}/members_${level} COMPILER ${STOPLINE_MPICXX} SOURCES programs/members.cpp
         OPTIONS -${level} -DOMPI_SKIP_MPICXX)
     # Each build has its own folder for the module file.
-    file(MAKE_DIRECTORY ${folder}/${level})
     stopline_mpi_program(${folder}/fields_${level} COMPILER ${STOPLINE_MPIFORT} SOURCES programs/fields.f90
-        OPTIONS -${level} -J${folder}/${level})
+        OPTIONS -${level})
     list(APPEND built ${folder}/series_${level} ${folder}/team_${level} ${folder}/members_${level} ${folder}/fields_${level})
 endforeach()
 add_custom_target(past_values_programs ALL DEPENDS ${built})

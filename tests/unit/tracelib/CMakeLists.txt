@@ -22,7 +22,7 @@ set(fortran_programs fortran_mpif.f fortran_use.f90 fortran_f08.f90)
 function(stopline_trace_programs folder outputs)
     cmake_parse_arguments(PARSE_ARGV 2 arg "" "CC;FORT" "C;FORTRAN")
     set(made)
-    file(MAKE_DIRECTORY ${folder} ${CMAKE_CURRENT_BINARY_DIR}/modules/${folder})
+    file(MAKE_DIRECTORY ${folder})
     foreach(name ${arg_C})
         add_custom_command(OUTPUT ${folder}/trace_${name}
             COMMAND ${arg_CC} -g -O0 -Wno-stringop-overread -Wno-stringop-overflow -fno-pie -no-pie ${CMAKE_CURRENT_SOURCE_DIR}/programs/${name}.c
@@ -32,18 +32,19 @@ function(stopline_trace_programs folder outputs)
     endforeach()
     foreach(source ${arg_FORTRAN})
         cmake_path(GET source STEM name)
+        stopline_compile_folder(work ${folder}/trace_${name} ${source})
         add_custom_command(OUTPUT ${folder}/trace_${name}
             COMMAND ${arg_FORT} -g -O0 -no-pie ${CMAKE_CURRENT_SOURCE_DIR}/programs/${source}
-                -J ${CMAKE_CURRENT_BINARY_DIR}/modules/${folder} -o ${folder}/trace_${name}
-            DEPENDS programs/${source} VERBATIM)
+                -o ${folder}/trace_${name}
+            WORKING_DIRECTORY ${work} DEPENDS programs/${source} VERBATIM)
         list(APPEND made ${folder}/trace_${name})
     endforeach()
     foreach(style MPIF USE F08)
-        file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/modules/${folder}/${style})
+        stopline_compile_folder(work ${folder}/trace_fortran_more_${style} fortran_more.F90)
         add_custom_command(OUTPUT ${folder}/trace_fortran_more_${style}
             COMMAND ${arg_FORT} -g -O0 -no-pie -DSTYLE_${style} ${CMAKE_CURRENT_SOURCE_DIR}/programs/fortran_more.F90
-                -J ${CMAKE_CURRENT_BINARY_DIR}/modules/${folder}/${style} -o ${folder}/trace_fortran_more_${style}
-            DEPENDS programs/fortran_more.F90 VERBATIM)
+                -o ${folder}/trace_fortran_more_${style}
+            WORKING_DIRECTORY ${work} DEPENDS programs/fortran_more.F90 VERBATIM)
         list(APPEND made ${folder}/trace_fortran_more_${style})
     endforeach()
     set(${outputs} ${made} PARENT_SCOPE)
