@@ -23,3 +23,7 @@ add_test(NAME structure.manual_text COMMAND Python3::Interpreter -B ${CMAKE_CURR
 set_tests_properties(structure.manual_text PROPERTIES LABELS structure)
 add_test(NAME structure.gdb_package COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/gdb_package_test.py)
 set_tests_properties(structure.gdb_package PROPERTIES LABELS structure)
+add_test(NAME structure.build_jobs COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/build_jobs_test.py)
+add_test(NAME structure.build_rules
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/build_rules_test.py ${CMAKE_BINARY_DIR})
+set_tests_properties(structure.build_jobs structure.build_rules PROPERTIES LABELS structure)

@@ -8,7 +8,8 @@ export PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig
 read -ra options <<<"${STOPLINE_CMAKE_OPTIONS:-}"
 cmake --preset bundle -DCMAKE_PREFIX_PATH="$PREFIX" -DCMAKE_INSTALL_PREFIX="$PREFIX" \
     "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include" "${options[@]}"
-cmake --build build/bundle --parallel "$CPU_COUNT"
+jobs=$(app/build_jobs)
+cmake --build build/bundle --parallel "$((jobs < CPU_COUNT ? jobs : CPU_COUNT))"
 cmake --install build/bundle
 # conda's compiler adds its own directory to the search path.
 patchelf --remove-rpath "$PREFIX"/lib/stopline/libstopline-*.so

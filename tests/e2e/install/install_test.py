@@ -42,7 +42,7 @@ class Tests(Case):
         """With an MPI on PATH and a package installer that fails, app/run still builds and starts."""
         tools = self.folder / "tools"
         stubs = {"app/ensure_packages": 'echo "install $*"; exit 1', "tools/cmake": 'echo "cmake $1"',
-                 "tools/mpicc": ":", "build/release/bin/stopline": 'echo "started $*"'}
+                 "tools/mpicc": ":", "app/build_jobs": "echo 1", "build/release/bin/stopline": 'echo "started $*"'}
         for name, text in stubs.items():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_text(f"#!/bin/sh\n{text}\n")

@@ -107,7 +107,7 @@ class Tests(Case):
         self.call(*inside, "cmake", "-S", ROOT, "-B", build, "--preset", "nogui", "-DSTOPLINE_MPI_COMPILERS=mpicc")
         self.assertNotIn("stopline_mpi_openmpi", (build / "build.ninja").read_text())
         self.call(*inside, "cmake", "--build", build, "--target", "stopline_mpi_mpich", "stopline_demo",
-                  "--parallel", os.cpu_count(), seconds=2400)
+                  "--parallel", int(self.call(ROOT / "app/build_jobs")), seconds=2400)
         self.environment["STOPLINE_LIBRARIES"] = str(build / "bin")
         self.story("-n", 4, build / "demo/rows")
 
