@@ -4,6 +4,7 @@
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/expression/flow_graph.h"
 #include "replay/seeker/probe/detour_view.h"
+#include "replay/seeker/probe/saved_registers.h"
 #include "replay/seeker/process_state/memory_names.h"
 #include "replay/seeker/search/call_log.h"
 
@@ -27,7 +28,7 @@ class LoopExamination {
         seek::Probe& probe = replay.probe();
         m_start = m_end = start;
         m_stack = m_setup.search.image().unwind(probe.tracee());
-        const ProgramState first(m_setup.search.image(), probe, kMostMemory);
+        const ProgramState first(m_setup.search.image(), probe, kMostMemory, ProgramState::Extent::Whole);
         const std::string registers = registersOf(probe);
         std::vector<seek::Address> fewest(kManyWords);
         runWithin(m_setup.inquiry, std::chrono::seconds(1), [&] {
@@ -38,7 +39,8 @@ class LoopExamination {
                             : start.then(seek::Trigger::code(m_pc), visits);
                 const bool sameRegisters = registersOf(probe) == registers;
                 if (sameRegisters || visits == 1) {
-                    const ProgramState now(m_setup.search.image(), probe, kMostMemory);
+                    const ProgramState now(m_setup.search.image(), probe, kMostMemory,
+                                           ProgramState::Extent::Whole);
                     const std::vector<seek::Address> changed = first.differences(now, kManyWords);
                     fewest = changed.size() < fewest.size() ? changed : fewest;
                     m_loop.repeats = changed.empty() && sameRegisters && now.registers == first.registers;
@@ -78,15 +80,7 @@ class LoopExamination {
 
     /// In a call, only those count that ProgramState has.
     [[nodiscard]] std::string registersOf(seek::Probe& probe) const {
-        if (m_pc == 0) {
-            return {};
-        }
-        const seek::ThreadMachine machine = probe.tracee().machine();
-        std::string all = wire::encode(probe.registers().inDwarfOrder());
-        for (unsigned number = 0; number < processor::kVectorCount; ++number) {
-            all += machine.read(flow::vectorRegister(number), flow::kRegisterBytes);
-        }
-        return all;
+        return m_pc != 0 ? seek::savedRegistersOf(probe.tracee().pid()) : std::string();
     }
 
     bool nextVisit(FreeReplay& replay) {

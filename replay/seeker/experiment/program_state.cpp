@@ -2,9 +2,60 @@
 
 #include "replay/seeker/process_state/loaded_files.h"
 
+#include <elf.h>
+#include <ranges>
+
 namespace stopline::experiment {
 
-ProgramState::ProgramState(seek::ProgramImage& image, seek::Probe& probe, std::uint64_t mostBytes) {
+namespace {
+
+template <typename Record>
+Record recordAt(verify::AddressSpace& space, seek::Address address) {
+    Record record{};
+    space.read(address, sizeof record).copy(reinterpret_cast<char*>(&record), sizeof record);
+    return record;
+}
+
+/// The file's thread-local variables, if they lie directly below `end`.
+verify::Range threadLocalsBelow(seek::Address end, verify::AddressSpace& space,
+                                const verify::LoadedFile& file) {
+    const auto header = recordAt<Elf64_Ehdr>(space, file.extent.begin);
+    for (std::size_t i = 0; i < header.e_phnum; ++i) {
+        const auto segment =
+            recordAt<Elf64_Phdr>(space, file.extent.begin + header.e_phoff + i * sizeof(Elf64_Phdr));
+        if (segment.p_type == PT_TLS) {
+            const std::uint64_t alignment = std::max<std::uint64_t>(segment.p_align, 1);
+            const seek::Address begin = (end - segment.p_memsz) / alignment * alignment;
+            return {begin, begin + segment.p_memsz};
+        }
+    }
+    return {end, end};
+}
+
+/// The main thread's variables lie among this memory. Below the thread pointer come those of the program, and
+/// then those of the preloaded libraries. The latter change at each call, as libc's record of the thread can.
+std::vector<verify::Range> mappedData(verify::AddressSpace& space, const verify::LoadedFiles& files,
+                                      seek::Address threadPointer) {
+    constexpr std::uint64_t kThreadRecordBytes = 2368;
+    std::vector<verify::Range> ranges = space.unmanagedParts();
+    verify::cutOut(ranges, {threadPointer, threadPointer + kThreadRecordBytes});
+    verify::Range locals{threadPointer, threadPointer};
+    if (!files.all().empty()) {
+        locals = threadLocalsBelow(threadPointer, space, files.all().front());
+    }
+    for (const verify::LoadedFile& file : std::views::reverse(files.all())) { // the order of loading
+        if (verify::fileNameOf(file.path).starts_with("libstopline-")) {
+            locals = threadLocalsBelow(locals.begin, space, file);
+            verify::cutOut(ranges, locals);
+        }
+    }
+    return ranges;
+}
+
+} // namespace
+
+ProgramState::ProgramState(seek::ProgramImage& image, seek::Probe& probe, std::uint64_t mostBytes,
+                           Extent extent) {
     constexpr std::size_t kMostFrames = 256;
     verify::AddressSpace space(probe.tracee().pid());
     const verify::LoadedFiles files(probe.tracee().pid(), space);
@@ -35,6 +86,9 @@ ProgramState::ProgramState(seek::ProgramImage& image, seek::Probe& probe, std::u
         std::ranges::for_each(file.runtimeData, add);
     }
     std::ranges::for_each(space.blocks(), add);
+    if (extent == Extent::Whole) {
+        std::ranges::for_each(mappedData(space, files, probe.registers().threadPointer()), add);
+    }
 }
 
 std::vector<seek::Address> ProgramState::differences(const ProgramState& other, std::size_t most) const {

@@ -6,8 +6,14 @@ namespace stopline::experiment {
 
 /// A copy of the program's own memory in a probe, without that of MPI and of Stopline.
 struct ProgramState {
+    enum class Extent : std::uint8_t {
+        Variables,
+        Whole, ///< also thread-local variables, and memory that the program has mapped itself
+    };
+
     /// Memory beyond `mostBytes` is left out.
-    ProgramState(seek::ProgramImage& image, seek::Probe& probe, std::uint64_t mostBytes);
+    ProgramState(seek::ProgramImage& image, seek::Probe& probe, std::uint64_t mostBytes,
+                 Extent extent = Extent::Variables);
 
     std::vector<seek::Cell>
         cells; ///< the stack, the variables of the program and its runtimes, and the heap blocks

@@ -112,6 +112,19 @@ std::unordered_set<Address> chunksInFastBins(AddressSpace& space, Address bins) 
 
 } // namespace
 
+void cutOut(std::vector<Range>& ranges, Range hole) {
+    std::vector<Range> rest;
+    for (const Range one : ranges) {
+        for (const Range part : {Range{one.begin, std::min(one.end, hole.begin)},
+                                 Range{std::max(one.begin, hole.end), one.end}}) {
+            if (part.begin < part.end) {
+                rest.push_back(part);
+            }
+        }
+    }
+    ranges = std::move(rest);
+}
+
 AddressSpace::AddressSpace(int pid)
     : m_memory(pid),
       m_pagemap(::open(("/proc/" + std::to_string(pid) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)),
@@ -315,6 +328,17 @@ std::vector<Range> AddressSpace::blocks() {
         }
     }
     return all;
+}
+
+std::vector<Range> AddressSpace::unmanagedParts() {
+    std::ignore = blocks(); // it scans the mappings
+    std::vector<Range> parts;
+    for (const auto& [begin, found] : m_blocks) {
+        for (const Range range : found.other) {
+            std::ranges::copy(touchedParts(range), std::back_inserter(parts));
+        }
+    }
+    return parts;
 }
 
 } // namespace stopline::verify

@@ -21,6 +21,8 @@ struct Range {
     friend bool operator==(const Range&, const Range&) = default;
 };
 
+void cutOut(std::vector<Range>& ranges, Range hole);
+
 /// The memory of a process that stands still, with the blocks of glibc's malloc in it.
 class AddressSpace {
   public:
@@ -43,6 +45,8 @@ class AddressSpace {
     [[nodiscard]] std::optional<Range> blockAt(Address address);
     /// All of malloc's blocks in use, ascending.
     [[nodiscard]] std::vector<Range> blocks();
+    /// The touched pages of private memory that belongs to no library, no stack and no heap of malloc.
+    [[nodiscard]] std::vector<Range> unmanagedParts();
     /// For the data of a library, which the kernel can merge with other anonymous mappings.
     void reserve(Range range) { m_reserved.push_back(range); }
 

@@ -37,19 +37,6 @@ bool replacesMalloc(const std::string& path, const debuginfo::ElfFile& elf) {
     return !matchesAny(fileNameOf(path), {"libstopline-*", "ld-*", "libc[.-]*"}) && elf.exports("malloc");
 }
 
-void cutOut(std::vector<Range>& ranges, Range hole) {
-    std::vector<Range> rest;
-    for (const Range one : ranges) {
-        for (const Range part : {Range{one.begin, std::min(one.end, hole.begin)},
-                                 Range{std::max(one.begin, hole.end), one.end}}) {
-            if (part.begin < part.end) {
-                rest.push_back(part);
-            }
-        }
-    }
-    ranges = std::move(rest);
-}
-
 struct OpenFile {
     std::unique_ptr<debuginfo::ElfFile> elf;
     debuginfo::DataLayout layout;

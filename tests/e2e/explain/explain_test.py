@@ -59,6 +59,15 @@ class Tests(ExplainCase):
         self.fault("spin")
         self.assertEqual(self.expect("confirmed", "SPIN", role="traced")["steps"][0]["rank"], 1)
 
+    def test_hidden_progress(self):
+        program = self.build("hidden_progress.c", options="-O2")
+        for place in ("x87", "thread", "mapping"):
+            with self.subTest(place):
+                reply = self.explain("--timeout", 3, *job(program, place, ranks=1))
+                self.assertEqual(reply["kind"], "unfinished", reply)
+                self.assertRegex(str(reply), "may make no progress|may only be slow")
+                self.assertNotIn("never ends", str(reply))
+
     def test_slow_job(self):
         reply = self.fault("slow", "--timeout", 8)
         self.assertEqual((reply["kind"], reply["result"]), ("unfinished", "no cause found"))
