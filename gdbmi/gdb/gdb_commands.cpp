@@ -182,7 +182,9 @@ void CommandQueue::transmit(Command command) {
 }
 
 void CommandQueue::answer(Record record) {
-    m_silent = false;
+    if (std::exchange(m_silent, false)) {
+        emit overdueChanged(false);
+    }
     if (!record.token) {
         qCWarning(gdbmiLog) << "result without token dropped:" << record.name.c_str();
         return;
@@ -352,6 +354,7 @@ void CommandQueue::timeOut(std::size_t index) {
     failLater(std::move(sent.command), error);
     if (!m_silent) {
         m_silent = true;
+        emit overdueChanged(true);
         std::list<Command> waiting;
         waiting.swap(m_waiting);
         for (Command& command : waiting) {

@@ -88,6 +88,7 @@ class CommandQueue : public QObject {
   signals:
     void send(const QByteArray& line);
     void notResponding(const QString& why);
+    void overdueChanged(bool isOverdue);
     /// After it had said that the program runs, gdb has failed to let it go on.
     void resumeTakenBack(const QString& error);
 

@@ -70,6 +70,7 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
         transport->send(readLimit.around(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())}))));
     });
     QObject::connect(&queue, &CommandQueue::notResponding, q, &GdbSession::notResponding);
+    QObject::connect(&queue, &CommandQueue::overdueChanged, q, &GdbSession::overdueChanged);
     QObject::connect(&queue, &CommandQueue::resumeTakenBack, q,
                      [this](const QString& error) { resumeTakenBack(error); });
     queue.setAdmission([this](const Command& command) -> std::optional<Error> {

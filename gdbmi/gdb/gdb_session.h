@@ -254,6 +254,8 @@ class GdbSession : public QObject {
     void died(const QString& why);
     /// A request has had no answer for the watchdog's time: `why` names it. gdb may still come back.
     void notResponding(const QString& why);
+    /// True when a request misses its deadline, and false when gdb answers again.
+    void overdueChanged(bool isOverdue);
 
   private:
     struct Impl;

@@ -14,6 +14,7 @@
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/job/overdue_gdb.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -75,6 +76,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     m_view.rank = rank;
     m_view.phase = RankPhase::Starting;
     m_view.host = link->hello().remote ? link->hello().host : QString();
+    m_overdue = new OverdueGdb(*link, this);
     startGdb(QStringLiteral("gdb %1.%2").arg(rankText(rank)).arg(config.incarnation.value()));
     if (const QString folder = qEnvironmentVariable("STOPLINE_TRANSCRIPTS"); !folder.isEmpty()) {
         m_gdb->recordTranscript(QStringLiteral("%1/rank%2.%3.mi").arg(folder).arg(rankText(rank)).arg(
@@ -168,6 +170,7 @@ RankProcess::~RankProcess() {
 void RankProcess::startGdb(const QString& name) {
     m_gdb = new mi::GdbSession(m_link->gdb(), this);
     m_gdb->setObjectName(name);
+    m_overdue->watch(*m_gdb);
     StatementFrames::of(*this).follow(*m_gdb);
     if (m_link->hello().remote) {
         m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage

@@ -21,6 +21,7 @@
 namespace stopline::replay {
 
 class AgentTracer;
+class OverdueGdb;
 class DeferredGdb;
 
 using seek::Mark;
@@ -231,6 +232,7 @@ class RankProcess : public QObject {
     AgentTracer* m_tracer = nullptr;
     std::optional<Takeover> m_takeover;
     int m_gdbLosses = 0; ///< since the rank was last stopped under a working gdb
+    OverdueGdb* m_overdue = nullptr;
     bool m_gdbRuns = false; ///< the last state of a living gdb
     RankView m_view;
     mi::StopEvent m_lastStop;

@@ -1,9 +1,37 @@
 #include "replay/rewind/frame_values.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/rewind/arrival_check.h"
 
+#include <QJsonArray>
+#include <QJsonObject>
+
 namespace stopline::replay {
+
+namespace {
+
+void readScalars(RankProcess& rank, const mi::Frame& frame, const mi::GdbSession::Handler<std::map<QString, QString>>& handler) {
+    if (!source::isFortranFile(frame.file.toStdString())) {
+        rank.gdb()->scalars(rank.thread(), frame.level, handler);
+        return;
+    }
+    mi::callHelper(*rank.gdb(), {rank.thread(), frame.level}, "scalars.of_frame", {}, [handler](const Result<QJsonValue>& reply) {
+        if (!reply) {
+            handler(reply.error());
+            return;
+        }
+        const QJsonObject listed = reply.value().toObject();
+        std::map<QString, QString> values;
+        for (const QString& name : listed.keys()) {
+            values[name] = listed[name].toString();
+        }
+        handler(values);
+    });
+}
+
+} // namespace
 
 void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::function<void(FrameValues)> done) {
     constexpr int kFrames = 4; // as far out as the counter of the loop around a call may well be
@@ -17,7 +45,7 @@ void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::f
         }
         answered.begin();
         const int own = frame.level < inlined ? frame.level - inlined : number++;
-        rank->gdb()->scalars(rank->thread(), frame.level, [read, answered, own](const auto& values) {
+        readScalars(*rank, frame, [read, answered, own](const auto& values) {
             if (values && *read) {
                 for (const auto& [name, value] : values.value()) {
                     (**read)[{own, name.toStdString()}] = value.toStdString();

@@ -170,6 +170,9 @@ void AgentLink::leaveOrder() {
 void AgentLink::stopRank() {
     m_impl->command("stop");
 }
+void AgentLink::checkStuckGdb(bool isFirst) {
+    m_impl->send(Channel::Command, Fields{{"do", "stuckgdb"}, {"first", isFirst ? "1" : "0"}});
+}
 void AgentLink::restartGdb(bool resumeRank) {
     m_impl->transport->reopen();
     m_impl->send(Channel::Command, Fields{{"do", "newgdb"}, {"resume", resumeRank ? "1" : "0"}});

@@ -114,6 +114,8 @@ class AgentLink : public QObject {
     /// Starts a new gdb on the same transport, after the last one has ended. A rank that was stopped at the loss
     /// stays so, unless `resumeRank` is set.
     void restartGdb(bool resumeRank);
+    /// gdb has missed a deadline; see StuckGdb::check().
+    void checkStuckGdb(bool isFirst);
     void kill();
     void finish();
     /// The rank has ended. The agent completes its output and files, and keeps its checkpoints until finish().

@@ -10,6 +10,7 @@
 #include "gdbmi/agent/host/descriptor_service.h"
 #include "gdbmi/agent/host/mpi_segments.h"
 #include "gdbmi/agent/host/signal_witness.h"
+#include "gdbmi/agent/program/live/stuck_gdb.h"
 #include "gdbmi/agent/program/seekers/peek_service.h"
 #include "gdbmi/agent/program/past/rewind_service.h"
 
@@ -179,6 +180,7 @@ class Session {
     bool m_exitAsked = false;
     bool m_gdbOutdated = false; ///< it is ended, or has been, because another process takes the rank's place
     std::string m_gdbLoss;      ///< how the last one died, while the rescued rank waits for a new one
+    StuckGdb m_stuckGdb;
 
     int m_stateEvent = -1;      ///< eventfd of the thread that waits for the mapping's state
     std::string m_lastState;    ///< what was told last, without the progress

@@ -188,7 +188,7 @@ void Session::gdbEnded(int status) {
         const std::string obstacle = m_exitAsked ? "" : rescueFromDeadGdb(rankPid(), !m_hold.stoppedByGdb());
         if (!m_exitAsked && obstacle.empty()) {
             m_hold.stopped(monotonicNs());
-            m_gdbLoss = statusText(status);
+            m_gdbLoss = m_stuckGdb.takeEndText(status);
             return;
         }
         killRank();

@@ -145,6 +145,8 @@ void Session::obey(const Fields& command) {
         }
     } else if (what == "kill") {
         killAll();
+    } else if (what == "stuckgdb") {
+        m_stuckGdb.check(m_gdb.pid, rankPid(), numberField(command, "first", 0) != 0);
     } else if (what == "newgdb") {
         restartGdb(numberField(command, "resume", 0) != 0);
     } else if (what == "finish") {

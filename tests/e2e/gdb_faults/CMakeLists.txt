@@ -13,7 +13,9 @@ stopline_mpi_program(${here}/calls COMPILER ${STOPLINE_MPICC} SOURCES programs/c
 stopline_mpi_program(${here}/vectors COMPILER ${STOPLINE_MPICC} SOURCES ../inspect/programs/vectors.c)
 stopline_mpi_program(${here}/lost_argument COMPILER ${STOPLINE_MPIFORT} SOURCES programs/lost_argument.f90
     OPTIONS -O2 -fno-inline -fno-ipa-sra -fno-ipa-cp)
-add_custom_target(gdb_faults_programs ALL DEPENDS imitation ${here}/calls ${here}/vectors ${here}/lost_argument)
+stopline_mpi_program(${here}/lost_string COMPILER ${STOPLINE_MPIFORT} SOURCES programs/lost_string.f90 OPTIONS -O2)
+add_custom_target(gdb_faults_programs ALL DEPENDS imitation ${here}/calls ${here}/vectors ${here}/lost_argument
+    ${here}/lost_string)
 
 stopline_case_tests(gdb_faults gdb_faults openmpi ${MPIRUN_OPENMPI} .
-    "calls_with_amx|calls_without_the_library|vectors_on_amd|lost_argument|endless_read")
+    "calls_with_amx|calls_without_the_library|vectors_on_amd|lost_argument|lost_string|endless_read")

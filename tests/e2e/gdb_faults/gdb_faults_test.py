@@ -20,6 +20,15 @@ class Endless:
 gdb.pretty_printers.append(lambda value: Endless() if value.type.tag == "cell" else None)
 end
 """
+# No signal interrupts it.
+STUCK_COMMAND = """python
+import itertools
+class Stuck(gdb.Function):
+    def invoke(self):
+        return sum(itertools.repeat(0))
+Stuck("stuck")
+end
+"""
 needs_avx512 = unittest.skipUnless("avx512f" in Path("/proc/cpuinfo").read_text(), "needs AVX-512")
 
 
@@ -100,6 +109,36 @@ class Tests(Case):
                              "expect print i = 7", *job(BUILT / "lost_argument", ranks=1))
         self.assertEqual(len(re.findall(r"\bh = .*<optimized out>", output)), 2, output)
         self.assertEqual(output.count("h is optimised out here"), 2, output)
+
+    def test_lost_string(self):
+        output = self.script('run; wait exited; goto-output "total" rank 0; focus 0; locals; print subtitle; '
+                             "origin total rank 0", *job(BUILT / "lost_string"))
+        self.assertEqual(len(re.findall(r"title = .*<optimized out>", output)), 3, output)
+        self.assertIn(place("total = 2.5d0", "programs/lost_string.f90"), output)
+        self.assertNotIn("replaced", output)
+
+    def expect_new_gdb(self, moves):
+        (self.gates / "gdbinit").write_text(STUCK_COMMAND)
+        self.environment.update(STOPLINE_GDBINIT=str(self.gates / "gdbinit"), STOPLINE_READ_SECONDS="2")
+        output = self.script(f"break {STEP} if step >= 2; run; wait; {moves}-print $stuck(); -print step; "
+                             f"expect print step = 2; continue; wait; expect print step = 3; {FINISH}",
+                             "--wait", 200, *CALLS)
+        self.assertIn("ended with a timeout and has been replaced. The rank is still stopped at the same place", output)
+        self.assertIn("total 12,", output)
+
+    def test_stuck_gdb(self):
+        self.expect_new_gdb("")
+
+    def test_stuck_gdb_in_the_past(self):
+        self.expect_new_gdb("continue; wait; undo; ")
+
+    def test_slow_call_keeps_its_gdb(self):
+        self.environment["STOPLINE_READ_SECONDS"] = "2"
+        output = self.script(f"break {STEP} if step == 2; run; wait; -print pause_for(28); expect print step = 2; "
+                             f"{FINISH}", "--wait", 200, *CALLS)
+        self.assertIn("has not answered", output)
+        self.assertNotIn("replaced", output)
+        self.assertIn("total 12,", output)
 
     def test_endless_read(self):
         (self.gates / "gdbinit").write_text(ENDLESS_PRINTER)

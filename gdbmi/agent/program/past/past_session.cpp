@@ -61,6 +61,8 @@ void PastSession::obey(const Fields& command) {
         storeAndWake(m_process->header().release, 1);
     } else if (what == "stop" && m_process->pid() > 0) {
         ::syscall(SYS_tgkill, m_process->pid(), m_process->pid(), SIGSTOP);
+    } else if (what == "stuckgdb") {
+        m_stuckGdb.check(m_gdb.pid(), m_process->pid(), numberField(command, "first", 0) != 0);
     } else if (what == "newgdb" && numberField(command, "resume", 0) != 0) {
         m_process->fail(kLostGdb); // it was still on its way to its place
     } else if (what == "poll") {
@@ -71,7 +73,7 @@ void PastSession::obey(const Fields& command) {
 void PastSession::onGdbEnded(int status) {
     if (std::exchange(m_attachAsked, false) && m_process->pid() > 0 &&
         rescueFromDeadGdb(m_process->pid(), true).empty()) {
-        m_gdbLoss = statusText(status);
+        m_gdbLoss = m_stuckGdb.takeEndText(status);
     } else {
         m_process->fail(kLostGdb);
     }

@@ -4,6 +4,7 @@
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/check_messages.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/live/stuck_gdb.h"
 #include "gdbmi/agent/program/logs/output_copy.h"
 #include "gdbmi/agent/program/past/busy_workers.h"
 #include "gdbmi/agent/program/past/checkpoint_set.h"
@@ -56,6 +57,7 @@ class PastSession {
     bool m_hasArrived = false;
     bool m_attachAsked = false; ///< of the present gdb
     std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches
+    StuckGdb m_stuckGdb;
 };
 
 } // namespace stopline::agent

@@ -1,6 +1,7 @@
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 struct cell {
     int number;
@@ -8,6 +9,10 @@ struct cell {
 
 int twice(int k) {
     return 2 * k;
+}
+
+unsigned pause_for(unsigned seconds) {
+    return sleep(seconds);
 }
 
 int main(int argc, char** argv) {

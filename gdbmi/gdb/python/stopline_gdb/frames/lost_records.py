@@ -1,5 +1,8 @@
-"""Fortran variables of derived type that are not in memory. gdb aborts at their pointer and allocatable arrays."""
-from typing import Any, Optional
+"""Fortran variables that are not in memory.
+
+gdb aborts at the pointer and allocatable arrays of such a record, and prints such a string for ever.
+"""
+from typing import Any, Union
 
 import gdb  # type: ignore
 
@@ -29,5 +32,19 @@ class _Printer:
         return "( " + ", ".join(f"{name} = {text}" for name, text in parts.items()) + " )"
 
 
-def printer_for(value: Any) -> Optional[_Printer]:
+def _is_lost_string(value: Any) -> bool:
+    kind = value.type.strip_typedefs()
+    if kind.code == gdb.TYPE_CODE_ARRAY:  # gdb makes this of a string that has lost only its length
+        return bool(kind.sizeof == 0 and str(kind) == "character (*)")
+    return bool(kind.code == gdb.TYPE_CODE_STRING and value.address is None and value.is_optimized_out)
+
+
+class _LostString:
+    def to_string(self) -> str:
+        return _LOST
+
+
+def printer_for(value: Any) -> Union[_Printer, _LostString, None]:
+    if _is_lost_string(value):
+        return _LostString()
     return _Printer(value) if is_lost(value) else None
