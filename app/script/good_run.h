@@ -1,10 +1,16 @@
 #pragma once
 
 #include "replay/job/launch_spec.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Where `keep-good` keeps the good run of this program. The file need not exist.
 [[nodiscard]] QString goodRunPath(const replay::LaunchSpec& launch);
+/// A sentence that says how this run has failed or hangs. Empty if it has not.
+[[nodiscard]] QString
+whyRunIsNotGood(replay::Uses<replay::RankApi, replay::FindingApi, replay::RecordingApi> session);
+/// Gives a recording a second name that is not in use yet, and returns it.
+[[nodiscard]] Result<QString> keepFormerGoodRun(const QString& path);
 
 } // namespace stopline::app

@@ -53,15 +53,21 @@ bool DiscardGuard::undoLeavesJob() const {
 }
 
 std::optional<Question> DiscardGuard::questionFor(const QString& verb) const {
-    if (!m_attended || !m_toggle->isChecked() || m_session.ranks().isExternal()) {
+    if (!m_attended || m_session.ranks().isExternal()) {
         return std::nullopt;
     }
     if (const QFileInfo good(verb == u"keep-good" ? goodRunPath(m_session.job().launch()) : QString());
         good.exists()) {
-        return Question{
-            tr("Replace the good run?"),
-            tr("This run replaces the good run from %1.").arg(good.lastModified().toString(u"d MMMM, HH:mm")),
-            tr("&Replace")};
+        const QString flaw = whyRunIsNotGood(m_session);
+        const QString effect =
+            tr("This run replaces the good run from %1.").arg(good.lastModified().toString(u"d MMMM, HH:mm"));
+        if (m_toggle->isChecked() || !flaw.isEmpty()) {
+            return Question{tr("Replace the good run?"), (flaw + u"\n\n"_s + effect).trimmed(),
+                            tr("&Replace")};
+        }
+    }
+    if (!m_toggle->isChecked()) {
+        return std::nullopt;
     }
     const bool retired = m_session.ranks().retired();
     const bool lives = m_session.ranks().jobExists() && !retired;
@@ -123,6 +129,7 @@ void DiscardGuard::confirm(const QString& verb, const Proceed& proceed) {
         return;
     }
     auto* never = new QCheckBox(tr("Do &not ask again (see the Session menu)"));
+    never->setChecked(!m_toggle->isChecked());
     const auto answer = [this, never, proceed](bool yes) {
         m_dialog.clear();
         if (yes) { // after Cancel, a ticked box could mean "never do this"

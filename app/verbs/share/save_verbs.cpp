@@ -109,6 +109,12 @@ Task<> keepGoodVerb(Context& c) {
     if (c.line.words.isEmpty()) {
         QDir().mkpath(QFileInfo(request.file).path());
     }
+    if (const QString flaw = whyRunIsNotGood(c.session);
+        !flaw.isEmpty() && QFileInfo(request.file).isFile()) {
+        const Result<QString> kept = keepFormerGoodRun(request.file);
+        const QString former = co_await kept;
+        c.warn(u"%1 It replaces the good run, which stays as %2."_s.arg(flaw, former));
+    }
     co_await saveRun(c, request);
     compare::Options options = c.session.comparison().options();
     options.reference = request.file;

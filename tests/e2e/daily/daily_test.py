@@ -110,6 +110,17 @@ class Tests(Case):
         self.assertEqual(output.count("No symptom found."), 1, output)
         self.expect_cause((self.folder / "why.txt").read_text())
 
+    def test_failed_run_keeps_the_good_one(self) -> None:
+        self.build()
+        keep = "keep-good good.stopline"
+        self.assertNotIn("warning", self.script(f"run; wait exited; {keep}; {keep}", *JOB))
+        good = (self.folder / "good.stopline").read_bytes()
+        self.build(TEXT.replace("1.0 * step", "step < 3 ? step : MPI_Abort(MPI_COMM_WORLD, 1)"))
+        output = self.script(f"run; wait; {keep}; rollback; {keep}", *JOB)
+        self.assertEqual(re.findall(r"has failed\. It replaces the good run, which stays as (.*)\.", output),
+                         ["good-former-1.stopline", "good-former-2.stopline"], output)
+        self.assertEqual((self.folder / "good-former-1.stopline").read_bytes(), good)
+
     def test_recording_keeps_its_program(self) -> None:
         self.build()
         self.stopline("record", "--data=all", "-o", "good.stopline", *JOB)
