@@ -47,6 +47,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     connect(&m_due, &QTimer::timeout, this, &StepBar::refresh);
     connect(m_slider, &QSlider::valueChanged, this, &StepBar::moveTo);
     connect(m_number, &QSpinBox::valueChanged, this, &StepBar::moveTo);
+    connect(m_number, &QSpinBox::editingFinished, m_number, &QWidget::clearFocus);
     connect(m_slider, &QSlider::sliderMoved, this, [this](int number) {
         const QSignalBlocker quiet(m_number);
         m_number->setValue(number);

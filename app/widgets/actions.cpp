@@ -6,6 +6,7 @@
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
+#include "app/widgets/move_queue.h"
 #include "replay/history/describe/words.h"
 #include "app/widgets/history_name.h"
 
@@ -25,7 +26,8 @@ constexpr const char* kWhyNot = "stoplineWhyNot";
 
 Actions::Actions(replay::UsesAll session, QWidget* window)
     : QObject(window), m_session(session), m_window(window),
-      m_commands(new CommandLauncher(session, new DiscardGuard(session, window), this)) {
+      m_commands(new CommandLauncher(session, new DiscardGuard(session, window), this)),
+      m_moves(new MoveQueue(m_commands)) {
     const auto key = [](const char* text) { return QKeySequence(QString::fromLatin1(text)); };
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),
                  tr("Choose the program, the number of ranks and how they are started"));
@@ -122,6 +124,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
              tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
                  tr("End the operation; the ranks stay where they are"));
+    connect(cancel, &QAction::triggered, m_moves, &MoveQueue::clear);
     connect(cancel, &QAction::triggered, m_commands, &CommandLauncher::cancel);
     connect(m_commands, &CommandLauncher::progressChanged, this, &Actions::update);
 
@@ -381,9 +384,12 @@ void Actions::nameAll() {
 void Actions::bind(QAction* action, const char* command, Verb verb) {
     const Binding binding{action, QString::fromLatin1(command), verb};
     connect(action, &QAction::triggered, this, [this, binding] {
-        emit commandGiven(binding.verb);
-        m_commands->start(binding.command);
+        m_moves->perform(binding.command, [this, binding] {
+            emit commandGiven(binding.verb);
+            m_commands->start(binding.command);
+        });
     });
+    action->setAutoRepeat(!MoveQueue::isRelativeMove(binding.command)); // a held key would queue dozens
     m_bindings << binding;
 }
 
@@ -438,7 +444,7 @@ void Actions::update() {
     setWhyNot(debugBuild, m_commands->whyNot(QStringLiteral("check-memory"))); // both replay the data log
     for (const auto& [action, command, verb] : std::as_const(m_bindings)) {
         QString text = action->text();
-        QString why = m_commands->whyNot(command);
+        QString why = m_moves->defers(command) ? QString() : m_commands->whyNot(command);
         switch (verb) {
         case Verb::Kill: {
             const RankTable::External external = m_session.ranks().external();

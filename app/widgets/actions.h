@@ -14,6 +14,7 @@ namespace stopline::app {
 
 class CommandLauncher;
 class KeyBindings;
+class MoveQueue;
 
 /// Keys are those of the conventions (F5, F10, F11, …) or what the user has made of them. Each action has a
 /// name. Actions that act on the session start a command of the registry, and are enabled while it is
@@ -137,6 +138,7 @@ class Actions : public QObject {
     QVector<QAction*> m_all;
     KeyBindings* m_keys;
     CommandLauncher* m_commands;
+    MoveQueue* m_moves;
     struct Binding {
         QAction* action;
         QString command;

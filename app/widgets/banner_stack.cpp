@@ -10,11 +10,23 @@
 
 namespace stopline::app {
 
-BannerStack::BannerStack(QWidget* parent) : QWidget(parent), m_more(new QToolButton(this)) {
+BannerStack::BannerStack(QWidget* messages, QWidget* parent)
+    : QWidget(parent), m_messages(messages), m_more(new QToolButton(this)) {
     m_more->setObjectName(QStringLiteral("moreBanners"));
     m_more->setToolTip(tr("Show the next notice"));
     m_more->setAutoRaise(true);
-    auto* row = new QHBoxLayout(this);
+    auto* column = new QVBoxLayout;
+    column->setSpacing(0);
+    column->addWidget(m_strip);
+    column->addWidget(messages);
+    auto* whole = new QHBoxLayout(this);
+    whole->setContentsMargins({});
+    whole->setSpacing(0);
+    whole->addLayout(column);
+    whole->addStrut(2 * fontMetrics().height() + 6);
+    messages->hide();
+    messages->installEventFilter(this);
+    auto* row = new QHBoxLayout(m_strip);
     row->setContentsMargins({});
     row->setSpacing(0);
     row->addWidget(m_hint, 1);
@@ -22,7 +34,6 @@ BannerStack::BannerStack(QWidget* parent) : QWidget(parent), m_more(new QToolBut
     m_hint->setIndent(12);
     m_hint->setForegroundRole(QPalette::PlaceholderText);
     m_hint->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
-    row->addStrut(2 * fontMetrics().height() + 6);
     connect(m_more, &QToolButton::clicked, this, [this] {
         m_wanted << m_wanted.takeFirst();
         present();
@@ -38,7 +49,7 @@ void BannerStack::add(QWidget* banner) {
     inside->addWidget(banner);
     banner->hide();
     banner->installEventFilter(this);
-    qobject_cast<QBoxLayout*>(layout())->insertWidget(0, frame, 1);
+    qobject_cast<QBoxLayout*>(m_strip->layout())->insertWidget(0, frame, 1);
     m_all << banner;
     present();
 }
@@ -47,7 +58,7 @@ bool BannerStack::eventFilter(QObject* watched, QEvent* event) {
     if (event->type() == QEvent::ShowToParent || event->type() == QEvent::HideToParent) {
         auto* widget = qobject_cast<QWidget*>(watched);
         m_wanted.removeOne(widget);
-        if (event->type() == QEvent::ShowToParent) {
+        if (event->type() == QEvent::ShowToParent && widget != m_messages) {
             const auto* banner = dynamic_cast<const Banner*>(widget);
             m_wanted.insert(banner != nullptr && banner->isMinor() ? m_wanted.size() : 0, widget);
         }
@@ -63,6 +74,7 @@ void BannerStack::present() {
     m_more->setText(tr("%1 more").arg(m_wanted.size() - 1));
     m_more->setVisible(m_wanted.size() > 1);
     m_hint->setVisible(m_wanted.isEmpty());
+    m_strip->setVisible(!m_wanted.isEmpty() || m_messages->isHidden());
 }
 
 } // namespace stopline::app

@@ -11,7 +11,8 @@ namespace stopline::app {
 /// others. The banners show and hide themselves as usual.
 class BannerStack : public QWidget {
   public:
-    explicit BannerStack(QWidget* parent);
+    /// Takes ownership of `messages`, which covers no banner: it appears below one, or in place of the hint.
+    BannerStack(QWidget* messages, QWidget* parent);
     /// Fills the strip while no banner does, so that the source never moves.
     void setHint(const QString& text) { m_hint->setText(text); }
     /// Takes ownership.
@@ -23,6 +24,8 @@ class BannerStack : public QWidget {
   private:
     void present();
 
+    QWidget* m_messages;
+    QWidget* m_strip = new QWidget(this);
     QToolButton* m_more;
     QLabel* m_hint = new QLabel(this);
     QList<QWidget*> m_all;

@@ -73,6 +73,11 @@ void CommandLauncher::cancel() {
     }
 }
 
+bool CommandLauncher::isAtWork(const QString& verb) const {
+    const Invocation* latest = m_latest.value(verb);
+    return latest != nullptr && !latest->isFinished();
+}
+
 QString CommandLauncher::whyNot(const QString& command) {
     return m_dispatcher.whyNot(lineOf(command));
 }

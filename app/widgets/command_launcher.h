@@ -21,6 +21,8 @@ class CommandLauncher : public QObject {
     /// For arguments that may contain blanks or quotes, such as file names.
     void start(const QString& verb, const QStringList& words);
     [[nodiscard]] QString whyNot(const QString& command);
+    /// A command with this verb has started and not yet replied.
+    [[nodiscard]] bool isAtWork(const QString& verb) const;
 
     /// The latest report of a command that is still at work; empty if there is none.
     [[nodiscard]] const QString& progress() const { return m_progress; }

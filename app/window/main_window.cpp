@@ -51,6 +51,7 @@
 #include "replay/session/api/comparison_api.h"
 #include "viewer/widget/diagram_widget.h"
 
+#include <QAbstractSpinBox>
 #include <QApplication>
 #include <QCloseEvent>
 #include <QDir>
@@ -96,6 +97,9 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
         field->installEventFilter(this);
         connect(field, &QLineEdit::returnPressed, field, [field] { field->setModified(false); });
     }
+    for (auto* number : findChildren<QAbstractSpinBox*>()) {
+        number->installEventFilter(this);
+    }
     updateStrip();
     updateTitle();
 }
@@ -119,9 +123,9 @@ void MainWindow::buildCentre() {
     splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
-    m_banners = new BannerStack(centre);
+    m_banners = new BannerStack(m_bar, centre);
     for (QWidget* banner :
-         QList<QWidget*>{m_bar, new DeadlockBanner(m_session, m_look, centre),
+         QList<QWidget*>{new DeadlockBanner(m_session, m_look, centre),
                          new FailureBanner(m_session, m_look, centre),
                          new PastBanner(m_session, m_look, m_actions, centre),
                          new GoodRunOffer(m_session, m_actions, m_memory == Memory::Keep, centre),
@@ -315,10 +319,11 @@ QString MainWindow::hint() const {
                     "it came from.");
 }
 
-/// Undo and Redo belong to a text field only while the user is editing it.
+/// Undo and Redo belong to a text field only while the user is editing it, and never to a number field.
 bool MainWindow::eventFilter(QObject* watched, QEvent* event) {
-    if (const auto* field = qobject_cast<QLineEdit*>(watched);
-        field != nullptr && event->type() == QEvent::ShortcutOverride && !field->isModified()) {
+    const auto* field = qobject_cast<QLineEdit*>(watched);
+    const bool isNumber = qobject_cast<QAbstractSpinBox*>(watched) != nullptr;
+    if (event->type() == QEvent::ShortcutOverride && (isNumber || (field != nullptr && !field->isModified()))) {
         const auto* key = static_cast<QKeyEvent*>(event);
         return key->matches(QKeySequence::Undo) || key->matches(QKeySequence::Redo);
     }

@@ -45,12 +45,8 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
             });
     connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
     connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
-        if (!m_session.stoplines().point()) {
-            setPoint(false);
-        }
         chooseFrontier(future ? Frontier::Future : Frontier::Past);
-        emit hovered(future ? tr("The future frontier is chosen: L makes it the stopline.")
-                            : tr("The past frontier is chosen: L makes it the stopline."));
+        m_session.stoplines().point() ? makeChosenFrontierTheStopline() : setStopline();
     });
     connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this] {
         // There the point is meant, which its menu has just set; F4 means the selected call.
@@ -64,9 +60,9 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     connect(m_diagram, &viewer::DiagramWidget::goRequested, this,
             [this] { perform(Verb::Go, QStringLiteral("go")); });
     connect(m_diagram, &viewer::DiagramWidget::undoRequested, this,
-            [this] { perform(Verb::Undo, QStringLiteral("undo")); });
+            [this] { trigger(m_actions->undo); });
     connect(m_diagram, &viewer::DiagramWidget::rollbackRequested, this,
-            [this] { perform(Verb::Rollback, QStringLiteral("rollback")); });
+            [this] { trigger(m_actions->rollback); });
     connect(m_diagram, &viewer::DiagramWidget::sourceRequested, this,
             [this](const CallRef& call) { m_look->selectCall(call, true); });
     connect(m_diagram, &viewer::DiagramWidget::callActivated, this, &DiagramPane::visit);
@@ -83,6 +79,9 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
             }
         }
         m_actions->setSelectionAvailable(m_look->call().has_value());
+        if (m_look->call() && hasCall(m_session.recording().timeline(), *m_look->call())) {
+            setStopline();
+        }
     });
     // Another execution: places on the axis of the one before mean nothing.
     connect(m_session.events(), &SessionEvents::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
@@ -217,6 +216,14 @@ void DiagramPane::perform(Verb verb, const QString& command) {
     }
 }
 
+void DiagramPane::trigger(QAction* action) {
+    if (action->isEnabled()) {
+        action->trigger();
+    } else {
+        emit hovered(action->statusTip());
+    }
+}
+
 void DiagramPane::visit(const CallRef& call) {
     if (const QString operation = m_session.control().operation(); !operation.isEmpty()) {
         emit hovered(tr("Not now: %1").arg(operation));
@@ -271,6 +278,7 @@ void DiagramPane::pickPoint(const Point& point) {
                                      .arg(rankText(point.call.rank))
                                      .arg(point.call.call.value())
                                      .arg(point.after ? u"after" : u"before"));
+    makeChosenFrontierTheStopline();
 }
 
 void DiagramPane::makeChosenFrontierTheStopline() {
@@ -284,10 +292,6 @@ void DiagramPane::preview(const std::optional<Cut>& places) {
 
 void DiagramPane::previewOnHover(QToolButton* button) {
     button->installEventFilter(this);
-    connect(button->menu(), &QMenu::hovered, this, [this](const QAction* action) {
-        preview(action == m_actions->rollback ? m_session.travel().rollbackTarget() : std::nullopt);
-    });
-    connect(button->menu(), &QMenu::aboutToHide, this, [this] { preview(std::nullopt); });
 }
 
 bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
@@ -297,6 +301,8 @@ bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
         const bool enter = event->type() == QEvent::Enter;
         if (action == m_actions->undo) {
             preview(enter ? m_session.travel().undoTarget() : std::nullopt);
+        } else if (action == m_actions->rollback) {
+            preview(enter ? m_session.travel().rollbackTarget() : std::nullopt);
         }
     }
     return QWidget::eventFilter(watched, event);

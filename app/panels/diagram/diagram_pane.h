@@ -58,6 +58,7 @@ class DiagramPane : public QWidget {
     void updateRows();
     void updateStops();
     void perform(replay::Verb verb, const QString& command);
+    void trigger(QAction* action);
     void pickPoint(const replay::Point& point);
     void makeChosenFrontierTheStopline();
 

@@ -33,7 +33,7 @@ GoBackGroup::GoBackGroup(const Actions& actions, DiagramPane* diagram, QWidget* 
     };
     add(actions.undo, tr("Undo"), {actions.redo});
     add(actions.reverse.at(1), tr("Line back"), actions.reverse);
-    add(actions.stepBack, tr("Step back"), {actions.stepForward, actions.rollback, actions.forward});
+    add(actions.rollback, tr("Message back"), {actions.forward, actions.stepBack, actions.stepForward});
 }
 
 } // namespace stopline::app

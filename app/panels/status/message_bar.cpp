@@ -94,9 +94,6 @@ void MessageBar::present(Severity severity, const QString& html) {
     m_html = html;
     m_text->setText(html);
     restyle();
-    if (!isVisible()) {
-        setVisible(false); // a new message comes to the front of a BannerStack
-    }
     setVisible(true);
 }
 

@@ -7,11 +7,13 @@ find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 add_executable(daily_window_test window_test.cpp)
 set_target_properties(daily_window_test PROPERTIES AUTOMOC ON)
 target_link_libraries(daily_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
-target_compile_definitions(daily_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs")
+target_compile_definitions(daily_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
+    DEMO="${CMAKE_BINARY_DIR}/demo/rows")
+add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
 add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime coloursFreeFormByItsText)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
     arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
-set_tests_properties(e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
+set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
     LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000")
 set_tests_properties(e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES LABELS "daily;long")

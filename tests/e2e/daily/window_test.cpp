@@ -1,5 +1,6 @@
 // Time steps, edits and good runs in a window of a laptop's size. STOPLINE_SCREENSHOTS names a directory for
 // pictures.
+#include "app/panels/status/message_bar.h"
 #include "app/window/main_window.h"
 
 #include "app/panels/diagram/diagram_pane.h"
@@ -25,12 +26,15 @@
 #include <QIODevice>
 #include <QLabel>
 #include <QLineEdit>
+#include <QMenu>
+#include <QMenuBar>
 #include <QPlainTextEdit>
 #include <QPoint>
 #include <QProcess>
 #include <QRect>
 #include <QSettings>
 #include <QSlider>
+#include <QSpinBox>
 #include <QTemporaryDir>
 #include <QTest>
 #include <QTextBrowser>
@@ -93,6 +97,37 @@ class DailyWindowTest : public QObject {
         SOON(button(text) != nullptr);
         QTest::mouseClick(button(text), Qt::LeftButton);
     }
+    void clickInMenu(QAction* action) {
+        QMenuBar* bar = m_window->menuBar();
+        for (QAction* title : bar->actions()) {
+            if (QMenu* menu = title->menu(); menu != nullptr && menu->actions().contains(action)) {
+                QTest::mouseClick(bar, Qt::LeftButton, {}, bar->actionGeometry(title).center());
+                SOON(menu->isVisible());
+                QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(action).center());
+                return;
+            }
+        }
+        QFAIL("no menu has the action");
+    }
+    void press(Qt::Key key, Qt::KeyboardModifiers modifiers = {}, int times = 1) {
+        for (int i = 0; i < times; ++i) {
+            QTest::keyClick(m_window->windowHandle(), key, modifiers);
+        }
+    }
+    bool isAt(int rank, std::uint64_t event) {
+        return idle() && api().ranks().allStopped() &&
+               api().ranks().rank(RankId(rank)).place.event.value() == event;
+    }
+    /// Clicks along the diagram until it hits the call of rank 0 with this event.
+    void clickCall(std::uint64_t event) {
+        const auto wanted = api().recording().timeline().callAt(RankId(0), EventIndex(event));
+        auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
+        const QRect plot = diagram->plotRect();
+        for (int x = plot.left() + 1; x < plot.right() && diagram->selection() != wanted; x += 3) {
+            QTest::mouseClick(diagram, Qt::LeftButton, {}, QPoint(x, plot.top() + plot.height() / 8));
+        }
+        QVERIFY(diagram->selection() == wanted);
+    }
     void shoot(const QString& name) {
         if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS"); !folder.isEmpty()) {
             settleWindow(m_window.get());
@@ -152,12 +187,73 @@ class DailyWindowTest : public QObject {
         m_session.reset();
     }
 
+    /// Rank 0 sends twelve rows with the events 3 to 26, broadcasts, and then waits for a result.
+    void fourBasicUses() {
+        openWindow();
+        LaunchSpec launch;
+        launch.program = QStringLiteral(DEMO);
+        launch.workingDirectory = m_folder.emplace().path();
+        m_window->setLaunch(launch);
+        click(u"Run"_s);
+        SOON(says(u"deadlockBanner"_s, u"Deadlock"_s));
+        api().notices().say(Severity::Warning, u"Mind this."_s);
+        QVERIFY(m_window->messageBar()->isVisible() && button(u"Explain"_s) != nullptr);
+        shoot(u"deadlock"_s);
+
+        click(u"Message back"_s);
+        SOON(isAt(0, 29) && says(u"pastBanner"_s, u"In the past"_s));
+        QVERIFY(!m_window->messageBar()->isVisible());
+        shoot(u"messageBack"_s);
+
+        click(u"Message back"_s);
+        click(u"Message back"_s);
+        SOON(isAt(0, 25));
+
+        clickInMenu(
+            m_window->actions()->axisLogical); // on the time axis, a call can be narrower than a pixel
+        click(u"Whole run"_s);
+        clickCall(5);
+        clickCall(13);
+        shoot(u"stopline"_s);
+        click(u"Go there"_s);
+        SOON(isAt(0, 13));
+
+        click(u"Continue"_s);
+        SOON(says(u"deadlockBanner"_s, u"Deadlock"_s));
+        click(u"Undo"_s);
+        SOON(isAt(0, 13) && says(u"pastBanner"_s, u"In the past"_s));
+        api().notices().say(Severity::Warning, u"Mind this."_s);
+        QVERIFY(m_window->messageBar()->isVisible() && button(u"Return to the present"_s) != nullptr);
+    }
+
+    void keysAddUp() {
+        runToStep(11);
+        press(Qt::Key_PageUp, Qt::AltModifier, 5);
+        SOON(isInStep(6));
+        const std::uint64_t event = api().ranks().rank(RankId(0)).place.event.value();
+
+        auto* number = named(u"timeStep"_s)->parentWidget()->findChild<QSpinBox*>();
+        number->setFocus();
+        number->selectAll();
+        press(Qt::Key_3);
+        press(Qt::Key_Return);
+        SOON(isInStep(3));
+        press(Qt::Key_Z, Qt::ControlModifier);
+        SOON(isInStep(6));
+
+        press(Qt::Key_Left, Qt::AltModifier, 5);
+        SOON(isAt(0, event - 10));
+        const auto moves = api().history().entries().size();
+        press(Qt::Key_F10, Qt::ControlModifier | Qt::ShiftModifier, 3);
+        SOON(idle() && api().history().entries().size() == moves + 3);
+    }
+
     void stepsThroughTime() {
         runToStep(6);
         VariablesModel* variables = m_window->findChild<VariablesDock*>()->model();
         const auto watch = [variables](int column) { return variables->index(0, column).data().toString(); };
         variables->setData(variables->index(variables->rowCount() - 1, 0), u"step"_s, Qt::EditRole);
-        click(u"Step back"_s);
+        press(Qt::Key_PageUp, Qt::AltModifier);
         SOON(isInStep(5) && watch(1) == u"5");
         QCOMPARE(in<QLabel>(u"pastBanner"_s)->text().count(u"verified"_s), 0);
         QCOMPARE(m_window->rankStrip()->content().place, u"before MPI_Bcast"_s);

@@ -311,7 +311,7 @@ class LayoutTest : public WindowFixture {
                 labels << action->objectName() + u'=' + button->text();
             }
         }
-        QCOMPARE(labels.join(u", "), u"undo=Undo, reverse-next=Line back, stepBack=Step back"_s);
+        QCOMPARE(labels.join(u", "), u"undo=Undo, reverse-next=Line back, rollback=Message back"_s);
     }
 
     void aDoubleClickGoesToTheCall() {

@@ -244,12 +244,14 @@ class WorkflowTest : public WindowFixture {
         crash->show();
         QVERIFY(crash->isVisible() && !more->isVisible());
         emit m_session->message(Severity::Warning, u"Mind this."_s, {});
-        QVERIFY(m_window->messageBar()->isVisible() && !crash->isVisible());
+        QVERIFY(m_window->messageBar()->isVisible() && crash->isVisible() && !more->isVisible());
+        auto* deadlock = m_window->findChild<QWidget*>(u"deadlockBanner"_s);
+        deadlock->show();
+        QVERIFY(m_window->messageBar()->isVisible() && deadlock->isVisible() && !crash->isVisible());
         QCOMPARE(more->text(), u"1 more"_s);
         more->click();
-        QVERIFY(!m_window->messageBar()->isVisible() && crash->isVisible());
-        emit m_session->message(Severity::Warning, u"And this."_s, {});
-        QVERIFY(m_window->messageBar()->isVisible() && !crash->isVisible());
+        QVERIFY(!deadlock->isVisible() && crash->isVisible());
+        deadlock->hide();
         m_window->messageBar()->clear();
         QVERIFY(crash->isVisible() && !more->isVisible());
     }
