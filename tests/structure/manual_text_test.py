@@ -25,7 +25,8 @@ class Tests(unittest.TestCase):
     def test_lengths(self) -> None:
         self.assertLess(words_in(README), 900)
         self.assertLess(words_in(GUIDE), 5000, "the guide should take half an hour")
-        self.assertLess(words_in(FOR_USERS), 37000)
+        written = [page for page in FOR_USERS if page.name != "verbs.md"]
+        self.assertEqual([page.name for page in written if words_in([page]) > 1500], [])
 
     def test_wording(self) -> None:
         """The generated page of the verbs has the program's texts, so it is exempt."""
