@@ -22,6 +22,7 @@ stopline_component(stopline_protocol agent/protocol USES stopline_diagnostics st
 # A rank's process, program file and mapping. The agent uses them, and so does the debugger after an agent has died.
 stopline_component(stopline_host agent/host USES stopline_environment stopline_debuginfo stopline_protocol Threads::Threads)
 target_compile_definitions(stopline_host PRIVATE STOPLINE_VERSION="${PROJECT_VERSION}")
+stopline_component(stopline_containment agent/containment USES stopline_host)
 stopline_component(stopline_link agent/link QT core USES stopline_trace_reader stopline_gdb stopline_host Qt6::Network)
 stopline_component(stopline_launcher agent/launcher QT core USES stopline_mi stopline_protocol)
 stopline_library_name(stopline_gdbmi stopline_link stopline_launcher stopline_qt)
@@ -30,7 +31,7 @@ file(GLOB_RECURSE agent_sources CONFIGURE_DEPENDS agent/program/*.cpp agent/prog
 add_executable(stopline-agent ${agent_sources})
 set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD})
 stopline_compile_apart(stopline-agent agent/program "images;past" ${agent_sources})
-target_link_libraries(stopline-agent PRIVATE stopline_files stopline_host stopline_warnings stopline_sanitizers)
+target_link_libraries(stopline-agent PRIVATE stopline_containment stopline_files stopline_host stopline_warnings stopline_sanitizers)
 # It runs on compute nodes too: ask for as little as possible there.
 target_link_options(stopline-agent PRIVATE LINKER:--as-needed)
 if(NOT STOPLINE_SANITIZE)

@@ -186,6 +186,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     if (const QString wrong = readReferenceOptions(parser, result.comparison); !wrong.isEmpty()) {
         return invalid(wrong);
     }
+    result.secondJobs = !parser.isSet(noSecondJobsOption());
     if (parser.isSet(options.style)) {
         const QString name = parser.value(options.style);
         result.styleGiven = true;

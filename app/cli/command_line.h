@@ -70,6 +70,7 @@ struct CommandLine {
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
     CheckOptions check;
     replay::ExplainRequest explain;
+    bool secondJobs = true; ///< `explain` may start them
     compare::Options comparison;
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay

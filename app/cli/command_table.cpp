@@ -60,7 +60,7 @@ QList<OptionGroup> historyGroups() {
     return {{u"Going back"_s, rewindOptions() + OptionList{options.replayBy}},
             {u"Memory and disk limits"_s,
              budgetOptions() + OptionList{options.historyEvents, options.historySize}},
-            comparisonGroup({referenceOption()})};
+            comparisonGroup({referenceOption(), noSecondJobsOption()})};
 }
 
 QCommandLineOption outputOption(const QString& text, const QString& otherwise = {}) {

@@ -31,6 +31,10 @@ QCommandLineOption referenceOption() {
         u"file"_s};
 }
 
+QCommandLineOption noSecondJobsOption() {
+    return {u"no-second-jobs"_s, u"Forbid explain to run the job again to test changed input lines."_s};
+}
+
 QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options) {
     for (const QCommandLineOption& option : diffOptions()) {
         for (const QString& value : parser.values(option)) {

@@ -9,6 +9,7 @@ namespace stopline::app {
 
 [[nodiscard]] QList<QCommandLineOption> diffOptions();
 [[nodiscard]] QCommandLineOption referenceOption();
+[[nodiscard]] QCommandLineOption noSecondJobsOption();
 /// Reads diffOptions(). Returns what is wrong, or an empty string.
 [[nodiscard]] QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options);
 /// The same with referenceOption(), for a debugging run.

@@ -51,6 +51,7 @@ QList<QCommandLineOption> ExplainOptions::ofSearch() {
 QList<QCommandLineOption> ExplainOptions::ofReference() {
     return {
         referenceOption(),
+        noSecondJobsOption(),
         {u"section"_s, u"With --reference, compare this array section."_s, u"section at file:line"_s},
     };
 }
@@ -63,6 +64,7 @@ QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line
     line.check.html = parser.value(u"html"_s);
     line.explain.output = parser.value(u"number"_s);
     line.explain.values = parser.value(u"section"_s);
+    line.secondJobs = !parser.isSet(noSecondJobsOption());
     line.launch.alsoNoted = trace::kNoteChecks;
     line.replayLauncher = {parser.value(m_launch.launcher),
                            QProcess::splitCommand(parser.value(m_launch.launcherArgs))};

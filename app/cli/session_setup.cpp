@@ -2,10 +2,11 @@
 
 #include "replay/job/launch/run_consent.h"
 #include "replay/session/api/comparison_api.h"
+#include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
 
-void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> session,
+void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi, replay::ExplainApi> session,
                          const CommandLine& line) {
     session.job().setStopAtStart(line.stopAtStart);
     session.job().setHistoryEvents(line.historyEvents);
@@ -16,6 +17,7 @@ void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> ses
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
     session.comparison().setOptions(line.comparison);
+    session.explainer().allowSecondJobs(line.secondJobs);
 }
 
 void setUsersAsker(replay::Uses<replay::NoticeApi> session, const replay::NoticeApi::Asker& asker) {

@@ -87,6 +87,14 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
         say(u"explaining the run so far. Another Ctrl+C cancels that."_s);
         run.forgetInterrupt();
     }
+    // The run passes only warnings on, but the search also announces its second jobs.
+    QObject::connect(session.events(), &replay::SessionEvents::message, &run,
+                     [session](replay::Severity severity, const QString& notice, const QString& remedy) {
+                         if (severity == replay::Severity::Info && session.explainer().explaining()) {
+                             std::fputs(::isatty(STDERR_FILENO) != 0 ? "\r\033[K" : "", stderr);
+                             say((notice + u' ' + remedy).trimmed());
+                         }
+                     });
     explain::GradualText text;
     const auto found = explainJob(session.explainer(), run, line.explain, line.json ? nullptr : &text);
     if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {

@@ -89,7 +89,9 @@ RaceTrials exploreRaces(CommandLine line, const CheckRun& first, const Suppressi
         if (!logs) {
             continue;
         }
-        ++trials.tried;
+        if (++trials.tried == 1) {
+            warnOfOutsideEffects(line.launch);
+        }
         auto run = std::make_unique<CheckRun>(line.recordFile,
                                               line.check.timeout.count() > 0 ? line.check.timeout : generous,
                                               CheckRun::Output::Hidden);

@@ -4,6 +4,7 @@
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
 #include "replay/history/order/order_log.h"
+#include "replay/job/launch/outside_effects.h"
 #include "replay/job/launch/run_consent.h"
 #include "replay/job/recorder/recording_job.h"
 #include "replay/job/stored/alone_run.h"
@@ -99,6 +100,7 @@ int addDataLog(CommandLine line) {
     }
     line.launch = replay::recordedLaunch(loaded.file, line.replayLauncher);
     line.fixedAddresses = true;
+    warnOfOutsideEffects(line.launch);
     const RunEnd end = recordAgain(line, loaded, [&loaded](RankId rank) {
         return replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
     });
@@ -116,6 +118,12 @@ std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const repla
         say(store.problem);
     }
     return std::move(store.lease);
+}
+
+void warnOfOutsideEffects(const replay::LaunchSpec& launch) {
+    if (const QString effects = replay::outsideEffectsOf(launch); !effects.isEmpty()) {
+        say(effects);
+    }
 }
 
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,

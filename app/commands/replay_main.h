@@ -19,4 +19,7 @@ using OrderOfRank = std::function<std::vector<std::byte>(RankId)>;
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
                    const PrepareJob& prepare = {});
 
+/// Call it before the first recordAgain().
+void warnOfOutsideEffects(const replay::LaunchSpec& launch);
+
 } // namespace stopline::app

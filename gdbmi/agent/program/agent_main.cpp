@@ -1,4 +1,5 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
+#include "gdbmi/agent/containment/supervisor.h"
 #include "tracelib/format/mapping.h"
 #include "gdbmi/agent/program/connection/agent_diagnostics.h"
 #include "gdbmi/agent/program/connection/remote_dial.h"
@@ -180,6 +181,9 @@ int main(int argc, char** argv) {
     if (argc == 3 && std::strcmp(argv[1], stopline::files::kRecoverOption) == 0) {
         stopline::files::StoreLease::recoverWhenUnused(argv[2]);
         return 0;
+    }
+    if (argc > 4 && std::strcmp(argv[1], stopline::containment::kContainOption) == 0) {
+        return stopline::containment::runContained(argv[2], argv[3], argv + 4);
     }
     if ((argc == 3 || argc == 4) && std::strcmp(argv[1], kStepOption) == 0) {
         argc == 3 ? listStepRanks(argv[2], hostName()) : serveStepRanks(argv[2], hostName(), argv[3]);

@@ -15,7 +15,6 @@ struct Request {
         LastRead,   ///< the LastRead of a rank that has failed
         Allocation, ///< the FailedAllocation of such a rank
         Footprints, ///< a vector of Footprint
-        Sockets,    ///< a bool: the program has opened one
         KeptBlocks,
     };
     Kind kind = Kind::Stored;

@@ -49,6 +49,10 @@ bool isOpenMpi4Launcher(qint64 pid) {
     return programOf(pid) == u"orterun";
 }
 
+qint64 firstChildOf(qint64 pid) {
+    return contentsOf(QStringLiteral("/proc/%1/task/%1/children").arg(pid)).split(' ').first().toLongLong();
+}
+
 LauncherWatch::LauncherWatch() {
     connect(&m_timer, &QTimer::timeout, this, &LauncherWatch::look);
 }

@@ -1,5 +1,6 @@
 #include "replay/job/recorder/recording_job.h"
 
+#include "gdbmi/agent/containment/supervisor.h"
 #include "gdbmi/agent/host/background_processes.h"
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/base/native/native_text.h"
@@ -86,6 +87,10 @@ void RecordingJob::setReplay(std::unique_ptr<files::StoreLease> files, Job::Conf
     m_configureReplay = std::move(configure);
 }
 
+void RecordingJob::contain(const QString& store, const QString& report) {
+    m_supervisorArguments = {QString::fromLatin1(containment::kContainOption), store, report};
+}
+
 void RecordingJob::setFlight(const FlightOptions& options) {
     const auto add = [this](ChunkType type, RankId rank, std::string_view bytes, std::uint64_t position) {
         if (m_flight->jobGoesOn() && crowdsDisk()) {
@@ -160,7 +165,11 @@ QString RecordingJob::start() {
     m_clock.start();
     writeJob();
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
-    agent::startLauncher(m_launcher, plan.program, plan.arguments);
+    if (m_supervisorArguments.isEmpty()) {
+        agent::startLauncher(m_launcher, plan.program, plan.arguments);
+    } else {
+        m_launcher.start(m_installation.agent, m_supervisorArguments + QStringList(plan.program) + plan.arguments);
+    }
     return {};
 }
 
@@ -446,7 +455,7 @@ void RecordingJob::complete(Rank& rank, int waitStatus) {
 void RecordingJob::watchLauncher() {
     if (!m_launcherDone && !(m_flight && m_flight->holdsRanks()) &&
         std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
-        m_launcherWatch.start(m_launcherPid);
+        m_launcherWatch.start(m_supervisorArguments.isEmpty() ? m_launcherPid : firstChildOf(m_launcherPid));
     }
 }
 
@@ -457,7 +466,7 @@ void RecordingJob::onLauncherDeadlocked() {
     emit said(QStringLiteral("All ranks have ended, but Open MPI's launcher is deadlocked in its clean-up and is "
                              "killed. The recording is complete."));
     m_launcherKilled = true;
-    signalLauncher(SIGKILL);
+    signalLauncher(m_supervisorArguments.isEmpty() ? SIGKILL : SIGTERM);
 }
 
 void RecordingJob::onLauncherFinished() {

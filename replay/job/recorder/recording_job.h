@@ -53,6 +53,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] FlightRecorder* flight() const { return m_flight.get(); }
     /// The job replays a recording, whose file journal is in `files`. Before start().
     void setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure);
+    /// The job can change nothing outside this store; see containment::runContained(). Before start().
+    void contain(const QString& store, const QString& report);
     /// How often each rank is fetched. Before start().
     void setFetchPeriod(int milliseconds) { m_fetchMs = milliseconds; }
     /// The job's output goes to output() and no longer to ours. Before start().
@@ -119,6 +121,7 @@ class RecordingJob : public QObject {
     agent::AgentServer m_server;
     QProcess m_launcher;
     std::unique_ptr<InputTee> m_input; ///< null: the launcher reads a file
+    QStringList m_supervisorArguments; ///< if there are any, m_launcher is the supervisor of the real one
     qint64 m_launcherPid = 0;
     JobTable m_jobs;
     std::vector<std::unique_ptr<Rank>> m_ranks; ///< by row; null: has not come

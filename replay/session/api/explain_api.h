@@ -19,6 +19,9 @@ class ExplainApi : public Interface {
     [[nodiscard]] virtual const explain::Explanation* explanation() const = 0;
     /// Begins a search, as those of SearchApi do, that leads to one of Explanation::steps().
     virtual Status goTo(qsizetype step) = 0;
+    /// Whether the job may run again, contained, to test the input lines that differ from the good run's.
+    virtual void allowSecondJobs(bool allowed) = 0;
+    [[nodiscard]] virtual bool allowsSecondJobs() const = 0;
 };
 
 } // namespace stopline::replay

@@ -1,6 +1,7 @@
 #include "replay/session/control/restart_guard.h"
 
 #include "replay/history/describe/words.h"
+#include "replay/job/launch/outside_effects.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/session/core/core.h"
@@ -14,6 +15,11 @@ namespace {
 
 QString aboutSeconds(TimeNs time) {
     return QObject::tr("about %1 s").arg(time / 1'000'000'000 + 1);
+}
+
+QString withOutsideEffects(const QString& question, const CurrentRecording& recording) {
+    const QString effects = outsideEffectsOf(recording.execution().spec);
+    return effects.isEmpty() ? question : question + QLatin1String("\n\n") + effects;
 }
 
 /// True if a replay has made another MPI call, and has lacked no input that a re-execution would get. The
@@ -103,7 +109,8 @@ void RestartGuard::askForMove(const QString& reason, const std::vector<Target>& 
                  m_ranks.jobLives() ? QObject::tr("ends the live job")
                                     : QObject::tr("discards the checkpoints"),
                  aboutSeconds(timeTo(placesOf(targets))));
-    m_notices.ask({QObject::tr("Re-execute the job?"), text, QObject::tr("Re-execute")},
+    m_notices.ask({QObject::tr("Re-execute the job?"), withOutsideEffects(text, m_recording),
+                   QObject::tr("Re-execute")},
                   [this, reason, then](bool yes) {
                       m_agreed = yes ? reason : QString();
                       then(yes);
@@ -126,7 +133,9 @@ void RestartGuard::askToEndJob(const QString& command, const std::function<void(
     const QString text =
         QObject::tr("%1 ends the live job. Re-executing it up to its present state takes %2.")
             .arg(command, aboutSeconds(timeTo(present)));
-    m_notices.ask({QObject::tr("End the live job?"), text, QObject::tr("End the Job")}, then);
+    m_notices.ask(
+        {QObject::tr("End the live job?"), withOutsideEffects(text, m_recording), QObject::tr("End the Job")},
+        then);
 }
 
 void RestartGuard::announce(const QString& reason, const std::vector<Target>& targets) {

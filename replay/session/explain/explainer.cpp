@@ -121,7 +121,6 @@ Task<> applyRules(Inquest& inquest) {
             std::erase(rules, &explainDifference);
         }
         co_await attempt(explainUnknownKeys(inquest));
-        co_await attempt(explainCourantNumber(inquest));
     }
     for (const Rule rule : rules) {
         const Status status = co_await attempt(rule(inquest));

@@ -21,6 +21,8 @@ class Explainer final : public QObject, public ExplainApi {
     }
     [[nodiscard]] const explain::Explanation* facts() const override;
     Status goTo(qsizetype step) override;
+    void allowSecondJobs(bool allowed) override { m_allowsSecondJobs = allowed; }
+    [[nodiscard]] bool allowsSecondJobs() const override { return m_allowsSecondJobs; }
     /// Before the session ends.
     void abandon() { m_tasks.cancel(); }
 
@@ -34,6 +36,7 @@ class Explainer final : public QObject, public ExplainApi {
     GoodChain::SessionFactory m_sessions;
     std::optional<explain::Explanation> m_result;
     std::unique_ptr<Inquest> m_inquest;
+    bool m_allowsSecondJobs = true;
     QTimer m_budget;
     TaskGroup m_tasks;
 };

@@ -8,10 +8,8 @@ namespace stopline::replay {
 /// Compares the input with that of the good run. True if the runs must not be compared any further, because
 /// the input accounts for their difference.
 Task<bool> explainChangedInput(Inquest& inquest);
-/// Lists the keys of the input that the program does not know, and tests their likely spelling.
+/// Lists the keys of the input that the program does not know.
 Task<> explainUnknownKeys(Inquest& inquest);
-/// Tests whether a Courant number above 1 causes the symptom.
-Task<> explainCourantNumber(Inquest& inquest);
 /// A rule: the rank fails while it reads a file.
 Task<> explainFailedRead(Inquest& inquest);
 /// A rule: an allocation has failed, or a rank was killed.

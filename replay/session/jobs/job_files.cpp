@@ -1,6 +1,7 @@
 #include "replay/session/jobs/job_files.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/job/launch/outside_effects.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
@@ -116,6 +117,10 @@ void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::functi
     }
     if (replay) {
         loadRecording();
+        if (const QString effects = outsideEffectsOf(launch);
+            !effects.isEmpty() && m_accepted.insert(effects).second) {
+            m_notices.say(Severity::Warning, effects);
+        }
     } else {
         m_unloaded.reset();
         m_accepted.clear();

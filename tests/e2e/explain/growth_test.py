@@ -90,15 +90,8 @@ class Tests(ExplainCase):
 
     def test_courant_number(self):
         self.explain_with_courant_number(omega=0)
-        self.assertIn("with 0.4 in a private copy of rod.in, the symptom is gone", str(self.expect_traced("cfl 1.4")))
-        self.assertEqual(self.reply["verdicts"][1]["growth"]["start"], 1)
-
-    def test_courant_number_and_an_appended_log(self):
-        run = self.rod(('std::printf("energy', 'std::fprintf(std::fopen("rod.log", "a"), "energy'))
-        (self.folder / "rod.in").write_text("steps 400\ncfl 4\nomega 0\nlimit 0\n")
-        (self.folder / "rod.log").write_text("energy nan\n")
-        self.explain("--budget", 400, *run)
-        self.expect_traced("cfl 4")
+        self.assertNotIn("second job", str(self.reply))
+        self.assertEqual(self.reply["verdicts"][0]["growth"]["start"], 1)
 
     def test_innocent_courant_number(self):
         self.explain_with_courant_number(omega=2.3)

@@ -78,7 +78,7 @@ class Tests(ExplainCase):
         program = self.case("misspelt_key.c")
         before = self.files()
         self.explain(*job(program))
-        self.expect_lines("confirmed", "conductivty = 401")
+        self.assertEqual(self.reply["result"], "lead", self.reply)
         self.expect_text("facts", "misspelt_key.in:6: conductivty = 401", "has `conductivity`")
         self.assertEqual(self.files(), before)
 
@@ -91,8 +91,8 @@ class Tests(ExplainCase):
         self.record(program)
         row = (self.folder / "table.dat").read_text().splitlines()[1]
         output = self.stopline("explain", "--budget", 400, "--number", row.split()[1], *job(program), code=1)
-        self.assertRegex(output, "(?s)Symptom: Line 2 of table.dat.*may be unused.*Lead: The input has `conductivty`"
-                                 f'.*the result is "100 [0-9.]+" instead of "{row}"')
+        self.assertRegex(output, "(?s)Symptom: Line 2 of table.dat.*may be unused.*conductivty = 401")
+        self.assertNotIn("second job", output)
 
     def test_inputs_of_a_saved_run(self):
         program = self.case("misspelt_key.c")
@@ -127,7 +127,6 @@ class Tests(ExplainCase):
         self.edit("misspelt_key.in", "melting = 1358", "melting = 13.58")
         self.explain(*job(program))
         self.assertEqual(self.reply["result"], "lead", self.reply)
-        self.expect_text("notes", "does not end well either")
         self.assertIn("misspelt_key.in:10: melting = 13.58", str(self.reply))
 
     def test_input_edited_since_the_good_run(self):

@@ -6,7 +6,6 @@ from explain_case import REFERENCE, ExplainCase, job
 
 FILES = ("appended", "replaced", "linked", "moved", "removed", "shortened", "mapped", "by_shell", "shared")
 ABORT = "MPI_Abort(MPI_COMM_WORLD, 1);"
-SOCKET = ("// START", "close(socket(AF_UNIX, SOCK_STREAM, 0));")
 
 
 class Tests(ExplainCase):
@@ -44,9 +43,15 @@ class Tests(ExplainCase):
         self.expect("confirmed", "level 9")
         self.assertEqual(self.files(), before)
 
-    def test_socket(self):
-        self.prepare(SOCKET)
-        self.expect_refusal("the program uses a socket")
+    def test_unprotected_file(self):
+        self.prepare(("// START", 'fclose(fopen("/dev/full", "w"));'))
+        self.expect_refusal("does not protect all of the job's files")
+
+    def test_saved_run(self):
+        self.prepare()
+        self.script("run; wait; save run.stopline", *job(self.program))
+        self.explain(*REFERENCE, "run.stopline")
+        self.assertIn("these ranks have no launcher", str(self.reply["notes"]), self.reply)
 
     def test_other_hosts(self):
         """Only Stopline reads this variable, so the ranks stay on this host."""
@@ -64,10 +69,10 @@ class Tests(ExplainCase):
         self.expect_refusal("may lack the memory")
 
     def test_untested_change_blames_no_read(self):
-        self.prepare(SOCKET, (ABORT, ""), ('put("housekeeping.in", "a");', ""),
+        self.prepare((ABORT, ""), ('put("housekeeping.in", "a");', ""),
                      ("MPI_Finalize();", 'MPI_Bcast(&level, 1, MPI_INT, 0, MPI_COMM_WORLD);\n'
                                          'printf("depth %g\\n", level / 7.); MPI_Finalize();'))
-        self.expect_refusal("the program uses a socket")
+        self.expect_refusal("forbids a second job", "--no-second-jobs")
         self.expect_traced("level 9")
         self.assertEqual(len(self.reply["verdicts"]), 1, self.reply)
 

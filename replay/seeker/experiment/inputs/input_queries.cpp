@@ -1,7 +1,6 @@
 #include "replay/seeker/experiment/inputs/input_queries.h"
 
 #include "replay/seeker/experiment/inputs/rank_inputs.h"
-#include "replay/seeker/search/call_log.h"
 
 #include <filesystem>
 
@@ -55,9 +54,6 @@ std::string answerRequest(const experiment::Setup& setup) {
         return wire::encode(measureFootprints(setup));
     case Request::Kind::KeptBlocks:
         return wire::encode(findKeptBlocks(setup));
-    case Request::Kind::Sockets:
-        return wire::encode(
-            !seek::CallLog(setup.inquiry, setup.search.replays()).segmentsWithInput("socket").empty());
     }
     return {};
 }

@@ -126,7 +126,8 @@ class ChangeSearch {
         }
         Outcome other = *bad;
         if (wanted.isEmpty()) {
-            other = co_await m_jobs.run(m_changes.restoring(m_all));
+            const QString purpose = u"with the good input again, to see what varies by itself"_s;
+            other = co_await m_jobs.run(m_changes.restoring(m_all), purpose);
         }
         const std::function<ResultDistance()> make = [first = good->results, other, echoes = changedNumbers(),
                                                       wanted] {
@@ -181,10 +182,9 @@ class ChangeSearch {
 
     Task<const Outcome*> restoring(Selection selection) {
         if (!m_outcomes.contains(selection)) {
-            m_inquest.setActivity(
-                u"running the job with %1 of %2 input changes undone"_s.arg(selection.size())
-                    .arg(m_all.size()));
-            const Outcome outcome = co_await m_jobs.run(m_changes.restoring(selection));
+            const QString purpose =
+                u"with %1 of %2 input changes undone"_s.arg(selection.size()).arg(m_all.size());
+            const Outcome outcome = co_await m_jobs.run(m_changes.restoring(selection), purpose);
             m_outcomes[selection] = outcome;
         }
         co_return &m_outcomes.at(selection);

@@ -1,7 +1,7 @@
 // The input has a key that the program does not know.
 #include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/reruns/private_jobs.h"
-#include "replay/session/explain/reruns/result_distance.h"
+#include "replay/session/explain/written_values.h"
 
 namespace stopline::replay {
 
@@ -9,43 +9,21 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-Task<> testSpelling(Inquest& inquest, PrivateJobs& jobs, const InputFile& file,
-                    const KeyCatalog::UnknownKey& key) {
-    const KeyCatalog::Key& similar = key.similar.value();
-    const QString right = QString::fromStdString(similar.name);
-    const PrivateJobs::Contents unchanged;
-    const PrivateJobs::Contents corrected{
-        {file.path, std::string(file.bytes).replace(key.offset, key.name.size(), similar.name)}};
-    const PrivateJobs::Outcome changed = co_await jobs.run(corrected);
-    const PrivateJobs::Outcome control = co_await jobs.run(unchanged);
-    explain::Verdict verdict{.claim = u"The input has `%1` where the program expects `%2`."_s.arg(
-                                 QString::fromStdString(key.name), right),
-                             .steps = {file.stepAt(key.line, u"an unknown key"_s),
-                                       {.location = similar.location,
-                                        .text = u"`%1` is not set"_s.arg(right),
-                                        .source = inquest.statementAt(similar.location)}},
-                             .blame = Blame::Cause};
-    const QString opening = u"In a second job with `%1` in a private copy of %2, "_s.arg(right, file.name);
-    if (const QString& wanted = inquest.request.output; !wanted.isEmpty()) {
-        const QString effect =
-            ResultDistance(control.results, control.results, wanted).of(changed.results).largest;
-        verdict.evidence = effect.isEmpty() ? effect : opening + u"the result is %1."_s.arg(effect);
-    } else if (changed.cures(control)) {
-        verdict.experiment = opening + u"the symptom is gone."_s;
+/// A failure, a hang, or a NaN in the output or in a file.
+Task<bool> hasVisibleSymptom(Inquest& inquest) {
+    if (hasEvidentSymptom(inquest) || inquest.ending.kind != explain::Symptom::None) {
+        co_return hasEvidentSymptom(inquest);
     }
-    if (verdict.isConfirmed() || !verdict.evidence.isEmpty()) {
-        inquest.addFirstVerdict(verdict);
-    } else if (changed.hasSymptom && changed.hasEnded) {
-        inquest.note(opening + u"the job does not end well either"_s);
-    }
-    co_return Unit{};
+    const FileFindings journal = co_await listWrittenFiles(inquest);
+    const std::function<explain::FileSearch()> search = std::bind_front(
+        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 8));
+    const explain::FileSearch found = co_await Inquest::inBackground(search);
+    co_return found.first.has_value();
 }
 
 } // namespace
 
 Task<> explainUnknownKeys(Inquest& inquest) {
-    constexpr double kShareOfBudget = 0.35;
-    constexpr std::size_t kMostTests = 2;
     if (!inquest.result.verdicts.empty() || inquest.ending.kind == explain::Symptom::Killed) {
         co_return Unit{};
     }
@@ -53,7 +31,7 @@ Task<> explainUnknownKeys(Inquest& inquest) {
     const KeyCatalog* catalog = co_await inputs->keys(inquest);
     const std::vector<KeyCatalog::UnknownKey>& keys = catalog->unknownKeys();
     if (!keys.empty() && inquest.request.output.isEmpty()) {
-        const bool hasSymptom = co_await hasTestableSymptom(inquest);
+        const bool hasSymptom = co_await hasVisibleSymptom(inquest);
         if (!hasSymptom) {
             co_return Unit{};
         }
@@ -70,17 +48,6 @@ Task<> explainUnknownKeys(Inquest& inquest) {
         addInputFact(
             inquest,
             u"These input lines may be unused, since the program's sources do not have their keys:"_s, lines);
-    }
-    PrivateJobs jobs(inquest, *inputs, kShareOfBudget);
-    for (std::size_t i = 0;
-         i < std::min(keys.size(), kMostTests) && keys[i].similar && inquest.result.verdicts.empty(); ++i) {
-        inquest.setActivity(u"running the job with a corrected key"_s);
-        const Status tested =
-            co_await attempt(testSpelling(inquest, jobs, inputs->files()[keys[i].file], keys[i]));
-        if (!tested) {
-            inquest.note(u"The similar key was not tested: "_s + tested.error().text);
-            break;
-        }
     }
     // A chain seldom reaches all settings of a result in time. A long list would tell nothing.
     constexpr qsizetype kMostDefaults = 8;

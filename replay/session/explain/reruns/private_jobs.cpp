@@ -2,9 +2,9 @@
 
 #include "gdbmi/agent/host/host_limits.h"
 #include "gdbmi/agent/launcher/job_hosts.h"
-#include "gdbmi/agent/protocol/input_protocol.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/launch/launch_plan.h"
+#include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/recording_job.h"
 #include "replay/rewind/files/journal_archive.h"
 #include "replay/rewind/files/store_setup.h"
@@ -41,6 +41,7 @@ class PrivateJobs::Run : public QObject {
           m_job(launch, Installation::find(), fromNative(m_lease->ofRun(0).temporary().c_str())) {
         m_job.setReplay(nullptr, [layer = replayLayerSettings(m_lease.get())](
                                      RankId, agent::RankConfig& config) { config.files = layer; });
+        m_job.contain(fromNative(m_lease->settings().root.c_str()), reportPath());
         m_job.setFixedAddresses(true);
         m_job.captureOutput();
         connect(&m_job, &RecordingJob::finished, this, [this](int code) { exitCode = code; });
@@ -66,6 +67,12 @@ class PrivateJobs::Run : public QObject {
         }
     }
     [[nodiscard]] bool hasEvents() const { return m_job.eventsSeen() != 0; }
+    /// Why the supervisor has ended the job; empty if it has not.
+    [[nodiscard]] QString intervention() const {
+        QFile report(reportPath());
+        return report.open(QIODevice::ReadOnly) ? printable(fromNative(report.readAll().toStdString()))
+                                                : QString();
+    }
 
     std::optional<int> exitCode;
     QByteArray output;
@@ -73,6 +80,10 @@ class PrivateJobs::Run : public QObject {
     bool announces = false;
 
   private:
+    [[nodiscard]] QString reportPath() const {
+        return fromNative(m_lease->ofRun(0).at("intervention").c_str());
+    }
+
     std::shared_ptr<files::StoreLease> m_lease;
     RecordingJob m_job;
 };
@@ -84,27 +95,15 @@ bool hasEvidentSymptom(const Inquest& inquest) {
            (kind == None && !printedNans(inquest, "nan", 1).empty());
 }
 
-Task<bool> hasTestableSymptom(Inquest& inquest) {
-    if (hasEvidentSymptom(inquest) || inquest.ending.kind != explain::Symptom::None) {
-        co_return hasEvidentSymptom(inquest);
-    }
-    const FileFindings journal = co_await listWrittenFiles(inquest);
-    const std::function<explain::FileSearch()> search = std::bind_front(
-        explain::findWrittenNan, journal.outputs, QDeadlineTimer(inquest.deadline.remainingTime() / 8));
-    const explain::FileSearch found = co_await Inquest::inBackground(search);
-    co_return found.first.has_value();
-}
-
-bool PrivateJobs::Outcome::cures(const Outcome& control) const {
-    return isHealthy && (control.hasSymptom || (control.writesNan && !writesNan));
-}
-
 PrivateJobs::PrivateJobs(Inquest& inquest, const JobInputs& inputs, double share,
                          std::chrono::milliseconds usual)
     : m_inquest(inquest), m_inputs(inputs),
       m_deadline(qint64(double(inquest.deadline.remainingTime()) * share)), m_usual(usual) {}
 
 QString PrivateJobs::whyUnsafe() const {
+    if (!m_inquest.session.explainer.allowsSecondJobs()) {
+        return u"--no-second-jobs forbids a second job"_s;
+    }
     const LaunchSpec& launch = m_inquest.recording.execution().spec;
     if (launch.alone || !m_inquest.ranks.loneRanks().empty() || m_inquest.ranks.isExternal() ||
         m_inquest.ranks.restored()) {
@@ -137,13 +136,6 @@ Task<> PrivateJobs::prepare() {
     if (!m_inputs.store() || !journal.listsAll || !journal.unprotected.isEmpty()) {
         co_return failure(u"the file store does not protect all of the job's files"_s);
     }
-    const seek::Query query = inputs::Request{inputs::Request::Kind::Sockets}.query();
-    for (int rank = 0; rank < m_inquest.ranks.count(); ++rank) {
-        const bool hasSocket = co_await m_inquest.get<bool>(RankId(rank), query);
-        if (hasSocket) {
-            co_return failure(u"the program uses a socket, whose effects a second job would repeat"_s);
-        }
-    }
     m_archivePath = fromNative(m_inputs.store()->temporary().c_str());
     const std::function<QByteArray()> copy = [store = m_inputs.store(), path = m_archivePath] {
         return copyJournal(*store, path);
@@ -152,7 +144,7 @@ Task<> PrivateJobs::prepare() {
     co_return Unit{};
 }
 
-Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
+Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents, QString purpose) {
     using Lease = std::shared_ptr<files::StoreLease>;
     constexpr std::string_view kStandardInput = "standard-input";
     if (m_journal.isEmpty()) {
@@ -183,6 +175,10 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
             u"no file store could be made for a second job; set STOPLINE_FILE_STORE to a writable directory"_s);
     }
     launch.inputFile = fromNative(lease->ofRun(1).at(kStandardInput).c_str());
+    m_inquest.setActivity(u"running a second job "_s + purpose);
+    m_inquest.session.notices.say(
+        Severity::Info, u"Starting a second job %1. Its files are private copies."_s.arg(purpose),
+        std::exchange(m_hasStarted, true) ? QString() : u"--no-second-jobs forbids such jobs."_s);
     auto* run = new Run(launch, lease);
     const auto release = qScopeGuard([run] { run->release(); });
     const Status started = failureIfAny(run->start());
@@ -201,6 +197,9 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
         const Inquest::Condition hasEnded = [&run] { return run->exitCode.has_value(); };
         co_await Inquest::until(hasEnded);
     }
+    if (const QString intervention = run->intervention(); !intervention.isEmpty()) {
+        co_return failure(u"the second job "_s + intervention);
+    }
     if (!code && m_deadline.hasExpired()) {
         co_return failure(u"its part of the time budget is used up; a larger --budget allows more"_s);
     }
@@ -208,10 +207,12 @@ Task<PrivateJobs::Outcome> PrivateJobs::run(Contents contents) {
         co_return failure(u"a second job has made no MPI call"_s);
     }
     const bool fails = code != 0 || (m_inquest.ending.isOnlyAnnounced && run->announces);
-    Outcome outcome{mayHang                                ? !code
-                    : symptom == explain::Symptom::Failure ? fails
-                                                           : run->printsNan,
-                    !fails && !run->printsNan, code.has_value()};
+    Outcome outcome{.hasSymptom = run->printsNan, .isHealthy = !fails && !run->printsNan};
+    if (mayHang) {
+        outcome.hasSymptom = !code;
+    } else if (symptom == explain::Symptom::Failure) {
+        outcome.hasSymptom = fails;
+    }
     if (symptom == explain::Symptom::None || !m_inquest.request.output.isEmpty()) {
         const std::function<PrivateResults()> read = [lease, wanted = m_inquest.request.output,
                                                       deadline = m_inquest.deadline] {
