@@ -36,7 +36,7 @@ std::optional<ArrayMark> SelectedCell::markIn(const replay::WholeArray& whole) c
                            .arg(block.data->value(*element))};
         qint64 rest = *element;
         for (std::size_t axis = 0; axis < mark.point.size(); ++axis) {
-            const qint64 length = block.extent[axis] + 2 * block.ghosts[axis];
+            const qint64 length = block.lengthWithGhosts(axis);
             mark.point[axis] = block.origin[axis] + std::clamp<qint64>(rest % length - block.ghosts[axis], 0,
                                                                        block.extent[axis] - 1);
             rest /= length;

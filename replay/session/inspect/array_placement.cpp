@@ -69,7 +69,7 @@ Status cutBlocks(WholeArray& whole, const Arrays& arrays, const QString& ghostTe
         }
         ArrayBlock& block = whole.blocks.emplace_back(ArrayBlock{array});
         for (std::size_t axis = 0; axis < whole.dimensions; ++axis) {
-            block.ghosts[axis] = (*ghosts)[whole.subscriptOf(axis)];
+            block.ghosts[axis] = block.upperGhosts[axis] = (*ghosts)[whole.subscriptOf(axis)];
             block.extent[axis] = ranges[qsizetype(axis)].length - 2 * block.ghosts[axis];
             if (block.extent[axis] < 1) {
                 return badPlacement(

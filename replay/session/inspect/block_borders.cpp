@@ -16,8 +16,8 @@ class BlockBorder {
     BlockBorder(const ArrayBlock& low, const ArrayBlock& high, std::size_t axis)
         : m_low{low.data}, m_high{high.data}, m_axis(axis), m_givenGhosts(low.ghosts[axis]) {
         for (std::size_t side = 0; side < m_face.size(); ++side) {
-            m_low.extent[side] = low.extent[side] + 2 * low.ghosts[side];
-            m_high.extent[side] = high.extent[side] + 2 * high.ghosts[side];
+            m_low.extent[side] = low.lengthWithGhosts(side);
+            m_high.extent[side] = high.lengthWithGhosts(side);
             m_face[side] = std::min(m_low.extent[side], m_high.extent[side]);
         }
     }

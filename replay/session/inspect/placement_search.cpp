@@ -2,6 +2,7 @@
 
 #include "replay/history/describe/words.h"
 #include "replay/session/inspect/block_borders.h"
+#include "replay/session/inspect/global_bounds.h"
 
 #include <set>
 
@@ -138,6 +139,9 @@ QString ghostDoubt(const GridCandidate& chosen, const PlacementRequest& request)
 
 Result<WholeArrayPtr> fitArrays(const Arrays& arrays, const PlacementRequest& request,
                                 const PlacementFacts& facts) {
+    if (auto bounded = request == PlacementRequest() ? placeByBounds(arrays) : std::nullopt) {
+        return WholeArrayPtr(std::make_shared<WholeArray>(std::move(*bounded)));
+    }
     Result<WholeArrayPtr> asked = placeArrays(arrays, request, facts);
     if (!asked || !request.offsets.isEmpty() || asked.value()->blocks.size() == 1) {
         return asked;

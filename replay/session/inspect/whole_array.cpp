@@ -21,7 +21,7 @@ QString joinSubscripts(const WholeArray& array, QStringList parts) {
 qint64 ArrayBlock::elementAt(const ArrayPoint& point) const {
     qint64 index = 0;
     for (std::size_t axis = point.size(); axis-- > 0;) {
-        index = index * (extent[axis] + 2 * ghosts[axis]) + point[axis] - origin[axis] + ghosts[axis];
+        index = index * lengthWithGhosts(axis) + point[axis] - origin[axis] + ghosts[axis];
     }
     return index;
 }

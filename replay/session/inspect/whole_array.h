@@ -26,10 +26,14 @@ struct PlacementRequest {
 /// The part of a rank's slice that is left without its ghost cells.
 struct ArrayBlock {
     std::shared_ptr<const ArrayData> data;
-    ArrayPoint ghosts{}; ///< on each side
+    ArrayPoint ghosts{}; ///< below its first element
     ArrayPoint origin{}; ///< the global subscripts of its first element
     ArrayPoint extent{1, 1, 1};
+    ArrayPoint upperGhosts{};
 
+    [[nodiscard]] qint64 lengthWithGhosts(std::size_t axis) const {
+        return ghosts[axis] + extent[axis] + upperGhosts[axis];
+    }
     /// The index in `data` of the element with these global subscripts.
     [[nodiscard]] qint64 elementAt(const ArrayPoint& point) const;
     [[nodiscard]] bool overlaps(const ArrayBlock& other) const;
