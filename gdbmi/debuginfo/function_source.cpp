@@ -169,7 +169,9 @@ std::optional<std::size_t> FunctionSource::findHead(int line, int column, std::s
 }
 
 std::optional<FunctionText> FunctionSource::functionAt(int line, int column, std::string_view name) const {
-    name = name.starts_with("operator") ? name : name.substr(0, name.find('<'));
+    const bool mayHaveAngle =
+        name.starts_with("operator") && !name.starts_with("operator()") && !name.starts_with("operator[]");
+    name = mayHaveAngle ? name : name.substr(0, name.find('<'));
     const auto head = findHead(line, column, name);
     if (!head) {
         return std::nullopt;

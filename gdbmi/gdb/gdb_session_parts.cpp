@@ -34,6 +34,12 @@ bool isAccessGroup(const ValueTree& tree) {
            (tree.name == u"public" || tree.name == u"protected" || tree.name == u"private");
 }
 
+/// gfortran keeps a polymorphic object in a container with these two parts.
+bool isClassContainer(const QVector<ValueTree>& parts) {
+    return parts.size() == 2 && parts[0].name == u"_data" && parts[1].name == u"_vptr" && parts[0].value.startsWith(u"0x") &&
+           parts[0].value != u"0x0" && parts[0].parts > 0;
+}
+
 /// A list whose access groups are replaced by what is in them, in the order in which they stand.
 struct Flattening {
     QVector<ValueTree> listed;
@@ -165,6 +171,10 @@ void GdbSession::valueParts(const QString& handle, int from, int to, Handler<QVe
         job->handler = handler;
         for (const Value& child : answer.value().record["children"].children()) {
             job->listed.append(m_impl->toTree(child));
+        }
+        if (isClassContainer(job->listed) && job->listed[0].parts < to) { // a larger object needs its own row, for paging
+            valueParts(job->listed[0].handle, 0, to, handler);
+            return;
         }
         if (isMap) {
             m_impl->pairUp(handle, job->listed, from);

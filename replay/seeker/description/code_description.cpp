@@ -53,6 +53,12 @@ class FunctionDescriber {
         return std::string(name.substr(0, name.find('<')));
     }
 
+    /// Of a template with the wanted name.
+    [[nodiscard]] bool isInstance(Dwarf_Die function) const {
+        const std::string_view name = nameOf(function);
+        return name.starts_with(m_name) && name.substr(m_name.size()).starts_with('<');
+    }
+
     /// The name of a number's type, "*" for a pointer or an array, or else "=" and the name. References do
     /// not count.
     static Json typeOf(Dwarf_Die die) {
@@ -69,7 +75,7 @@ class FunctionDescriber {
 
     void addScope(Dwarf_Die scope, const std::string& owner, int depth) {
         for (Dwarf_Die child : depth < kDeepestEntry ? childrenOf(scope) : std::vector<Dwarf_Die>()) {
-            if (tagOf(child) == DW_TAG_subprogram && nameOf(child) == m_name) {
+            if (tagOf(child) == DW_TAG_subprogram && (nameOf(child) == m_name || isInstance(child))) {
                 m_functions.push_back({child, scope, owner});
             } else if (tagOf(child) == DW_TAG_namespace ||
                        (isClass(child) && dwarf_hasattr(&child, DW_AT_declaration) == 0)) {
@@ -109,6 +115,7 @@ class FunctionDescriber {
             {{"owner", jsonText(function.owner)},
              {"member", jsonFlag(isClass(function.scope))},
              {"virtual", jsonFlag(constantOf(function.entry, DW_AT_virtuality).value_or(0) != 0)},
+             {"template", jsonFlag(isInstance(function.entry))},
              {"types", jsonList(parameters)},
              {"result", typeOf(function.entry)},
              {"constants", jsonList(constants)},

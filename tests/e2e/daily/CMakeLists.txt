@@ -2,6 +2,7 @@
 include(../case_tests.cmake)
 stopline_case_tests(daily daily openmpi ${MPIRUN_OPENMPI} .
     "time_steps|setup_and_blocks|length_of_a_pointer|saved_run_as_reference|breakpoints_follow")
+stopline_case_tests(daily reading openmpi ${MPIRUN_OPENMPI} . global_bounds)
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 add_executable(daily_window_test window_test.cpp)

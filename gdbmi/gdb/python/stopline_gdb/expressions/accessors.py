@@ -133,11 +133,17 @@ class _Scope:
     def _choose(self, candidates: List[Description], arguments: List[str]) -> List[Description]:
         """The overloads that the arguments can mean."""
         candidates = [one for one in candidates if len(one["types"]) == len(arguments)]
-        kinds = [_type_of(argument) for argument in arguments] if len(candidates) > 1 else [None]
+        # Arguments of other types would make another instance of a template.
+        converting = [one for one in candidates if not one["template"]]
+        if len(candidates) == len(converting) == 1:
+            return candidates
+        kinds = [_type_of(argument) for argument in arguments]
         exact = [one for one in candidates if all(kind is not None and (
-            _is_same_number(kind, name) if name[:1].isidentifier() else kind.code not in _NUMBERS)
+            _is_same_number(kind, name) if name[:1].isidentifier() else kind.code not in _NUMBERS and one in converting)
             for kind, name in zip(kinds, one["types"]))]
-        return exact or candidates
+        if not exact and converting != candidates:
+            raise _Unproven("the program has no instance of its template for these types")
+        return [one for one in exact if one in converting] or exact or candidates
 
     def _inline(self, overloads: List[Description], target: Optional[_Object], owner: Any, arguments: List[str]) -> str:
         if self.depth == _DEEPEST or any(assigns(one, False) for one in [*arguments, target.text if target else ""]):

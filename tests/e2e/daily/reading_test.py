@@ -1,0 +1,48 @@
+"""Values appear as the programmer wrote them."""
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "explain"))
+from explain_case import ExplainCase, job  # noqa: E402
+
+PROGRAMS = Path(__file__).resolve().parent / "programs"
+BOUNDS = "max(1, s%first - 1):min(4 * ranks, s%last + 1)"
+
+
+class Tests(ExplainCase):
+    def in_slabs(self, verbs, *edits):
+        """After three steps, the cell (i,j) holds 3 * (i + 10 * j)."""
+        program = self.build(PROGRAMS / "slabs.f90", *edits)
+        return self.script(f"break app.f90:22 if step == 4; run; wait; {verbs}", *job(program, ranks=3))
+
+    def expect_all_cells(self, output):
+        self.assertRegex(output, r"(?s)\(1:6,1:12\).*min 33 at \(1,1\).*max 378 at \(6,12\)")
+        self.assertIn("mean 205.5", output)
+
+    def test_global_bounds(self):
+        output = self.in_slabs("whole-array self%t; focus 1; parts self")
+        self.expect_all_cells(output)
+        self.assertNotIn("ghost", output)
+        self.assertRegex(output, r"first = 5\b")
+        self.assertNotIn("_vptr", output)
+
+    def test_stale_ghost_cells_on_all_sides(self):
+        output = self.in_slabs("whole-array self%t", (BOUNDS, "s%first - 2:s%last + 2"), ("call s%trade()", ""))
+        self.expect_all_cells(output)
+        self.assertIn("are left out as ghost cells", output)
+
+    def test_ghost_cells_on_one_side(self):
+        output = self.in_slabs("whole-array self%t", (BOUNDS, "s%first:min(12, s%last + 1)"), ("call s%trade()", ""))
+        self.expect_all_cells(output)
+        self.assertIn("do not tell which rank owns", output)
+
+    def test_template_operator(self):
+        output = self.script("break app.cpp:18; run; wait; expect print grid(1, 2) = 7; -print grid(1.5, 2); "
+                             "origin grid(1, 2)", *job(self.build(PROGRAMS / "grid.cpp"), ranks=1))
+        self.assertNotIn("grid(1.5, 2) =", output)
+        self.assertRegex(output, r"app.cpp:17 +7 ")
+
+
+if __name__ == "__main__":
+    unittest.main()
