@@ -251,6 +251,13 @@ void Look::announceFrame() {
 }
 
 void Look::selectCall(std::optional<CallRef> call, bool showSource) {
+    showCall(call, showSource);
+    if (call) {
+        emit callSelected();
+    }
+}
+
+void Look::showCall(std::optional<CallRef> call, bool showSource) {
     if (call != m_call) {
         m_call = call;
         emit callChanged();

@@ -41,6 +41,8 @@ class Look : public QObject {
     [[nodiscard]] std::optional<replay::CallRef> call() const { return m_call; }
     /// `showSource`: also bring its line into view.
     void selectCall(std::optional<replay::CallRef> call, bool showSource = false);
+    /// The same for a call that the user has not chosen. The stopline stays where it is.
+    void showCall(std::optional<replay::CallRef> call, bool showSource);
     /// Rank becomes the shown one; the focus follows only when it is on one rank already.
     void showRank(RankId rank);
 
@@ -49,6 +51,7 @@ class Look : public QObject {
     void readingStarted(); ///< reading() from now on, until the next frameChanged()
     void frameChanged();
     void callChanged();
+    void callSelected(); ///< by selectCall()
     void valueEdited(); ///< the user has assigned to a variable
     void viewWanted(const QString& panel, const QString& expression);
     /// The origin of an array's element, which the user knows by `name`.

@@ -46,15 +46,7 @@ Task<> screenshotVerb(Context& c) {
 
 Task<> selectVerb(Context& c) {
     const CallRef call = co_await readCall(c.session, c.line.words.at(0), c.line.words.at(1));
-    // Unlike a click, it keeps the point and the stopline that the script has set.
-    replay::StoplineApi& stoplines = c.session.stoplines();
-    const auto point = stoplines.point();
-    const auto line = stoplines.stopline();
-    windowScriptOf(c).window().look()->selectCall(call, true);
-    stoplines.setPoint(point);
-    if (line) {
-        stoplines.setStopline(*line);
-    }
+    windowScriptOf(c).window().look()->showCall(call, true);
     co_return Unit{};
 }
 

@@ -40,8 +40,10 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
             [this](const std::optional<CallRef>& call) {
                 if (call && call != m_look->call()) {
                     emit callPicked();
+                    m_look->selectCall(call, true);
+                } else {
+                    m_look->showCall(call, call.has_value());
                 }
-                m_look->selectCall(call, call.has_value());
             });
     connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
     connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
@@ -79,10 +81,8 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
             }
         }
         m_actions->setSelectionAvailable(m_look->call().has_value());
-        if (m_look->call() && hasCall(m_session.recording().timeline(), *m_look->call())) {
-            setStopline();
-        }
     });
+    connect(look, &Look::callSelected, this, &DiagramPane::setStopline);
     // Another execution: places on the axis of the one before mean nothing.
     connect(m_session.events(), &SessionEvents::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
     connect(m_session.events(), &SessionEvents::racesChanged, this, &DiagramPane::updateRaces);

@@ -63,7 +63,7 @@ RacesDock::RacesDock(Access session, Look* look, Actions* actions, QWidget* pare
     connect(m_session.events(), &SessionEvents::racesChanged, this, &RacesDock::updateNote);
     connect(m_session.events(), &SessionEvents::timelineReplaced, this, &RacesDock::updateNote);
     connect(m_session.events(), &SessionEvents::raceReached, this, [this](const CallRef& call) {
-        m_look->selectCall(call, true);
+        m_look->showCall(call, true);
         if (const QModelIndex index = m_model->find(call); index.isValid()) {
             m_view->setCurrentIndex(index);
             m_view->expand(index);
