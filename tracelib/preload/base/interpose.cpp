@@ -11,6 +11,7 @@ void resolveNextFunctions() {
         entry->get();
     }
     dlerror(); // an older libc lacks some of them
+    findLoaderErrorState();
 }
 
 } // namespace stopline::preload

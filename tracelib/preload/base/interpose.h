@@ -3,6 +3,7 @@
 
 #include "tracelib/machine/machine.h"
 #include "tracelib/machine/symbol_address.h"
+#include "tracelib/preload/base/own_lookup.h"
 
 #include <atomic>
 #include <cerrno>
@@ -14,16 +15,16 @@ namespace stopline::preload {
 
 /// Before glibc 2.36, RTLD_NEXT finds a function's first version instead of its current one.
 inline void* lookUpNext(const char* name) {
-    void* function = dlsym(RTLD_NEXT, name);
+    void* function = ownSymbol(RTLD_NEXT, name);
     if (function != nullptr && __builtin_strncmp(name, "omp_", 4) == 0 &&
-        function == dlvsym(RTLD_NEXT, name, "OMP_1.0")) { // the first locks had another layout
-        void* current = dlvsym(RTLD_NEXT, name, "OMP_3.0");
+        function == ownSymbol(RTLD_NEXT, name, "OMP_1.0")) { // the first locks had another layout
+        void* current = ownSymbol(RTLD_NEXT, name, "OMP_3.0");
         return current != nullptr ? current : function;
     }
     for (const auto& [versioned, version] : machine::kCurrentGlibcVersions) {
         if (__builtin_strcmp(name, versioned) == 0 &&
-            function == dlvsym(RTLD_NEXT, name, machine::kFirstGlibcVersion)) {
-            return dlvsym(RTLD_NEXT, name, version);
+            function == ownSymbol(RTLD_NEXT, name, machine::kFirstGlibcVersion)) {
+            return ownSymbol(RTLD_NEXT, name, version);
         }
     }
     return function; // also another preloaded library's, which has no version
@@ -48,8 +49,8 @@ struct alignas(16) NextFunction {
     }
 };
 
-/// Call it at load. A later dlsym would clear the program's dlerror, would not be safe in a signal handler,
-/// and would wait for a thread that runs a constructor.
+/// Call it at load. A later dlsym would not be safe in a signal handler, and would wait for a thread that
+/// runs a constructor.
 void resolveNextFunctions();
 
 /// Hides a pointer's origin. libc declares many parameters as never null, which would delete our checks.

@@ -1,5 +1,7 @@
 #include "tracelib/preload/base/mpi_names.h"
 
+#include "tracelib/preload/base/own_lookup.h"
+
 #include <algorithm>
 #include <atomic>
 #include <cerrno>
@@ -36,13 +38,13 @@ void* findInMpiModules(const char* name) {
         }
         return path != nullptr ? -1 : 0;
     });
-    void* library = path != nullptr ? dlopen(path, RTLD_NOLOAD | RTLD_LAZY) : nullptr;
-    return library != nullptr ? dlsym(library, name) : nullptr;
+    void* library = path != nullptr ? ownHandle(path, RTLD_NOLOAD | RTLD_LAZY) : nullptr;
+    return library != nullptr ? ownSymbol(library, name) : nullptr;
 }
 
 /// A program may load MPI late and for itself only (python does): then RTLD_NEXT does not see it.
 void* nextDefinition(const char* name) {
-    void* address = dlsym(RTLD_NEXT, name);
+    void* address = ownSymbol(RTLD_NEXT, name);
     return address != nullptr ? address : findInMpiModules(name);
 }
 

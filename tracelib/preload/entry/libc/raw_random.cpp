@@ -1,6 +1,7 @@
 // syscall(), by which programs that were built for a glibc before 2.25 get random bytes. Conda's Python is
 // one of them.
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/entry/libc/library_load.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -61,7 +62,7 @@ __attribute__((used)) long stoplineRawRandom(long number, void* buffer, std::siz
 }
 
 void findSystemCall() {
-    if (void* next = dlsym(RTLD_NEXT, "syscall")) {
+    if (void* next = ownSymbol(RTLD_NEXT, "syscall")) {
         stoplineNextSystemCall = reinterpret_cast<decltype(stoplineNextSystemCall)>(next);
     }
 }

@@ -1,4 +1,5 @@
 // Waits with an absolute deadline, except those of libc_locks.cpp.
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/entry/libc/deadline.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
 
@@ -14,7 +15,7 @@ using FutureWait = bool(void* self, unsigned* word, unsigned value, bool timed, 
 /// libstdc++ may have been loaded for a plug-in alone.
 FutureWait* findFutureWait(NextFunction& cache) {
     if (cache.get() == nullptr) {
-        cache.address = dlsym(dlopen("libstdc++.so.6", RTLD_LAZY), cache.name);
+        cache.address = ownSymbol(ownHandle("libstdc++.so.6", RTLD_LAZY), cache.name);
     }
     return reinterpret_cast<FutureWait*>(cache.address.load());
 }

@@ -1,6 +1,7 @@
 // Where programs get random bytes from, each noted and given back: the functions of libc, std::random_device, and the
 // devices, read through descriptors and through streams.
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -29,7 +30,7 @@ template <typename Function>
 struct Next {
     const char* name;
     Function* function;
-    void find() { function = reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name)); }
+    void find() { function = reinterpret_cast<Function*>(ownSymbol(RTLD_NEXT, name)); }
 };
 Next<ssize_t(void*, size_t, unsigned)> nextRandom{"getrandom", nullptr};
 Next<int(void*, size_t)> nextEntropy{"getentropy", nullptr};
@@ -274,8 +275,8 @@ STOPLINE_EXPORT unsigned _ZNSt13random_device9_M_getvalEv(void* device) {
     using Getval = unsigned (*)(void*);
     NextFunction& cache = STOPLINE_NEXT_CACHE("_ZNSt13random_device9_M_getvalEv");
     if (cache.get() == nullptr) { // loaded for a plug-in alone
-        void* library = dlopen("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
-        cache.address = library != nullptr ? dlsym(library, cache.name) : nullptr;
+        void* library = ownHandle("libstdc++.so.6", RTLD_LAZY | RTLD_NOLOAD);
+        cache.address = library != nullptr ? ownSymbol(library, cache.name) : nullptr;
     }
     const auto next = reinterpret_cast<Getval>(cache.address.load());
     if (next == nullptr) {

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/control/python_control.h"
 #include "tracelib/preload/base/guarded_access.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/spin_lock.h"
 #include "tracelib/preload/features/checks/arguments.h"
 #include "tracelib/preload/features/checks/call_buffers.h"
@@ -437,12 +438,11 @@ void startChecks() {
     if (pages == nullptr) {
         return;
     }
-    auto* watch = static_cast<RuntimeWatch*>(dlsym(RTLD_DEFAULT, kRuntimeWatchSymbol));
+    auto* watch = static_cast<RuntimeWatch*>(ownSymbol(RTLD_DEFAULT, kRuntimeWatchSymbol));
     rankChecker = new (pages) RankChecker(watch);
     Reporter::write({});
     CrashWatch::start(logEnd);
     if (watch == nullptr) {
-        dlerror();
         return;
     }
     watch->onRelease = [](HeapBlock block) {

@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/faults/library_fault.h"
 #include "tracelib/preload/rank/process/signals.h"
@@ -122,13 +123,11 @@ void provideSignalStack() {
 
 void watchSanitizer() {
     static const char* (*verdict)() = nullptr;
-    verdict = reinterpret_cast<decltype(verdict)>(dlsym(RTLD_DEFAULT, "__asan_get_report_description"));
+    verdict = reinterpret_cast<decltype(verdict)>(ownSymbol(RTLD_DEFAULT, "__asan_get_report_description"));
     const auto setCallback = reinterpret_cast<void (*)(void (*)(const char*))>(
-        dlsym(RTLD_DEFAULT, "__asan_set_error_report_callback"));
+        ownSymbol(RTLD_DEFAULT, "__asan_set_error_report_callback"));
     if (verdict != nullptr && setCallback != nullptr) {
         setCallback([](const char*) { crashObserver(0, verdict()); });
-    } else {
-        dlerror();
     }
 }
 

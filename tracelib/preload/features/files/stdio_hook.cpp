@@ -1,5 +1,7 @@
 #include "tracelib/preload/features/files/stdio_hook.h"
 
+#include "tracelib/preload/base/own_lookup.h"
+
 #include <cstdint>
 #include <dlfcn.h>
 #include <link.h>
@@ -45,7 +47,7 @@ void overwriteSlot(void*& slot, void* value) {
 } // namespace
 
 void replaceStdioFunction(const char* name, void* replacement, const FILE* stream) {
-    const void* original = dlsym(RTLD_NEXT, name);
+    const void* original = ownSymbol(RTLD_NEXT, name);
     const auto replaceIn = [&](void* table) {
         for (void*& slot : std::span(static_cast<void**>(table), table != nullptr ? kJumpTableSlots : 0)) {
             if (slot == original && original != nullptr) {
@@ -56,8 +58,8 @@ void replaceStdioFunction(const char* name, void* replacement, const FILE* strea
     if (stream != nullptr) {
         replaceIn(*reinterpret_cast<void* const*>(stream + 1));
     } else {
-        replaceIn(dlsym(RTLD_NEXT, "_IO_file_jumps"));
-        replaceIn(dlsym(RTLD_NEXT, "_IO_wfile_jumps"));
+        replaceIn(ownSymbol(RTLD_NEXT, "_IO_file_jumps"));
+        replaceIn(ownSymbol(RTLD_NEXT, "_IO_wfile_jumps"));
     }
 }
 

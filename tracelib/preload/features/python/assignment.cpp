@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/python/assignment.h"
 
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/features/python/conditions.h"
 #include "tracelib/preload/features/python/rank_copy.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -16,7 +17,7 @@ namespace {
 /// Before Python 3.13, a function's f_locals is only a snapshot of its variables.
 PythonObject storeLocals(PythonObject, const PythonObject* arguments, ssize_t) {
     using Store = void (*)(PythonObject frame, int clear);
-    reinterpret_cast<Store>(dlsym(RTLD_DEFAULT, "PyFrame_LocalsToFast"))(arguments[0], 0);
+    reinterpret_cast<Store>(ownSymbol(RTLD_DEFAULT, "PyFrame_LocalsToFast"))(arguments[0], 0);
     return python.retained(python.none);
 }
 

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/aside.h"
 #include "tracelib/preload/base/filter_program.h"
 #include "tracelib/preload/base/imports.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
 #include "tracelib/preload/features/python/script_start.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -152,10 +153,10 @@ void* withoutCommunication(std::string_view name) {
 
 /// The workers of a thread pool do not exist in the copy.
 void useOneThread(const char* library) {
-    void* const handle = dlopen(library, RTLD_LAZY | RTLD_NOLOAD);
+    void* const handle = ownHandle(library, RTLD_LAZY | RTLD_NOLOAD);
     for (const char* name : {"openblas_set_num_threads", "openblas_set_num_threads64_", "omp_set_num_threads",
                              "scipy_openblas_set_num_threads", "scipy_openblas_set_num_threads64_"}) {
-        if (void* function = handle != nullptr ? dlsym(handle, name) : nullptr) {
+        if (void* function = handle != nullptr ? ownSymbol(handle, name) : nullptr) {
             reinterpret_cast<void (*)(int)>(function)(1);
         }
     }

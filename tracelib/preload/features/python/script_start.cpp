@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/python/script_start.h"
 
 #include "tracelib/format/control/python_stops.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/features/python/python_state.h"
 #include "tracelib/preload/rank/process/rank.h"
 
@@ -80,7 +81,8 @@ PythonObject onBreakpointCall(PythonObject original, PythonObject arguments, Pyt
     if ((chosen != nullptr && chosen[0] != '\0') ||
         (!rank.owner && kernel(SYS_getpid) != scriptStart.hookingProcess)) {
         using Caller = PythonObject (*)(PythonObject, PythonObject, PythonObject);
-        return reinterpret_cast<Caller>(dlsym(RTLD_DEFAULT, "PyObject_Call"))(original, arguments, keywords);
+        return reinterpret_cast<Caller>(ownSymbol(RTLD_DEFAULT, "PyObject_Call"))(original, arguments,
+                                                                                  keywords);
     }
     if (scriptStart.debugger.meet != nullptr) {
         meetDebugger(false);

@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/sent/heap.h"
 
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/features/order/forced.h"
 #include "tracelib/preload/features/order/ordering.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -37,12 +38,12 @@ const void* fileOf(const void* address) {
 
 /// This library has a malloc of its own, which passes the program's requests on to the next one.
 bool mallocIsLibcs() {
-    const void* libc = fileOf(dlsym(RTLD_DEFAULT, "gnu_get_libc_version"));
-    const void* allocator = fileOf(dlsym(RTLD_DEFAULT, "malloc"));
+    const void* libc = fileOf(ownSymbol(RTLD_DEFAULT, "gnu_get_libc_version"));
+    const void* allocator = fileOf(ownSymbol(RTLD_DEFAULT, "malloc"));
     if (allocator == fileOf(&sent)) {
-        allocator = fileOf(dlsym(RTLD_NEXT, "malloc"));
+        allocator = fileOf(ownSymbol(RTLD_NEXT, "malloc"));
     }
-    return libc != nullptr && allocator == libc && fileOf(dlsym(RTLD_DEFAULT, "mallinfo")) == libc;
+    return libc != nullptr && allocator == libc && fileOf(ownSymbol(RTLD_DEFAULT, "mallinfo")) == libc;
 }
 
 /// The layout of mallinfo2, and with int that of mallinfo, which is all that glibc has before version 2.33.

@@ -1,6 +1,7 @@
 #include "tracelib/preload/logs/data/other_build.h"
 
 #include "tracelib/format/control/other_build.h"
+#include "tracelib/preload/base/own_lookup.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -40,9 +41,9 @@ void OtherBuild::start() {
         char name[128] = {};
         std::string_view(text, end).copy(name, sizeof name - 1);
         const std::uint64_t offset = std::strtoull(end + 1, &text, 10);
-        if (const Word own = toWord(dlsym(RTLD_DEFAULT, name)); own != 0) {
+        if (const Word own = toWord(ownSymbol(RTLD_DEFAULT, name)); own != 0) {
             m_handles[m_handleCount++] = {offset != 0 ? encodeHandleInProgram(offset)
-                                                      : encodeHandle(toWord(dlsym(RTLD_NEXT, name))),
+                                                      : encodeHandle(toWord(ownSymbol(RTLD_NEXT, name))),
                                           own};
         }
     }

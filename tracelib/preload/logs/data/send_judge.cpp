@@ -1,6 +1,7 @@
 #include "tracelib/preload/logs/data/send_judge.h"
 
 #include "tracelib/preload/base/agent_access.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/base/unset_fill.h"
 
@@ -18,8 +19,8 @@ static bool allocatesWithGlibc() {
     const LibraryScope scope;
     Dl_info allocator{};
     Dl_info libc{};
-    return dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
-           dladdr(dlsym(RTLD_NEXT, "gnu_get_libc_version"), &libc) != 0 &&
+    return dladdr(ownSymbol(RTLD_NEXT, "malloc"), &allocator) != 0 &&
+           dladdr(ownSymbol(RTLD_NEXT, "gnu_get_libc_version"), &libc) != 0 &&
            allocator.dli_fbase == libc.dli_fbase;
 }
 

@@ -1,6 +1,7 @@
 #include "tracelib/preload/rank/memory/memory_check.h"
 
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/rank/memory/memory_area.h"
 
@@ -84,7 +85,7 @@ void MemoryCheck::flushFiles() const {
         return;
     }
     std::fflush(nullptr);
-    if (void* flushUnits = dlsym(RTLD_DEFAULT, "_gfortran_flush_i4")) {
+    if (void* flushUnits = ownSymbol(RTLD_DEFAULT, "_gfortran_flush_i4")) {
         reinterpret_cast<void (*)(const int*)>(flushUnits)(nullptr);
     }
 }

@@ -1,6 +1,7 @@
 #include "tracelib/preload/rank/mpi/real.h"
 
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/rank/mpi/mpi_sessions.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 
@@ -21,12 +22,12 @@ bool rightDialect = false;
 
 void* findMpiData(const char* name) {
     // The program may hold its own copy of the library's data: the default order finds the one in use.
-    void* address = dlsym(RTLD_DEFAULT, name);
+    void* address = ownSymbol(RTLD_DEFAULT, name);
     return address != nullptr ? address : findInMpiModules(name);
 }
 
 bool mpiIsLinked() {
-    return dlsym(RTLD_NEXT, "PMPI_Init") != nullptr;
+    return ownSymbol(RTLD_NEXT, "PMPI_Init") != nullptr;
 }
 
 bool findReal() {

@@ -3,6 +3,7 @@
 #include "tracelib/format/control/verbs_fork.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/own_lookup.h"
 
 #include <cstdio>
 #include <cstring>
@@ -49,7 +50,7 @@ void ForkSafety::afterMpiInit() {
         note(ForkHazard::Requested);
     } else if (!hasVerbsDeviceOpen()) {
         m_pinningIsUnsafe = !kernelCopiesPinnedPages(); // another driver, or a device that is opened later
-    } else if (!trace::verbsCopyOnFork(RTLD_NOLOAD)) {
+    } else if (const KeepLoaderError keep; !trace::verbsCopyOnFork(RTLD_NOLOAD)) {
         note(ForkHazard::PinnedMemory);
     }
 }

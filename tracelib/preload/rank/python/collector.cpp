@@ -1,5 +1,6 @@
 #include "tracelib/preload/rank/python/collector.h"
 
+#include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/rank/python/frame_reader.h"
 
@@ -20,7 +21,7 @@ bool isInTimedCollection(const void* caller) {
     static constinit const void* offsets = nullptr; // guarded by the interpreter's lock
     if (offsets == nullptr) {
         const LibraryScope scope;
-        offsets = dlsym(RTLD_DEFAULT, "_PyRuntime");
+        offsets = ownSymbol(RTLD_DEFAULT, "_PyRuntime");
     }
     const auto offset = [](std::uint64_t entry) {
         return FrameReader::member<std::uint64_t>(offsets, entry);

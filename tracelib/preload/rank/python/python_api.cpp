@@ -1,5 +1,6 @@
 #include "tracelib/preload/rank/python/python_api.h"
 #include "tracelib/preload/base/dynamic_module.h"
+#include "tracelib/preload/base/own_lookup.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -35,8 +36,7 @@ PythonLayout findLayout() {
     }
     // Builds without the global lock have larger object headers. So had those that list all objects.
     const bool isPlain =
-        dlsym(RTLD_DEFAULT, layout->minor >= 13 ? "_Py_DecRefShared" : "_Py_ForgetReference") == nullptr;
-    dlerror();
+        ownSymbol(RTLD_DEFAULT, layout->minor >= 13 ? "_Py_DecRefShared" : "_Py_ForgetReference") == nullptr;
     return isPlain ? *layout : PythonLayout{};
 }
 
@@ -44,9 +44,8 @@ PythonLayout findLayout() {
 struct SymbolFinder {
     template <typename Symbol>
     void operator()(Symbol& symbol, const char* name) {
-        symbol = complete ? reinterpret_cast<Symbol>(dlsym(RTLD_DEFAULT, name)) : nullptr;
+        symbol = complete ? reinterpret_cast<Symbol>(ownSymbol(RTLD_DEFAULT, name)) : nullptr;
         if (complete && symbol == nullptr) {
-            dlerror();
             complete = false;
         }
     }
