@@ -7,6 +7,7 @@
 #include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
 #include "tracelib/format/control/rest_control.h"
+#include "tracelib/format/control/trust_control.h"
 #include "tracelib/format/control/verify_control.h"
 #include "tracelib/format/logs/log_output.h"
 #include "tracelib/format/logs/thread_log.h"
@@ -130,7 +131,7 @@ struct ReplayControl {
     std::atomic<std::uint64_t> awaited;        // L: content position + 1 of the message that it waits for
     std::atomic<PastEnd> ended;                // L
     char reason[512];                          // L, before `ended`
-    std::atomic<std::uint32_t> differs;        // L
+    std::atomic<std::uint32_t> differs;        // L: a Doubt
     Difference difference;                     // L, before `differs`
     std::atomic<std::uint32_t> nearAssignment; // L: 1: one that it lacks was made before its next call ends
     std::uint64_t shownThread; // seeker: pointer of the worker at whose stop a checkpoint is taken
@@ -146,6 +147,7 @@ struct PastControl {
     MappingHeader header;
     alignas(kHeaderBytes) ReplayControl replay;
     RestControl rest;
+    TrustControl trust;
 };
 
 struct DataControl {

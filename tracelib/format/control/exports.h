@@ -1,6 +1,7 @@
 // What the preloaded libraries (libstopline-mpi-*.so) define for the whole process, and nothing else:
 //
 //   MPI_X, PMPI_X          the traced functions of functions.def, and the local ones, whose results go into the data log
+//   the names of functions_unlogged.def, also with a P: they end the data log, or a replay treats them specially
 //   mpi_x_, mpi_x__, mpi_x, MPI_X (upper case), mpi_x_f08_ and the same with pmpi_; for MPICH mpi_x_f08ts_ and both with
 //   _large_ too, and pmpir_ instead of pmpi_ for those with f08
 //                          Fortran entry points of the traced functions: they note the caller and pass on

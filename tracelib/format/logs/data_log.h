@@ -76,7 +76,16 @@ enum class EffectKind : std::uint8_t {
     ScanSkipped,    ///< changes to large windows are logged later
     PollEnded,      ///< the changes before it may have ended a loop around the call whose key is `value`
     HandlersRan,    ///< the program's signal handlers have run `value` times, last for signal `offset`
-    Count,          ///< not an effect
+    /// The start of a pending buffer, which MPI has changed in this call. A Payload follows. The request's
+    /// completion can name the same contents.
+    Arrived,
+    Unwatched,     ///< the pending buffer `base` may have changed at any time since event `value`
+    RacingChanges, ///< nothing orders the window changes before it with the segment before the call
+    ScanDeferred,  ///< as ScanSkipped, for windows that have long been constant; `value` is 1 at a barrier
+    ScanResumed,   ///< `value` is 1 if those windows have changed meanwhile
+    Written,       ///< `value` is the hash of `offset` writes of the kind `base`, since the last such call
+    PeerCount,     ///< the returned communicator has `value` peers
+    Count,         ///< not an effect
 };
 
 /// Bases below this number are the call's arguments. The others are pointers remembered by earlier calls.
@@ -115,7 +124,8 @@ struct Run {
 }
 [[nodiscard]] constexpr bool hasPayload(EffectKind kind) {
     return (kind >= EffectKind::Sent && kind <= EffectKind::Packed) ||
-           (kind >= EffectKind::WindowWritten && kind <= EffectKind::WindowTarget);
+           (kind >= EffectKind::WindowWritten && kind <= EffectKind::WindowTarget) ||
+           kind == EffectKind::Arrived;
 }
 [[nodiscard]] constexpr bool changesWindow(EffectKind kind) {
     return kind == EffectKind::WindowWritten || kind == EffectKind::WindowChanged;

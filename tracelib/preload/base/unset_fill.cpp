@@ -15,6 +15,13 @@ void UnsetFill::divertReturn() {
     machine::fillStackAfterReturn(__ehdr_start, __etext, m_nextBytes.exchange(kCallStackBytes), m_value);
 }
 
+bool UnsetFill::shows(std::span<const std::byte> data) const {
+    constexpr std::size_t kShortBytes = 256; // longer data can have two such bytes by chance
+    const std::uint8_t run[] = {m_value, m_value, m_value};
+    return m_value != 0 && !data.empty() &&
+           memmem(data.data(), data.size(), run, data.size() <= kShortBytes ? 2 : 3) != nullptr;
+}
+
 const void* programsStack() {
     return machine::stackAfterReturn(__ehdr_start, __etext);
 }

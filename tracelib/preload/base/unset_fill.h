@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 namespace stopline::preload {
 
@@ -30,6 +31,8 @@ class UnsetFill {
     void pauseUntilInit() { m_nextBytes = 0; }
     /// MPI_Init leaves its bytes deeper in the stack than other calls.
     void enterInit() { m_nextBytes = m_value != 0 ? kInitStackBytes : kCallStackBytes; }
+    /// True if the data has a run of filled bytes.
+    [[nodiscard]] bool shows(std::span<const std::byte> data) const;
     [[nodiscard]] bool fillsHeap() const { return m_heap; }
     /// Fills a block of malloc from an offset on, and returns it.
     void* block(void* memory, std::size_t from = 0) const;

@@ -196,6 +196,11 @@ TEST(Exports, OnlyWhatIsDocumented) {
 #include "tracelib/format/functions/functions_local_mpi41.def"
     });
 #undef STOPLINE_LOCAL
+#define STOPLINE_UNLOGGED(name, treatment) #name, "P" #name,
+    allowed.insert({
+#include "tracelib/format/functions/functions_unlogged.def"
+    });
+#undef STOPLINE_UNLOGGED
     const std::set<std::string> defined = definedIn(STOPLINE_PRELOAD);
     for (const std::string& name : defined) {
         EXPECT_TRUE(allowed.count(name) == 1 || name.rfind("stopline_", 0) == 0) << name;

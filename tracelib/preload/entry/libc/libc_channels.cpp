@@ -225,7 +225,8 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
     if (isMark && !input.replayed()) {
         listSegment(name + 1);
     } else if (!isMark && fd >= 0 && input.replayed() && !InputCall::isCurrentLog()) {
-        dataLog.replayer.noteDifference("opens the shared memory %s, whose changes are not logged", name);
+        dataLog.replayer.noteDoubt(stopline::trace::kIncomplete, 0,
+                                   "opens the shared memory %s, whose changes are not logged", name);
     }
     return fd;
 }

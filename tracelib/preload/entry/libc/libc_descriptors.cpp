@@ -33,8 +33,9 @@ size_t totalLength(const iovec* parts, int count) {
 }
 
 /// `call(done)` writes the data from its byte `done` on.
-ssize_t writeData(int fd, off_t offset, size_t length, Call<size_t> call) {
-    return loggedDescriptors.write(fd, length, [&] {
+ssize_t writeData(int fd, off_t offset, std::span<const iovec> data, Call<size_t> call) {
+    const size_t length = totalLength(data.data(), static_cast<int>(data.size()));
+    return loggedDescriptors.write(fd, length, data, [&] {
         beforeWrite(fd, offset);
         return OwnWrite(fd).done(completed(fd, length, call), length);
     });
@@ -49,7 +50,8 @@ ssize_t writeParts(int fd, const iovec* parts, int count, off_t offset, Call<con
     for (int i = 0; memoryCheck.isOn() && parts != nullptr && i < count; ++i) {
         memoryCheck.noteWrite(fd, parts[i].iov_base, parts[i].iov_len);
     }
-    return writeData(fd, offset, totalLength(parts, count), [&](size_t done) {
+    const bool isValid = parts != nullptr && count >= 0 && count <= IOV_MAX;
+    return writeData(fd, offset, {parts, isValid ? static_cast<size_t>(count) : 0}, [&](size_t done) {
         if (done == 0) {
             return call(parts, count, offset);
         }
@@ -112,14 +114,16 @@ void stopline::preload::findNextMmap() {
 
 STOPLINE_EXPORT ssize_t write(int fd, const void* buffer, size_t length) {
     memoryCheck.noteWrite(fd, buffer, length);
-    return writeData(fd, kCurrentOffset, length, [&](size_t done) {
+    const iovec data{const_cast<void*>(buffer), length};
+    return writeData(fd, kCurrentOffset, {&data, 1}, [&](size_t done) {
         return STOPLINE_NEXT(write)(fd, static_cast<const char*>(buffer) + done, length - done);
     });
 }
 
 STOPLINE_EXPORT ssize_t pwrite(int fd, const void* buffer, size_t length, off_t offset) {
     memoryCheck.noteWrite(fd, buffer, length);
-    return writeData(fd, offset, length, [&](size_t done) {
+    const iovec data{const_cast<void*>(buffer), length};
+    return writeData(fd, offset, {&data, 1}, [&](size_t done) {
         return STOPLINE_NEXT(pwrite)(fd, static_cast<const char*>(buffer) + done, length - done,
                                      advanced(offset, done));
     });

@@ -42,7 +42,8 @@ ssize_t writeStreamBuffer(FILE* stream, const void* data, ssize_t length) {
         error = count < rest ? errno : error;
         return count == 0 && rest != 0 ? -1 : count;
     };
-    const long written = loggedDescriptors.write(stream->_fileno, bytes, [&] {
+    const iovec part{const_cast<void*>(data), bytes};
+    const long written = loggedDescriptors.write(stream->_fileno, bytes, {&part, 1}, [&] {
         OwnWrite own(stream->_fileno);
         const long count = std::max(completed(stream->_fileno, bytes, writeFrom), 0L);
         errno = error;

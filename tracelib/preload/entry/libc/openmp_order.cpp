@@ -39,8 +39,9 @@ Word shareGnuWork(const void* caller, GnuRequest request, Call<> call) {
     gnuCaller = caller;
     const Word result = call();
     if (std::exchange(gnuCaller, nullptr) != nullptr && request != GnuRequest::First && rank.replays()) {
-        dataLog.replayer.noteDifference("runs GCC's loops on an OpenMP runtime that hides their chunks; link "
-                                        "it with libgomp, or use --serial-threads");
+        dataLog.replayer.noteDoubt(stopline::trace::kIncomplete, 0,
+                                   "runs GCC's loops on an OpenMP runtime that hides their chunks; link "
+                                   "it with libgomp, or use --serial-threads");
     }
     return result;
 }

@@ -343,8 +343,9 @@ void noteUnloggedTask(const void* caller, Handler handler) {
     threadOrder.noteUnorderedTasks();
     if (rank.replays() && handler == Handler::Runtime && isOrdered(caller) &&
         InputCall::logHas(LogRevision::ObservedTasks)) {
-        dataLog.replayer.noteDifference("uses a feature with which tasks are not logged; its OpenMP tasks "
-                                        "repeat only with --serial-threads");
+        dataLog.replayer.noteDoubt(stopline::trace::kIncomplete, 0,
+                                   "uses a feature with which tasks are not logged; its OpenMP tasks "
+                                   "repeat only with --serial-threads");
     }
 }
 

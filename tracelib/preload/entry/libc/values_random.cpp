@@ -364,7 +364,7 @@ STOPLINE_EXPORT FILE* fdopen(int fd, const char* mode) noexcept {
         return streamOf(fd, mode);
     }
     if (std::strpbrk(mode, "wa+") != nullptr) {
-        loggedDescriptors.write(fd, 0, [] { return 0; }); // libc wants a writable placeholder
+        loggedDescriptors.write(fd, 0, {}, [] { return 0; }); // libc wants a writable placeholder
     }
     const InputCall dependsOnFlags("fdopen");
     files::beforeUnseenAccess(fd);

@@ -68,6 +68,8 @@ ACTIONS = {
     r"alloc_mem": "Allocate",
     r"free_mem": "Deallocate",
     r"request_f2c": "RequestFromFortran",
+    r"comm_f2c": "CommFromFortran",
+    r"op_create": "CreateOperator",
     r"cancel": "Cancel",
     r"grequest_start": "StartGeneralized",
     r"grequest_complete": "CompleteGeneralized",

@@ -21,7 +21,7 @@ extern "C" void* stoplineBeforeFatal(Word, Word second, Word, int which) {
         const int known = which == kAbort ? int(second) : second == 0 ? MPI_SUCCESS : *fromWord<const int*>(second);
         // Asked for a code that is none, Open MPI would come here again.
         const bool any = which == kAbort && (known < 0 || known > MPI_ERR_LASTCODE);
-        const bool finalized = rank.phase == Phase::Finalized; // then any question leads here again
+        const bool finalized = rank.phase == Phase::Finalized || rank.replays(); // then any question leads here again
         stopBeforeEnd(stopline::trace::StopReason::MpiError,
                       finalized ? 0 : static_cast<int>(any ? stopline::trace::ErrorClass::Unlisted : errorClass(known)));
     }

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/control/crash_slot.h"
 #include "tracelib/format/control/recorder_holds.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/unset_fill.h"
@@ -23,6 +24,7 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/threads/worker_rest.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
+#include "tracelib/preload/logs/data/change_list.h"
 #include "tracelib/preload/logs/data/init_effects.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
@@ -61,6 +63,19 @@ bool leadsOtherBuild() {
 
 bool watchesNans(const trace::DataControl& control) {
     return (control.holdsFailure.load(std::memory_order_relaxed) & trace::kHoldAtNan) != 0;
+}
+
+void startRacePass(const trace::TrustControl& trust, long seeker) {
+    if (trust.racePass == trace::RacePass::None) {
+        return;
+    }
+    trace::WatchHeader* file =
+        mapWatchFile(reopenDescriptor(seeker, trust.watchDescriptor, O_RDWR | O_CLOEXEC));
+    if (file != nullptr && trust.racePass == trace::RacePass::ListChanges) {
+        changeList.open(file);
+    } else if (file == nullptr || !watchAccesses(file)) {
+        kernel(SYS_exit_group, 0);
+    }
 }
 
 bool keepCrash(const siginfo_t& info) {
@@ -201,6 +216,7 @@ void ReplayLayer::leaveCall() {
     }
     if (rank.replays()) {
         checkAssignments(true);
+        dataLog.replayer.checkOrder();
         m_replay->verify.untouched.store(0, std::memory_order_relaxed);
         stackResidue.noteReturn();
         unsetFill.afterCall();
@@ -307,7 +323,9 @@ bool ReplayLayer::beginCall() {
         stackResidue.exchange(threadCall.call);
     }
     if (spec.action == Action::CreateKey) [[unlikely]] {
-        dataLog.callbacks.add(threadCall.call);
+        dataLog.callbacks.add(threadCall.call, !InputCall::logHas(LogRevision::Arrivals));
+    } else if (spec.action == Action::CreateOperator) [[unlikely]] {
+        dataLog.replayer.noteOperator(threadCall.call.words[0]);
     }
     if (rank.replays()) {
         replayCall();
@@ -520,6 +538,9 @@ bool ReplayLayer::checkpointIsDue() {
         return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None &&
                m_schedule.avoidTasks(isDue(time), runtimeRegions.spoilCheckpoint());
     }
+    if (dataLog.replayer.trust().racePass != trace::RacePass::None) {
+        return false;
+    }
     if (endsInCheckpoint()) {
         return dataLog.state.event + trace::kMostEventsOfCall >= m_replay->lastEvent;
     }
@@ -614,7 +635,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         dataLog.replayer.end(PastEnd::Present, "has taken its checkpoint");
     }
     if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
-        dataLog.logger.windows().noteCheckpoint();
+        dataLog.logger.noteCheckpoint();
         sharedMappings.noteCheckpoint();
     }
     if (kind != CheckpointKind::AtStop) {
@@ -676,6 +697,7 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
             dataLog.replayer.end(PastEnd::Failed, "has no memory for comparing its messages");
         }
     }
+    startRacePass(dataLog.replayer.trust(), replay.verify.order.verifier);
     if (isLive()) { // restored from an image
         setState(trace::RankState::Running);
         waitAtGate(trace::Gate::Constructor);

@@ -97,8 +97,9 @@ void UnloggedFiles::noteLookUp(int directory, const char* path, const void* code
 void UnloggedFiles::noteChange(const char* function, const char* path) {
     const bool isReadable = path != nullptr && kernel(SYS_faccessat, AT_FDCWD, path, F_OK) != -EFAULT;
     if (hasBypassedWrappers() && isReadable && isProgramsFile(path)) {
-        dataLog.replayer.noteDifference("makes the system call %s on %s, whose result is not in the data log",
-                                        function, path);
+        dataLog.replayer.noteDoubt(trace::kIncomplete, 0,
+                                   "makes the system call %s on %s, whose result is not in the data log",
+                                   function, path);
     }
 }
 

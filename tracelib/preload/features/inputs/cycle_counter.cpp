@@ -125,7 +125,8 @@ void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
     if (input.active() && !cycleCounter.pay(reading.cycles)) {
         codePatcher.bypass(resume);
         if (input.replayed()) {
-            dataLog.replayer.noteDifference("reads the cycle counter more often than the data log follows");
+            dataLog.replayer.noteDoubt(trace::kIncomplete, 0,
+                                       "reads the cycle counter more often than the data log follows");
         }
     }
     reading.cycles += std::uint64_t(variedReplay.advanceClocks());

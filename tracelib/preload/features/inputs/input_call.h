@@ -35,7 +35,8 @@ enum class LogRevision : std::int32_t {
     SparedHeap,
     RemovedFunctions,
     LateLocks,
-    Latest = LateLocks
+    Arrivals,
+    Latest = Arrivals
 };
 
 /// While it exists, further libc calls of the thread belong to it and are not logged.

@@ -8,6 +8,7 @@
 #include "tracelib/preload/features/inputs/new_modules.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/written_data.h"
 
 #include <algorithm>
 
@@ -212,7 +213,7 @@ long LoggedDescriptors::read(int fd, const iovec* parts, int count, off_t offset
     return result;
 }
 
-long LoggedDescriptors::write(int fd, std::size_t usual, Call<> call) {
+long LoggedDescriptors::write(int fd, std::size_t usual, std::span<const iovec> data, Call<> call) {
     InputCall input("write");
     bool readOnlyInReplay = files::isPast() && fd > STDERR_FILENO && kindOf(fd) == Kind::Unlogged;
     if (concern(input, fd).active()) {
@@ -225,7 +226,17 @@ long LoggedDescriptors::write(int fd, std::size_t usual, Call<> call) {
     if (readOnlyInReplay && (kernel(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) == O_RDONLY) {
         disconnect(fd);
     }
-    return input.runExpecting(toWord(usual), call);
+    const long result = input.runExpecting(toWord(usual), call);
+    // A device such as /dev/null accepts data without reading it.
+    const bool isFile = kindOf(fd) == Kind::File;
+    for (const iovec& part : data) {
+        if (input.active() && result == toWord(usual) && part.iov_len != 0 &&
+            (isFile || (fd <= STDERR_FILENO &&
+                        (rank.replays() || rank.readable.has(toWord(part.iov_base), part.iov_len))))) {
+            writtenData.note(fd, {static_cast<const std::byte*>(part.iov_base), part.iov_len});
+        }
+    }
+    return result;
 }
 
 long LoggedDescriptors::ask(const char* function, int fd, long argument, Call<> call, Filled filled) {

@@ -46,7 +46,7 @@ class LoggedDescriptors {
         return read(fd, &part, 1, offset, call);
     }
     /// `usual` is the result of a complete write.
-    long write(int fd, std::size_t usual, Call<> call);
+    long write(int fd, std::size_t usual, std::span<const iovec> data, Call<> call);
     long ask(const char* function, int fd, long argument, Call<> call, Filled filled = {});
     long seek(int fd, long argument, Call<> call);
     /// For a change of the file that a replay must not make.

@@ -403,7 +403,8 @@ FILE* openStream(InputCall& input, const char* path, const char* mode, const voi
     };
     const auto substitute = [&](const char* used) {
         const char plainMode[] = {mode[0], (flags & O_ACCMODE) == O_RDWR ? '+' : '\0', '\0'};
-        return call(used, plainMode, stream);
+        // The call is to fail, but a past process lets every creation succeed.
+        return call(used, used[0] == '\0' ? "r" : plainMode, stream);
     };
     loggedDescriptors.openStream(input.of(flags).changes(!readsContents(flags)), path, stream, open,
                                  substitute);

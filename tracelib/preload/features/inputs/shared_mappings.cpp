@@ -121,7 +121,8 @@ void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> cont
         return;
     }
     if (mapping.isMemory && rank.replays()) {
-        dataLog.replayer.noteDifference("has more shared mappings than the data log follows");
+        dataLog.replayer.noteDoubt(trace::kIncomplete, 0,
+                                   "has more shared mappings than the data log follows");
     }
 }
 
@@ -277,13 +278,14 @@ void SharedMappings::replay(Moment moment) {
         });
         if (entry == std::end(m_entries)) {
             if (piece.liveAddress == 0) {
-                replayer.noteDifference("has shared memory that is too large to compare at every call");
+                replayer.noteDoubt(trace::kIncomplete, 0,
+                                   "has shared memory that is too large to compare at every call");
             }
             continue;
         }
         const std::uint64_t address = entry->mapping.range.begin + piece.page * kPageBytes;
         if (!readPage(*entry, piece.page)) {
-            replayer.noteDifference("has more shared memory than a checkpoint keeps");
+            replayer.noteDoubt(trace::kIncomplete, 0, "has more shared memory than a checkpoint keeps");
         } else if (data.size() == sizeof m_record) {
             storePage(address, data.data() + sizeof piece, entry->mapping.protection);
         } else if (hashOfPage(m_record.contents) != piece.hash) {

@@ -236,6 +236,10 @@ void AtomicOrder::end(AtomicDetails::End what, PatchedAtomic& site) {
     if (what != AtomicDetails::End::None) {
         AtomicPatches::switchOff(site);
         dataLog.replayer.suspect("; its atomic operations were too frequent to log");
+        dataLog.replayer.noteUnordered(site.update.resume());
+        if (rank.replays()) {
+            dataLog.replayer.checkOrder();
+        }
     }
 }
 

@@ -315,8 +315,9 @@ void reserveOnOwnStack(int number, ProgramSignals::Handler handler) {
     kernel(SYS_rt_sigaction, number, &action, 0, sizeof(SignalMask));
 }
 
-WatchHeader* mapWatchFile(const char* path) {
-    const long file = openAgentFile(path, O_RDWR | O_CLOEXEC);
+} // namespace
+
+WatchHeader* mapWatchFile(long file) {
     const long bytes = kernel(SYS_lseek, file, 0, SEEK_END);
     auto* header =
         bytes < long{sizeof(WatchHeader)}
@@ -328,26 +329,29 @@ WatchHeader* mapWatchFile(const char* path) {
     return fits ? header : nullptr;
 }
 
-} // namespace
+bool watchAccesses(WatchHeader* file) {
+    constexpr std::size_t kStackBytes = std::size_t{256} << 10;
+    void* pages = takePages(sizeof(MemoryWatcher));
+    const stack_t stack{takePages(kStackBytes), 0, kStackBytes};
+    if (pages == nullptr || stack.ss_sp == nullptr || kernel(SYS_sigaltstack, &stack, 0) != 0) {
+        return false;
+    }
+    memoryWatcher = new (pages) MemoryWatcher(file);
+    reserveOnOwnStack(SIGSEGV, onWatchFault);
+    reserveOnOwnStack(SIGTRAP, onWatchTrap);
+    return true;
+}
 
 void startWatching() {
-    constexpr std::size_t kStackBytes = std::size_t{256} << 10;
     const char* path = std::getenv(trace::kWatchVariable);
-    WatchHeader* file = path != nullptr ? mapWatchFile(path) : nullptr;
+    WatchHeader* file = path != nullptr ? mapWatchFile(openAgentFile(path, O_RDWR | O_CLOEXEC)) : nullptr;
     if (file == nullptr) {
         return;
     }
-    void* pages = takePages(sizeof(MemoryWatcher));
-    const stack_t stack{takePages(kStackBytes), 0, kStackBytes};
-    if (pages != nullptr && stack.ss_sp != nullptr && kernel(SYS_sigaltstack, &stack, 0) == 0) {
-        memoryWatcher = new (pages) MemoryWatcher(file);
-        reserveOnOwnStack(SIGSYS, onWatchedSystemCall);
-        reserveOnOwnStack(SIGSEGV, onWatchFault);
-        reserveOnOwnStack(SIGTRAP, onWatchTrap);
-        if (trapCallsWithPointers()) {
-            file->state = WatchHeader::State::Watching;
-            return;
-        }
+    reserveOnOwnStack(SIGSYS, onWatchedSystemCall);
+    if (watchAccesses(file) && trapCallsWithPointers()) {
+        file->state = WatchHeader::State::Watching;
+        return;
     }
     file->state = WatchHeader::State::Refused;
     kernel(SYS_exit_group, 0);

@@ -3,6 +3,7 @@
 // performed in a single step with the page open.
 #pragma once
 
+#include "tracelib/format/control/watch_file.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <span>
@@ -10,11 +11,15 @@
 namespace stopline::preload {
 
 class MemoryWatcher;
-/// Null unless the process watches. The functions below, except the first, need it to.
+/// Null unless the process watches. The last two functions need it to.
 extern MemoryWatcher* memoryWatcher;
 
 /// Does nothing unless the environment names a watch file.
 void startWatching();
+/// Closes the descriptor. Null if the file does not fit.
+trace::WatchHeader* mapWatchFile(long file);
+/// For a past process, whose system calls on protected pages fail. False without memory.
+bool watchAccesses(trace::WatchHeader* file);
 /// The replay's own accesses follow.
 void watchedCallBegins();
 /// `arguments` are those of the latest MPI call, and `event` is the latest event. Ends the process after the

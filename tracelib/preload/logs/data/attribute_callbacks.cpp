@@ -26,14 +26,16 @@ bool isProgramAddress(Word address) {
 
 } // namespace
 
-void AttributeCallbacks::add(const LoggedCall& call) {
+void AttributeCallbacks::add(const LoggedCall& call, bool sharesStates) {
     const Functions functions{call.words[0], call.words[1], call.words[3]};
     m_last = 0;
     // MPICH's Fortran layer changes the calling convention of its keys afterwards.
     if (isProgramAddress(call.site) && m_functions.reserve(m_count + 2)) {
         m_functions[m_count + 1] = functions;
-        m_last = static_cast<std::uint32_t>(std::find(&m_functions[1], &m_functions[m_count + 1], functions) -
-                                            m_functions.data());
+        // A state is an address, which a replay of Python reuses at other times.
+        const std::uint32_t first = sharesStates || functions.state == 0 ? 1 : m_count + 1;
+        m_last = static_cast<std::uint32_t>(
+            std::find(&m_functions[first], &m_functions[m_count + 1], functions) - m_functions.data());
         m_count = std::max(m_count, m_last);
     }
 }

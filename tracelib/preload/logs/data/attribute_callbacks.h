@@ -33,7 +33,8 @@ class AttributeCallbacks {
     using Delete = int (*)(MPI_Comm object, int key, void* value, void* state);
 
     /// Numbers the functions of a call that creates a key, in the live rank and in a replay alike.
-    void add(const LoggedCall& call);
+    /// `sharesStates` is for older logs, in which keys with equal states have one number.
+    void add(const LoggedCall& call, bool sharesStates);
     /// Replaces the arguments of the call that was added last.
     void wrap(void*& copy, void*& remove, void*& state, Copy copyWrapper, Delete deleteWrapper);
 

@@ -4,7 +4,9 @@
 #include "tracelib/preload/logs/data/annotations.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
+#include "tracelib/preload/logs/data/fortran_communicator.h"
 #include "tracelib/preload/logs/data/other_build.h"
+#include "tracelib/preload/logs/data/written_data.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/process/library_work.h"
 
@@ -50,6 +52,28 @@ HandleKey keyOfFreed(std::uint32_t serial) {
     return ~(HandleKey{1} << 62 | serial);
 }
 
+/// MPI has not checked the arguments yet, so only handles that are certainly valid may be examined.
+bool canDescribeInAdvance(const LoggedCall& call) {
+    const auto isValid = [&call](Role role) {
+        const auto type = call.get<MPI_Datatype>(role);
+        return !call.has(role) || dataLog.layouts.known(type) != nullptr ||
+               (isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull);
+    };
+    const Action action = call.spec->action;
+    const bool isPlainCollective = action >= Action::Bcast && action <= Action::Exscan &&
+                                   !call.has(Role::SendCounts) && !call.has(Role::RecvCounts) &&
+                                   call.get<MPI_Comm>(Role::Comm) == mpi.predefined.world;
+    return (action == Action::Message || action == Action::Access || isPlainCollective) &&
+           isValid(Role::SendType) && isValid(Role::RecvType);
+}
+
+bool isTracedRequest(MPI_Request request) {
+    const RankLock lock;
+    std::uint32_t node = RequestTable::kNone;
+    mpi.requestTable.find(&request, 1, &node);
+    return node != RequestTable::kNone;
+}
+
 bool isPredefinedAttribute(Word key) {
     const Word keys[] = {MPI_TAG_UB, MPI_HOST,          MPI_IO,          MPI_WTIME_IS_GLOBAL,
                          MPI_APPNUM, MPI_UNIVERSE_SIZE, MPI_LASTUSEDCODE};
@@ -61,10 +85,16 @@ bool isPredefinedAttribute(Word key) {
 void CallLogger::open(trace::DataControl& control, LogState& state) {
     m_control = &control;
     m_state = &state;
+    m_arrivals.open(state, m_pending);
     m_windows.open(control, m_record, m_streams[trace::kContentStream]);
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
         m_streams[i].open(control, i);
     }
+}
+
+void CallLogger::noteCheckpoint() {
+    m_windows.noteCheckpoint();
+    m_arrivals.noteCheckpoint();
 }
 
 void CallLogger::end(DataLimit limit) {
@@ -201,6 +231,9 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
     if (m_windows.concerns(call)) [[unlikely]] {
         ended() ? m_windows.close() : m_windows.before(call);
     }
+    if (!m_arrivals.idle() && call.events != Events::None) {
+        m_arrivals.beforeCall();
+    }
     const Action action = call.spec->action;
     const auto count =
         static_cast<std::size_t>(call.has(Role::Requests) ? std::max<Word>(call.get(Role::Count), 0) : 1);
@@ -228,6 +261,24 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
     } else if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
         hashInPlaceData(call, m_record);
     }
+    const bool posts = (call.spec->timing == Timing::Request || call.spec->timing == Timing::Epoch) &&
+                       call.has(Role::RecvBuffer);
+    if ((posts || action == Action::Start) && call.events != Events::None && m_arrivals.hasTime()) {
+        expectArrivals(call);
+    }
+}
+
+/// A message that is already waiting arrives in the call that starts its receive.
+void CallLogger::expectArrivals(const LoggedCall& call) {
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        if (const std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+            number != 0 && m_pending[number].persistent && !m_pending[number].active) {
+            m_arrivals.expect(call, m_pending[number].effects.bytes(), number);
+        }
+    }
+    if (EffectList* const transfers = canDescribeInAdvance(call) ? m_transfers.of(call) : nullptr) {
+        m_arrivals.expect(call, transfers->bytes(), 0);
+    }
 }
 
 bool CallLogger::after(const LoggedCall& call, Word result) {
@@ -237,6 +288,9 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     const CallSpec& spec = *call.spec;
     if (spec.returns == Returns::Handle) {
         m_record.add(EffectKind::ResultHandle, 0, 0, encodeHandle(result));
+        if (spec.action == Action::CommFromFortran) {
+            logPeerCount(call, result, m_record);
+        }
     } else if (result != 0) {
         m_record.add(EffectKind::Result, 0, 0, static_cast<std::uint64_t>(result));
     }
@@ -251,6 +305,12 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     }
     if (m_windows.concerns(call)) [[unlikely]] {
         logWindows(call, result == MPI_SUCCESS);
+    }
+    if (!m_arrivals.idle() && spec.events != Events::None) {
+        endOnError(m_arrivals.afterCall(m_record, m_streams[trace::kContentStream]));
+    }
+    if (!writtenData.empty() && call.events == Events::Call) [[unlikely]] {
+        writtenData.log(m_record);
     }
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
     if (call.events == Events::Poll &&
@@ -479,8 +539,13 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
     auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
     payload->hash = trace::contentHash(bytes, size);
     if (effect->kind != EffectKind::Sent) {
-        payload->position = m_streams[trace::kContentStream].length();
-        write(trace::kContentStream, bytes, size);
+        // The rank does not know where a shadow takes its checkpoints, before which the log can be dropped.
+        const bool mayShare = !m_arrivals.idle() && m_control->forkHazard.load() == trace::ForkHazard::None;
+        const auto earlier = mayShare ? m_arrivals.positionOf(effect->base, {bytes, size}) : std::nullopt;
+        payload->position = earlier.value_or(m_streams[trace::kContentStream].length());
+        if (!earlier) {
+            write(trace::kContentStream, bytes, size);
+        }
     } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&
                call.spec->timing == Timing::Now) {
         // A root often broadcasts a decision that it takes by cycle counts. Its replay must follow the live
@@ -571,7 +636,7 @@ void CallLogger::transfer(const LoggedCall& call) {
         entry.hasOwnHandle |= effect.kind == EffectKind::Received;
         entry.persistent = timing == Timing::Persistent;
         entry.active = !entry.persistent;
-        const std::uint32_t base = trace::kArgumentBases + kKeptPointers + 2 * number + (isSent ? 1 : 0);
+        const std::uint32_t base = filledBaseOf(number) + (isSent ? 1 : 0);
         if (base != lastBase) {
             remember(call, effect.base, lastBase = base);
         }
@@ -581,6 +646,9 @@ void CallLogger::transfer(const LoggedCall& call) {
             end(DataLimit::Memory);
         }
     });
+    if (number != 0 && timing != Timing::Persistent) {
+        m_arrivals.activate(number, filledBaseOf(number));
+    }
 }
 
 void CallLogger::start(const LoggedCall& call) {
@@ -591,6 +659,10 @@ void CallLogger::start(const LoggedCall& call) {
             number = m_pending.find(keyOf(m_requests[i]), number);
         }
         if (number == 0) {
+            if (call.events != Events::None &&
+                !isTracedRequest(call.get<const MPI_Request*>(requestRole(call))[i])) {
+                end(DataLimit::Function); // an unknown function has made it
+            }
             continue;
         }
         m_pending.rename(number, keyOf(call.get<const MPI_Request*>(requestRole(call))[i]));
@@ -598,6 +670,8 @@ void CallLogger::start(const LoggedCall& call) {
         trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
             if (effect.kind == EffectKind::Sent) {
                 logPayload(call, effect, kWhole);
+            } else {
+                m_arrivals.activate(number, effect.base);
             }
         });
     }
@@ -638,6 +712,7 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
         PendingTransfers::Entry& entry = m_pending[number];
         trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
             if (entry.active && effect.kind != EffectKind::Sent) {
+                m_arrivals.complete(entry, effect.base, m_record);
                 logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
             }
         });
@@ -702,8 +777,10 @@ void CallLogger::logWindows(const LoggedCall& call, bool succeeded) {
     if (const HandleKey window = succeeded ? m_windows.completedWindow(call) : 0; window != 0) {
         const int target = call.get<int>(Role::Target);
         m_pending.completeEpoch(window, !call.has(Role::Target), target, [&](PendingTransfers::Entry& entry) {
-            trace::forEachEffect(entry.effects.bytes(),
-                                 [&](const Effect& effect) { logPayload(call, effect, kWhole); });
+            trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
+                m_arrivals.complete(entry, effect.base, m_record);
+                logPayload(call, effect, kWhole);
+            });
         });
     }
     m_replayable = m_replayable && !m_windows.endsDirectSharing(call); // a checkpoint follows

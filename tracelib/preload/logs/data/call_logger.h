@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/format/logs/input_record.h"
+#include "tracelib/preload/logs/data/arrival_watch.h"
 #include "tracelib/preload/logs/data/attribute_callbacks.h"
 #include "tracelib/preload/logs/data/pending_transfers.h"
 #include "tracelib/preload/logs/data/stream_writer.h"
@@ -50,6 +51,7 @@ class CallLogger {
     /// Sets the call in progress aside until takeUp(), and logs the callback with the bases that it chooses.
     void beginCallback(const LoggedCall& call, Callback& callback, bool copies, InterruptedCall& interrupted);
 
+    void noteCheckpoint();
     [[nodiscard]] WindowLogger& windows() { return m_windows; }
     [[nodiscard]] const PendingTransfers& pending() const { return m_pending; }
 
@@ -83,6 +85,10 @@ class CallLogger {
     /// Makes the call a gap if the completion of this pending transfer would be one.
     bool interruptFor(std::uint32_t number);
 
+    static std::uint32_t filledBaseOf(std::uint32_t number) {
+        return trace::kArgumentBases + kKeptPointers + 2 * number;
+    }
+    void expectArrivals(const LoggedCall& call);
     void transfer(const LoggedCall& call);
     void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
     void onUnreadable(Word buffer, bool transferred);
@@ -107,6 +113,7 @@ class CallLogger {
     TransferDescriptions m_transfers;
     PendingTransfers m_pending;
     WindowLogger m_windows;
+    ArrivalWatch m_arrivals;
     std::uint32_t m_nextKept = 0;
     bool m_hasErrorHandlers = false;
     bool m_handlesFileNames = false; ///< MPI_FILE_NULL may have an error handler of the program

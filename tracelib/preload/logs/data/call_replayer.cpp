@@ -3,7 +3,10 @@
 #include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/unset_fill.h"
+#include "tracelib/preload/logs/data/change_list.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/fortran_communicator.h"
 #include "tracelib/preload/logs/data/mpi_file_copies.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
@@ -13,6 +16,7 @@
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/logs/data/varied_replay.h"
+#include "tracelib/preload/logs/data/written_data.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 
 #include <algorithm>
@@ -98,7 +102,10 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
     m_next = nullptr;
     m_sendsLength = 0;
     control.calls.store(state.position.calls);
-    if (differs()) {
+    m_trust = &control != &data.replay ? &reinterpret_cast<trace::PastControl*>(rank.header)->trust : nullptr;
+    m_constantUntil = 0; // the log may have grown
+    noteOperator(0);
+    if (m_doubt != trace::kNoDoubt) {
         publishDifference();
     }
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
@@ -165,6 +172,9 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     }
     m_control->ended.store(how, std::memory_order_release);
     kernel(SYS_kill, m_data->agent, SIGCHLD);
+    if (trust().racePass != trace::RacePass::None) {
+        kernel(SYS_exit_group, 0);
+    }
     if (m_control->probe.attached.load() != 0) {
         trapProbe(m_control->probe, trace::ProbeTrap::Ended);
     }
@@ -184,21 +194,62 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
 }
 
 void CallReplayer::noteDifference(const char* format, ...) {
-    if (m_differs.exchange(true)) {
+    std::va_list arguments;
+    va_start(arguments, format);
+    raiseDoubt(trace::kDifferent, 0, format, arguments);
+    va_end(arguments);
+}
+
+void CallReplayer::noteDoubt(trace::Doubt doubt, Word site, const char* format, ...) {
+    std::va_list arguments;
+    va_start(arguments, format);
+    raiseDoubt(doubt, site, format, arguments);
+    va_end(arguments);
+}
+
+void CallReplayer::checkOrder() {
+    if (const Word site = m_unorderedSite;
+        site != 0 && m_doubt == trace::kNoDoubt && m_data->digest.wanted == 0) {
+        noteDoubt(trace::kUnordered, site, "%s", trace::kBusyAtomic);
+    }
+}
+
+void CallReplayer::noteOperator(Word function) {
+    auto& known = m_ownTrust.operators;
+    const auto fits = [function](std::uint64_t one) { return one == 0 || toWord(one) == function; };
+    if (auto* place = std::ranges::find_if(known, fits); place != std::end(known)) {
+        *place = std::uint64_t(function);
+    }
+    if (m_trust != nullptr) {
+        std::ranges::copy(known, m_trust->operators);
+    }
+}
+
+bool CallReplayer::verifies() const {
+    return m_control->verify.order.verifier != 0 || (m_data->alone != 0 && m_data->digest.wanted != 0);
+}
+
+bool CallReplayer::repeatsLiveRank() const {
+    return m_data->descendsFromLive() && !memoryCheck.isOn() && !otherBuild.isOn() &&
+           m_control->nearAssignment.load() == 0;
+}
+
+/// An omission stays the doubt, because it explains the differences that follow.
+void CallReplayer::raiseDoubt(trace::Doubt doubt, Word site, const char* format, std::va_list arguments) {
+    trace::Doubt before = m_doubt;
+    if (trace::isSerious(before) || before == doubt || !m_doubt.compare_exchange_strong(before, doubt)) {
         return;
     }
-    if (m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0 &&
+    m_ownTrust.site = std::uint64_t(site);
+    if (differs() && m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0 &&
         !memoryCheck.isOn()) {
         m_data->unrepeatable.store(1);
     }
     m_difference.event = m_state->event;
-    std::va_list arguments;
-    va_start(arguments, format);
     std::vsnprintf(m_difference.cause, sizeof m_difference.cause, format, arguments);
-    va_end(arguments);
     const std::size_t used = std::strlen(m_difference.cause);
     if (const char* more = m_suspicion;
-        more != nullptr && used + std::strlen(more) < sizeof m_difference.cause) {
+        differs() && more != nullptr && used + std::strlen(more) < sizeof m_difference.cause) {
         std::memcpy(m_difference.cause + used, more, std::strlen(more) + 1);
     }
     publishDifference();
@@ -206,7 +257,8 @@ void CallReplayer::noteDifference(const char* format, ...) {
 
 void CallReplayer::publishDifference() {
     m_control->difference = m_difference;
-    m_control->differs.store(1, std::memory_order_release);
+    trust().site = m_ownTrust.site;
+    m_control->differs.store(m_doubt, std::memory_order_release);
     kernel(SYS_kill, m_data->agent, SIGCHLD);
 }
 
@@ -256,6 +308,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
     } else {
         const std::span<const std::byte> effects = trace::effectsOf(*m_next);
         m_eventAfter = m_next->event;
+        m_recordPosition = m_state->position.bytes[trace::kCallStream];
         if (m_eventAfter == m_state->event) {
             m_state->repeated.store(key, effects);
         }
@@ -318,6 +371,7 @@ void CallReplayer::finishCall() {
             kernel(SYS_madvise, stream.data(), stream.size(), MADV_DONTNEED);
         }
     }
+    trust().workerCalled.store(&thread != dataLog.owner ? 1 : 0, std::memory_order_relaxed);
     m_control->calls.store(++m_state->position.calls, std::memory_order_release);
 }
 
@@ -551,6 +605,7 @@ Word CallReplayer::perform(const LoggedCall& call) {
     const std::span<const std::byte> effects =
         logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
     bool ends = call.events != Events::None;
+    bool hasWritten = !writtenData.empty();
     if (sendSampler.isOn() && logged && !call.resumed) {
         sendSampler.note(call, effects, *m_state, m_eventAfter);
     }
@@ -558,10 +613,18 @@ Word CallReplayer::perform(const LoggedCall& call) {
         if (effect.kind == EffectKind::Sent && !call.resumed) {
             checkSent(call, effect);
         } else if (effect.kind == EffectKind::HandlersRan && rank.handlers.runs() < effect.value) {
-            noteDifference("lacks signal %d, which the live run handled", static_cast<int>(effect.offset));
+            noteDoubt(trace::kIncomplete, call.site, "lacks signal %d, which the live run handled",
+                      static_cast<int>(effect.offset));
         }
         ends = ends && effect.kind != EffectKind::PollFailed;
+        hasWritten = hasWritten || effect.kind == EffectKind::Written;
     });
+    if (hasWritten && logged && call.events == Events::Call) [[unlikely]] {
+        writtenData.compare(call, effects);
+    }
+    if (changeList.isOn()) [[unlikely]] {
+        changeList.note(call, effects, m_streams[trace::kContentStream]);
+    }
     countBegin(call, logged ? std::optional(m_eventAfter - (ends ? 1 : 0)) : std::nullopt);
     if (!logged) {
         checkLastBuffers(call);
@@ -593,7 +656,8 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     if (variedReplay.isOn()) [[unlikely]] {
         return variedReplay.noteSent(call, effect, *m_state, m_eventAfter);
     }
-    if ((m_control->ignoresSends != 0 && !memoryCheck.isOn()) || otherBuild.isOn() || sendSampler.isOn()) {
+    if ((m_control->ignoresSends != 0 && !memoryCheck.isOn() && !verifies()) || otherBuild.isOn() ||
+        sendSampler.isOn()) {
         return;
     }
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
@@ -609,11 +673,15 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     }
     if (send.hash != hash) {
         // Other ranks need the exact bytes of a regenerated message.
-        const bool mustMatch =
-            m_control->sendsDescriptor != 0 || (!m_data->descendsFromLive() && m_control->probe.enabled == 0);
+        const bool mustMatch = m_control->sendsDescriptor != 0 ||
+                               (!m_data->descendsFromLive() && m_control->probe.enabled == 0 && !verifies());
         if (!mustMatch) {
-            if (!stackResidue.explains({bytes, bytes != nullptr ? effect.value : 0}, hash)) {
-                noteDifference("sends other data in %s than it did live", call.spec->name);
+            const std::span message(bytes, bytes != nullptr ? effect.value : 0);
+            if (unsetFill.shows(message)) {
+                trust().excusedUnset = 1;
+            } else if (!stackResidue.explains(message, hash)) {
+                noteDoubt(trace::kDifferent, call.site, "sends other data in %s than it did live",
+                          call.spec->name);
             }
             return;
         }
@@ -705,8 +773,22 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
             end(PastEnd::Failed, "cannot restore the window memory of %s", call.spec->name);
         }
         return;
+    case EffectKind::Arrived:
+        return deliverEarly(call, effect);
+    case EffectKind::PeerCount:
+        result = communicatorWithPeers(effect.value);
+        return;
     case EffectKind::ScanSkipped:
-        return noteDifference("has a window that is too large to compare at every call");
+    case EffectKind::ScanDeferred:
+        if (!differs() && (effect.kind == EffectKind::ScanSkipped || missesWindowChanges(effect))) {
+            noteDoubt(trace::kIncomplete, call.site,
+                      "has a window that is too large to compare at every call");
+        }
+        return;
+    case EffectKind::ScanResumed:
+    case EffectKind::Unwatched:
+    case EffectKind::RacingChanges:
+    case EffectKind::Written:
     case EffectKind::WindowTarget:
     case EffectKind::WindowWriter:
     case EffectKind::PollEnded:
@@ -720,6 +802,44 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
     }
 }
 
+bool CallReplayer::missesWindowChanges(const Effect& deferred) {
+    // The present record can have the scan too.
+    std::uint64_t position = m_recordPosition;
+    const Effect* resumed = nullptr;
+    if (position >= m_constantUntil) {
+        for (const trace::CallRecord* record = nullptr;
+             resumed == nullptr && (record = trace::validRecord(callStream().subspan(position))) != nullptr;
+             position += record->bytes) {
+            m_constantUntil = position;
+            trace::forEachEffect(trace::effectsOf(*record), [&](const Effect& effect) {
+                if (effect.kind == EffectKind::ScanResumed && &effect > &deferred && resumed == nullptr) {
+                    resumed = &effect;
+                }
+            });
+        }
+        m_scanResumes = resumed != nullptr;
+    }
+    return resumed != nullptr ? resumed->value != 0 : !m_scanResumes && deferred.value != 0;
+}
+
+/// The contents can be those of a message that was dropped. They then come with its completion.
+void CallReplayer::deliverEarly(const LoggedCall& call, const Effect& effect) {
+    const trace::Payload& payload = trace::payloadOf(effect);
+    const std::span<const std::byte> contents = m_streams[trace::kContentStream];
+    if (payload.position > contents.size() || effect.value > contents.size() - payload.position) {
+        damaged();
+    }
+    const std::byte* bytes = contents.data() + payload.position;
+    if (trace::contentHash(bytes, effect.value) != payload.hash) {
+        return m_control->awaitsContents != 0 ? void() : damaged();
+    }
+    const Word start = m_state->base(call, effect.base);
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
+        std::memcpy(fromWord<void*>(dataLog.addresses.locate(start, offset)), bytes, size);
+        bytes += size;
+    });
+}
+
 void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     const trace::Payload& payload = trace::payloadOf(effect);
     const std::span<const std::byte> contents = m_streams[trace::kContentStream];
@@ -731,6 +851,15 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
         const std::uint32_t restored = m_data->restored.load(std::memory_order_acquire);
         if (trace::contentHash(bytes, effect.value) == payload.hash) {
             break;
+        }
+        // The data may have arrived before this replay's checkpoint, where the log is gone.
+        if (effect.base >= trace::kArgumentBases && !trace::changesWindow(effect.kind) &&
+            m_control->awaitsContents == 0 &&
+            payload.position < m_state->position.bytes[trace::kContentStream]) {
+            const std::byte* present = m_state->packed(effect, m_state->base(call, effect.base));
+            if (present != nullptr && trace::contentHash(present, effect.value) == payload.hash) {
+                return;
+            }
         }
         if (m_control->awaitsContents == 0 || effect.kind != EffectKind::Received) {
             damaged();
@@ -755,7 +884,8 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     } else if (!WindowReplayer::store(effect, bytes)) {
         damaged();
     }
-    m_state->position.bytes[trace::kContentStream] = payload.position + effect.value;
+    std::uint64_t& consumed = m_state->position.bytes[trace::kContentStream];
+    consumed = std::max(consumed, payload.position + effect.value);
 }
 
 void CallReplayer::deliverChecked(const LoggedCall& call, const Effect& effect, const std::byte* bytes) {

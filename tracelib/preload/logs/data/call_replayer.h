@@ -5,6 +5,7 @@
 #include "tracelib/preload/logs/data/input_finder.h"
 #include "tracelib/preload/logs/data/window_replayer.h"
 
+#include <cstdarg>
 #include <optional>
 
 namespace stopline::preload {
@@ -55,15 +56,34 @@ class CallReplayer {
     [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
     [[noreturn]] void damaged();
     /// Marks this process as "may differ from the live run since the current event", and goes on. The text
-    /// completes "rank N ...". Only the first call counts, and checkpoints of this process inherit it. Any
+    /// completes "rank N ...". The first serious doubt counts, and checkpoints inherit it. Any
     /// thread may call it, also in a signal handler.
     __attribute__((format(printf, 2, 3))) void noteDifference(const char* format, ...);
+    /// The same for any kind of doubt. `site` is a return address, or 0.
+    __attribute__((format(printf, 4, 5))) void noteDoubt(trace::Doubt doubt, Word site, const char* format,
+                                                         ...);
+    /// In the live rank too: the order of this atomic instruction is no longer logged.
+    void noteUnordered(Word site) { m_unorderedSite = site; }
+    /// Marks a replay that runs the program's code after that.
+    void checkOrder();
+    /// In the live rank too.
+    void noteOperator(Word function);
+    [[nodiscard]] trace::TrustControl& trust() { return m_trust != nullptr ? *m_trust : m_ownTrust; }
+    /// The replay is one of `verify`.
+    [[nodiscard]] bool verifies() const;
+    /// The replay is an unchanged copy of the live rank.
+    [[nodiscard]] bool repeatsLiveRank() const;
     /// Names a likely cause, which is no reason for a mark by itself. It is appended to a later one.
     void suspect(const char* cause) { m_suspicion = cause; }
-    [[nodiscard]] bool differs() const { return m_differs.load(); }
+    [[nodiscard]] bool differs() const { return trace::isSerious(m_doubt.load()); }
 
   private:
+    __attribute__((format(printf, 4, 0))) void raiseDoubt(trace::Doubt doubt, Word site, const char* format,
+                                                          std::va_list arguments);
     void publishDifference();
+    void deliverEarly(const LoggedCall& call, const Effect& effect);
+    /// True unless the log shows that the windows stay constant until their next scan.
+    bool missesWindowChanges(const Effect& deferred);
     const trace::CallRecord* nextRecord();
     std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
     const trace::CallRecord* upcomingRecord();
@@ -96,7 +116,13 @@ class CallReplayer {
     std::uint64_t m_releasedAt = 0;            ///< bytes of log
     std::uint64_t m_sendsLength = 0;
     std::atomic<const char*> m_suspicion{nullptr};
-    std::atomic<bool> m_differs{false};
+    std::atomic<trace::Doubt> m_doubt{trace::kNoDoubt};
+    std::atomic<Word> m_unorderedSite{0};
+    trace::TrustControl* m_trust = nullptr; ///< null unless this is a past process
+    trace::TrustControl m_ownTrust{};       ///< the part that checkpoints inherit
+    std::uint64_t m_constantUntil = 0;      ///< position in the call stream; see missesWindowChanges()
+    std::uint64_t m_recordPosition = 0;     ///< of the call in progress
+    bool m_scanResumes = false;
     trace::Difference m_difference;
     WindowReplayer m_windows;
     std::uint64_t m_extraPoll = 0; ///< the number of calls before the last one

@@ -107,4 +107,14 @@ const std::byte* LogState::packed(const Effect& effect, Word start) {
     return m_packed.data();
 }
 
+bool isPredefinedType(Word type) {
+#ifdef STOPLINE_DIALECT_ABI
+    return HandleKey(type) < kFirstUserHandle;
+#else
+    constexpr Word kMpichBuiltin = 0x4c;
+    return sizeof(MPI_Datatype) == sizeof(Word) ? isPredefinedHandle(encodeHandle(type))
+                                                : type >> 24 == kMpichBuiltin;
+#endif
+}
+
 } // namespace stopline::preload

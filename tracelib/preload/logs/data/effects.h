@@ -128,5 +128,6 @@ std::uint64_t encodeHandle(Word handle);
 [[nodiscard]] std::uint64_t encodeHandleInProgram(std::uint64_t offset);
 Word decodeHandle(std::uint64_t encoded);
 [[nodiscard]] bool isPredefinedHandle(std::uint64_t encoded);
+[[nodiscard]] bool isPredefinedType(Word type);
 
 } // namespace stopline::preload

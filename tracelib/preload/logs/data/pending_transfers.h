@@ -22,6 +22,8 @@ class PendingTransfers {
         bool hasOwnHandle = false; ///< certain for a receive, because it has a status
         bool persistent = false;
         bool active = false;
+        std::uint64_t startEvent = 0;
+        std::uint64_t unwatchedSince = 0; ///< an event, or 0; see ArrivalWatch
         // Of a one-sided fetch.
         bool listed = false;
         int target = 0;
@@ -43,6 +45,7 @@ class PendingTransfers {
         m_entries[number].effects.clear();
         m_entries[number].claimedBy = 0;
         m_entries[number].hasOwnHandle = false;
+        m_entries[number].unwatchedSince = 0;
         link(number, handle);
         return number;
     }

@@ -48,17 +48,6 @@ Movement movementOf(const LoggedCall& call) {
     }
 }
 
-/// A derived type that was made after the checkpoint has no object in this process.
-bool isPredefinedType(Word type) {
-#ifdef STOPLINE_DIALECT_ABI
-    return HandleKey(type) < kFirstUserHandle;
-#else
-    constexpr Word kMpichBuiltin = 0x4c;
-    return sizeof(MPI_Datatype) == sizeof(Word) ? isPredefinedHandle(encodeHandle(type))
-                                                : type >> 24 == kMpichBuiltin;
-#endif
-}
-
 } // namespace
 
 void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why) {
@@ -126,6 +115,7 @@ trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool 
             facts.countBytes = (call.spec->wide >> call.argument(counts) & 1) != 0 ? 8 : 4;
         }
         const auto handle = call.get<MPI_Datatype>(type);
+        // A derived type that was made after the checkpoint has no object in this process.
         const bool askable = mpiIsReady && call.has(buffer) && isPredefinedType(toWord(handle)) &&
                              handle != mpi.predefined.datatypeNull;
         // A thread that was inside MPICH at the checkpoint has left it without releasing its lock.

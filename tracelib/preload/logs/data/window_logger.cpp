@@ -31,6 +31,12 @@ bool onlyStarts(const CallSpec& spec) {
     return spec.timing != Timing::Now && spec.action != Action::Complete;
 }
 
+/// Such a call tells the peers nothing about this rank.
+bool onlyReceives(const LoggedCall& call) {
+    return call.spec->action == Action::Complete ||
+           (call.spec->action == Action::Message && !call.has(Role::SendBuffer));
+}
+
 Urgency urgencyOf(const LoggedCall& call) {
     const Action action = call.spec->action;
     const bool onlySynchronises = (action == Action::None || action == Action::UseFileName) &&
@@ -86,9 +92,9 @@ void WindowLogger::before(const LoggedCall& call) {
         return;
     }
     followPolling(call);
-    const bool onlyReceives = spec.action == Action::Message && !call.has(Role::SendBuffer);
-    if (spec.action != Action::Access && spec.action != Action::Complete && !onlyReceives) {
-        noteScan(m_scanner.mark(spec.events == Events::Poll ? Urgency::FailedPoll : urgencyOf(call)));
+    if (spec.action != Action::Access && !onlyReceives(call)) {
+        // A loop that polls window memory races on purpose.
+        spec.events == Events::Poll ? m_scanner.mark() : scan(urgencyOf(call), m_pollKey != call.key());
     }
     if (createsWindow(spec.window)) {
         prepareCreation(call);
@@ -405,15 +411,18 @@ void WindowLogger::logChanges(const LoggedCall& call) {
                      : polls   ? Occasion::Poll
                                : Occasion::Ordinary,
                      endsEpoch ? windowOf(call) : nullptr);
-        noteScan(m_scanner.log(failed ? Urgency::FailedPoll : urgencyOf(call), m_output));
+        scan(failed ? Urgency::FailedPoll : urgencyOf(call),
+             call.events == Events::Call && onlyReceives(call));
     }
     m_pollKey = polls ? call.key() : 0;
     m_syncEnd = action == WindowAction::Sync ? clockNow() : 0;
 }
 
-void WindowLogger::noteScan(bool complete) {
-    if (!complete) {
-        m_output.record().add(EffectKind::ScanSkipped);
+void WindowLogger::scan(Urgency urgency, bool races) {
+    const std::uint64_t before = m_output.loggedBytes();
+    m_scanner.log(urgency, m_output);
+    if (races && m_output.loggedBytes() != before) {
+        m_output.record().add(EffectKind::RacingChanges);
     }
 }
 

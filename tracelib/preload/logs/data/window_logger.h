@@ -59,7 +59,8 @@ class WindowLogger {
     void logAnnounced(WriteBoard::Occasion occasion, const Window* endedEpoch = nullptr);
     void logChanges(const LoggedCall& call);
     void followPolling(const LoggedCall& call);
-    void noteScan(bool complete);
+    /// `races`: nothing orders the changes with the segment before the call.
+    void scan(WindowScanner::Urgency urgency, bool races);
 
     trace::DataControl* m_control = nullptr;
     trace::DataLimit m_failure = trace::DataLimit::None;

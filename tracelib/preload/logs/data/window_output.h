@@ -20,6 +20,7 @@ class WindowOutput {
         m_contents = &contents;
     }
     [[nodiscard]] EffectList& record() const { return *m_record; }
+    [[nodiscard]] std::uint64_t loggedBytes() const { return m_contents->length(); }
     /// 0, or the errno of a failed write.
     [[nodiscard]] int error() const { return m_error; }
 

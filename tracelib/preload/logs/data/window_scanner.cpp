@@ -18,6 +18,7 @@ constexpr std::uint64_t kSmallRegion = 64 << 10;
 /// Scans of large regions may take this long before they are limited to a share of the time.
 constexpr TimeNs kScanAllowance = 1'000'000'000;
 constexpr TimeNs kRunPerScan[] = {2, 8};
+constexpr std::uint64_t kScansOfConstant = 8;
 constexpr std::uint64_t kMarkedHash = 2;
 
 /// Odd, or 0.
@@ -55,31 +56,41 @@ void WindowScanner::forget(const WindowRegion& region) {
     }
 }
 
-bool WindowScanner::scan(Urgency urgency, WindowOutput* output) {
-    const auto scanAll = [&](bool large) {
-        std::uint64_t bytes = 0;
-        for (const WindowRegion& region : dataLog.windows.slots()) {
-            const std::uint32_t slot = dataLog.windows.slotOf(region);
-            if ((region.bytes > kSmallRegion) == large && slot < m_blocks.capacity() &&
-                m_blocks[slot].count > 0) {
-                scanRegion(region, output);
-                bytes += region.bytes;
-            }
+std::uint64_t WindowScanner::scanAll(bool large, WindowOutput* output) {
+    std::uint64_t bytes = 0;
+    for (const WindowRegion& region : dataLog.windows.slots()) {
+        const std::uint32_t slot = dataLog.windows.slotOf(region);
+        if ((region.bytes > kSmallRegion) == large && slot < m_blocks.capacity() &&
+            m_blocks[slot].count > 0) {
+            scanRegion(region, output);
+            bytes += region.bytes;
         }
-        return bytes;
-    };
-    if (idle() || scanAll(false) == m_bytes || urgency == Urgency::FailedPoll) {
-        return true;
     }
+    return bytes;
+}
+
+void WindowScanner::log(Urgency urgency, WindowOutput& output) {
+    if (idle() || scanAll(false, &output) == m_bytes || urgency == Urgency::FailedPoll) {
+        return;
+    }
+    EffectList& record = output.record();
     const auto kind = static_cast<std::size_t>(urgency);
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     if (m_paidUntil[kind] > begin + kScanAllowance * kRunPerScan[kind]) {
-        return false;
+        const bool isConstant = m_equalScans >= kScansOfConstant;
+        m_hasDeferred = m_hasDeferred || isConstant;
+        record.add(isConstant ? EffectKind::ScanDeferred : EffectKind::ScanSkipped, 0, 0,
+                   urgency == Urgency::Barrier ? 1 : 0);
+        return;
     }
-    scanAll(true);
+    const std::size_t before = record.bytes().size();
+    scanAll(true, &output);
+    m_equalScans = record.bytes().size() == before ? m_equalScans + 1 : 0;
+    if (std::exchange(m_hasDeferred, false)) {
+        record.add(EffectKind::ScanResumed, 0, 0, m_equalScans == 0 ? 1 : 0);
+    }
     m_paidUntil[kind] = std::max(m_paidUntil[kind], begin) +
                         (kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin) * kRunPerScan[kind];
-    return true;
 }
 
 void WindowScanner::scanRegion(const WindowRegion& region, WindowOutput* output) {

@@ -17,10 +17,11 @@ class WindowScanner {
     void forget(const trace::WindowRegion& region);
     [[nodiscard]] bool idle() const { return m_bytes == 0; }
 
-    /// Notes changed blocks for the next log(). A peer may restore their logged contents before that, which a
-    /// replay would miss. False if there was no time for the large regions, as for the next one.
-    bool mark(Urgency urgency) { return scan(urgency, nullptr); }
-    bool log(Urgency urgency, WindowOutput& output) { return scan(urgency, &output); }
+    /// Notes changed blocks of the small regions for the next log(). A peer may restore their logged contents
+    /// before that, which a replay would miss.
+    void mark() { scanAll(false, nullptr); }
+    /// Logs the changed blocks, or that there was no time for the large regions.
+    void log(Urgency urgency, WindowOutput& output);
     /// Null `output`: only marks.
     void scanRegion(const trace::WindowRegion& region, WindowOutput* output);
 
@@ -30,10 +31,13 @@ class WindowScanner {
         std::uint64_t count;
         std::uint64_t size;
     };
-    bool scan(Urgency urgency, WindowOutput* output);
+    /// Returns the size of those regions.
+    std::uint64_t scanAll(bool large, WindowOutput* output);
 
     Pool<Blocks, 64> m_blocks; ///< by slot
     std::uint64_t m_bytes = 0;
+    std::uint64_t m_equalScans = 0; ///< of the large regions, since their last change
+    bool m_hasDeferred = false;
     TimeNs m_paidUntil[2] =
         {}; ///< by urgency: the processor time from which the scans are within their share
 };

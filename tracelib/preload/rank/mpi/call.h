@@ -97,6 +97,8 @@ enum class Action : std::uint8_t {
     StartGeneralized,
     CompleteGeneralized,
     AskForPartition,
+    CommFromFortran,
+    CreateOperator,
 };
 
 /// What a function does to a one-sided window.

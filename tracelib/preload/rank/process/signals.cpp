@@ -30,6 +30,7 @@ void ProgramSignals::reserve(int number, Handler handler, bool exclusive) {
     if (exclusive) {
         sigfillset(&action.sa_mask);
     }
+    m_reserved &= ~maskOf(number); // a past process would take this call for the program's
     STOPLINE_NEXT(sigaction)(number, &action, nullptr);
     m_reserved |= maskOf(number);
     for (int other = 1; number == SIGSYS && other <= kSignals; ++other) {

@@ -1,0 +1,83 @@
+#include "tracelib/preload/logs/data/change_list.h"
+
+#include "tracelib/preload/logs/data/data_log.h"
+
+#include <algorithm>
+
+namespace stopline::preload {
+
+constinit ChangeList changeList{};
+
+void ChangeList::note(const LoggedCall& call, std::span<const std::byte> effects,
+                      std::span<const std::byte> contents) {
+    constexpr std::uint32_t kWatchesPerEffect = 64;
+    const Effect* endOfRacing = nullptr;
+    trace::forEachEffect(effects, [&](const Effect& effect) {
+        endOfRacing = effect.kind == EffectKind::RacingChanges ? &effect : endOfRacing;
+    });
+    const Effect* unwatched = nullptr;
+    trace::forEachEffect(effects, [&](const Effect& effect) {
+        unwatched = effect.kind == EffectKind::Unwatched ? &effect : unwatched;
+        const bool races =
+            effect.kind == EffectKind::WindowChanged && endOfRacing != nullptr && &effect < endOfRacing;
+        const bool isLate = (effect.kind == EffectKind::Received || effect.kind == EffectKind::Produced) &&
+                            unwatched != nullptr && unwatched->base == effect.base;
+        if (!(races || isLate) || effect.value > contents.size() ||
+            trace::payloadOf(effect).position > contents.size() - effect.value) {
+            return;
+        }
+        const std::byte* logged = contents.data() + trace::payloadOf(effect).position;
+        m_left = kWatchesPerEffect;
+        races ? noteWindow(effect, logged)
+              : noteBuffer(effect, dataLog.state.base(call, effect.base), logged, unwatched->value);
+    });
+}
+
+/// The replay has made the rank's own stores, so the bytes that differ are those of its peers. An equal word
+/// between them may belong to this rank.
+void ChangeList::noteWindow(const Effect& effect, const std::byte* logged) {
+    constexpr std::uint64_t kWord = 4;
+    const std::size_t slot = effect.base - trace::kRegionBases;
+    if (slot >= dataLog.windows.slots().size() || effect.runs != 0) {
+        return;
+    }
+    const auto* own =
+        fromWord<const std::byte*>(toWord(dataLog.windows.slots()[slot].address) + effect.offset);
+    for (std::uint64_t at = 0; at < effect.value && m_left != 0; ++at) {
+        if (own[at] == logged[at]) {
+            continue;
+        }
+        const std::uint64_t first = at;
+        for (std::uint64_t next = at; next < effect.value && next / kWord <= at / kWord + 1; ++next) {
+            at = own[next] != logged[next] ? next : at;
+        }
+        add(trace::kSharedWindows, own + first, own + at + 1, dataLog.state.event);
+    }
+}
+
+void ChangeList::noteBuffer(const Effect& effect, Word start, const std::byte* logged, std::uint64_t since) {
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
+        const auto* own = fromWord<const std::byte*>(dataLog.addresses.locate(start, offset));
+        std::uint64_t end = bytes;
+        while (end != 0 && own[end - 1] == logged[end - 1]) {
+            --end;
+        }
+        add(trace::kPendingBuffers, std::mismatch(own, own + end, logged).first, own + end, since);
+        logged += bytes;
+    });
+}
+
+void ChangeList::add(trace::RaceGroup group, const std::byte* begin, const std::byte* end,
+                     std::uint64_t since) {
+    std::atomic<std::uint32_t>& listed = dataLog.replayer.trust().listed;
+    if (listed == m_watches.size()) {
+        dataLog.replayer.end(trace::PastEnd::Present, "has listed enough changes");
+    }
+    if (begin != end && m_left != 0) {
+        --m_left;
+        m_watches[listed] = {since, dataLog.state.event + 1, 0, group, true, {toWord(begin), end - begin}};
+        ++listed;
+    }
+}
+
+} // namespace stopline::preload
