@@ -53,19 +53,36 @@ class StoredRankVerifier {
                                     "Stopline has recorded it (record it again with --data=all)"
                                   : "has stored hashes that this Stopline cannot read");
         }
-        if (recorded->pieces.empty()) {
-            return impossible(recorded->gap);
-        }
+        m_hasHashes = !recorded->pieces.empty();
         const std::optional<Digest> plain = replay({});
         if (!plain) {
             const bool diverged = m_problem.contains(u" diverged ");
             return {diverged ? Verdict::State::Differs : Verdict::State::Impossible, m_problem.toStdString()};
         }
-        return judge(*recorded, *plain);
+        const std::string sign = m_sign.toStdString();
+        Verdict verdict = m_hasHashes ? judge(*recorded, *plain) : judgeWithoutHashes(*recorded, *plain);
+        if (verdict.state != Verdict::State::Differs && !sign.empty() && !comesFromUnsetBytes()) {
+            return {Verdict::State::Differs, sign};
+        }
+        return verdict;
     }
 
   private:
     static Verdict impossible(const std::string& reason) { return {Verdict::State::Impossible, reason}; }
+
+    static constexpr std::uint8_t kFill = 0xa5;
+
+    /// The memory of an interpreter gets no hashes in any run.
+    static Verdict judgeWithoutHashes(const Digest& recorded, const Digest& plain) {
+        return {plain.gap == recorded.gap ? Verdict::State::Verified : Verdict::State::Impossible,
+                recorded.gap};
+    }
+
+    /// A replay that fills unset memory accepts the data in which it finds such bytes, as in padding. The
+    /// program may rely on new heap blocks being zero.
+    bool comesFromUnsetBytes() {
+        return (replay({kFill, true, {}}) || replay({kFill, false, {}})) && m_sign.isEmpty();
+    }
 
     Verdict judge(const Digest& recorded, const Digest& plain) {
         const auto replayed = hashesOf(plain);
@@ -109,7 +126,6 @@ class StoredRankVerifier {
     /// number of the others.
     std::size_t nameDifferences(const std::unordered_map<quint64, quint64>& plain,
                                 const std::vector<std::uint64_t>& differing, Verdict& verdict) {
-        constexpr std::uint8_t kFill = 0xa5;
         verify::DigestOrder order{kFill, true, differing};
         std::optional<Digest> first = replay(order);
         for (; !first && order.fill != 0; first = replay(order)) { // the program relies on unset memory
@@ -173,19 +189,22 @@ class StoredRankVerifier {
         } else {
             loop.exec();
         }
+        m_sign = run.difference();
         QFile answer(replay::descriptorPath(exchange));
         const std::string bytes = answer.open(QIODevice::ReadOnly) ? answer.readAll().toStdString() : asked;
         const std::optional<Digest> digest = bytes != asked ? wire::decode<Digest>(bytes) : std::nullopt;
         m_problem = digest ? QString::fromStdString(digest->gap)
                            : u"does not reach MPI_Finalize in the replay. "_s + said.join(u' ');
         m_problem.chop(m_problem.endsWith(u'.') ? 1 : 0);
-        return digest && !digest->pieces.empty() ? digest : std::nullopt;
+        return digest && (!digest->pieces.empty() || !m_hasHashes) ? digest : std::nullopt;
     }
 
     const QString& m_path;
     const replay::RecordingFile& m_file;
     replay::AloneOptions m_options;
     QString m_problem; ///< of the last replay; completes "rank N ..."
+    QString m_sign;    ///< of a difference in that replay, likewise
+    bool m_hasHashes = true;
 };
 
 } // namespace
@@ -200,7 +219,7 @@ int runVerify(const CommandLine& line) {
     }
     replay::AloneOptions options = line.alone;
     options.rank = std::max(line.alone.rank, 0);
-    options.ignoreSends = true; // padding in a message is no difference, and other data shows in the memory
+    options.ignoreSends = true; // other data then only marks the replay
     QString error;
     const auto first = replay::StoredRank::unpack(line.openFile, file, options, error);
     if (!first) {
@@ -216,8 +235,11 @@ int runVerify(const CommandLine& line) {
          ++options.rank) {
         const Verdict verdict = StoredRankVerifier(line.openFile, file, options).run();
         verified = verified && verdict.state == Verdict::State::Verified;
-        std::printf("[%d] %s\n", options.rank,
-                    replay::verdictText(verdict, u"at MPI_Finalize"_s).toUtf8().constData());
+        const bool isPartial = verdict.state == Verdict::State::Verified && !verdict.reason.empty();
+        const QString scope = isPartial ? u"in its calls, messages, output and files; it "_s +
+                                              QString::fromStdString(verdict.reason)
+                                        : u"at MPI_Finalize"_s;
+        std::printf("[%d] %s\n", options.rank, replay::verdictText(verdict, scope).toUtf8().constData());
         std::fflush(stdout);
     }
     return verified ? 0 : kScriptFailed;

@@ -1,5 +1,6 @@
 #include "app/dispatch/invocation.h"
 
+#include "app/dispatch/reply_trust.h"
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/history/describe/words.h"
@@ -29,6 +30,8 @@ Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* 
     : QObject(parent), m_context(dispatcher, line) {
     connect(&m_context, &Context::progressed, this, &Invocation::progressed);
     connect(&m_context, &Context::published, this, &Invocation::published);
+    // The first connection, so that the front end gets the complete reply.
+    connect(this, &Invocation::finished, new ReplyTrust(m_context), &ReplyTrust::finish);
     Waiter& waiter = m_context.waiter;
     waiter.setDriver([this] { advance(); });
     const SessionEvents* events = m_context.session.events();

@@ -21,6 +21,14 @@ QString intervalText(const Verdict& verdict) {
                : QObject::tr("between events %1 and %2").arg(verdict.firstEvent).arg(verdict.lastEvent);
 }
 
+bool differsByRounding(const verify::Variable& variable) {
+    constexpr double kTolerance = 1e-11;
+    const double live = QString::fromStdString(variable.live).toDouble();
+    const double replayed = QString::fromStdString(variable.replayed).toDouble();
+    const bool isReal = (variable.live + variable.replayed).find('.') != std::string::npos;
+    return isReal && std::abs(live - replayed) < kTolerance * std::abs(live);
+}
+
 /// The names of the variable and its members, and the subscripts between them.
 QStringList stepsOf(QString expression) {
     static const QRegularExpression prefix(uR"(^memory reached from |\bthis->|\w+::)"_s);
@@ -119,10 +127,12 @@ QString variableName(const verify::Variable& variable) {
 }
 
 QString variableText(const verify::Variable& variable) {
+    const QString remark = differsByRounding(variable) ? QObject::tr(" (only rounding)") : QString();
     return variable.live.empty() ? variableName(variable)
                                  : QObject::tr("%1: %2 in the live run, %3 in the replay")
-                                       .arg(variableName(variable), QString::fromStdString(variable.live),
-                                            QString::fromStdString(variable.replayed));
+                                           .arg(variableName(variable), QString::fromStdString(variable.live),
+                                                QString::fromStdString(variable.replayed)) +
+                                       remark;
 }
 
 const verify::Variable* differenceIn(const RankView& view, const QString& expression, const QString& function,

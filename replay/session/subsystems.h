@@ -4,6 +4,7 @@
 #include "replay/session/api/uses.h"
 #include "replay/session/explain/explainer.h"
 #include "replay/session/search/search_system.h"
+#include "replay/session/search/trust_monitor.h"
 
 namespace stopline::replay {
 
@@ -15,8 +16,9 @@ struct Subsystems {
     ~Subsystems() { shutDown(); }
 
     /// A session for a search's own use.
-    static std::shared_ptr<const Implementations> createOther() {
+    std::shared_ptr<const Implementations> createOther() {
         const auto systems = std::make_shared<Subsystems>();
+        trust.followGoodRun(systems->trust);
         return {systems, &systems->api};
     }
 
@@ -33,12 +35,13 @@ struct Subsystems {
     StopSystem stops{core, record};
     JobSystem jobs{core, record, stops};
     ControlSystem control{core, record, stops, jobs};
-    SearchSystem search{core, record, stops, control, &Subsystems::createOther};
+    SearchSystem search{core, record, stops, control, [this] { return createOther(); }};
+    TrustMonitor trust{core, record, search.verifier()};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
     Explainer explainer{
         core,
         {api, core.ranks, record.recording, stops.inspector, search, jobs.files(), record.opener},
-        &Subsystems::createOther}; ///< uses `api` only in its commands
+        [this] { return createOther(); }}; ///< uses `api` only in its commands
 
     Implementations api{.events = core.events,
                         .notices = core.notices,

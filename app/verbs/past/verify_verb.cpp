@@ -3,6 +3,7 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/job/verdicts.h"
+#include "replay/session/api/trust.h"
 
 #include <QScopeGuard>
 
@@ -78,6 +79,12 @@ Task<> verifyVerb(Context& c) {
         QJsonObject entry{{u"rank"_s, toJson(rank)}, {u"past"_s, c.session.ranks().rank(rank).past}};
         if (!intervals.empty()) {
             entry.insert(u"verification", toJson(merged));
+        }
+        if (TrustLedger* ledger = TrustLedger::of(*c.session.events());
+            ledger != nullptr && !intervals.empty()) {
+            Trust found = ledger->ofVerdict(rank, merged);
+            found.isShown = true;
+            emit ledger->used(found);
         }
         list << entry;
         if (merged.state == Verdict::State::Differs || merged.state == Verdict::State::Impossible) {

@@ -69,7 +69,8 @@ QString RewindState::explain(trace::DataLimit reason) const {
     case DataLimit::FreedReceive:
         return QStringLiteral("frees the request of a file read or a combined receive before it completes");
     case DataLimit::Function:
-        return QStringLiteral("uses sessions, a data representation or a function of MPI 4.1");
+        return QStringLiteral(
+            "uses sessions, a data representation or a function of MPI 4.1 or of an MPIX extension");
     case DataLimit::Datatype:
         return QStringLiteral("uses a datatype whose layout cannot be determined");
     case DataLimit::Exec:

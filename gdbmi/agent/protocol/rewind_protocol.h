@@ -74,6 +74,7 @@ struct DataHeader {
         Tracer, ///< both ways: see tracer_protocol.h
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h
+        Trust,  ///< agent: see trust_protocol.h
     };
     Kind kind;
     std::uint64_t value;

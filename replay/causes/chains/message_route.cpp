@@ -49,6 +49,12 @@ Senders messageSender(const Timeline& timeline, CallRef post, CallRef done,
             fitting.push_back(index);
         }
     }
+    for (const MessageIndex index : timeline.messagesOf(post)) { // the data can arrive before the completion
+        if (const Message message = timeline.messages()[index.value()];
+            message.send && message.post == MaybeCall(post)) {
+            fitting = {index};
+        }
+    }
     if (fitting.size() != 1) {
         return unknownSender();
     }

@@ -108,7 +108,7 @@ void AloneRun::onEnded(agent::AgentLink* link) {
     const int status = link->status().waitStatus;
     const int rank = m_rank->rank().value();
     m_exitCode = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
-    m_mayDiffer = !replay.difference.isEmpty() && replay.ended == trace::PastEnd::None;
+    m_difference = replay.ended == trace::PastEnd::None ? replay.difference : QString();
     m_replayedCalls = link->status().replay.calls;
     // The reason of a failure includes an earlier difference.
     if (!m_hidden && !replay.difference.isEmpty() && replay.ended != trace::PastEnd::Failed) {

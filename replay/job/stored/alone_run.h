@@ -27,7 +27,9 @@ class AloneRun : public QObject {
     /// After finished(): the number of logged calls that the rank has completed.
     [[nodiscard]] quint64 replayedCalls() const { return m_replayedCalls; }
     /// The rank has run to its end, but has shown a sign of a difference on the way.
-    [[nodiscard]] bool mayDiffer() const { return m_mayDiffer; }
+    [[nodiscard]] bool mayDiffer() const { return !m_difference.isEmpty(); }
+    /// That sign. It completes "rank N ...".
+    [[nodiscard]] const QString& difference() const { return m_difference; }
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString start(const QByteArray& input);
 
@@ -50,7 +52,7 @@ class AloneRun : public QObject {
     std::optional<int> m_exitCode;
     std::optional<HangWatch> m_hang;
     quint64 m_replayedCalls = 0;
-    bool m_mayDiffer = false;
+    QString m_difference;
     agent::AgentServer m_server;
     QProcess m_agent;
 };

@@ -208,7 +208,7 @@ class TrialRunner {
             }
         }
         outcome.written = outcome.effects;
-        outcome.differs = probe.replay().differs != 0;
+        outcome.differs = trace::isSerious(probe.replay().differs);
         if (m_change.kind == Change::Kind::Message) {
             const ProgramState state(m_setup.search.image(), probe, kMostMemory);
             std::ranges::for_each(state.cells, note, &seek::Cell::bytes);

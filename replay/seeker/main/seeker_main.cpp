@@ -173,8 +173,13 @@ void serve(trace::DataControl& control, const char* gdb) {
                 return;
             }
             setProgressTimer(true);
-            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
-                        wire::encode(answerQuery(inquiry, seeker, run, *query)));
+            inquiry.trust = {};
+            inquiry.checkEnd = {};
+            const std::string answer = wire::encode(answerQuery(inquiry, seeker, run, *query));
+            if (inquiry.trust.hasReplayed() && seek::searchedBuild == 0) {
+                sendToAgent({DataHeader::Kind::Trust, inquiry.context.number}, wire::encode(inquiry.trust));
+            }
+            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, answer);
             setProgressTimer(false);
         }
     }

@@ -101,7 +101,7 @@ std::optional<Detection> tryToDetect(Stretch& stretch, const Setup& setup, RaceD
     found.doubtfulLoads = doubtfulLoads(replay, found.verdicts.races);
     found.gaps.merge(detector.omissions());
     if (const trace::ReplayControl& control = replay.probe().replay();
-        control.differs.load() != 0 && ending.kind != Ending::Kind::Failed) {
+        trace::isSerious(control.differs.load()) && ending.kind != Ending::Kind::Failed) {
         const std::string cause(control.difference.cause,
                                 ::strnlen(control.difference.cause, sizeof control.difference.cause));
         if (found.verdicts.races.empty() || !cause.starts_with("prints")) { // a race explains other output

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/trust_protocol.h"
 #include "replay/seeker/probe/coverage.h"
 #include "replay/seeker/probe/filter_stub.h"
 #include "replay/seeker/probe/loop_copy.h"
@@ -17,6 +18,16 @@ namespace stopline::seek {
 struct SearchError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
+
+/// The replay has taken another way than the live rank.
+struct Divergence : SearchError {
+    using SearchError::SearchError;
+};
+
+/// A doubt.
+inline constexpr const char* kOtherValue =
+    "has another value there in the replay: it is uninitialised, or comes from a "
+    "receive that has not returned (step past it first)";
 
 inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
                                               "use a watchpoint, --serial-threads or one thread";
@@ -48,6 +59,11 @@ struct Inquiry {
     std::uint64_t passes = 0;
     Coverage coverage = {};
     std::string activity = {}; ///< in place of the coverage
+    // Every probe adds to these two when it ends.
+    trust::Report trust = {};
+    std::set<Address> operators = {}; ///< the functions of MPI_Op_create
+    /// Gets each probe that comes to the end of the log's last segment. See live_stop.h.
+    std::function<void(Probe&)> checkEnd = {};
 
     /// The process that the user sees.
     [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }

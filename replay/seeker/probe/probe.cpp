@@ -63,11 +63,26 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
     }
 }
 
-Probe::~Probe() {
-    if (replay().differs.load() != 0) {
-        const auto& cause = replay().difference.cause;
-        m_inquiry.doubts.emplace(cause, ::strnlen(cause, sizeof cause));
+void Probe::reportTrust() {
+    const trace::ReplayControl& control = replay();
+    const auto text = [](const auto& field) { return std::string(field, ::strnlen(field, sizeof field)); };
+    m_inquiry.trust.add({.hasThreads = m_tracee->hasThreads(),
+                         .firstSegment = control.verify.origin.load(),
+                         .lastSegment = control.calls.load(),
+                         .lastEvent = event()});
+    m_inquiry.operators.insert(std::begin(trust().operators), std::ranges::find(trust().operators, 0U));
+    if (const std::uint32_t doubt = control.differs.load(); doubt != trace::kNoDoubt) {
+        m_inquiry.doubts.insert(text(control.difference.cause));
+        m_inquiry.trust.raise(
+            {trust::signOf(doubt), text(control.difference.cause), control.difference.event, trust().site});
     }
+    if (control.ended.load() == trace::PastEnd::Failed) {
+        m_inquiry.trust.raise({trust::Sign::Diverged, text(control.reason), event()});
+    }
+}
+
+Probe::~Probe() {
+    reportTrust();
     if (m_tracee->hasThreads()) {
         m_inquiry.sawThreads = true;
         m_inquiry.doubts.insert(kSeveralThreads);

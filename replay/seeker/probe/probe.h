@@ -23,6 +23,7 @@ class Probe {
     [[nodiscard]] const ProcessMemory& memory() const { return m_tracee->memory(); }
     [[nodiscard]] const Registers& registers() const { return m_tracee->registers(); }
     [[nodiscard]] trace::ReplayControl& replay() const { return (*m_block)->replay; }
+    [[nodiscard]] const trace::TrustControl& trust() const { return (*m_block)->trust; }
     [[nodiscard]] std::uint64_t event() const { return (*m_block)->header.eventCount.load(); }
 
     /// `isNative`: it runs no translated code, and so is about as fast as the live rank.
@@ -50,6 +51,7 @@ class Probe {
     [[noreturn]] void fail() const;
 
   private:
+    void reportTrust();
     void runOthersToCall(std::uint64_t call);
     [[nodiscard]] trace::RestControl& rest() const { return (*m_block)->rest; }
     [[nodiscard]] RestWatch watchRest();

@@ -196,6 +196,19 @@ bool Tracee::awaitSuccessor() {
     return true;
 }
 
+bool Tracee::passToMainThread() {
+    if (!followsWorker() || !m_exiting || m_registers.systemCall() != SYS_exit ||
+        !m_threads.contains(m_pid) || !stopOther(m_pid)) {
+        return false;
+    }
+    const int worker = m_followed;
+    follow(m_pid);
+    m_threads.erase(worker);
+    m_exiting = false;
+    restartThread(PTRACE_CONT, worker);
+    return true;
+}
+
 void Tracee::signalAllThreads(int signal) {
     for (const auto& ended : std::exchange(m_ended, {})) {
         m_threads[ended.first];

@@ -72,6 +72,8 @@ class Tracee {
     void parkOthersAtPatches() { m_parks = true; }
     /// If the followed worker is exiting, this lets it go, and follows the next thread that has its pointer.
     bool awaitSuccessor();
+    /// The same, but it follows the main thread.
+    bool passToMainThread();
     /// After Trap::Kind::OtherThread.
     void followOther() { follow(m_threadStops.back().first); }
     void jumpTo(Address pc);

@@ -239,7 +239,9 @@ void Walk::advance() {
             onLibraryTrap();
         }
     } else if (trap.kind == Trap::Kind::Failure) {
-        if (inSegment() || m_observed.thread == 0 || !m_probe.tracee().awaitSuccessor()) {
+        if (!inSegment() && m_observed.thread == 0 && m_probe.tracee().passToMainThread()) {
+            rebase({m_base.passed.calls});
+        } else if (inSegment() || m_observed.thread == 0 || !m_probe.tracee().awaitSuccessor()) {
             onSegmentEnd();
         }
     } else if (trap.kind == Trap::Kind::Followed) {
@@ -416,6 +418,10 @@ void Walk::onSegmentEnd() {
     if (!isGoal(end)) {
         m_probe.fail();
     }
+    if (const Inquiry& inquiry = m_probe.inquiry();
+        inquiry.checkEnd && m_segment == inquiry.context.end.calls && !m_observed.servesTrap) {
+        inquiry.checkEnd(m_probe);
+    }
     occurred({end}, 1);
 }
 
@@ -423,6 +429,11 @@ void Walk::onSegmentEnd() {
 void Walk::occurred(const std::vector<Trigger>& triggers, std::uint64_t times) {
     const auto goal = std::ranges::find_if(triggers, [this](const Trigger& one) { return isGoal(one); });
     const std::size_t first = m_hits.size();
+    // A mark without a thread would count in the worker that has made the last call.
+    if (!inSegment() && m_base.at.hops.empty() && m_probe.trust().workerCalled != 0 &&
+        !m_probe.tracee().followsWorker()) {
+        m_base.at = inThread(m_base.at.calls, m_probe.registers().threadPointer());
+    }
     for (const Trigger& trigger : triggers) {
         const bool seen = observes(trigger);
         if (seen) {

@@ -10,6 +10,8 @@
 #include "replay/seeker/process_state/thread_rest.h"
 #include "replay/seeker/process_state/variable_names.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
+#include "replay/seeker/search/trust/live_stop.h"
+#include "replay/seeker/search/trust/racing_accesses.h"
 
 #include <algorithm>
 #include <sys/syscall.h>
@@ -19,15 +21,17 @@ namespace stopline::verify {
 
 namespace {
 
+using seek::Divergence;
 using seek::Mark;
 using seek::SearchError;
 using trace::CheckpointKind;
 using State = Verdict::State;
 
-/// The replay has taken another way than the live rank.
-struct Divergence : SearchError {
-    using SearchError::SearchError;
-};
+std::string signOf(const trace::ReplayControl& control) {
+    const auto& cause = control.difference.cause;
+    return trace::isSerious(control.differs.load()) ? std::string(cause, ::strnlen(cause, sizeof cause))
+                                                    : std::string();
+}
 
 /// Those that lie between two segments, oldest first.
 std::vector<seek::Root> liveCheckpoints(trace::DataControl& control) {
@@ -130,18 +134,40 @@ Verifier::Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, co
 seek::Answer Verifier::answer() {
     seek::Answer result;
     try {
-        result.data = wire::encode(run());
+        Verdict verdict = run();
+        addRacingAccess(verdict);
+        result.data = wire::encode(verdict);
     } catch (const std::exception& error) {
         result.error = std::string("could not be compared: ") + error.what();
     }
+    m_inquiry.trust.source = trust::Report::Source::Verifier;
     return result;
+}
+
+/// A value that was read in a race can be overwritten before the interval ends.
+void Verifier::addRacingAccess(Verdict& verdict) {
+    const std::vector<seek::Root> all = liveCheckpoints(m_inquiry.control);
+    const auto start = std::ranges::find(all, verdict.firstSegment, &seek::Root::firstSegment);
+    if (start == all.end() || verdict.state == State::Impossible) {
+        return;
+    }
+    m_search.image().map(start->slot->pid.load());
+    m_search.image().readLines(start->slot->pid.load(), m_libraries, m_inquiry.tick);
+    const std::uint64_t lastCall = std::min(verdict.lastSegment, m_inquiry.context.end.calls) + 1;
+    if (const auto race = seek::RacingAccesses(m_inquiry, m_search).after(*start, lastCall)) {
+        const std::string line = lineOfSite(m_search.image(), race->site);
+        m_inquiry.trust.raise(*race);
+        m_inquiry.trust.firstSegment = verdict.firstSegment;
+        verdict.reason = line.empty() ? race->reason : race->reason + " (" + line + ")";
+        verdict.state = std::max(verdict.state, State::Impossible);
+    }
 }
 
 Mark Verifier::findPresent() {
     m_search.replays().refresh();
     const int newest = m_search.replays().roots().back().slot->pid.load();
     m_search.image().map(newest);
-    if (seek::runsPython(seek::ProcessMemory(m_inquiry.context.live))) {
+    if (seek::runsPython(seek::ProcessMemory(m_inquiry.context.live)) || m_present.pending().empty()) {
         m_search.image().readLines(newest, m_libraries, m_inquiry.tick);
     }
     constexpr std::uint64_t kMostVisits = 100'000; // a few seconds
@@ -340,11 +366,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     m_presentCalls = truth == nullptr && changesThread(end) ? m_present.calls : 0;
     RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
-    const std::string sign =
-        control.differs.load() == 0
-            ? std::string()
-            : std::string(control.difference.cause,
-                          ::strnlen(control.difference.cause, sizeof control.difference.cause));
+    std::string sign = signOf(control);
+    const bool hasOtherData = control.differs.load() == trace::kDifferent;
+    const bool isUnordered = control.differs.load() == trace::kUnordered;
     verdict.lastEvent = truth != nullptr ? verdict.lastEvent : replayed.probe->event();
 
     // A fork of the checkpoint has its threads, which come to the same rest as those of the replay.
@@ -379,15 +403,20 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
                  differences.comparedBytes(), " bytes in ", differences.objects().size(),
                  " objects, of which ", differences.entries().size(), " differ");
 
+    const trust::Report unfilled = m_inquiry.trust;
     // A program that relies on new heap blocks being zero survives only the second attempt.
     for (const bool heap : {true, false}) {
-        if (differences.entries().empty() || (heap && !view.files.hasGlibcMalloc())) {
+        if ((differences.entries().empty() && !hasOtherData) || (heap && !view.files.hasGlibcMalloc())) {
             continue;
         }
-        order.fill = differences.rarestByte();
+        constexpr std::uint8_t kUsualFill = 0xa5;
+        order.fill = differences.entries().empty() ? kUsualFill : differences.rarestByte();
         order.fillsHeap = heap;
         try {
             const RestingProbe filled = replay(start, end, {differences, order.fill});
+            if (filled.probe->trust().excusedUnset != 0 && signOf(filled.probe->replay()).empty()) {
+                sign.clear(); // all data that differs has unset bytes, such as padding
+            }
             differences.excuseUnset(*filled.view,
                                     Sides(view, *filled.view, image, m_pythonModules, m_inquiry.tick).roots,
                                     order.fill);
@@ -396,6 +425,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
             STOPLINE_LOG("with unset memory filled, the replay ", error.what());
         }
     }
+    m_inquiry.trust = hasOtherData && sign.empty() ? trust::Report() : unfilled;
     if (m_region && !differences.entries().empty()) {
         excusePassing(start, differences);
     }
@@ -441,6 +471,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
                                 : "")
                      : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
                                      : view.files.blindSpot();
+    if (isUnordered && !verdict.variables.empty()) {
+        verdict.reason = trace::kBusyAtomic;
+    }
     verdict.state = !verdict.variables.empty() ? State::Differs
                     : verdict.reason.empty()   ? State::Verified
                                                : State::Impossible;

@@ -21,6 +21,7 @@ class Verifier {
 
   private:
     [[nodiscard]] Verdict run();
+    void addRacingAccess(Verdict& verdict);
     [[nodiscard]] seek::Mark findPresent();
     [[nodiscard]] seek::Mark momentOf(const seek::Root& truth);
     /// Compares the interval with the checkpoint, or with the live rank if that is null. False if the threads

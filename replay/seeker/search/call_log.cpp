@@ -123,7 +123,7 @@ const CallRecord* CallLog::postOf(std::uint32_t base, std::uint64_t call) const 
 
 const CallRecord* CallLog::completionOf(std::uint32_t base, std::uint64_t call) const {
     const auto fills = [base](const Effect& effect) {
-        return trace::hasPayload(effect.kind) && effect.base == base;
+        return trace::hasPayload(effect.kind) && effect.kind != EffectKind::Arrived && effect.base == base;
     };
     return find(m_replays.rootOf(call - 1),
                 [&](const CallRecord& one) { return one.call > call && hasEffect(one, fills); });

@@ -61,12 +61,19 @@ ReplayedCall ReplayedCall::atEvent(Replays& replays, const CallLog& log, std::ui
 }
 
 void ReplayedCall::readEffects(std::span<const std::byte> effects) {
-    trace::forEachEffect(effects, [this](const Effect& effect) {
+    std::map<std::uint64_t, Address> named; // the bases that this call remembers
+    trace::forEachEffect(effects, [&](const Effect& effect) {
         const Address base = effect.base < trace::kArgumentBases
                                  ? facts().words[effect.base]
                                  : m_probe->memory().word(facts().bases + effect.base * sizeof(Address));
-        if (trace::hasPayload(effect.kind) && effect.base < trace::kRegionBases &&
-            (effect.kind != EffectKind::Packed || effect.value != 0)) {
+        if (effect.kind == EffectKind::Remember) {
+            named[effect.value] = base;
+        }
+        if (effect.kind == EffectKind::Arrived) {
+            m_arrived.push_back(
+                pieceOf(effect, named.try_emplace(std::uint64_t{effect.base}, base).first->second));
+        } else if (trace::hasPayload(effect.kind) && effect.base < trace::kRegionBases &&
+                   (effect.kind != EffectKind::Packed || effect.value != 0)) {
             (effect.kind == EffectKind::Sent || effect.kind == EffectKind::Packed ? m_sent : m_filled)
                 .push_back(pieceOf(effect, base));
         } else if (effect.kind == EffectKind::Neighbors) {

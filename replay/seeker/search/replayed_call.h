@@ -27,6 +27,8 @@ class ReplayedCall {
     [[nodiscard]] std::uint64_t endEvent() const { return m_endEvent; }
     /// Of a nonblocking collective, these are filled at its completion.
     [[nodiscard]] const std::vector<Piece>& filled() const { return m_filled; }
+    /// The buffers of requests that stay pending, into which data arrives during the call.
+    [[nodiscard]] const std::vector<Piece>& arrived() const { return m_arrived; }
 
     /// Where MPI_Pack or MPI_Unpack takes the byte that it stores at `address`.
     [[nodiscard]] std::optional<Address> packingSource(Address address) const;
@@ -53,6 +55,7 @@ class ReplayedCall {
     std::uint64_t m_endEvent;
     std::vector<Piece> m_sent;
     std::vector<Piece> m_filled;
+    std::vector<Piece> m_arrived;
     std::vector<int> m_sources; ///< of a neighbourhood collective, as the next two
     std::vector<int> m_destinations;
     bool m_cartesian = false;

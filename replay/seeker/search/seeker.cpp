@@ -13,6 +13,8 @@
 #include "replay/seeker/search/stops/reverse_stepper.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
+#include "replay/seeker/search/trust/live_stop.h"
+#include "replay/seeker/search/trust/operators.h"
 #include "replay/seeker/search/values/register_search.h"
 #include "replay/seeker/search/values/visit_search.h"
 
@@ -40,6 +42,7 @@ Answer Seeker::answer(const Query& query) {
     m_inquiry.passes = 0;
     STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ", query.mark.text());
     std::string key;
+    const auto begin = std::chrono::steady_clock::now();
     try {
         m_inquiry.tick();
         m_replays.refresh();
@@ -53,6 +56,13 @@ Answer Seeker::answer(const Query& query) {
         result.error = error.what();
     } catch (const std::exception& error) {
         result.error = std::string("cannot be searched: ") + error.what();
+    }
+    try {
+        constexpr int kSearchPerCheck = 8;
+        m_races.allow((std::chrono::steady_clock::now() - begin) / kSearchPerCheck);
+        judge(query);
+    } catch (const std::exception& error) {
+        STOPLINE_LOG("the replays stay unchecked: ", error.what());
     }
     // The thread pool of NumPy's BLAS is no reason for doubt.
     if (m_inquiry.doubts.contains(kSeveralThreads) &&
@@ -69,8 +79,34 @@ Answer Seeker::answer(const Query& query) {
     for (const std::string& doubt : result.doubts) {
         STOPLINE_LOG("doubt: ", doubt);
     }
-    m_answers.add(key, result);
+    if (m_inquiry.trust.state() == trust::State::Unchecked) { // the cache has no report
+        m_answers.add(key, result);
+    }
     return result;
+}
+
+void Seeker::judge(const Query& query) {
+    trust::Report& report = m_inquiry.trust;
+    if (!report.hasReplayed()) {
+        return;
+    }
+    for (const Site& site : query.sites) {
+        doubtCodeOfOperator(m_inquiry, m_image, site.address);
+    }
+    if (m_inquiry.doubts.contains(kOtherValue)) {
+        doubtAnyOperator(m_inquiry, m_image);
+    }
+    if (const auto race = searchedBuild == 0 && m_image.hasLines() ? m_races.within(report) : std::nullopt) {
+        report.raise(*race);
+        m_inquiry.doubts.erase(kOtherValue);
+    }
+    const trust::Doubt& doubt = report.doubt;
+    if (doubt.sign != trust::Sign::None && doubt.sign != trust::Sign::Diverged &&
+        doubt.sign != trust::Sign::MissedStop) {
+        const std::string line = lineOfSite(m_image, doubt.site);
+        m_inquiry.doubts.erase(doubt.reason);
+        m_inquiry.doubts.insert(line.empty() ? doubt.reason : doubt.reason + " (" + line + ")");
+    }
 }
 
 Address Seeker::translate(Address address, int from, int to) {

@@ -2,6 +2,7 @@
 
 #include "replay/seeker/search/answer_cache.h"
 #include "replay/seeker/search/history_search.h"
+#include "replay/seeker/search/trust/racing_accesses.h"
 
 namespace stopline::seek {
 
@@ -21,6 +22,8 @@ class Seeker {
 
   private:
     void perform(const Query& query, Answer& result);
+    /// Completes Inquiry::trust when the probes have ended.
+    void judge(const Query& query);
     void takeCheckpoint(const Query& query);
     [[nodiscard]] Address translate(Address address, int from, int to);
 
@@ -31,6 +34,7 @@ class Seeker {
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};
     AnswerCache m_answers;
+    RacingAccesses m_races{m_inquiry, m_search};
 };
 
 } // namespace stopline::seek

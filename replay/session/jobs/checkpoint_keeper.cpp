@@ -5,6 +5,7 @@
 #include "replay/job/stored/stored_rank.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"
+#include "replay/session/api/trust.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 #include "replay/session/core/rank_focus.h"
@@ -32,7 +33,7 @@ CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
     connect(&m_idle, &QTimer::timeout, this, &CheckpointKeeper::prepareRewind);
     connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
     connect(&m_changed, &QTimer::timeout, &core.events, &SessionEvents::checkpointsChanged);
-    connect(&core.events, &SessionEvents::stopped, this, &CheckpointKeeper::warnOfDifferences);
+    connect(&core.events, &SessionEvents::stopped, this, [this, &core] { warnOfDifferences(core.events); });
     for (const auto signal :
          {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::stoplineChanged}) {
         connect(&core.events, signal, this, [this] { m_idle.start(kIdleMs); });
@@ -114,7 +115,7 @@ void CheckpointKeeper::watch(RankProcess* live) {
     });
 }
 
-void CheckpointKeeper::warnOfDifferences() {
+void CheckpointKeeper::warnOfDifferences(const SessionEvents& events) {
     QVector<RankId> fresh;
     for (const RankProcess* rank : m_ranks.inPast() ? m_ranks.processes() : std::vector<RankProcess*>()) {
         const QString text = differenceText(rank->view());
@@ -128,9 +129,11 @@ void CheckpointKeeper::warnOfDifferences() {
     const RankId first = fresh.takeAt(std::max<qsizetype>(fresh.indexOf(m_focus.shown()), 0));
     const auto exact =
         m_ranks.current(first)->view().build == 0 ? m_pasts.nearestExactEvent(first) : std::nullopt;
+    const SourceLocation location = TrustLedger::of(events)->ofPast(first).location;
+    const QString line = location.known() ? tr(" (%1)").arg(lineText(location)) : QString();
     m_notices.say(Severity::Warning,
                   tr("Rank %1 %2.%3")
-                      .arg(rankText(first), differenceText(m_ranks.current(first)->view()),
+                      .arg(rankText(first), differenceText(m_ranks.current(first)->view()) + line,
                            fresh.isEmpty() ? QString() : tr(" So may %1.").arg(rankListText(fresh))),
                   exact ? tr("Its nearest exact place is event %1 (`go exact`).").arg(exact->value())
                         : QString());

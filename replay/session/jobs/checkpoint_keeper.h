@@ -9,6 +9,7 @@
 namespace stopline::replay {
 
 struct Core;
+class SessionEvents;
 class CurrentRecording;
 class Notices;
 class RankFocus;
@@ -37,7 +38,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
 
   private:
     void beginJob();
-    void warnOfDifferences();
+    void warnOfDifferences(const SessionEvents& events);
     void prepareRewind();
     void pruneAndWait();
 

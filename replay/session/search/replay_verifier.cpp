@@ -171,8 +171,44 @@ void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
             done(doubted ? std::vector{*now->view().verdict} : verdicts);
         };
     }
+    state.used.reset(); // the user gets these verdicts anyway
     state.wishes.push_back({past != nullptr ? segmentsOf(*past) : segments, std::move(done)});
     advance();
+}
+
+Verdict ReplayVerifier::noteUse(RankId rank, quint64 first, quint64 last) {
+    if (obviousVerdict(nullptr)) {
+        return {};
+    }
+    RankState& state = (*m_ranks)[rank];
+    refresh(rank);
+    Coverage found = coverage(state, {first, last});
+    if (found.missing) {
+        found.verdicts.emplace_back();
+        state.used = Segments{first, last};
+        m_idle.start(kVerifyAfterMs);
+    }
+    return mergedVerdict(found.verdicts);
+}
+
+std::optional<quint64> ReplayVerifier::followUse(RankId rank, RankState& state) {
+    const RankProcess* live = m_core.ranks.live(rank);
+    if (!state.used || live == nullptr || !(live->stopped() || live->ended())) {
+        state.used.reset();
+        return std::nullopt;
+    }
+    const Coverage found = coverage(state, *state.used);
+    const Verdict verdict = mergedVerdict(found.verdicts);
+    if (verdict.state != Verdict::State::Differs && found.missing) {
+        return found.missing;
+    }
+    state.used.reset();
+    const QString text = tr("The last answer may not be exact: %1.")
+                             .arg(rankSentence(rank, verdictText(verdict).toStdString()));
+    if (verdict.state == Verdict::State::Differs && m_core.notices.firstTime(text)) {
+        m_core.notices.say(Severity::Warning, text);
+    }
+    return std::nullopt;
 }
 
 void ReplayVerifier::cancel() {
@@ -202,10 +238,12 @@ void ReplayVerifier::advance() {
         const RankProcess* past = m_core.pasts.process(rank);
         const bool isShown =
             m_core.ranks.count() <= PastProcesses::kMostRanksWithGdb || rank == m_core.focus.shown();
+        const bool isIdle = !m_idle.isActive() && m_core.rewind.state() == RewindControl::State::Idle;
         if (missing) {
             wanted.emplace_back(rank, *missing, true);
-        } else if (past != nullptr && past->stopped() && isShown && !obviousVerdict(past) &&
-                   !m_idle.isActive() && m_core.rewind.state() == RewindControl::State::Idle) {
+        } else if (const auto used = isShown && isIdle ? followUse(rank, state) : std::nullopt) {
+            wanted.emplace_back(rank, *used, false);
+        } else if (past != nullptr && past->stopped() && isShown && !obviousVerdict(past) && isIdle) {
             if (const auto segment = coverage(state, segmentsOf(*past)).missing) {
                 wanted.emplace_back(rank, *segment, false);
             }

@@ -32,6 +32,8 @@ class ReplayVerifier : public QObject {
     [[nodiscard]] QString whyNot() const;
     void verify(RankId rank, bool wholeHistory, Handler done);
     void cancel();
+    /// An answer rests on these segments. Returns the verdict so far; the rest follows in the background.
+    Verdict noteUse(RankId rank, quint64 first, quint64 last);
 
   private:
     struct Segments {
@@ -51,6 +53,7 @@ class ReplayVerifier : public QObject {
         std::vector<Verdict> kept; ///< latest last
         quint64 presentStop = 0;   ///< of the live rank, to which the verdicts with `toPresent` belong
         std::list<Wish> wishes;
+        std::optional<Segments> used; ///< by the last answer
         std::optional<Question> open;
     };
     /// The kept verdicts on some segments, and the first segment without one.
@@ -65,6 +68,8 @@ class ReplayVerifier : public QObject {
     [[nodiscard]] static Coverage coverage(const RankState& state, Segments segments);
     [[nodiscard]] static Segments segmentsOf(const RankProcess& past);
     void refresh(RankId rank);
+    /// Warns once the segments of the last answer are known to differ. Returns the next one to verify.
+    std::optional<quint64> followUse(RankId rank, RankState& state);
     void advance();
     void ask(RankId rank, quint64 segment, bool awaited);
     Task<seek::Answer> askSeeker(RankId rank, verify::Request request) const;

@@ -24,6 +24,7 @@ class SearchSystem {
     [[nodiscard]] const OutputMoments& output() const { return m_output; }
     [[nodiscard]] OriginCommands& originCommands() { return m_origin; }
     [[nodiscard]] SearchOperation& operation() { return m_search; }
+    [[nodiscard]] ReplayVerifier& verifier() { return m_verifier; }
 
   private:
     SearchOperation m_search;

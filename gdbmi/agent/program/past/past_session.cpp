@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/live/gdb_watch.h"
 #include "gdbmi/agent/program/live/rank_rescue.h"
+#include "gdbmi/agent/protocol/wire.h"
 
 #include <utility>
 
@@ -144,6 +145,10 @@ void PastSession::update(const OutputCopy& liveOutput) {
                                       {"why", ended == trace::PastEnd::None ? "" : reasonOf(replay)}});
     if (const auto difference = m_process->difference()) {
         state += encodeFields({{"since", std::to_string(difference->event)}, {"differs", difference->cause}});
+        if (state != m_lastState) {
+            m_window.send(Channel::Data,
+                          encodeData({DataHeader::Kind::Trust, 0}, wire::encode(m_process->trustReport())));
+        }
     }
     std::string progress = encodeFields({{"event", text(header.eventCount)},
                                          {"poll", text(header.pollOpen)},

@@ -83,7 +83,7 @@ void ReplayProcess::fail(const std::string& reason) const {
 }
 
 void ReplayProcess::noteDifference(const char* cause) {
-    if (!difference()) {
+    if (!m_difference && !trace::isSerious(replay().differs.load())) {
         m_difference.emplace().event = header().eventCount.load();
         std::snprintf(m_difference->cause, sizeof m_difference->cause, "%s", cause);
     }
@@ -96,6 +96,14 @@ std::optional<trace::Difference> ReplayProcess::difference() const {
     trace::Difference found = replay().difference;
     found.cause[sizeof found.cause - 1] = '\0'; // the program can overwrite the block
     return found;
+}
+
+trust::Report ReplayProcess::trustReport() const {
+    const trace::Difference found = difference().value();
+    trust::Report report{trust::Report::Source::PastProcess};
+    report.raise({m_difference ? trust::Sign::OtherData : trust::signOf(replay().differs.load()), found.cause,
+                  found.event, m_difference ? 0 : m_control->trust.site});
+    return report;
 }
 
 void ReplayProcess::reaped(pid_t pid, int status) {

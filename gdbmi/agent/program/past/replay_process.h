@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/host/shared_block.h"
+#include "gdbmi/agent/protocol/trust_protocol.h"
 #include "tracelib/format/control/checkpoint_control.h"
 
 #include <optional>
@@ -37,6 +38,8 @@ class ReplayProcess {
     [[nodiscard]] trace::PastEnd ended() const { return replay().ended.load(); }
     /// For a difference that the library has not seen yet. The cause completes "rank N ...".
     void noteDifference(const char* cause);
+    /// The process must have a difference().
+    [[nodiscard]] trust::Report trustReport() const;
     /// Set if the process may differ from the live run.
     [[nodiscard]] std::optional<trace::Difference> difference() const;
 

@@ -43,8 +43,8 @@ void OriginSearch::startAt(const Mark& moment, const Cell& cell) {
     cell.bytes.copy(reinterpret_cast<char*>(&pointer), sizeof pointer);
     if (m_value != cell.bytes &&
         addressInProbe(m_inquiry, m_search.image(), *probe, pointer, 0) != probe->memory().word(m_address)) {
-        m_inquiry.doubts.insert("has another value there in the replay: it is uninitialised, or comes from a "
-                                "receive that has not returned (step past it first)");
+        m_inquiry.doubts.insert(kOtherValue);
+        m_inquiry.trust.raise({trust::Sign::OtherData, kOtherValue, probe->event()});
     }
 }
 
@@ -621,10 +621,12 @@ bool OriginSearch::explainCall(const Found& write) {
         m_address = *source;
         return true;
     }
-    const auto& pieces = call.filled();
-    const auto piece = std::find_if(pieces.rbegin(), pieces.rend(), [this](const auto& one) {
+    const auto holdsValue = [this](const ReplayedCall::Piece& one) {
         return one.layout.offsetOf(m_address).has_value();
-    });
+    };
+    const bool isEarly = std::ranges::any_of(call.arrived(), holdsValue);
+    const auto& pieces = isEarly ? call.arrived() : call.filled();
+    const auto piece = std::find_if(pieces.rbegin(), pieces.rend(), holdsValue);
     const WindowSearch windows(m_search.replays(), m_log);
     if (const auto changed = piece == pieces.rend() ? windows.changedBy(call, m_address) : std::nullopt) {
         m_answer.window = *changed;
@@ -634,7 +636,7 @@ bool OriginSearch::explainCall(const Found& write) {
     if (piece != pieces.rend()) {
         std::optional<ReplayedCall> post;
         if (piece->base >= trace::kArgumentBases) {
-            const trace::CallRecord* record = m_log.postOf(piece->base, serial);
+            const trace::CallRecord* record = m_log.postOf(piece->base, isEarly ? serial + 1 : serial);
             if (record == nullptr) {
                 throw m_search.nothingFound("start of the request that received it");
             }
@@ -653,7 +655,11 @@ bool OriginSearch::explainCall(const Found& write) {
         if (!element) {
             return true;
         }
-        if (element->movement != trace::Movement::None) {
+        // The peer of an element depends on the size of the whole buffer.
+        const bool lacksPeer = isEarly && (element->movement == trace::Movement::Gather ||
+                                           element->movement == trace::Movement::Scatter ||
+                                           element->movement == trace::Movement::Alltoall);
+        if (element->movement != trace::Movement::None && !lacksPeer) {
             m_answer.received = *element;
             add(Link::Kind::Received, spotOfCall(call, call.endEvent()), call.facts().name);
             return false;

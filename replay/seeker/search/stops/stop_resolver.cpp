@@ -6,6 +6,7 @@
 #include "replay/seeker/search/stops/python_search.h"
 #include "replay/seeker/search/stops/thread_search.h"
 #include "replay/seeker/search/stops/worker_stop.h"
+#include "replay/seeker/search/trust/live_stop.h"
 
 #include <algorithm>
 #include <bit>
@@ -196,8 +197,10 @@ class StopResolver {
     void checkCrash(const Mark& end, const Stop& stop) {
         const auto probe = m_search.replays().reach(end);
         if (probe->registers().pc() != stop.pc) {
-            throw SearchError("does not crash at the same place in a replay; roll back and run to a "
-                              "breakpoint before the crash");
+            missLiveStop(*probe,
+                         "does not crash at the same place in a replay; roll back and run to a "
+                         "breakpoint before the crash",
+                         stop.pc + 1);
         }
         const auto registers = probe->registers().inDwarfOrder();
         for (std::size_t i = 0; i < 2 && i < stop.state.registers.size(); ++i) {
@@ -294,6 +297,11 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
             thread != 0 && thread != ThreadId::kUnknown && counted == Mark::endOf(mark.calls)) {
             counted = inThread(WorkerStop(inquiry, search, mark.calls, last).segmentOfCrash(), thread)
                           .then({Trigger::Kind::End});
+        }
+        // The interpreter's use of the stack depends on which of its lines are traced.
+        if (counted == Mark::endOf(inquiry.context.end.calls) && inquiry.context.live != 0 &&
+            mark.build == 0 && !PythonSearch(search).present()) {
+            expectLiveStack(inquiry, search.image());
         }
         if (last.faulted) {
             resolver.checkCrash(counted, last);

@@ -5,6 +5,7 @@
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/probe/history_advice.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
+#include "replay/seeker/search/trust/operators.h"
 #include "replay/seeker/search/values/python_visits.h"
 #include "replay/seeker/search/values/visit_replay.h"
 
@@ -84,12 +85,12 @@ class ParallelVisits {
                 break;
             }
             if (!taken.error.empty()) {
+                collectDoubts();
                 throw SearchError(taken.error);
             }
             next += taken.done ? 1 : 0;
         }
-        stopWorkers();
-        m_inquiry.doubts.merge(m_doubts);
+        collectDoubts();
     }
 
   private:
@@ -135,6 +136,13 @@ class ParallelVisits {
         for (std::thread& worker : std::exchange(m_workers, {})) {
             worker.join();
         }
+    }
+
+    void collectDoubts() {
+        stopWorkers();
+        m_inquiry.doubts.merge(m_doubts);
+        m_inquiry.trust.add(m_trust);
+        m_inquiry.operators.merge(m_operators);
     }
 
     /// False once there are enough visits.
@@ -211,6 +219,7 @@ class ParallelVisits {
         Inquiry own{m_inquiry.control, [&] { index < m_limit ? void() : throw Superseded(); },
                     m_inquiry.context, {},
                     m_inquiry.gdb,     m_inquiry.writeFilter};
+        own.checkEnd = m_inquiry.checkEnd;
         while ((index = m_next++) < m_limit) {
             std::string error;
             try {
@@ -234,6 +243,8 @@ class ParallelVisits {
             m_intervals[index].error = error;
             m_intervals[index].done = true;
             m_doubts.merge(own.doubts);
+            m_trust.add(own.trust);
+            m_operators.merge(own.operators);
             m_changed.notify_all();
         }
         const std::scoped_lock lock(m_lock);
@@ -257,6 +268,8 @@ class ParallelVisits {
     std::condition_variable m_changed;
     std::vector<Interval> m_intervals;
     std::set<std::string> m_doubts;
+    trust::Report m_trust;
+    std::set<Address> m_operators;
 };
 
 } // namespace
@@ -300,6 +313,12 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
         .run(summary);
     if (python) {
         python->describe(summary);
+    }
+    for (const auto& entry : code->evaluators) {
+        doubtCodeOfOperator(inquiry, search.image(), entry.first);
+    }
+    if (summary.visits == 0) {
+        doubtAnyOperator(inquiry, search.image());
     }
     if (python && summary.visits == 0) {
         inquiry.doubts.insert("has run no statement at that line in its main thread since MPI_Init");

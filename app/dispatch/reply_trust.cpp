@@ -1,0 +1,93 @@
+#include "app/dispatch/reply_trust.h"
+
+#include "app/dispatch/context.h"
+
+#include <array>
+#include <set>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+struct ShownDoubts : QObject {
+    explicit ShownDoubts(const Dispatcher& dispatcher) {
+        connect(dispatcher.session().events(), &replay::SessionEvents::timelineReplaced, this,
+                [this] { texts.clear(); });
+    }
+
+    std::set<QString> texts;
+};
+
+QJsonObject trustObject(const replay::Trust& found) {
+    const std::array names{u"verified"_s, u"unchecked"_s, u"incomplete"_s, u"different"_s};
+    QJsonObject object{{u"state"_s, names.at(std::size_t(found.state))}};
+    if (found.reason.isEmpty()) {
+        return object;
+    }
+    object.insert(u"reason", found.reason);
+    object.insert(u"rank", found.rank.value());
+    if (const replay::SourceLocation& place = found.location; place.known()) {
+        object.insert(
+            u"location",
+            QJsonObject{{u"file"_s, place.file}, {u"line"_s, place.line}, {u"function"_s, place.function}});
+    }
+    if (found.inGoodRun) {
+        object.insert(u"goodRun", true);
+    }
+    return object;
+}
+
+} // namespace
+
+ReplyTrust::ReplyTrust(Context& context)
+    : QObject(&context), m_context(context), m_ledger(replay::TrustLedger::of(*context.session.events())) {
+    if (m_ledger == nullptr) {
+        return;
+    }
+    connect(m_ledger, &replay::TrustLedger::used, this, [this](const replay::Trust& replays) {
+        m_hasSearched = true;
+        add(replays);
+    });
+    const replay::SessionEvents* events = context.session.events();
+    connect(events, &replay::SessionEvents::message, this,
+            [this](replay::Severity, const QString& text) { m_said << text; });
+    connect(events, &replay::SessionEvents::operationFinished, this,
+            [this](bool, const QString& text) { m_said << text; });
+}
+
+void ReplyTrust::add(const replay::Trust& replays) {
+    m_worst ? m_worst->add(replays) : void(m_worst = replays);
+}
+
+void ReplyTrust::finish() {
+    const replay::RankApi& ranks = m_context.session.ranks();
+    for (int number = 0; m_ledger != nullptr && number < ranks.rankCount(); ++number) {
+        if (const RankId rank(number); ranks.rank(rank).past) {
+            // A rank that is merely unchecked says nothing about the answer of a search.
+            if (const replay::Trust shown = m_ledger->ofPast(rank); !m_hasSearched || shown.isDoubtful()) {
+                add(shown);
+            }
+        }
+    }
+    if (m_worst) {
+        m_context.reply.set(u"trust", trustObject(*m_worst));
+    }
+    if (m_worst && m_worst->isDoubtful()) {
+        warn();
+    }
+}
+
+/// Many results have a place for their own doubts, and the session warns of those of a past process.
+void ReplyTrust::warn() {
+    const bool isNew = m_context.dispatcher.state<ShownDoubts>().texts.insert(m_worst->text()).second;
+    const bool isShown =
+        m_worst->isShown || !(m_said + m_context.reply.text).filter(m_worst->reason).isEmpty();
+    if (isNew && !isShown) {
+        m_context.session.notices().say(replay::Severity::Warning,
+                                        tr("The past may not be exact: %1.").arg(m_worst->text()));
+    }
+}
+
+} // namespace stopline::app

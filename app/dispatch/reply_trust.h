@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/session/api/trust.h"
+
+#include <QStringList>
+
+#include <optional>
+
+namespace stopline::app {
+
+class Context;
+
+/// Adds the field `trust` to a reply that rests on a replay, and warns
+/// of a doubt that the user has not seen yet.
+class ReplyTrust : public QObject {
+
+  public:
+    /// The context owns it.
+    explicit ReplyTrust(Context& context);
+    /// When the handler has ended.
+    void finish();
+
+  private:
+    void add(const replay::Trust& replays);
+    void warn();
+
+    Context& m_context;
+    const replay::TrustLedger* m_ledger;
+    std::optional<replay::Trust> m_worst;
+    bool m_hasSearched = false;
+    QStringList m_said;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,107 @@
+#include "replay/session/search/trust_monitor.h"
+
+#include "gdbmi/agent/protocol/wire.h"
+#include "replay/history/symbols/source_lines.h"
+#include "replay/session/core/core.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/search/replay_verifier.h"
+
+namespace stopline::replay {
+
+TrustMonitor::TrustMonitor(Core& core, const RecordSystem& record, ReplayVerifier& verifier)
+    : TrustLedger(core.events), m_core(core), m_record(record), m_verifier(verifier), m_ranks(core.job) {
+    connect(&core.events, &SessionEvents::rankChanged, this, &TrustMonitor::listenTo);
+}
+
+void TrustMonitor::followGoodRun(const TrustLedger& other) {
+    connect(&other, &TrustLedger::used, this, [this](Trust replays) {
+        replays.inGoodRun = true;
+        emit used(replays);
+    });
+}
+
+void TrustMonitor::listenTo(RankId rank) {
+    const RankProcess* live = m_core.ranks.live(rank);
+    if (live == nullptr || live->link() == nullptr ||
+        std::exchange((*m_ranks)[rank].link, live->link()) == live->link()) {
+        return;
+    }
+    connect(live->link(), &agent::AgentLink::dataReceived, this,
+            [this, rank, job = m_core.job.serial()](agent::DataHeader header, const QByteArray& bytes) {
+                if (header.kind != agent::DataHeader::Kind::Trust || job != m_core.job.serial()) {
+                    return;
+                }
+                if (const auto report = wire::decode<trust::Report>(bytes.toStdString())) {
+                    take(rank, *report);
+                }
+            });
+}
+
+void TrustMonitor::take(RankId rank, const trust::Report& report) {
+    RankState& state = (*m_ranks)[rank];
+    if (report.source == trust::Report::Source::PastProcess) {
+        state.past = report;
+    } else if (report.source == trust::Report::Source::Search) {
+        const Verdict verdict = m_verifier.noteUse(rank, report.firstSegment, report.lastSegment);
+        Trust found =
+            report.state() == trust::State::Unchecked ? ofVerdict(rank, verdict) : describe(rank, report);
+        found.state = verdict.state == Verdict::State::Differs ? trust::State::Different : found.state;
+        found.report = report;
+        emit used(found);
+    } else if (report.state() != trust::State::Unchecked) {
+        state.verified[report.firstSegment] = report;
+    }
+}
+
+Trust TrustMonitor::describe(RankId rank, const trust::Report& report) const {
+    Trust found{report.state(), rank, QString::fromStdString(report.doubt.reason), {}, report};
+    if (const SourceLines* lines = report.doubt.site != 0 ? m_record.sources.linesOf(rank) : nullptr) {
+        const SourceLine line = lines->ofReturnAddress(CodeAddress(report.doubt.site));
+        found.location = {line.file, line.line, line.function, {}};
+    }
+    // The call of a script or of Fortran has its site in a library.
+    const Timeline& timeline = m_record.recording.timeline();
+    const EventIndex next(report.doubt.event + 1);
+    if (!found.location.known() && report.doubt.site != 0 && report.doubt.sign == trust::Sign::OtherData &&
+        rank.value() < timeline.rankCount() && next >= timeline.firstEvent(rank) &&
+        next <= timeline.lastEvent(rank)) {
+        const auto call = timeline.callAt(rank, next);
+        found.location = call ? m_record.sources.sourceOf(*call) : SourceLocation();
+    }
+    return found;
+}
+
+Trust TrustMonitor::ofVerdict(RankId rank, const Verdict& verdict) const {
+    if (verdict.state <= Verdict::State::Verified) {
+        return {trust::State::Verified, rank};
+    }
+    Trust found{trust::State::Unchecked, rank, QString::fromStdString(verdict.reason)};
+    if (const auto state = m_ranks->find(rank);
+        state != m_ranks->end() && verdict.state != Verdict::State::Pending && verdict.comparedBytes != 0 &&
+        state->second.verified.contains(verdict.firstSegment)) {
+        found = describe(rank, state->second.verified.at(verdict.firstSegment));
+    }
+    if (verdict.state == Verdict::State::Differs) {
+        found.reason = found.isDoubtful() ? found.reason : verdictText(verdict);
+        found.state = trust::State::Different;
+    }
+    return found;
+}
+
+Trust TrustMonitor::ofPast(RankId rank) const {
+    const RankProcess* past = m_core.ranks.current(rank);
+    if (past == nullptr) {
+        return {trust::State::Unchecked, rank};
+    }
+    const RankView& view = past->view();
+    Trust found = ofVerdict(rank, view.verdict ? *view.verdict : Verdict());
+    if (const auto state = m_ranks->find(rank); state != m_ranks->end() && !view.difference.isEmpty()) {
+        const trust::State ofInterval = found.state;
+        found = describe(rank, state->second.past);
+        found.state = std::max(found.state, ofInterval);
+        found.isShown = true;
+    }
+    return found;
+}
+
+} // namespace stopline::replay
