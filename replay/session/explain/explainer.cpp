@@ -6,6 +6,7 @@
 #include "replay/session/explain/facts.h"
 #include "replay/session/explain/good_build.h"
 #include "replay/session/explain/input_rules.h"
+#include "replay/session/explain/replay_judge.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/step_names.h"
 
@@ -101,6 +102,7 @@ std::vector<Rule> rulesFor(const Inquest& inquest) {
 }
 
 Task<> applyRules(Inquest& inquest) {
+    ReplayJudge judge(inquest);
     co_await nextTurn();
     co_await settleJob(inquest);
     // The user's own question goes before the ending, and any other symptom before an unfinished job.
