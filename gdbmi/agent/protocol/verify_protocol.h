@@ -42,7 +42,7 @@ struct Verdict {
         Differs,
     };
     State state = State::Pending; ///< of several intervals, the greatest
-    std::string reason = {};      ///< completes "rank N ..."; of Impossible, and of Differs without variables
+    std::string reason = {};      ///< completes "rank N ..."; of Verified, a harmless difference
     std::uint64_t firstSegment = 0;
     std::uint64_t lastSegment = UINT64_MAX;
     std::uint64_t firstEvent = 0;

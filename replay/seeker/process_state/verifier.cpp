@@ -477,6 +477,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     verdict.state = !verdict.variables.empty() ? State::Differs
                     : verdict.reason.empty()   ? State::Verified
                                                : State::Impossible;
+    if (verdict.state == State::Verified && hasOtherData && !hasThreads) {
+        verdict.reason = "sends or writes unset bytes"; // which explains the same sign in other replays
+    }
     return true;
 }
 

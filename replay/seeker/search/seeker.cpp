@@ -58,9 +58,7 @@ Answer Seeker::answer(const Query& query) {
         result.error = std::string("cannot be searched: ") + error.what();
     }
     try {
-        constexpr int kSearchPerCheck = 8;
-        m_races.allow((std::chrono::steady_clock::now() - begin) / kSearchPerCheck);
-        judge(query);
+        judge(query, std::chrono::steady_clock::now() - begin);
     } catch (const std::exception& error) {
         STOPLINE_LOG("the replays stay unchecked: ", error.what());
     }
@@ -85,7 +83,9 @@ Answer Seeker::answer(const Query& query) {
     return result;
 }
 
-void Seeker::judge(const Query& query) {
+void Seeker::judge(const Query& query, std::chrono::nanoseconds searchTime) {
+    constexpr int kSearchPerCheck = 8;
+    m_races.allow(searchTime / kSearchPerCheck);
     trust::Report& report = m_inquiry.trust;
     if (!report.hasReplayed()) {
         return;
@@ -99,6 +99,11 @@ void Seeker::judge(const Query& query) {
     if (const auto race = searchedBuild == 0 && m_image.hasLines() ? m_races.within(report) : std::nullopt) {
         report.raise(*race);
         m_inquiry.doubts.erase(kOtherValue);
+    }
+    if (searchedBuild == 0 && !m_inquiry.doubts.contains(kOtherValue) &&
+        m_unset.explain(report, searchTime + std::chrono::seconds(1))) {
+        m_inquiry.doubts.erase(std::exchange(report.doubt, {}).reason);
+        report.signs = 0;
     }
     const trust::Doubt& doubt = report.doubt;
     if (doubt.sign != trust::Sign::None && doubt.sign != trust::Sign::Diverged &&

@@ -3,6 +3,7 @@
 #include "replay/seeker/search/answer_cache.h"
 #include "replay/seeker/search/history_search.h"
 #include "replay/seeker/search/trust/racing_accesses.h"
+#include "replay/seeker/search/trust/unset_messages.h"
 
 namespace stopline::seek {
 
@@ -23,7 +24,7 @@ class Seeker {
   private:
     void perform(const Query& query, Answer& result);
     /// Completes Inquiry::trust when the probes have ended.
-    void judge(const Query& query);
+    void judge(const Query& query, std::chrono::nanoseconds searchTime);
     void takeCheckpoint(const Query& query);
     [[nodiscard]] Address translate(Address address, int from, int to);
 
@@ -35,6 +36,7 @@ class Seeker {
     HistorySearch m_search{m_replays, m_image};
     AnswerCache m_answers;
     RacingAccesses m_races{m_inquiry, m_search};
+    UnsetMessages m_unset{m_inquiry, m_replays};
 };
 
 } // namespace stopline::seek

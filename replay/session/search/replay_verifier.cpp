@@ -133,7 +133,8 @@ void ReplayVerifier::refresh(RankId rank) {
     }
     Verdict verdict =
         past->stopped() ? obviousVerdict(past).value_or(mergedVerdict(found.verdicts)) : Verdict();
-    if (verdict.state == Verdict::State::Verified && !past->view().difference.isEmpty()) {
+    const bool isExplained = !std::ranges::all_of(found.verdicts, &std::string::empty, &Verdict::reason);
+    if (verdict.state == Verdict::State::Verified && !past->view().difference.isEmpty() && !isExplained) {
         verdict.state = Verdict::State::Impossible;
         verdict.reason = past->view().difference.toStdString(); // another replay than this one was equal
     }

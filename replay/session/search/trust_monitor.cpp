@@ -42,7 +42,9 @@ void TrustMonitor::take(RankId rank, const trust::Report& report) {
     if (report.source == trust::Report::Source::PastProcess) {
         state.past = report;
     } else if (report.source == trust::Report::Source::Search) {
-        const Verdict verdict = m_verifier.noteUse(rank, report.firstSegment, report.lastSegment);
+        const bool isSettled = report.state() == trust::State::Different;
+        const Verdict verdict =
+            isSettled ? Verdict() : m_verifier.noteUse(rank, report.firstSegment, report.lastSegment);
         Trust found =
             report.state() == trust::State::Unchecked ? ofVerdict(rank, verdict) : describe(rank, report);
         found.state = verdict.state == Verdict::State::Differs ? trust::State::Different : found.state;
@@ -95,7 +97,8 @@ Trust TrustMonitor::ofPast(RankId rank) const {
     }
     const RankView& view = past->view();
     Trust found = ofVerdict(rank, view.verdict ? *view.verdict : Verdict());
-    if (const auto state = m_ranks->find(rank); state != m_ranks->end() && !view.difference.isEmpty()) {
+    if (const auto state = m_ranks->find(rank);
+        state != m_ranks->end() && !view.difference.isEmpty() && found.state != trust::State::Verified) {
         const trust::State ofInterval = found.state;
         found = describe(rank, state->second.past);
         found.state = std::max(found.state, ofInterval);

@@ -7,7 +7,7 @@ stopline_case_tests(trust trust openmpi ${MPIRUN_OPENMPI} .
 stopline_case_tests(trust faults openmpi ${MPIRUN_OPENMPI} . "")
 stopline_case_tests(trust functions openmpi ${MPIRUN_OPENMPI} . ".*")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPICH)
-    stopline_case_tests(trust trust mpich ${STOPLINE_MPIRUN_MPICH} "early|failure|missed|shared|invalid|unwatched|pcontrol|fortran" "")
+    stopline_case_tests(trust trust mpich ${STOPLINE_MPIRUN_MPICH} "early|empty|failure|missed|shared|invalid|unwatched|pcontrol|fortran" "")
     stopline_case_tests(trust faults mpich ${STOPLINE_MPIRUN_MPICH} . "")
     stopline_case_tests(trust functions mpich ${STOPLINE_MPIRUN_MPICH} . ".*")
 endif()

@@ -25,6 +25,7 @@ class Tests(TrustCase):
         self.build("early_arrival_abort.c")
         got = self.replies(f"{FAIL}; reverse-step; reverse-step; expect print count = 9; verify 0; origin count")
         self.expect_no_doubt(got["reverse-step"], got["origin"])
+        self.assertIn("9  received by MPI_Irecv before its wait", "\n".join(got["origin"]["text"]))
         self.assertIn(f"[1] {self.at('MPI_Send')}", "\n".join(got["origin"]["text"]))
 
     def test_unwatched_buffer(self):
@@ -141,6 +142,17 @@ class Tests(TrustCase):
         self.assertIn("| target = level;", output)
         self.assertNotIn("only rounding", output)
 
+    def test_good_run_that_diverges(self):
+        self.build("diverging_good_run.c")
+        self.record("./app", "good")
+        output = self.stopline("explain", "--reference", "run.stopline", *job("./app", "bad"), code=None)
+        self.assertRegex(output, "good run.* diverged")
+        self.assertNotIn("| double mine", output)
+
+    def test_empty_persistent_requests_keep_the_log(self):
+        self.build("pending_buffers.c")
+        self.replies("run; wait exited; verify all", "empty", ranks=1)
+
     def test_sent_data_of_a_recording(self):
         self.build("verify_after_everything_is_freed.c")
         self.record("./app", ranks=1)
@@ -160,7 +172,10 @@ class Tests(TrustCase):
         self.record("./app", "padding", ranks=1)
         self.assertIn("sends other data", self.stopline("replay", "run.stopline", "--rank", 0, code=None))
         self.assertEqual(self.stopline("verify", "run.stopline"), "[0] is verified at MPI_Finalize\n")
-        self.replies("run; wait exited; verify all", "padding", ranks=1)
+        got = self.replies(f"{self.to_end()}; values argc at {self.at('AFTER')}; verify all; rollback; verify",
+                           "padding", ranks=1)
+        self.expect_no_doubt(got["values"], got["verify"])
+        self.assertEqual(got["values"]["data"]["notes"], [])
 
     def test_python_recording(self):
         self.record(self.python(), SOURCES / "sends.py", ranks=1)

@@ -661,7 +661,8 @@ bool OriginSearch::explainCall(const Found& write) {
                                            element->movement == trace::Movement::Alltoall);
         if (element->movement != trace::Movement::None && !lacksPeer) {
             m_answer.received = *element;
-            add(Link::Kind::Received, spotOfCall(call, call.endEvent()), call.facts().name);
+            add(Link::Kind::Received, spotOfCall(call, call.endEvent()),
+                isEarly && post ? std::string(post->facts().name) + " before its wait" : call.facts().name);
             return false;
         }
     }

@@ -1,13 +1,10 @@
 #include "replay/seeker/search/trust/racing_accesses.h"
 
-#include "gdbmi/agent/host/agent_process.h"
-#include "gdbmi/agent/host/fork_request.h"
 #include "replay/seeker/search/call_log.h"
+#include "replay/seeker/search/trust/untraced_replay.h"
 #include "tracelib/format/control/watch_file.h"
 
 #include <filesystem>
-#include <sys/resource.h>
-#include <thread>
 
 namespace stopline::seek {
 
@@ -90,50 +87,14 @@ std::optional<trust::Doubt> RacingAccesses::after(const Root& root, std::uint64_
     return file.hasHit() ? std::optional(describe(file, root.slot->pid.load())) : std::nullopt;
 }
 
-/// The process handles its own faults, so it is not traced.
 std::uint32_t RacingAccesses::replay(const Root& root, trace::RacePass pass, const WatchFile& file,
                                      std::uint64_t lastEvent, Duration most) {
-    const agent::SharedBlock<trace::PastControl> block("stopline-probe");
-    if (!block.valid()) {
-        throw SearchError("has no memory for a replay");
-    }
-    block->header.threshold = kNoThreshold.value();
-    block->header.stopCount = trace::kMaxStops;
-    block->replay.end = m_inquiry.context.end;
-    block->replay.lastEvent = lastEvent;
-    block->replay.verify.order = {::getpid(), m_inquiry.order.background};
-    block->trust.racePass = pass;
-    block->trust.watchDescriptor = file.descriptor();
-    const std::uint32_t owner = m_inquiry.order.verifier != 0 ? trace::CheckpointSlot::kFromVerifier
-                                                              : trace::CheckpointSlot::kFromSeeker;
-    const int pid = agent::requestFork(*root.slot, std::uint32_t(block.descriptor()) | owner)
-                        ? block->header.pid.load()
-                        : 0;
-    if (pid <= 0) {
-        return 0;
-    }
-    const std::shared_ptr<void> killer(nullptr, [pid, process = agent::openPidfd(pid)](void*) {
-        agent::killProcess(process, pid);
-        ::close(process);
-    });
-    constexpr rlimit kSeconds{10, 10}; // in case the seeker is killed
-    ::prlimit(pid, RLIMIT_CPU, &kSeconds, nullptr);
-    clockid_t clock{};
-    timespec time{};
-    Duration used{};
-    const auto deadline = std::chrono::steady_clock::now() + 5s + 5 * most;
-    while (used < most && !file.hasHit() && !agent::hasEnded(pid) &&
-           std::chrono::steady_clock::now() < deadline) {
-        m_inquiry.tick();
-        std::this_thread::sleep_for(1ms);
-        if (::clock_getcpuclockid(pid, &clock) == 0 && ::clock_gettime(clock, &time) == 0) {
-            used = std::chrono::seconds(time.tv_sec) + Duration(time.tv_nsec);
-        }
-    }
-    m_allowance -= used;
-    STOPLINE_LOG("race pass ", pass, " has listed ", block->trust.listed.load(), " changes, up to event ",
-                 block->header.eventCount.load());
-    return block->trust.listed.load();
+    const UntracedReplay process(m_inquiry, lastEvent);
+    process->trust.racePass = pass;
+    process->trust.watchDescriptor = file.descriptor();
+    m_allowance -= process.run(root, most, [&file] { return file.hasHit(); });
+    STOPLINE_LOG("race pass ", pass, " has ended at event ", process->header.eventCount.load());
+    return process->trust.listed.load();
 }
 
 trust::Doubt RacingAccesses::describe(const WatchFile& file, int checkpoint) const {

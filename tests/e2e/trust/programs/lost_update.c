@@ -1,5 +1,7 @@
 // A data race that goes wrong in the live rank, and in no replay. The argument chooses the ending.
 #include <assert.h>
+#include <errno.h>
+#include <linux/futex.h>
 #include <mpi.h>
 #include <omp.h>
 #include <stdlib.h>
@@ -7,7 +9,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static volatile int count, arrived;
+static volatile int count, arrived[2];
 
 int main(int argc, char** argv) {
     int level;
@@ -15,10 +17,13 @@ int main(int argc, char** argv) {
     int is_live = syscall(SYS_gettid) == getpid(); // a replay has the pid of the live rank, but another thread
 #pragma omp parallel num_threads(2)
     {
-        while (!is_live && count != omp_get_thread_num()) continue;
+        // The kernel reads the count here, so the search for races sees no synchronisation.
+        struct timespec pause = {0, 1000000};
+        while (!is_live && omp_get_thread_num() == 1 && (syscall(SYS_futex, &count, FUTEX_WAIT, 0, &pause) == 0 || errno != EAGAIN))
+            continue;
         int seen = count;
-        __atomic_add_fetch(&arrived, 1, __ATOMIC_RELAXED);
-        while (is_live && arrived != 2) continue;
+        arrived[omp_get_thread_num()] = 1;
+        while (is_live && !(arrived[0] && arrived[1])) continue;
         count = seen + 1;
     }
     if (count != 2 && strcmp(argv[1], "MPI_Abort") == 0) MPI_Abort(MPI_COMM_WORLD, 1);

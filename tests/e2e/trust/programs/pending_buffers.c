@@ -29,6 +29,16 @@ int main(int argc, char** argv) {
         MPI_Send(sent, 6, MPI_INT, 0, 0, MPI_COMM_SELF);
         MPI_Wait(&request, MPI_STATUS_IGNORE);
         used = pages[5];
+    } else if (strcmp(argv[1], "empty") == 0) {
+        MPI_Request all[4];
+        MPI_Recv_init(large, 1, MPI_INT, MPI_PROC_NULL, 0, MPI_COMM_SELF, &all[0]);
+        MPI_Send_init(sent, 1, MPI_INT, MPI_PROC_NULL, 0, MPI_COMM_SELF, &all[1]);
+        MPI_Recv_init(large, 0, MPI_INT, 0, 0, MPI_COMM_SELF, &all[2]);
+        MPI_Send_init(sent, 0, MPI_INT, 0, 0, MPI_COMM_SELF, &all[3]);
+        for (int step = 0; step < 3; step++) {
+            MPI_Startall(4, all);
+            MPI_Waitall(4, all, MPI_STATUSES_IGNORE);
+        }
     } else {
         MPI_Irecv(large, kLarge, MPI_INT, 0, 0, MPI_COMM_SELF, &request);
         MPI_Send(sent, kLarge, MPI_INT, 0, 0, MPI_COMM_SELF);
