@@ -48,6 +48,9 @@ void TrustMonitor::take(RankId rank, const trust::Report& report) {
         Trust found =
             report.state() == trust::State::Unchecked ? ofVerdict(rank, verdict) : describe(rank, report);
         found.state = verdict.state == Verdict::State::Differs ? trust::State::Different : found.state;
+        if (report.hasThreads) { // a race can have ended otherwise in the verifier's replay
+            found.state = std::max(found.state, trust::State::Unchecked);
+        }
         found.report = report;
         emit used(found);
     } else if (report.state() != trust::State::Unchecked) {

@@ -28,16 +28,22 @@ class Tests(Case):
                         "-o", self.folder / output], env=os.environ | compilers, check=True, timeout=120)
         return job(self.folder / output, ranks=1)
 
+    def expect_no_difference(self, output, command):
+        """Only the modes with a busy instruction may warn of it."""
+        is_busy = "hot" in command
+        self.assertEqual([text for text in output.splitlines()
+                          if "differ" in text and not (is_busy and "ran too often for its order" in text)], [])
+
     def debug(self, verbs, *command):
         output = self.script(verbs, *NO_RERUN, *command)
-        self.assertNotIn("differ", output)
+        self.expect_no_difference(output, command)
         return output
 
     def expect_same_alone(self, *command):
         digest = re.search(r"^digest .*\n", self.stopline(*RECORD, *command), re.M)[0]
         alone = self.stopline("replay", "run.stopline", "--rank", 0)
         self.assertIn(digest, alone)
-        self.assertNotIn("differ", alone)
+        self.expect_no_difference(alone, command)
         return alone
 
     def expect_exact(self, *command):

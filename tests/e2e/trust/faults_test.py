@@ -29,13 +29,17 @@ class Tests(TrustCase):
             self.assertNotRegex(self.output, "may differ|may not be exact")
         # Only the comparison of the variables, which follows an answer, shows these two.
         shows_later = program.kind in ("threads", "unset") and not verify["ok"]
-        self.assertTrue(is_true or is_doubted(values) or shows_later, self.output)
+        # That comparison has a replay of its own, in which a race can end as it did live.
+        has_note = program.kind == "threads" and "whose races a replay does not repeat" in str(values["text"])
+        self.assertTrue(is_true or is_doubted(values) or shows_later or has_note, self.output)
         if step["ok"] and program.ending != "normal" and program.level == "-O0":
             live, past = (reply["data"]["ranks"][0]["location"]["line"] for reply in (got["ranks"], step))
             self.assertIn(past, (live, self.line("if (sum &")), self.output)
         if is_true:
             return "true"
-        return "doubted" if is_doubted(values) else "doubted by verify"
+        if is_doubted(values):
+            return "doubted"
+        return "doubted by verify" if shows_later else "only the note on threads"
 
     def test_seeds(self):
         first, last = map(int, os.environ.get("FAULT_SEEDS", "1-16").split("-"))

@@ -60,7 +60,8 @@ class Tests(TrustCase):
     def test_explain_missed_failure(self):
         self.build("lost_update.c", "-fopenmp")
         output = self.stopline("explain", *job("./app", "MPI_Abort", ranks=1), code=None)
-        self.assertRegex(output.split("\nLead")[1], r"(?s)^[^\n]*`count`[^\n]*without synchronisation.*does not reach the failure")
+        self.assertRegex(output.split("\nLead")[1],
+                         r"(?s)^[^\n]*`count`[^\n]*without synchronisation.*does not reach the failure")
         self.assertNotIn("| MPI_Barrier", output)
 
     def test_shared_window_race(self):

@@ -206,8 +206,10 @@ class StopResolver {
         for (std::size_t i = 0; i < 2 && i < stop.state.registers.size(); ++i) {
             if (registers[i] != stop.state.registers[i] &&
                 std::max(registers[i], stop.state.registers[i]) <= UINT32_MAX) {
-                m_inquiry.doubts.insert(
-                    "crashes with other registers in the replay, perhaps in another iteration");
+                const std::string doubt =
+                    "crashes with other registers in the replay, perhaps in another iteration";
+                m_inquiry.doubts.insert(doubt);
+                m_inquiry.trust.raise({trust::Sign::OtherData, doubt, probe->event()});
             }
         }
     }

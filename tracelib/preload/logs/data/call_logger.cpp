@@ -431,7 +431,8 @@ void CallLogger::act(const LoggedCall& call) {
         return;
     case Action::CompleteGeneralized: // it runs the free function of a freed request
         return m_hasFreedGeneralized ? interrupt(GapCause::GeneralizedRequest) : void();
-    case Action::AskForPartition:
+    case Action::AskForPartition: // the program may then read before the completion
+        m_pending[m_pending.find(keyOf(call.get<MPI_Request>(Role::RequestValue)))].unwatchedSince = 0;
         return saysNo(call) ? void() : interrupt(GapCause::Partition);
     default:
         if (movesData(call.spec->action)) {

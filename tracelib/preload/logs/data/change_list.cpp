@@ -36,46 +36,58 @@ void ChangeList::note(const LoggedCall& call, std::span<const std::byte> effects
 /// The replay has made the rank's own stores, so the bytes that differ are those of its peers. An equal word
 /// between them may belong to this rank.
 void ChangeList::noteWindow(const Effect& effect, const std::byte* logged) {
-    constexpr std::uint64_t kWord = 4;
+
     const std::size_t slot = effect.base - trace::kRegionBases;
     if (slot >= dataLog.windows.slots().size() || effect.runs != 0) {
         return;
     }
     const auto* own =
         fromWord<const std::byte*>(toWord(dataLog.windows.slots()[slot].address) + effect.offset);
+    const std::uint64_t word = dataLog.windows.slots()[slot].unit % 8 == 0 ? 8 : 4;
     for (std::uint64_t at = 0; at < effect.value && m_left != 0; ++at) {
         if (own[at] == logged[at]) {
             continue;
         }
         const std::uint64_t first = at;
-        for (std::uint64_t next = at; next < effect.value && next / kWord <= at / kWord + 1; ++next) {
+        for (std::uint64_t next = at; next < effect.value && next / word <= at / word + 1; ++next) {
             at = own[next] != logged[next] ? next : at;
         }
-        add(trace::kSharedWindows, own + first, own + at + 1, dataLog.state.event);
+        add(trace::kSharedWindows, {toWord(own + first), toWord(at + 1 - first)}, dataLog.state.event);
     }
 }
 
+/// Blocks at equal distances share a watch.
 void ChangeList::noteBuffer(const Effect& effect, Word start, const std::byte* logged, std::uint64_t since) {
-    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
-        const auto* own = fromWord<const std::byte*>(dataLog.addresses.locate(start, offset));
-        std::uint64_t end = bytes;
-        while (end != 0 && own[end - 1] == logged[end - 1]) {
-            --end;
+    trace::Region blocks;
+    bool differs = false;
+    const auto flush = [&] {
+        if (std::exchange(differs, false)) {
+            add(trace::kPendingBuffers, blocks, since);
         }
-        add(trace::kPendingBuffers, std::mismatch(own, own + end, logged).first, own + end, since);
+    };
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
+        const Word own = dataLog.addresses.locate(start, offset);
+        if (toWord(bytes) == blocks.bytes &&
+            (blocks.count == 1 ? own >= blocks.end() : own == blocks.block(blocks.count))) {
+            blocks.stride = (own - blocks.begin) / blocks.count++;
+        } else {
+            flush();
+            blocks = {own, toWord(bytes)};
+        }
+        differs = differs || std::memcmp(fromWord<const void*>(own), logged, bytes) != 0;
         logged += bytes;
     });
+    flush();
 }
 
-void ChangeList::add(trace::RaceGroup group, const std::byte* begin, const std::byte* end,
-                     std::uint64_t since) {
+void ChangeList::add(trace::RaceGroup group, const trace::Region& region, std::uint64_t since) {
     std::atomic<std::uint32_t>& listed = dataLog.replayer.trust().listed;
     if (listed == m_watches.size()) {
         dataLog.replayer.end(trace::PastEnd::Present, "has listed enough changes");
     }
-    if (begin != end && m_left != 0) {
+    if (region.bytes != 0 && m_left != 0) {
         --m_left;
-        m_watches[listed] = {since, dataLog.state.event + 1, 0, group, true, {toWord(begin), end - begin}};
+        m_watches[listed] = {since, dataLog.state.event + 1, 0, group, true, region};
         ++listed;
     }
 }

@@ -18,7 +18,7 @@ class ChangeList {
   private:
     void noteWindow(const Effect& effect, const std::byte* logged);
     void noteBuffer(const Effect& effect, Word start, const std::byte* logged, std::uint64_t since);
-    void add(trace::RaceGroup group, const std::byte* begin, const std::byte* end, std::uint64_t since);
+    void add(trace::RaceGroup group, const trace::Region& region, std::uint64_t since);
 
     std::span<trace::Watch> m_watches;
     std::uint32_t m_left = 0; ///< for the present effect
