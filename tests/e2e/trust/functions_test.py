@@ -29,6 +29,9 @@ class Tests(TrustCase):
         wrapped = {name.lower() for name in functions_of(Path(BUILD, f"bin/libstopline-mpi-{module}.so"))
                    if not name.islower() and not name.isupper()}
 
+        # MPICH's mpi_f08 leaves out the X of these names.
+        wrapped |= {name.replace("mpix_", "mpi_") for name in wrapped if name.startswith("mpix_delete_error")}
+
         def is_known(name):
             return name in wrapped or re.fullmatch(f"{HARMLESS}|{AFTER_THE_LOG}", name)
 
