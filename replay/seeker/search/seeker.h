@@ -2,6 +2,8 @@
 
 #include "replay/seeker/search/answer_cache.h"
 #include "replay/seeker/search/history_search.h"
+#include "replay/seeker/search/trust/racing_accesses.h"
+#include "replay/seeker/search/trust/unset_messages.h"
 
 namespace stopline::seek {
 
@@ -21,6 +23,8 @@ class Seeker {
 
   private:
     void perform(const Query& query, Answer& result);
+    /// Completes Inquiry::trust when the probes have ended.
+    void judge(const Query& query, std::chrono::nanoseconds searchTime);
     void takeCheckpoint(const Query& query);
     [[nodiscard]] Address translate(Address address, int from, int to);
 
@@ -31,6 +35,8 @@ class Seeker {
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};
     AnswerCache m_answers;
+    RacingAccesses m_races{m_inquiry, m_search};
+    UnsetMessages m_unset{m_inquiry, m_replays};
 };
 
 } // namespace stopline::seek
