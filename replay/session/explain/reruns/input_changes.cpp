@@ -24,9 +24,9 @@ std::vector<SignificantLine> significantLines(std::string_view text) {
     int number = 0;
     for (const std::string_view line : source::inputLines(text)) {
         ++number;
-        if (const std::string content = source::tidyLine(source::withoutComment(line)); !content.empty()) {
-            lines.push_back({line, number, content, content.substr(0, content.find_first_of(" =:"))});
-        }
+        const std::string tidy = source::tidyLine(line);
+        lines.push_back({line, number, std::string(line.substr(0, line.find_last_not_of("\r\n") + 1)),
+                         tidy.substr(0, tidy.find_first_of(" =:"))});
     }
     return lines;
 }
@@ -142,6 +142,9 @@ void InputChanges::compareLines(std::size_t file, const std::string& good) {
 
 QString InputChanges::remarkOn(const Change& change) {
     constexpr qsizetype kWidth = 100;
+    if (change.line != 0 && source::tidyLine(change.bad) == source::tidyLine(change.good)) {
+        return u"has other indentation or spacing than in the good run"_s;
+    }
     return change.line == 0 ? u"differs from byte %1 on"_s.arg(change.offset)
            : change.good.empty()
                ? u"not in the good run"_s

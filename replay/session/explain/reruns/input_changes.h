@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// The differences between the inputs of a bad and a good run. Blanks and comments do not count.
+/// The differences between the inputs of a bad and a good run. Only line ends do not count.
 class InputChanges {
   public:
     using Selection = std::set<std::size_t>;
