@@ -4,6 +4,7 @@
 #include "replay/causes/compare/message_comparer.h"
 #include "replay/causes/compare/recorded_run.h"
 #include "replay/causes/compare/restart/restart_alignment.h"
+#include "replay/causes/compare/short_list.h"
 #include "replay/causes/compare/site_results.h"
 #include "replay/history/describe/words.h"
 
@@ -293,20 +294,22 @@ class Comparison {
         if (m_bySite) {
             m_judge.report().sameRanks = false;
             notes
-                << u"the good run has %1 and the bad run %2, so only the results of reductions, gathers and "
-                   u"broadcasts over all ranks were compared"_s
-                       .arg(countText(quint64(m_good.rankCount()), u"rank"_s))
-                       .arg(m_bad.rankCount());
+                << u"the good run has %1 and the bad run %2, so only the results of %3 over all ranks were compared"_s
+                       .arg(countText(quint64(m_good.rankCount()), u"rank"_s),
+                            QString::number(m_bad.rankCount()),
+                            m_bySite->comparesBroadcasts() ? u"reductions, gathers and broadcasts"_s
+                                                           : u"reductions and gathers"_s);
             if (m_skippedMessages > 0) {
                 notes << u"not compared: %1"_s.arg(countText(m_skippedMessages, u"point-to-point message"_s));
             }
-            for (const QString& site : m_skippedSites) {
-                notes << u"not compared: "_s + site;
+            if (!m_skippedSites.empty()) {
+                notes << u"not compared: "_s + shortListText({m_skippedSites.begin(), m_skippedSites.end()});
             }
             notes << m_bySite->notes();
         }
-        for (const QString& site : m_collectives.resized()) {
-            notes << u"not compared: %1, whose result has another size"_s.arg(site);
+        if (const auto& resized = m_collectives.resized(); !resized.empty()) {
+            notes << u"not compared: %1, whose result has another size"_s.arg(
+                shortListText({resized.begin(), resized.end()}));
         }
         aboutRanks(m_departed, u"the comparison of %1 ends at the first differing call"_s);
         aboutRanks(m_threaded, u"the comparison of %1 ends at the first MPI call outside the main thread"_s);

@@ -2,6 +2,7 @@
 
 #include "replay/causes/compare/reference_rank.h"
 #include "replay/causes/compare/report.h"
+#include "replay/causes/compare/short_list.h"
 
 #include <algorithm>
 
@@ -28,7 +29,8 @@ std::optional<RankId> resultHolder(const Operation& collective, int rankCount) {
 
 SiteResults::SiteResults(RunSource& good, RunSource& bad, const QStringList& ignored,
                          std::function<void()> tick)
-    : m_good(good), m_ignored(ignored), m_tick(std::move(tick)), m_index(good, RankId(0), ignored) {
+    : m_good(good), m_comparesBroadcasts(good.rankCount() > 1 && bad.rankCount() > 1), m_ignored(ignored),
+      m_tick(std::move(tick)), m_index(good, RankId(0), ignored) {
     const Uses goodUses = usesOf(good);
     pairSites(goodUses, usesOf(bad));
 }
@@ -41,7 +43,9 @@ SiteResults::SiteId SiteResults::idOf(const Operation& collective) {
 SiteResults::Uses SiteResults::usesOf(RunSource& run) const {
     Uses uses;
     for (OperationReader reader(run, RankId(0), m_ignored); reader.peek() != nullptr; m_tick()) {
-        if (const Operation operation = reader.take(); resultHolder(operation, run.rankCount())) {
+        if (const Operation operation = reader.take();
+            resultHolder(operation, run.rankCount()) &&
+            (m_comparesBroadcasts || operation.movement != Movement::Broadcast)) {
             Use& use = uses[idOf(operation)];
             use = {use.count + 1, operation.call.function};
         }
@@ -62,6 +66,9 @@ void SiteResults::pairSites(const Uses& good, const Uses& bad) {
         const auto& [file, function, hash, line] = use.first;
         return u"%1 at %2"_s.arg(functionText(use.second.function), siteText({file, line, function}));
     };
+    QStringList onlyBad;
+    QStringList onlyGood;
+    QStringList uneven;
     for (auto use = bad.begin(); use != bad.end(); ++use) {
         const auto there = siblings(good, use->first);
         const auto here = siblings(bad, use->first);
@@ -69,22 +76,33 @@ void SiteResults::pairSites(const Uses& good, const Uses& bad) {
                                  ? std::next(there.begin(), std::distance(here.begin(), use))
                                  : good.find(use->first);
         if (partner == good.end()) {
-            m_notes << u"%1 has no counterpart in the good run"_s.arg(name(*use));
+            onlyBad << name(*use);
             continue;
         }
         m_goodSite[use->first] = partner->first;
         m_wanted[partner->first] = std::min(use->second.count, partner->second.count);
         if (use->second.count != partner->second.count) {
-            m_notes << u"%1 runs %2 times, and %3 times in the good run"_s.arg(name(*use))
-                           .arg(use->second.count)
-                           .arg(partner->second.count);
+            uneven << u"%1 runs %2 times, and %3 times in the good run"_s.arg(name(*use))
+                          .arg(use->second.count)
+                          .arg(partner->second.count);
         }
     }
     for (const auto& use : good) {
         if (!m_wanted.contains(use.first)) {
-            m_notes << u"%1 of the good run has no counterpart"_s.arg(name(use));
+            onlyGood << name(use);
         }
     }
+    const auto note = [this](const QString& form, const QStringList& sites) {
+        if (!sites.isEmpty()) {
+            m_notes << form.arg(shortListText(sites), sites.size() == 1 ? u"has"_s : u"have"_s);
+        }
+    };
+    note(u"%1 %2 no counterpart in the good run"_s, onlyBad);
+    note(u"%1 of the good run %2 no counterpart"_s, onlyGood);
+    if (uneven.size() > 1) {
+        uneven.first() += u"; in all, the counts differ at %1 lines"_s.arg(uneven.size());
+    }
+    m_notes << uneven.mid(0, 1);
 }
 
 bool SiteResults::readAhead() {

@@ -28,6 +28,8 @@ class SiteResults {
     /// The sites that only one run has, or that the runs reach unequally often.
     [[nodiscard]] const QStringList& notes() const { return m_notes; }
 
+    [[nodiscard]] bool comparesBroadcasts() const { return m_comparesBroadcasts; }
+
     /// File name, function, MPI function and line.
     using SiteId = std::tuple<std::string, std::string, std::uint64_t, int>;
     [[nodiscard]] static SiteId idOf(const Operation& collective);
@@ -48,6 +50,7 @@ class SiteResults {
     bool readAhead();
 
     RunSource& m_good;
+    bool m_comparesBroadcasts; ///< a single rank receives none
     QStringList m_ignored;
     std::function<void()> m_tick;
     OperationReader m_index; ///< rank 0, which takes part in all collectives that are compared

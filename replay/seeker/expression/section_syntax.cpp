@@ -20,8 +20,20 @@ int depthChange(char c) {
     return c == '(' || c == '[' ? 1 : c == ')' || c == ']' ? -1 : 0;
 }
 
-/// Splits outside brackets, and not within `std::`.
-std::vector<std::string> splitOutside(std::string_view text, std::string_view separator) {
+/// True at the colons of `mesh::n`, but not at those of `1::n` and `i::2`.
+bool isScopeAt(std::string_view text, std::size_t at) {
+    const auto beginsName = [](unsigned char c) { return std::isalpha(c) != 0 || c == '_'; };
+    if (!text.substr(at).starts_with("::") || at + 2 == text.size() ||
+        !beginsName(static_cast<unsigned char>(text[at + 2]))) {
+        return false;
+    }
+    const std::size_t last = text.substr(0, at).find_last_not_of("0123456789");
+    return last != std::string_view::npos && beginsName(static_cast<unsigned char>(text[last]));
+}
+
+/// Splits outside brackets, and not within `std::`. With `keepsScopes`, the same holds for any scope.
+std::vector<std::string> splitOutside(std::string_view text, std::string_view separator,
+                                      bool keepsScopes = false) {
     constexpr std::string_view kStd = "std::";
     std::vector<std::string> parts;
     std::size_t start = 0;
@@ -30,6 +42,8 @@ std::vector<std::string> splitOutside(std::string_view text, std::string_view se
         depth += depthChange(text[at]);
         if (text.substr(at).starts_with(kStd)) {
             at += kStd.size() - 1;
+        } else if (keepsScopes && isScopeAt(text, at)) {
+            ++at;
         } else if (depth == 0 && at >= start && text.substr(at).starts_with(separator)) {
             parts.push_back(withoutBlanks(text.substr(start, at - start)));
             start = at + separator.size();
@@ -40,7 +54,10 @@ std::vector<std::string> splitOutside(std::string_view text, std::string_view se
 }
 
 SectionLoop loopOf(const std::string& counter, const std::string& range) {
-    std::vector<std::string> bounds = splitOutside(range, ":");
+    std::vector<std::string> bounds = splitOutside(range, ":", true);
+    if (bounds.size() == 1) { // `first::step`
+        bounds = splitOutside(range, ":");
+    }
     if (bounds.size() < 2 || bounds.size() > 3) {
         throw Unsupported("`" + range + "` is not FROM:TO or FROM:TO:STEP");
     }

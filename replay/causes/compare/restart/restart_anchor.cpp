@@ -25,6 +25,29 @@ bool skipsIterations(const SequencePair& runs, const SequenceMatch& match) {
     return balance > 0;
 }
 
+/// Timers agree by chance. The evidence must be stronger if the bad run lacks none of these calls.
+bool isBeyondChance(const SequencePair& runs, const SequenceMatch& match,
+                    const std::vector<CallPair>& votes) {
+    constexpr std::size_t kManyVotes = 4;
+    constexpr std::uint64_t kManyBytes = 256;
+    const auto inGood = runs.tokenCounts(runs.good);
+    const auto inBad = runs.tokenCounts(runs.bad);
+    std::vector<std::size_t> calls(runs.tokens);
+    std::vector<std::size_t> equal(runs.tokens);
+    std::size_t weight = 0;
+    for (const CallPair pair : match.pairs) {
+        const SequencedCall& call = runs.bad.calls[pair.bad];
+        ++calls[call.token];
+        // A restart agrees from its first iterations on, so scattered votes do not count.
+        if (std::ranges::binary_search(votes, pair) &&
+            ++equal[call.token] * kManyVotes >= calls[call.token]) {
+            const std::size_t own = call.received.bytes >= kManyBytes ? 2 : 1;
+            weight += inGood[call.token] > inBad[call.token] ? 2 * own : own;
+        }
+    }
+    return weight >= kManyVotes;
+}
+
 bool shareAPair(const SequenceMatch& one, const SequenceMatch& other) {
     return std::ranges::any_of(
         one.pairs, [&other](CallPair pair) { return std::ranges::binary_search(other.pairs, pair); });
@@ -50,7 +73,8 @@ std::optional<RestartAnchor> electAnchor(const SequencePair& runs, std::vector<C
         SequenceMatch match = matchSequences(runs, first);
         const auto score = std::ranges::count_if(
             votes, [&match](CallPair vote) { return std::ranges::binary_search(match.pairs, vote); });
-        if (score >= most && skipsIterations(runs, match)) {
+        if (score >= most && skipsIterations(runs, match) &&
+            (basis != RestartBasis::EqualData || isBeyondChance(runs, match, votes))) {
             best.resize(std::exchange(most, score) == score ? best.size() : 0);
             best.push_back(std::move(match));
         }
