@@ -17,8 +17,19 @@ enum class Extent : std::uint8_t {
     Appended, ///< it is the real one's end, and can begin with a hole
 };
 
+/// A file can state how many ranks have written it. 0: unknown.
+struct RankCounts {
+    int good = 0;
+    int bad = 0;
+
+    [[nodiscard]] bool are(double inGood, double inBad) const {
+        return good != 0 && inGood == good && inBad == bad;
+    }
+    auto fields() { return std::tie(good, bad); }
+};
+
 struct Request {
-    enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure, FindFill };
+    enum class Kind : std::uint8_t { Compare, FindNan, Read, Measure };
     Kind kind = Kind::Compare;
     std::string path = {};
     // Of Compare.
@@ -28,19 +39,21 @@ struct Request {
     bool sameLayout = true;
     double relative = 0;
     double absolute = 0;
-    // Of Read. The variables of a raw file are `double` and `float`.
+    RankCounts ranks = {};
+    bool canVary = true; ///< false: no variant will ever show which values come from clocks
+    // Of Read. The variables of a raw file are `double` and `float`, or `double@BYTE` without indices.
     std::string variable = {};
     std::vector<std::uint64_t> indices = {};
     auto fields() {
-        return std::tie(kind, path, good, variants, extent, sameLayout, relative, absolute, variable,
-                        indices);
+        return std::tie(kind, path, good, variants, extent, sameLayout, relative, absolute, ranks, canVary,
+                        variable, indices);
     }
 };
 
 struct Element {
     enum class Type : std::uint8_t { None, Integer, Float, Double };
     Type type = Type::None;
-    std::string name = {};    ///< "temp[3,10,7]"; empty in a raw file, where the type is a guess
+    std::string name = {}; ///< "temp[3,10,7]"; empty in a raw file, where the type and the values are a guess
     std::uint64_t offset = 0; ///< in a raw file
     double value = 0;
     double before = 0; ///< its neighbours
@@ -61,9 +74,11 @@ struct Answer {
     std::uint64_t differing = 0;
     std::uint64_t agreeing = 0;
     std::uint64_t varying = 0;
+    std::string doubt = {};          ///< a difference that may be harmless
     std::vector<Element> means = {}; ///< of Measure: the mean magnitude of each floating-point variable
     auto fields() {
-        return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying, means);
+        return std::tie(element, gap, goodValue, mismatch, firstByte, differing, agreeing, varying, doubt,
+                        means);
     }
 };
 

@@ -11,7 +11,7 @@ namespace {
 class MeanMagnitude {
   public:
     void add(double value) {
-        m_sum += ValueJudge::widenScale(0, value);
+        m_sum += ordinaryMagnitude(value);
         ++m_count;
     }
     [[nodiscard]] std::uint64_t count() const { return m_count; }
@@ -33,7 +33,8 @@ Answer measureVariables(const Variables& all) {
     Answer answer;
     for (const auto& [name, one] : all) {
         MeanMagnitude mean;
-        while (one.type >= Element::Type::Float && mean.count() < one.length()) {
+        while (one.role == Variable::Role::Data && one.type >= Element::Type::Float &&
+               mean.count() < one.length()) {
             for (const double value : one.readPiece(mean.count())) {
                 mean.add(value);
             }
@@ -48,7 +49,7 @@ Answer measureRaw(const Request& request) {
     RawFile(request.path).forEachPiece(0, [&mean](const RawPiece& piece) {
         for (std::size_t at = 0; piece.type != Element::Type::None && at < piece.bytes.size();
              at += widthOf(piece.type)) {
-            mean.add(realAt(piece.bytes, at, piece.type));
+            mean.add(piece.valueAt(at));
         }
         return true;
     });

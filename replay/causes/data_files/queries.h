@@ -16,8 +16,4 @@ namespace stopline::data_files {
 [[nodiscard]] Answer measureVariables(const Variables& all);
 [[nodiscard]] Answer measureRaw(const Request& request);
 
-/// The first NaN or common fill value.
-[[nodiscard]] Answer findFillInVariables(const Variables& all);
-[[nodiscard]] Answer findRawFill(const Request& request);
-
 } // namespace stopline::data_files

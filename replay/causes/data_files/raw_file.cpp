@@ -15,7 +15,13 @@ constexpr std::uint64_t kMarkerBytes = 4;
 struct TypeGuess {
     Element::Type type = Element::Type::None;
     std::size_t shift = 0; ///< of the first element
+    bool isSwapped = false;
 };
+
+double realAt(std::string_view bytes, std::size_t offset, Element::Type type, bool isSwapped = false) {
+    return type == Element::Type::Float ? double(numberAt<float>(bytes, offset, isSwapped))
+                                        : numberAt<double>(bytes, offset, isSwapped);
+}
 
 /// The share of a sample of the nonzero groups of 8 bytes that passes the test.
 template <typename Test>
@@ -35,14 +41,14 @@ double shareOfGroups(std::string_view bytes, std::size_t shift, Test test) {
 }
 
 /// Two floats often look like a double, but the halves of a double rarely look like similar floats.
-TypeGuess guessType(std::string_view bytes) {
+TypeGuess guessType(std::string_view bytes, bool isSwapped) {
     using enum Element::Type;
     constexpr double kMajority = 0.6;
     constexpr double kSimilar = 256;
-    const auto isDouble = [bytes](std::size_t at) { return isPlausible(realAt(bytes, at, Double)); };
-    const auto areFloats = [bytes](std::size_t at) {
-        const double one = std::abs(realAt(bytes, at, Float));
-        const double other = std::abs(realAt(bytes, at + sizeof(float), Float));
+    const auto isDouble = [=](std::size_t at) { return isPlausible(realAt(bytes, at, Double, isSwapped)); };
+    const auto areFloats = [=](std::size_t at) {
+        const double one = std::abs(realAt(bytes, at, Float, isSwapped));
+        const double other = std::abs(realAt(bytes, at + sizeof(float), Float, isSwapped));
         return isPlausible(one) && isPlausible(other) && !(one > other * kSimilar || other > one * kSimilar);
     };
     std::size_t shift = 0;
@@ -55,10 +61,36 @@ TypeGuess guessType(std::string_view bytes) {
     }
     for (const std::size_t one : {std::size_t(0), shift % sizeof(float)}) {
         if (shareOfGroups(bytes, one, areFloats) > kMajority) {
-            return {Float, one};
+            return {Float, one, isSwapped};
         }
     }
-    return {best != 0 ? Double : None, shift};
+    return {best != 0 ? Double : None, shift, isSwapped};
+}
+
+/// How much the second byte from the top changes between neighbours. In the wrong byte order, that is the
+/// last byte of another number, which is random or always zero.
+double roughnessOf(std::string_view bytes, const TypeGuess& guess) {
+    constexpr double kRoughest = 256;
+    constexpr int kSamples = 128;
+    const std::size_t width = widthOf(guess.type);
+    int sum = 0;
+    int count = 0;
+    for (std::size_t at = guess.shift + (guess.isSwapped ? 1 : width - 2);
+         guess.type != Element::Type::None && at + width < bytes.size() && count < kSamples; at += width) {
+        if (bytes[at] != 0 || bytes[at + width] != 0) {
+            sum += std::abs(static_cast<std::int8_t>(bytes[at] - bytes[at + width]));
+            ++count;
+        }
+    }
+    return count != 0 ? double(sum) / count : kRoughest;
+}
+
+TypeGuess guessTypeAndOrder(std::string_view bytes) {
+    constexpr std::size_t kLeastBytes = 64;
+    constexpr double kRandom = 48;
+    const TypeGuess native = guessType(bytes, false);
+    const TypeGuess swapped = bytes.size() >= kLeastBytes ? guessType(bytes, true) : TypeGuess();
+    return 2 * roughnessOf(bytes, swapped) < std::min(roughnessOf(bytes, native), kRandom) ? swapped : native;
 }
 
 } // namespace
@@ -67,14 +99,8 @@ std::size_t widthOf(Element::Type type) {
     return type == Element::Type::Float ? sizeof(float) : sizeof(double);
 }
 
-double realAt(std::string_view bytes, std::size_t offset, Element::Type type) {
-    const auto read = [&](auto value) {
-        if (offset + sizeof value <= bytes.size()) {
-            std::copy_n(bytes.data() + offset, sizeof value, reinterpret_cast<char*>(&value));
-        }
-        return double(value);
-    };
-    return type == Element::Type::Float ? read(0.0F) : read(0.0);
+double RawPiece::valueAt(std::size_t at) const {
+    return realAt(bytes, at, type, isSwapped);
 }
 
 bool isDefaultNan(double value) {
@@ -107,11 +133,21 @@ std::string RawFile::read(std::uint64_t offset, std::uint64_t bytes) {
     return data;
 }
 
-Element RawFile::elementAt(std::uint64_t offset, Element::Type type) {
+Element RawFile::elementAt(std::uint64_t offset, Element::Type type, bool isSwapped) {
     const std::size_t width = widthOf(type);
-    const auto valueAt = [&](std::uint64_t at) { return realAt(read(at, width), 0, type); };
+    const auto valueAt = [&](std::uint64_t at) { return realAt(read(at, width), 0, type, isSwapped); };
     return {type,          {}, offset, valueAt(offset), valueAt(offset - width), valueAt(offset + width),
             m_size / width};
+}
+
+RawPiece RawFile::pieceAt(std::uint64_t offset) {
+    RawPiece found;
+    forEachPiece(0, [&](const RawPiece& piece) {
+        found = piece;
+        return piece.offset + piece.bytes.size() <= offset;
+    });
+    found.bytes = {};
+    return found;
 }
 
 std::uint64_t RawFile::leadingHole() {
@@ -125,12 +161,13 @@ std::uint64_t RawFile::leadingHole() {
 }
 
 std::uint64_t RawFile::markerAt(std::uint64_t offset) {
-    std::int32_t length = 0; // negative in the parts of a long record
-    read(offset, kMarkerBytes).copy(reinterpret_cast<char*>(&length), sizeof length);
+    // It is negative in the parts of a long record.
+    const auto length = numberAt<std::int32_t>(read(offset, kMarkerBytes), 0, m_hasSwappedRecords.value());
     return std::uint64_t(std::abs(std::int64_t(length)));
 }
 
-bool RawFile::hasRecords(std::uint64_t from) {
+bool RawFile::hasRecords(std::uint64_t from, bool isSwapped) {
+    m_hasSwappedRecords = isSwapped;
     if (markerAt(from) == 0) {
         return false;
     }
@@ -148,12 +185,13 @@ bool RawFile::visitData(std::uint64_t from, std::uint64_t end,
                         const std::function<bool(const RawPiece&)>& visit) {
     while (from < end) {
         const std::string data = read(from, std::min(end - from, kRawPieceBytes));
-        const TypeGuess guess = guessType(data);
+        const TypeGuess guess =
+            m_hasSwappedRecords ? guessType(data, *m_hasSwappedRecords) : guessTypeAndOrder(data);
         const std::string_view head = std::string_view(data).substr(0, guess.shift);
         std::string_view body = std::string_view(data).substr(guess.shift);
         body.remove_suffix(guess.type != Element::Type::None ? body.size() % widthOf(guess.type) : 0);
         if (body.empty() || (!head.empty() && !visit({from, head})) ||
-            !visit({from + head.size(), body, guess.type})) {
+            !visit({from + head.size(), body, guess.type, false, guess.isSwapped})) {
             return false;
         }
         from += head.size() + body.size();
@@ -162,7 +200,8 @@ bool RawFile::visitData(std::uint64_t from, std::uint64_t end,
 }
 
 void RawFile::forEachPiece(std::uint64_t from, const std::function<bool(const RawPiece&)>& visit) {
-    if (!hasRecords(from)) {
+    if (!hasRecords(from, false) && !hasRecords(from, true)) {
+        m_hasSwappedRecords.reset();
         visitData(from, m_size, visit);
         return;
     }

@@ -5,43 +5,93 @@
 
 namespace stopline::data_files {
 
-double ValueJudge::widenScale(double scale, double value) {
-    constexpr double kLeastFill = 1e19;
-    return std::abs(value) < kLeastFill ? std::max(scale, std::abs(value)) : scale;
-}
+namespace {
 
-double ValueJudge::allowance(const Pair& pair) const {
-    constexpr double kFloatRounding = 1e-5;
+constexpr double kDoubleResidue = 1e-13;
+constexpr double kFaintValue = 1e-10;
+
+double residueOf(const ValueJudge::Pair& pair) {
     constexpr double kFloatResidue = 1e-7;
-    constexpr double kDoubleResidue = 1e-13;
-    const double given = m_request.absolute + m_request.relative * std::abs(pair.good);
-    const double rounding = pair.type == Element::Type::Float
-                                ? kFloatRounding * std::abs(pair.good) + kFloatResidue * pair.scale
-                                : kDoubleResidue * pair.scale;
-    return pair.type == Element::Type::Integer ? 0 : m_request.sameLayout ? given : std::max(given, rounding);
+    return (pair.type == Element::Type::Float ? kFloatResidue : kDoubleResidue) * pair.scale.common;
 }
 
-bool ValueJudge::differs(const Pair& pair) const {
-    if (std::isfinite(pair.good) && std::isfinite(pair.bad)) {
-        return std::abs(pair.good - pair.bad) > allowance(pair);
+/// Large reals are whole because they lack the bits for a fraction.
+bool mayBeCount(Element::Type type, double value) {
+    const double limit = type == Element::Type::Float ? 0x1p20 : 0x1p31;
+    return type == Element::Type::Integer || (std::abs(value) < limit && value == std::floor(value));
+}
+
+} // namespace
+
+double ordinaryMagnitude(double value) {
+    constexpr double kLeastFill = 1e19;
+    return std::abs(value) < kLeastFill ? std::abs(value) : 0;
+}
+
+Scale Scale::of(std::span<const double> values, std::span<const double> fills) {
+    constexpr std::size_t kSamples = 512;
+    constexpr std::size_t kLongestHeader = 16;
+    std::vector<double> sizes;
+    for (std::size_t i = 0; i < values.size(); i += values.size() / kSamples | 1U) {
+        if (std::isnormal(values[i]) && std::ranges::find(fills, values[i]) == fills.end()) {
+            sizes.push_back(std::abs(values[i]));
+        }
     }
-    return pair.good != pair.bad && !(std::isnan(pair.good) && std::isnan(pair.bad));
+    if (sizes.empty()) {
+        return {};
+    }
+    std::ranges::sort(sizes, std::greater());
+    const double frequent = sizes[sizes.size() / 10];
+    sizes.erase(std::unique(sizes.begin(), sizes.end()), sizes.end());
+    const double varied = sizes.size() > 1 ? sizes[std::min(kLongestHeader, sizes.size() * 3 / 4)] : 0;
+    return {std::min(frequent, varied), sizes.front()};
+}
+
+double ValueJudge::allowance(Element::Type type, double good) const {
+    constexpr double kFloatRounding = 1e-5;
+    if (type == Element::Type::Integer) {
+        return 0;
+    }
+    const double given = m_request.absolute + m_request.relative * std::abs(good);
+    const bool isCoarse = type == Element::Type::Float && !m_request.sameLayout;
+    return isCoarse ? std::max(given, kFloatRounding * std::abs(good)) : given;
+}
+
+bool ValueJudge::agrees(const Pair& pair) const {
+    constexpr double kSmallShare = 1e-3;
+    if (!std::isfinite(pair.good) || !std::isfinite(pair.bad)) {
+        return pair.good == pair.bad || (std::isnan(pair.good) && std::isnan(pair.bad));
+    }
+    const double distance = std::abs(pair.good - pair.bad);
+    if (distance <= allowance(pair.type, pair.good)) {
+        return true;
+    }
+    if (m_request.sameLayout || pair.type == Element::Type::Integer || distance > residueOf(pair)) {
+        return false;
+    }
+    const bool cancels = distance < kFaintValue && pair.good * pair.bad <= 0;
+    return m_array.isOneQuantity || cancels || distance <= kSmallShare * std::abs(pair.good);
+}
+
+bool ValueJudge::mayBeRounding(const Pair& pair) const {
+    const double limit = std::max(
+        {residueOf(pair), 1.5 * m_array.quantum, std::min(kFaintValue, kDoubleResidue * pair.scale.largest)});
+    return !m_request.sameLayout && pair.type != Element::Type::Integer &&
+           std::abs(pair.good - pair.bad) <= limit;
 }
 
 void ValueJudge::add(const Pair& pair) {
     constexpr std::size_t kMostPairs = 1 << 20;
-    constexpr double kLargestCount = 1e15;
-    const auto isWhole = [](double value) {
-        return std::abs(value) < kLargestCount && value == std::floor(value);
-    };
-    const auto magnitude = [](double value) { return widenScale(0, value); };
+    if (mayBeRounding(pair)) {
+        m_hasDoubt = true;
+        return;
+    }
     if (m_count++ < (m_request.sameLayout ? 1 : kMostPairs)) {
         m_first.push_back(pair);
     }
-    m_areWhole =
-        m_areWhole && (pair.type == Element::Type::Integer || (isWhole(pair.good) && isWhole(pair.bad)));
-    m_surplus += magnitude(pair.bad) - magnitude(pair.good);
-    m_allowedSurplus += allowance({0, pair.type, magnitude(pair.good), 0, pair.scale});
+    m_areWhole = m_areWhole && mayBeCount(pair.type, pair.good) && mayBeCount(pair.type, pair.bad);
+    m_surplus += ordinaryMagnitude(pair.bad) - ordinaryMagnitude(pair.good);
+    m_allowedSurplus += allowance(pair.type, ordinaryMagnitude(pair.good)) + residueOf(pair);
 }
 
 std::optional<ValueJudge::Pair> ValueJudge::firstUnmoved() const {
@@ -62,7 +112,10 @@ std::optional<ValueJudge::Pair> ValueJudge::firstUnmoved() const {
     std::optional<Pair> first;
     auto partner = good.begin();
     for (const Pair& pair : bad) {
-        const auto fits = [&] { return !differs({0, pair.type, *partner, pair.bad, pair.scale}); };
+        const auto fits = [&] {
+            const Pair moved{0, pair.type, *partner, pair.bad, pair.scale};
+            return agrees(moved) || mayBeRounding(moved);
+        };
         while (partner != good.end() && !fits() && isLess(*partner, pair.bad)) {
             ++partner;
         }
@@ -76,12 +129,18 @@ std::optional<ValueJudge::Pair> ValueJudge::firstUnmoved() const {
 }
 
 std::optional<ValueJudge::Pair> ValueJudge::conclude(const std::string& array, Answer& answer) const {
+    if (m_hasDoubt) {
+        answer.doubt = array + " has small differences, which may be rounding errors";
+    }
     if (m_count == 0) {
         return std::nullopt;
     }
-    const std::optional<Pair> found = m_request.sameLayout ? m_first.front()
-                                      : m_areWhole         ? std::nullopt
-                                                           : firstUnmoved();
+    std::optional<Pair> found;
+    if (m_request.sameLayout) {
+        found = m_first.front();
+    } else if (!m_areWhole) {
+        found = firstUnmoved();
+    }
     if (found) {
         answer.differing += m_count;
     } else {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
-#include <numeric>
 #include <stdexcept>
+#include <utility>
 
 namespace stopline::data_files {
 
@@ -26,34 +26,93 @@ Variables openGoodVariables(const std::string& path) {
     throw std::runtime_error("it has another format in the good run");
 }
 
+void findNanIn(const Variable& one, Answer& answer) {
+    const auto isNan = [](double value) { return std::isnan(value); };
+    if (one.type == Element::Type::None) {
+        answer.gap = unknownTypeText(one);
+    }
+    for (std::uint64_t at = 0; one.type >= Element::Type::Float && at < one.length();) {
+        const std::vector<double> values = one.readPiece(at);
+        const auto nan = std::ranges::find_if(values, isNan);
+        at += std::uint64_t(nan - values.begin());
+        if (nan == values.end()) {
+            continue;
+        }
+        if (std::ranges::any_of(one.fills, isNan)) {
+            answer.gap = one.name + " has NaN as its fill value";
+        } else {
+            answer = {one.elementAt(at)};
+        }
+        return;
+    }
+}
+
 class VariableComparison {
   public:
     explicit VariableComparison(const Request& request) : m_request(request) {
         for (const std::string& path : request.variants) {
-            m_variants.push_back(openGoodVariables(path));
+            try {
+                m_variants.push_back(openGoodVariables(path));
+            } catch (const std::runtime_error&) { // a replay with other readings can spoil its copy
+                m_canVary = false;
+            }
         }
     }
 
     Answer run(const Variables& own) {
-        for (const auto& [name, good] : openGoodVariables(m_request.good)) {
-            const auto bad = own.find(name);
-            if (hasVaryingShape(good)) {
-                ++m_answer.varying;
-            } else if (bad == own.end()) {
-                addMismatch("lacks the variable " + name);
-            } else if (bad->second.shape != good.shape) {
-                addMismatch("has the shape " + shapeText(bad->second) + " instead of " + shapeText(good));
-            } else if (good.type == Element::Type::None || bad->second.type == Element::Type::None) {
-                m_answer.gap = unknownTypeText(good);
-            } else {
-                compare(good, bad->second);
+        const Variables all = openGoodVariables(m_request.good);
+        for (const auto& [name, good] : all) {
+            try {
+                compareWith(good, own);
+            } catch (const std::runtime_error& error) {
+                m_answer.gap = error.what();
+            }
+        }
+        for (const auto& [name, bad] : own) {
+            if (!all.contains(name)) {
+                addMismatch("has the extra variable " + name);
             }
         }
         return m_answer;
     }
 
   private:
-    static std::string shapeText(const Variable& one) { return one.name + indexText(one.shape); }
+    void compareWith(const Variable& good, const Variables& own) {
+        const auto bad = own.find(good.name);
+        if (hasVaryingShape(good)) {
+            ++m_answer.varying;
+            m_hasVaryingNames = m_hasVaryingNames || bad == own.end();
+        } else if (bad == own.end()) {
+            addMismatch("lacks the variable " + good.name);
+        } else if (bad->second.isColumnMajor != good.isColumnMajor) {
+            m_answer.gap = "its elements are stored in another order";
+        } else if (bad->second.shape != good.shape) {
+            addMismatch("has the shape " + good.textAt(bad->second.shape) + " instead of " +
+                        good.textAt(good.shape));
+        } else if (good.type == Element::Type::None || bad->second.type == Element::Type::None) {
+            compareBytes(good, bad->second);
+        } else {
+            compare(good, bad->second);
+        }
+    }
+
+    void compareBytes(const Variable& good, const Variable& bad) {
+        if (!good.readBytes || !bad.readBytes) {
+            m_answer.gap = unknownTypeText(good);
+            return;
+        }
+        const std::string right = good.readBytes();
+        const auto varies = [&](const Variables& all) { return all.at(good.name).readBytes() != right; };
+        if (bad.readBytes() == right) {
+            ++m_answer.agreeing;
+        } else if (std::ranges::any_of(m_variants, varies)) {
+            ++m_answer.varying;
+        } else if (good.role == Variable::Role::Link) {
+            addMismatch("has another target in the link " + good.name);
+        } else {
+            m_answer.doubt = good.name + " differs, and is a text or has a special type";
+        }
+    }
 
     [[nodiscard]] bool hasVaryingShape(const Variable& good) const {
         return std::ranges::any_of(m_variants, [&good](const Variables& all) {
@@ -62,7 +121,9 @@ class VariableComparison {
     }
 
     void addMismatch(const std::string& text) {
-        if (m_request.sameLayout) {
+        if (m_hasVaryingNames) {
+            m_answer.doubt = "it " + text + ", and some names change with clocks or seeds";
+        } else if (m_request.sameLayout) {
             ++m_answer.differing;
             m_answer.mismatch = text;
         } else {
@@ -83,27 +144,51 @@ class VariableComparison {
         return varies;
     }
 
-    void compare(const Variable& good, const Variable& bad) {
-        ValueJudge judge(m_request);
-        for (std::uint64_t at = 0; at < good.length();) {
-            const std::vector<double> right = good.readPiece(at);
-            const std::vector<double> own = bad.readPiece(at);
-            const std::vector<bool> varies =
-                own != right ? varyingIn(good.name, at, right) : std::vector<bool>();
-            const double scale = std::accumulate(right.begin(), right.end(), 0.0, ValueJudge::widenScale);
-            for (std::size_t i = 0; i < right.size(); ++i, ++at) {
-                const ValueJudge::Pair pair{at, std::min(good.type, bad.type), right[i], own[i], scale};
-                if (!judge.differs(pair)) {
-                    ++m_answer.agreeing;
-                } else if (varies.at(i)) {
-                    ++m_answer.varying;
-                } else {
-                    judge.add(pair);
-                }
+    /// Returns the length of the piece.
+    std::size_t comparePiece(const Variable& good, const Variable& bad, std::uint64_t at, ValueJudge& judge) {
+        const std::vector<double> right = good.readPiece(at);
+        const std::vector<double> own = bad.readPiece(at);
+        if (good.type == Element::Type::Integer) {
+            m_lacksDigits |=
+                std::ranges::any_of(right, [](double value) { return std::abs(value) >= 0x1p53; });
+        }
+        const bool statesRankCount = good.length() == 1 && good.type == Element::Type::Integer &&
+                                     m_request.ranks.are(right.front(), own.front());
+        if (own == right || statesRankCount) {
+            m_answer.agreeing += right.size();
+            return right.size();
+        }
+        const std::vector<bool> varies = varyingIn(good.name, at, right);
+        const Scale scale = Scale::of(right, good.fills);
+        for (std::size_t i = 0; i < right.size(); ++i) {
+            const ValueJudge::Pair pair{at + i, std::min(good.type, bad.type), right[i], own[i], scale};
+            if (judge.agrees(pair)) {
+                ++m_answer.agreeing;
+            } else if (varies[i]) {
+                ++m_answer.varying;
+            } else {
+                judge.add(pair);
             }
         }
-        if (const auto found = judge.conclude(good.name, m_answer);
-            found && bad.type > m_answer.element.type) {
+        return right.size();
+    }
+
+    void compare(const Variable& good, const Variable& bad) {
+        const bool isData = good.role == Variable::Role::Data;
+        ValueJudge judge(m_request, {isData, std::max(good.quantum, bad.quantum)});
+        for (std::uint64_t at = 0; at < good.length();) {
+            at += comparePiece(good, bad, at, judge);
+        }
+        if (std::exchange(m_lacksDigits, false)) {
+            compareBytes(good, bad);
+        }
+        const std::uint64_t before = m_answer.differing;
+        const auto found = judge.conclude(good.name, m_answer);
+        if (found && !isData && !m_canVary) { // its write cannot be followed to a clock either
+            m_answer.differing = before;
+            m_answer.doubt = "the attribute " + good.name + " differs, and may hold a result or a timer";
+        } else if (found && std::pair(isData, bad.type) > std::pair(m_reportsData, m_answer.element.type)) {
+            m_reportsData = isData;
             m_answer.element = bad.elementAt(found->position);
             m_answer.goodValue = found->good;
         }
@@ -111,6 +196,10 @@ class VariableComparison {
 
     const Request& m_request;
     std::vector<Variables> m_variants;
+    bool m_canVary = m_request.canVary;
+    bool m_hasVaryingNames = false;
+    bool m_lacksDigits = false; ///< a double cannot hold the integers of the current variable
+    bool m_reportsData = false;
     Answer m_answer;
 };
 
@@ -126,20 +215,12 @@ Answer compareVariables(const Request& request, const Variables& own) {
 Answer findNanInVariables(const Variables& all) {
     Answer answer;
     for (const auto& [name, one] : all) {
-        if (one.type == Element::Type::None) {
-            answer.gap = unknownTypeText(one);
-        }
-        for (std::uint64_t at = 0; one.type >= Element::Type::Float && at < one.length();) {
-            const std::vector<double> values = one.readPiece(at);
-            const auto nan = std::ranges::find_if(values, [](double value) { return std::isnan(value); });
-            at += std::uint64_t(nan - values.begin());
-            if (nan != values.end() && one.fillsWithNan) {
-                answer.gap = name + " has NaN as its fill value";
-                break;
+        try {
+            if (one.role == Variable::Role::Data && !one.isText && !answer.element.isReal()) {
+                findNanIn(one, answer);
             }
-            if (nan != values.end()) {
-                return {one.elementAt(at)};
-            }
+        } catch (const std::runtime_error& error) {
+            answer.gap = error.what();
         }
     }
     return answer;
@@ -151,7 +232,9 @@ Answer readVariable(const Request& request, const Variables& all) {
     if (found == all.end()) {
         std::string names;
         for (auto one = all.begin(); one != all.end() && names.size() < kLongestList; ++one) {
-            names.append(names.empty() ? "; it has " : ", ").append(one->first);
+            if (one->second.role == Variable::Role::Data && !one->second.isText) {
+                names.append(names.empty() ? "; it has " : ", ").append(one->first);
+            }
         }
         return {.gap = "it has no numeric variable " + request.variable + names};
     }
@@ -159,14 +242,14 @@ Answer readVariable(const Request& request, const Variables& all) {
     if (one.type == Element::Type::None) {
         return {.gap = unknownTypeText(one)};
     }
-    if (!std::ranges::equal(request.indices, one.shape, std::less())) {
-        return {.gap = "the shape is " + one.name + indexText(one.shape) + ", and indices begin at 0"};
+    Indices indices = request.indices;
+    if (one.isColumnMajor) {
+        std::ranges::reverse(indices);
     }
-    std::uint64_t position = 0;
-    for (std::size_t axis = 0; axis < one.shape.size(); ++axis) {
-        position = position * one.shape[axis] + request.indices[axis];
+    if (!std::ranges::equal(indices, one.shape, std::less())) {
+        return {.gap = "the shape is " + one.textAt(one.shape) + ", and indices begin at 0"};
     }
-    return {one.elementAt(position)};
+    return {one.elementAt(one.positionOf(indices))};
 }
 
 } // namespace stopline::data_files

@@ -65,6 +65,11 @@ void Verdict::shorten() {
     }
 }
 
+const Verdict* Explanation::lead() const {
+    const auto first = std::ranges::find_if(verdicts, &Verdict::reachesSymptom);
+    return first != verdicts.end() ? &*first : nullptr;
+}
+
 QVector<Step> Explanation::steps() const {
     QVector<Step> all;
     for (const Verdict& verdict : verdicts) {

@@ -66,6 +66,7 @@ struct Verdict {
     Blame blame = Blame::None;
     std::optional<RankId> contributor = {};      ///< to the first reduction that its inputs have passed
     std::shared_ptr<const GrowthPlot> plot = {}; ///< of a blow-up
+    bool reachesSymptom = true; ///< otherwise it is shown as a fact with steps, and is no lead
 
     [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
     /// A step at the line of an earlier one with its role is folded into that.
@@ -87,15 +88,19 @@ struct Dependence {
 struct Explanation {
     Symptom kind = Symptom::None;
     QString symptom;
+    std::vector<std::pair<Symptom, QString>> otherSymptoms;
     std::vector<Fact> facts;
     std::vector<Verdict> verdicts; ///< the best one first
     std::vector<Coverage> coverage;
     std::vector<Dependence> dependences;
-    QStringList notes;    ///< on what could not be searched
-    QString interruption; ///< why the search has ended early
+    QStringList notes;        ///< on what could not be searched
+    QString interruption;     ///< why the search has ended early, or could not decide
+    bool isUndecided = false; ///< there is no symptom, but some results may be wrong
 
     [[nodiscard]] bool hasSymptom() const { return kind != Symptom::None; }
     [[nodiscard]] bool isConfirmed() const { return !verdicts.empty() && verdicts.front().isConfirmed(); }
+    /// The first one that reaches the symptom, or null.
+    [[nodiscard]] const Verdict* lead() const;
     /// Those of all verdicts, in the order of their numbers.
     [[nodiscard]] QVector<Step> steps() const;
 };

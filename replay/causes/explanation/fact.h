@@ -18,7 +18,8 @@ struct Fact {
         Nan,
         Step,
         Input,
-        Memory
+        Memory,
+        Difference
     };
     struct Value {
         QString expression;

@@ -24,13 +24,16 @@ struct FileRules {
     OutputRules text;
     compare::Tolerance tolerance;
     QDeadlineTimer deadline;
-    bool guessesClocks = false; ///< by the words beside a number, since there will be no variants
+    bool canVary = true; ///< as in data_files::Request
 
     [[nodiscard]] bool hasSameLayout() const { return text.pairing == OutputRules::Pairing::InOrder; }
 };
 
 [[nodiscard]] OutputComparison compareFile(const QString& path, GoodFile good, const FileRules& rules);
 
+/// Pairs the names that only one run has, if they differ only in digits, or are the last two. The keys are
+/// `own` names.
+[[nodiscard]] QHash<QString, QString> pairRenamed(const QStringList& own, const QStringList& good);
 /// Those of the `own` names whose series, such as out.0 and out.1, has another length in the good run. Each
 /// may hold the part of one rank.
 [[nodiscard]] QSet<QString> unevenSeries(const QStringList& own, const QStringList& good);

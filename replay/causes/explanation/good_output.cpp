@@ -94,6 +94,18 @@ bool isWholeNumber(const PrintedNumber& number) {
     return number.isFinite() && !number.text.contains(u'.') && !number.text.contains(u'e');
 }
 
+bool numbersDiffer(const PrintedNumber& good, const PrintedNumber& bad, const OutputRules& rules) {
+    if (good.text == bad.text || (good.text.endsWith(u"nan") && bad.text.endsWith(u"nan"))) {
+        return false;
+    }
+    const double right = good.value();
+    const double own = bad.value();
+    if (isWholeNumber(good) && isWholeNumber(bad)) {
+        return (right != 0 || own != 0) && !rules.ranks.are(right, own);
+    }
+    return std::isfinite(right) && std::isfinite(own) ? rules.differs(right, own) : right != own;
+}
+
 } // namespace
 
 bool OutputDifference::isFaint() const {
@@ -113,10 +125,14 @@ class GoodOutput::Comparer {
     OutputComparison run() {
         using enum OutputRules::Pairing;
         QVector<LinePair> unequal;
-        for (const auto& [good, bad] :
-             m_rules.pairing == InOrder
-                 ? pairInOrder(m_goodPatterns, m_patterns)
-                 : pairByPattern(m_goodPatterns, m_patterns, m_rules.pairing == FromEnd)) {
+        const QVector<LinePair> pairs =
+            m_rules.pairing == InOrder
+                ? pairInOrder(m_goodPatterns, m_patterns)
+                : pairByPattern(m_goodPatterns, m_patterns, m_rules.pairing == FromEnd);
+        if (m_rules.pairing != InOrder) {
+            doubtUnpaired(pairs);
+        }
+        for (const auto& [good, bad] : pairs) {
             if (good != kNoLine && bad != kNoLine && m_goodPatterns[good] == m_patterns[bad]) {
                 compareNumbers(good, bad);
             } else {
@@ -136,6 +152,33 @@ class GoodOutput::Comparer {
   private:
     using Kind = OutputDifference::Kind;
 
+    /// A line whose words vary by themselves accounts for one line of the other run.
+    void doubtUnpaired(const QVector<LinePair>& pairs) {
+        constexpr qsizetype kLongestQuote = 80;
+        QStringList good = m_goodPatterns;
+        QStringList bad = m_patterns;
+        for (const auto& [i, j] : pairs) {
+            good[i].clear();
+            bad[j].clear();
+        }
+        qsizetype spare = 0;
+        for (qsizetype i = 0; i < good.size() && m_found.doubt.isEmpty(); ++i) {
+            if (const Variation variation = m_good.m_variations.value(i);
+                !good[i].isEmpty() && (variation.words || variation.all)) {
+                ++spare;
+            } else if (!good[i].isEmpty()) {
+                m_found.doubt = u"it lacks the line \"%1\", which can depend on the layout"_s.arg(
+                    m_good.m_lines[i].simplified().left(kLongestQuote));
+            }
+        }
+        for (qsizetype j = 0; j < bad.size() && m_found.doubt.isEmpty(); ++j) {
+            if (!bad[j].isEmpty() && spare-- == 0) {
+                m_found.doubt = u"it has the extra line \"%1\", which can depend on the layout"_s.arg(
+                    m_lines[j].simplified().left(kLongestQuote));
+            }
+        }
+    }
+
     void add(const OutputDifference& difference, bool varies) {
         constexpr int kMostOfKind = 200;
         ++(varies ? m_found.varying : m_found.unexplained);
@@ -150,17 +193,24 @@ class GoodOutput::Comparer {
         const qsizetype before = m_found.unexplained + m_found.varying;
         if (m_good.m_lines[good] != m_lines[bad]) {
             const Variation variation = m_good.m_variations.value(good);
-            const QVector<PrintedNumber> right = numbersIn(m_good.m_lines[good]);
-            const QVector<PrintedNumber> own = numbersIn(m_lines[bad]);
+            const QVector<PrintedNumber> right = fieldsIn(m_good.m_lines[good]);
+            const QVector<PrintedNumber> own = fieldsIn(m_lines[bad]);
             for (qsizetype i = 0; right.size() == own.size() && i < own.size(); ++i) {
-                const bool isWhole = isWholeNumber(own[i]) && isWholeNumber(right[i]);
-                if (isWhole ? own[i].text != right[i].text &&
-                                  (own[i].text.toDouble() != 0 || right[i].text.toDouble() != 0)
-                            : own[i].isFinite() != right[i].isFinite() ||
-                                  m_rules.differs(right[i].text.toDouble(), own[i].text.toDouble())) {
-                    add({isWhole ? Kind::Integer : Kind::Real, bad, m_lines[bad], m_good.m_lines[good], i,
-                         own[i].text, right[i].text},
-                        variation.all || variation.columns.contains(i));
+                if (!numbersDiffer(right[i], own[i], m_rules)) {
+                    continue;
+                }
+                // Two rows of stars are a bar or a banner.
+                const bool isCount = (isWholeNumber(own[i]) && isWholeNumber(right[i])) ||
+                                     (own[i].text.startsWith(u'*') && right[i].text.startsWith(u'*'));
+                const OutputDifference one{isCount ? Kind::Integer : Kind::Real,
+                                           bad,
+                                           m_lines[bad],
+                                           m_good.m_lines[good],
+                                           i,
+                                           own[i].text,
+                                           right[i].text};
+                if (!m_rules.isExcused || !m_rules.isExcused(one)) {
+                    add(one, variation.all || variation.columns.contains(i));
                 }
             }
         }
@@ -246,8 +296,8 @@ void GoodOutput::addVariantLine(qsizetype index, const QString& line) {
     }
     Variation& variation = m_variations[index];
     variation.words = variation.words || patternOf(own) != patternOf(line);
-    const QVector<PrintedNumber> numbers = numbersIn(own);
-    const QVector<PrintedNumber> others = numbersIn(line);
+    const QVector<PrintedNumber> numbers = fieldsIn(own);
+    const QVector<PrintedNumber> others = fieldsIn(line);
     // A timer that overflows its field takes a number away.
     for (qsizetype i = 0; i < numbers.size(); ++i) {
         if (numbers.size() == others.size()

@@ -20,7 +20,7 @@ struct OutputDifference {
     qsizetype position = 0; ///< the index of the bad run's line or byte
     QString line = {};      ///< empty if that run lacks it, as the next one
     QString goodLine = {};
-    qsizetype column = 0; ///< among the numbers of the line
+    qsizetype column = 0; ///< among the fields of the line
     QString number = {};
     QString goodNumber = {};
     data_files::Answer data = {}; ///< of a binary file
@@ -40,6 +40,8 @@ struct OutputRules {
     Pairing pairing = Pairing::InOrder;
     std::function<bool(double good, double bad)> differs;
     QStringList names = {}; ///< of the hosts and programs of both runs, which count as one word
+    data_files::RankCounts ranks = {};
+    std::function<bool(const OutputDifference&)> isExcused = {}; ///< for a number; it can be null
 };
 
 struct OutputComparison {
@@ -49,6 +51,8 @@ struct OutputComparison {
     qsizetype varying = 0;                      ///< differences that are left out
     QString firstVarying = {};                  ///< its line
     QString gap = {};                           ///< why a file or a part of it was left out
+    QString doubt = {};                         ///< a difference that may be harmless
+    bool hasOtherBytes = false;                 ///< of a file
 };
 
 class GoodOutput {

@@ -42,7 +42,7 @@ bool isTextFile(const QString& path) {
     file.seek(std::max(file.pos(), file.size() / 2));
     sample += file.read(kSampleBytes);
     const auto controls = std::ranges::count_if(sample, [](unsigned char one) { return one < '\a'; });
-    return controls <= sample.count('\n') / 4 &&
+    return !sample.startsWith("\x93NUMPY") && controls <= sample.count('\n') / 4 &&
            QString::fromUtf8(sample).count(QChar(QChar::ReplacementCharacter)) <= sample.size() / 10;
 }
 

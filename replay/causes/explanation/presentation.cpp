@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/dependence_protocol.h"
 #include "replay/causes/explanation/growth_plot.h"
+#include "replay/causes/explanation/next_commands.h"
 #include "replay/checks/report/html_parts.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/function_label.h"
@@ -34,9 +35,9 @@ QString kindName(Symptom kind) {
 }
 
 QString kindName(Fact::Kind kind) {
-    static constexpr std::array kNames{"message",   "stack", "throw", "stacks", "parting",
-                                       "variables", "nan",   "step",  "input",  "memory"};
-    static_assert(kNames.size() == std::size_t(Fact::Kind::Memory) + 1);
+    static constexpr std::array kNames{"message", "stack", "throw", "stacks", "parting",   "variables",
+                                       "nan",     "step",  "input", "memory", "difference"};
+    static_assert(kNames.size() == std::size_t(Fact::Kind::Difference) + 1);
     return QString::fromLatin1(kNames.at(std::size_t(kind)));
 }
 
@@ -121,14 +122,27 @@ struct Writer {
     std::function<void(const QStringList&)> block;
     std::function<void(int number, const Verdict&, const Step&)> place;
     std::function<void(const GrowthPlot&)> plot = {};
+    qsizetype mostNotes = PTRDIFF_MAX;
 };
+
+QString labelOf(const Verdict& verdict) {
+    if (!verdict.reachesSymptom) {
+        return u"Fact:"_s;
+    }
+    return verdict.isConfirmed() ? u"Confirmed:"_s : u"Lead:"_s;
+}
 
 void layOut(const Explanation& explanation, Part part, const Writer& out) {
     if (explanation.hasSymptom()) {
         out.line(u"Symptom:"_s, explanation.symptom);
+    } else if (part == Part::Whole && explanation.isUndecided) {
+        out.line(u"Could not decide:"_s, explanation.interruption);
     } else if (part == Part::Whole) {
         out.line(explanation.interruption.isEmpty() ? u"No symptom found."_s : u"No symptom found so far."_s,
                  {});
+    }
+    for (const auto& [kind, text] : explanation.otherSymptoms) {
+        out.line(u"Other symptom:"_s, text);
     }
     for (const Fact& fact : explanation.facts) {
         out.line(u"Fact:"_s, fact.text);
@@ -141,7 +155,7 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
     }
     int number = 0;
     for (const Verdict& verdict : explanation.verdicts) {
-        out.line(verdict.isConfirmed() ? u"Confirmed:"_s : u"Lead:"_s, verdict.claim);
+        out.line(labelOf(verdict), verdict.claim);
         if (verdict.plot) {
             out.plot(*verdict.plot);
         }
@@ -152,7 +166,7 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
             out.line(u"Experiment:"_s, verdict.isConfirmed() ? verdict.experiment : verdict.evidence);
         }
     }
-    if (explanation.verdicts.empty() && explanation.hasSymptom()) {
+    if (explanation.lead() == nullptr && explanation.hasSymptom()) {
         out.line(u"No cause found."_s, {});
     }
     for (const QString& text : coverageTexts(explanation, &Coverage::ruledOutText)) {
@@ -161,11 +175,18 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
     for (const QString& text : coverageTexts(explanation, &Coverage::gapText)) {
         out.line(u"Not ruled out:"_s, text);
     }
-    for (const QString& text : explanation.notes) {
+    const qsizetype hidden = explanation.notes.size() - out.mostNotes;
+    for (const QString& text : explanation.notes.mid(0, hidden > 1 ? out.mostNotes : -1)) {
         out.line(u"Note:"_s, text);
     }
-    if (!explanation.interruption.isEmpty()) {
+    if (hidden > 1) {
+        out.line(u"Note:"_s, u"The JSON and HTML forms have %1 more notes."_s.arg(hidden));
+    }
+    if (!explanation.interruption.isEmpty() && !explanation.isUndecided) {
         out.line(u"Incomplete:"_s, explanation.interruption);
+    }
+    if (const QStringList next = nextCommands(explanation); !next.isEmpty()) {
+        out.line(u"Next:"_s, u"In the debugger, try `%1`."_s.arg(next.join(u"`, `")));
     }
 }
 
@@ -207,15 +228,22 @@ QJsonObject factJson(const Fact& fact) {
 } // namespace
 
 QString resultText(const Explanation& explanation) {
-    return explanation.isConfirmed()       ? u"confirmed"_s
-           : !explanation.verdicts.empty() ? u"lead"_s
-           : !explanation.hasSymptom()     ? u"no symptom"_s
-                                           : u"no cause found"_s;
+    if (explanation.lead() != nullptr) {
+        return explanation.isConfirmed() ? u"confirmed"_s : u"lead"_s;
+    }
+    if (explanation.hasSymptom()) {
+        return u"no cause found"_s;
+    }
+    return explanation.isUndecided ? u"could not decide"_s : u"no symptom"_s;
 }
 
 QStringList textLines(const Explanation& explanation, Part part) {
+    constexpr qsizetype kNotesBesideLead = 3;
     QStringList lines;
     Writer out;
+    if (explanation.lead() != nullptr) {
+        out.mostNotes = kNotesBesideLead;
+    }
     out.line = [&lines](const QString& label, const QString& text) {
         lines << u"%1 %2"_s.arg(label, text).trimmed();
     };
@@ -260,6 +288,8 @@ QStringList GradualText::rest(const Explanation& explanation) const {
 
 QJsonObject toJson(const Explanation& explanation) {
     const auto orNull = [](const QString& text) { return text.isEmpty() ? QJsonValue() : text; };
+    QJsonArray facts;
+    std::ranges::transform(explanation.facts, std::back_inserter(facts), factJson);
     QJsonArray verdicts;
     int number = 0;
     for (const Verdict& verdict : explanation.verdicts) {
@@ -281,11 +311,18 @@ QJsonObject toJson(const Explanation& explanation) {
                                  {u"repeats"_s, step.repeats},
                                  {u"reachable"_s, step.isReachable()}};
         }
+        const QJsonValue growth = verdict.plot ? verdict.plot->json() : QJsonValue();
+        if (!verdict.reachesSymptom) {
+            facts << QJsonObject{{u"kind"_s, u"observation"_s}, {u"text"_s, verdict.claim},
+                                 {u"frames"_s, QJsonArray()},   {u"lines"_s, QJsonArray()},
+                                 {u"growth"_s, growth},         {u"steps"_s, steps}};
+            continue;
+        }
         verdicts << QJsonObject{{u"claim"_s, verdict.claim},
                                 {u"confirmed"_s, verdict.isConfirmed()},
                                 {u"experiment"_s, orNull(verdict.experiment)},
                                 {u"evidence"_s, orNull(verdict.evidence)},
-                                {u"growth"_s, verdict.plot ? verdict.plot->json() : QJsonValue()},
+                                {u"growth"_s, growth},
                                 {u"steps"_s, steps}};
     }
     QJsonArray statements;
@@ -298,11 +335,15 @@ QJsonObject toJson(const Explanation& explanation) {
                                                                   : u"control"_s},
                                   {u"distance"_s, one.distance}};
     }
-    QJsonArray facts;
-    std::ranges::transform(explanation.facts, std::back_inserter(facts), factJson);
+    QJsonArray others;
+    for (const auto& [kind, text] : explanation.otherSymptoms) {
+        others << QJsonObject{{u"kind"_s, kindName(kind)}, {u"symptom"_s, text}};
+    }
     return {{u"result"_s, resultText(explanation)},
             {u"kind"_s, orNull(kindName(explanation.kind))},
             {u"symptom"_s, orNull(explanation.symptom)},
+            {u"otherSymptoms"_s, others},
+            {u"next"_s, QJsonArray::fromStringList(nextCommands(explanation))},
             {u"facts"_s, facts},
             {u"verdicts"_s, verdicts},
             {u"dependences"_s, statements},

@@ -9,7 +9,7 @@ namespace stopline::explain {
 
 enum class Part : std::uint8_t { Facts, Whole };
 
-/// "confirmed", "lead", "no cause found" or "no symptom"
+/// "confirmed", "lead", "no cause found", "could not decide" or "no symptom"
 [[nodiscard]] QString resultText(const Explanation& explanation);
 [[nodiscard]] QStringList textLines(const Explanation& explanation, Part part = Part::Whole);
 [[nodiscard]] QJsonObject toJson(const Explanation& explanation);

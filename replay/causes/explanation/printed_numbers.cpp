@@ -1,35 +1,54 @@
 #include "replay/causes/explanation/printed_numbers.h"
 
-#include <QRegularExpression>
+#include "replay/causes/explanation/number_scanner.h"
 
-#include <ranges>
+#include <QRegularExpression>
 
 namespace stopline::explain {
 
 using namespace Qt::StringLiterals;
 
-QString patternOf(QString line) {
-    const QVector<PrintedNumber> numbers = numbersIn(line);
-    for (const PrintedNumber& number : std::views::reverse(numbers)) {
-        line.replace(number.begin, number.end - number.begin, u'\n');
+QString patternOf(const QString& line) {
+    const std::string bytes = line.toLatin1().toStdString(); // it keeps the positions
+    QString pattern;
+    qsizetype end = 0;
+    for (NumberScanner scanner(bytes); const auto field = scanner.next();) {
+        pattern.append(QStringView(line).sliced(end, qsizetype(field->begin) - end)).append(u'\n');
+        end = qsizetype(field->end());
     }
-    return line.remove(u' ');
+    return pattern.append(QStringView(line).sliced(end)).remove(u' ');
 }
 
 bool PrintedNumber::isFinite() const {
-    return !text.contains(u'n');
+    return !text.contains(u'n') && !text.startsWith(u'*');
+}
+
+double PrintedNumber::value() const {
+    return NumberField{NumberField::Kind::Real, text.toStdString()}.value();
+}
+
+QVector<PrintedNumber> fieldsIn(const QString& line) {
+    const std::string bytes = line.toLatin1().toStdString();
+    QVector<PrintedNumber> fields;
+    for (NumberScanner scanner(bytes); const auto field = scanner.next();) {
+        fields << PrintedNumber{QString::fromStdString(field->spelling()), qsizetype(field->begin),
+                                qsizetype(field->end())};
+    }
+    return fields;
 }
 
 QVector<PrintedNumber> numbersIn(const QString& line) {
-    static const QRegularExpression kNumber(
-        uR"((?<![\w.-])[-+]?(?>(\d+\.?\d*|\.\d+)([ed][-+]?\d+)?|(nan|inf(inity)?)\b))"_s,
-        QRegularExpression::CaseInsensitiveOption);
-    QVector<PrintedNumber> numbers;
-    for (const QRegularExpressionMatch& match : kNumber.globalMatch(line)) {
-        numbers << PrintedNumber{match.captured().toLower().replace(u'd', u'e'), match.capturedStart(),
-                                 match.capturedEnd()};
-    }
+    QVector<PrintedNumber> numbers = fieldsIn(line);
+    numbers.removeIf([](const PrintedNumber& one) { return one.text.startsWith(u'*'); });
     return numbers;
+}
+
+bool readsAsWord(const QString& line, const PrintedNumber& number) {
+    static const QRegularExpression kValueFollows(uR"(([=:]|\d)\s*$)"_s);
+    static const QRegularExpression kLabelGoesOn(uR"(^(\s*[=:]|[-/.][a-z]| (?!nan|inf)[a-z]))"_s,
+                                                 QRegularExpression::CaseInsensitiveOption);
+    return number.text.front().isLetter() && !line.first(number.begin).contains(kValueFollows) &&
+           line.sliced(number.end).contains(kLabelGoesOn);
 }
 
 std::optional<PrintedNumber> numberAt(const QString& line, const QString& part) {

@@ -1,11 +1,11 @@
 #include "replay/causes/explanation/text_file_comparison.h"
 
+#include "replay/causes/explanation/number_scanner.h"
 #include "replay/causes/explanation/output_files.h"
-#include "replay/causes/explanation/printed_numbers.h"
+#include "replay/causes/explanation/text_layout.h"
+#include "replay/causes/explanation/text_lines.h"
 
-#include <QFile>
 #include <QFileInfo>
-#include <QRegularExpression>
 
 #include <algorithm>
 #include <cmath>
@@ -17,204 +17,170 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-class TextLines {
+enum class Likeness : std::uint8_t { Agree, OtherNumbers, OtherWords };
+
+bool haveEqualWords(std::string_view one, std::string_view other) {
+    const auto trimmed = [](std::string_view text) { return text.substr(0, text.find_last_not_of(' ') + 1); };
+    return trimmed(one) == trimmed(other);
+}
+
+bool fieldsAgree(const NumberField& good, const NumberField& bad, const FileRules& rules) {
+    if (good.text == bad.text || good.kind != NumberField::Kind::Real || bad.kind != good.kind) {
+        return good.text == bad.text;
+    }
+    const double right = good.value();
+    const double own = bad.value();
+    return !std::isnan(right - own) && (!rules.tolerance.isExceeded(right, own) ||
+                                        (!rules.hasSameLayout() && std::abs(right - own) <= bad.rounding()));
+}
+
+/// A quick pass over two pieces in step. Most pieces of a large file need no more.
+Likeness likenessOf(std::string_view good, std::string_view bad, const FileRules& rules) {
+    Likeness likeness = Likeness::Agree;
+    if (good == bad) {
+        return likeness;
+    }
+    NumberScanner goodFields(good);
+    NumberScanner badFields(bad);
+    for (std::size_t i = 0, j = 0;;) {
+        const auto right = goodFields.next();
+        const auto own = badFields.next();
+        if (!right || !own) {
+            return good.substr(i) == bad.substr(j) ? likeness : Likeness::OtherWords;
+        }
+        if (!haveEqualWords(good.substr(i, right->begin - i), bad.substr(j, own->begin - j))) {
+            return Likeness::OtherWords;
+        }
+        if (!fieldsAgree(*right, *own, rules)) {
+            likeness = Likeness::OtherNumbers;
+        }
+        i = right->end();
+        j = own->end();
+    }
+}
+
+QByteArray bytesOfLines(std::string_view lines) {
+    return {lines.data(), qsizetype(lines.size())};
+}
+
+class TextComparison {
   public:
-    /// Skips the hole that a rank leaves when it appends.
-    explicit TextLines(const QString& path) : m_file(path) {
-        char first = 0;
-        for (bool works = m_file.open(QIODevice::ReadOnly); works && first == 0;) {
-            works = m_file.getChar(&first);
+    TextComparison(const QString& path, const GoodFile& good, const FileRules& rules)
+        : m_good(good), m_rules(rules), m_text(rules.text), m_bad(path), m_lines(TextLines(path).skip()),
+          m_bytes(QFileInfo(path).size()), m_layout(path, good.versions.front().parts.first(), rules) {
+        for (const GoodFile::Version& one : good.versions) {
+            m_versions.emplace_back(one.parts.first());
+            m_goodLines.push_back(TextLines(one.parts.first()).skip());
+            m_bytes = std::max(m_bytes, QFileInfo(one.parts.first()).size());
         }
-        if (first != 0) {
-            m_file.ungetChar(first);
-        }
+        m_text.isExcused = [this](const OutputDifference& one) {
+            return (m_rules.text.isExcused && m_rules.text.isExcused(one)) ||
+                   (!m_rules.hasSameLayout() && m_layout.isRounding(one));
+        };
     }
 
-    [[nodiscard]] bool isOpen() const { return m_file.isOpen(); }
-    [[nodiscard]] bool atEnd() const { return m_file.atEnd() || m_file.error() != QFile::NoError; }
-    QByteArray read(qsizetype count) {
-        QByteArray lines;
-        while (count-- > 0 && !atEnd()) {
-            lines += m_file.readLine();
+    OutputComparison run() {
+        using data_files::Extent;
+        const qsizetype surplus = m_lines - m_goodLines.front();
+        if ((m_good.extent == Extent::Created || m_good.extent == Extent::Updated) && surplus > 0) {
+            return {.gap = u"it has more lines, which can depend on the layout or on its earlier contents"_s};
         }
-        return lines;
-    }
-    qsizetype skip(qsizetype most = PTRDIFF_MAX) {
-        qsizetype count = 0;
-        for (; count < most && !atEnd(); ++count) {
-            m_file.readLine();
+        qsizetype at = m_bad.skip(m_good.extent == Extent::Appended ? surplus : 0);
+        const bool isInStep = std::ranges::count(m_goodLines, m_lines - at) == std::ssize(m_goodLines);
+        while (at < mostLines() &&
+               !(hasClearDifference() && (m_rules.hasSameLayout() || m_found.unexplained > 1))) {
+            if (m_rules.deadline.hasExpired()) {
+                return {.gap = kNoTimeForFile};
+            }
+            at += comparePiece(at, isInStep);
         }
-        return count;
+        if (m_bad.hasFailed() || m_versions.front().hasFailed()) {
+            return {.gap = u"it or the good file cannot be read"_s};
+        }
+        std::ranges::stable_sort(m_found.differences, {}, [](const OutputDifference& one) {
+            return std::pair(one.kind, one.isFaint());
+        });
+        if (!m_rules.hasSameLayout() && std::ranges::any_of(m_found.differences, &OutputDifference::isReal)) {
+            m_layout.dropEffects(m_found);
+        }
+        return m_found;
     }
 
   private:
-    QFile m_file;
+    [[nodiscard]] qsizetype mostLines() const { return std::max(m_lines, m_goodLines.front()); }
+    [[nodiscard]] qsizetype linesIn(qint64 bytes) const { return 1 + mostLines() / (1 + m_bytes / bytes); }
+    [[nodiscard]] bool hasClearDifference() const {
+        return std::ranges::any_of(
+            m_found.differences, [](const OutputDifference& one) { return one.isReal() && !one.isFaint(); });
+    }
+
+    /// Returns its number of lines. Lines that have moved are paired only within a piece.
+    qsizetype comparePiece(qsizetype at, bool isInStep) {
+        constexpr qint64 kSmallBytes = 256 << 10;
+        constexpr qint64 kLargeBytes = 16 << 20;
+        const qsizetype first = linesIn(isInStep ? kSmallBytes : kLargeBytes);
+        const std::string_view right = m_versions.front().read(first);
+        const std::string_view own = m_bad.read(first);
+        const Likeness likeness = likenessOf(right, own, m_rules);
+        if (likeness == Likeness::Agree) {
+            std::for_each(m_versions.begin() + 1, m_versions.end(),
+                          [first](TextLines& one) { one.skip(first); });
+            m_found.agreeing += first;
+            return first;
+        }
+        QByteArray good = bytesOfLines(right);
+        QByteArray bad = bytesOfLines(own);
+        qsizetype count = first;
+        // The piece grows until the files are in step again.
+        for (Likeness last = likeness; last == Likeness::OtherWords && count < linesIn(kLargeBytes);
+             count += first) {
+            const std::string_view moreGood = m_versions.front().read(first);
+            const std::string_view moreBad = m_bad.read(first);
+            last = likenessOf(moreGood, moreBad, m_rules);
+            good += bytesOfLines(moreGood);
+            bad += bytesOfLines(moreBad);
+        }
+        GoodOutput piece(good);
+        for (std::size_t i = 1; i < m_versions.size(); ++i) {
+            piece.addVariant(bytesOfLines(m_versions[i].read(count)), m_good.versions[i].isComplete);
+        }
+        add(piece.compare(bad, m_text), at);
+        return count;
+    }
+
+    void add(const OutputComparison& piece, qsizetype firstLine) {
+        constexpr qsizetype kMostKept = 1000;
+        m_found.unexplained += piece.unexplained;
+        m_found.agreeing += piece.agreeing;
+        m_found.varying += piece.varying;
+        m_found.firstVarying = m_found.firstVarying.isEmpty() ? piece.firstVarying : m_found.firstVarying;
+        m_found.doubt = m_found.doubt.isEmpty() ? piece.doubt : m_found.doubt;
+        for (OutputDifference one : piece.differences) {
+            one.position += firstLine;
+            if (one.kind == OutputDifference::Kind::Bytes) {
+                m_found.gap = u"it mixes text and binary data, and differs"_s;
+            } else if (m_found.differences.size() < kMostKept || (one.isReal() && !one.isFaint())) {
+                m_found.differences << one;
+            }
+        }
+    }
+
+    const GoodFile& m_good;
+    const FileRules& m_rules;
+    OutputRules m_text;
+    TextLines m_bad;
+    qsizetype m_lines;
+    qint64 m_bytes; ///< of the largest file
+    TextLayout m_layout;
+    std::deque<TextLines> m_versions;
+    std::vector<qsizetype> m_goodLines; ///< of each version
+    OutputComparison m_found;
 };
-
-bool looksLikeReading(const OutputDifference& one) {
-    static const QRegularExpression kBefore(
-        uR"((time|elapsed|wall|cpu|took|seconds|memory|performance)\D*$|\d:$)"_s,
-        QRegularExpression::CaseInsensitiveOption);
-    static const QRegularExpression kAfter(uR"(^\s*(%|([mun]?s|secs?|seconds|[kmg]i?b|[mg]flops?)\b))"_s,
-                                           QRegularExpression::CaseInsensitiveOption);
-    const PrintedNumber number = numbersIn(one.line).value(one.column);
-    return one.line.first(number.begin).contains(kBefore) || one.line.sliced(number.end).contains(kAfter);
-}
-
-/// The difference that rounding to the printed digits can make, if these are many.
-double printedRounding(const QString& number) {
-    constexpr double kMostShare = 1e-4;
-    const qsizetype decimals = number.section(u'e', 0, 0).section(u'.', 1).size();
-    const double unit = std::pow(10.0, double(number.section(u'e', 1).toInt() - decimals));
-    return unit < kMostShare * std::abs(number.toDouble()) ? 1.5 * unit : 0;
-}
-
-/// Of the lines with the same words as a differing one.
-struct Census {
-    qsizetype lines = 0;
-    qsizetype occurrences = 0; ///< of the bad number
-    double largest = 0;        ///< in its column
-};
-
-/// With `isGood`, nearly equal numbers count too.
-std::vector<Census> takeCensus(const QString& path, const QVector<OutputDifference>& suspects,
-                               const FileRules& rules, bool isGood) {
-    struct Wanted {
-        std::size_t index;
-        qsizetype column;
-        double value;
-        double rounding;
-    };
-    QHash<QString, QVector<Wanted>> byPattern;
-    std::vector<Census> all;
-    for (const OutputDifference& one : suspects) {
-        const double value = one.number.toDouble();
-        const double tolerated = rules.tolerance.absolute + rules.tolerance.relative * std::abs(value);
-        byPattern[patternOf(isGood ? one.goodLine : one.line)]
-            << Wanted{all.size(), one.column, value,
-                      isGood && std::isfinite(value) ? std::max(tolerated, printedRounding(one.number)) : 0};
-        all.emplace_back();
-    }
-    for (TextLines file(path); !file.atEnd() && !rules.deadline.hasExpired();) {
-        const QString line = QString::fromUtf8(file.read(1)).remove(u'\r').remove(u'\n');
-        const QVector<Wanted> wanted = byPattern.value(patternOf(line));
-        QVector<double> values;
-        for (const PrintedNumber& number : numbersIn(line)) {
-            values << number.text.toDouble();
-        }
-        for (const Wanted& one : wanted) {
-            Census& census = all[one.index];
-            ++census.lines;
-            census.largest = std::max(census.largest, std::abs(values.value(one.column)));
-            census.occurrences += std::ranges::count_if(values, [&one](double value) {
-                return value == one.value || std::abs(value - one.value) <= one.rounding ||
-                       (std::isnan(value) && std::isnan(one.value));
-            });
-        }
-    }
-    return all;
-}
-
-/// The rounding error of a sum that is zero has any sign, and its neighbours in the line show the scale.
-bool isCancelled(const OutputDifference& one, double residue) {
-    const double bad = one.number.toDouble();
-    const double good = one.goodNumber.toDouble();
-    return one.isFaint() && bad * good <= 0 &&
-           std::ranges::any_of(numbersIn(one.goodLine), [&](const PrintedNumber& other) {
-               return std::abs(bad - good) < residue * std::min(std::abs(other.text.toDouble()), 1.0);
-           });
-}
-
-/// Another layout can give each rank a line, order a table by ranks, and change the rounding.
-void dropEffectsOfLayout(OutputComparison& found, const QString& path, const QString& goodPath,
-                         const FileRules& rules) {
-    constexpr double kResidue = 1e-13;
-    const std::vector<Census> bad = takeCensus(path, found.differences, rules, false);
-    const std::vector<Census> good = takeCensus(goodPath, found.differences, rules, true);
-    const QVector<OutputDifference> suspects = std::exchange(found.differences, {});
-    for (std::size_t i = 0; i < bad.size(); ++i) {
-        const OutputDifference& one = suspects[qsizetype(i)];
-        const bool isResidue =
-            std::abs(one.number.toDouble() - one.goodNumber.toDouble()) < kResidue * good[i].largest ||
-            isCancelled(one, kResidue);
-        if (rules.deadline.hasExpired()) {
-            found.gap = kNoTimeForFile;
-        } else if (!one.isReal() || (bad[i].lines == good[i].lines &&
-                                     bad[i].occurrences > good[i].occurrences && !isResidue)) {
-            found.differences << one;
-        } else if (found.gap.isEmpty()) {
-            found.gap =
-                u"line %1 differs, but the number of such lines, their order and their rounding can depend on the layout"_s
-                    .arg(one.position + 1);
-        }
-    }
-}
-
-void addPiece(OutputComparison& all, const OutputComparison& piece, qsizetype firstLine,
-              const FileRules& rules) {
-    all.unexplained += piece.unexplained;
-    all.agreeing += piece.agreeing;
-    all.varying += piece.varying;
-    all.firstVarying = all.firstVarying.isEmpty() ? piece.firstVarying : all.firstVarying;
-    for (OutputDifference one : piece.differences) {
-        one.position += firstLine;
-        if (one.kind == OutputDifference::Kind::Bytes) {
-            all.gap = u"it mixes text and binary data, and differs"_s;
-        } else if (rules.guessesClocks && looksLikeReading(one)) {
-            all.gap =
-                u"line %1 differs, but seems to hold a time or a use of resources"_s.arg(one.position + 1);
-        } else {
-            all.differences << one;
-        }
-    }
-}
 
 } // namespace
 
 OutputComparison compareTextFile(const QString& path, const GoodFile& good, const FileRules& rules) {
-    using data_files::Extent;
-    constexpr qint64 kPieceBytes = 16 << 20;
-    const QString& goodPath = good.versions.front().parts.first();
-    std::deque<TextLines> versions;
-    for (const GoodFile::Version& one : good.versions) {
-        versions.emplace_back(one.parts.first());
-    }
-    if (!versions.front().isOpen()) {
-        return {.gap = u"the good file cannot be opened"_s};
-    }
-    const qsizetype goodLines = TextLines(goodPath).skip();
-    const qsizetype lines = TextLines(path).skip();
-    if ((good.extent == Extent::Created || good.extent == Extent::Updated) && lines > goodLines) {
-        return {.gap = u"it has more lines, which can depend on the layout or on its earlier contents"_s};
-    }
-    const qsizetype step =
-        1 + std::max(lines, goodLines) /
-                (1 + std::max(QFileInfo(path).size(), QFileInfo(goodPath).size()) / kPieceBytes);
-    TextLines bad(path);
-    OutputComparison found;
-    const auto hasReal = [&found] {
-        return std::ranges::any_of(found.differences, &OutputDifference::isReal);
-    };
-    for (qsizetype at = bad.skip(good.extent == Extent::Appended ? lines - goodLines : 0);
-         at < std::max(lines, goodLines) && !hasReal(); at += step) {
-        if (rules.deadline.hasExpired()) {
-            return {.gap = kNoTimeForFile};
-        }
-        GoodOutput piece(versions.front().read(step));
-        for (std::size_t i = 1; i < versions.size(); ++i) {
-            piece.addVariant(versions[i].read(step), good.versions[i].isComplete);
-        }
-        addPiece(found, piece.compare(bad.read(step), rules.text), at, rules);
-    }
-    std::ranges::stable_sort(found.differences, {}, &OutputDifference::kind);
-    if (!rules.hasSameLayout() && hasReal()) {
-        dropEffectsOfLayout(found, path, goodPath, rules);
-    }
-    if (found.gap.isEmpty() && rules.text.pairing == OutputRules::Pairing::FromStart &&
-        (lines < goodLines || (rules.guessesClocks && found.agreeing < lines))) {
-        found.gap = u"it has other lines, words or integers, which can depend on the layout"_s;
-    }
-    return found;
+    return TextComparison(path, good, rules).run();
 }
 
 } // namespace stopline::explain

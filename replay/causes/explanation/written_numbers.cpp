@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/causes/explanation/printed_numbers.h"
+#include "replay/causes/explanation/unpacked_file.h"
 
 #include <QDir>
 #include <QFile>
@@ -22,7 +23,7 @@ constexpr qsizetype kQuotedReach = 60; // a whole array can stand in one line
 /// Gets whole lines, and leaves the file's name empty.
 using TextFinder = std::function<std::optional<WrittenNumber>(const QByteArray& bytes)>;
 
-std::optional<WrittenNumber> firstNanIn(const QByteArray& bytes) {
+std::optional<WrittenNumber> firstNanIn(bool takesWords, bool& hasWord, const QByteArray& bytes) {
     const QByteArray lower = bytes.toLower();
     for (qsizetype at = lower.indexOf("nan"); at >= 0; at = lower.indexOf("nan", at + 1)) {
         const qsizetype from = std::max<qsizetype>(at - kQuotedReach, 0);
@@ -30,9 +31,13 @@ std::optional<WrittenNumber> firstNanIn(const QByteArray& bytes) {
         const qsizetype begin = near.lastIndexOf('\n', at - from) + 1;
         const QString text = QString::fromLatin1(near.mid(begin).split('\n').first());
         const qsizetype column = at - from - begin;
-        if (std::ranges::any_of(numbersIn(text), [column](const PrintedNumber& one) {
-                return one.begin <= column && column < one.end && !one.isFinite();
-            })) {
+        const QVector<PrintedNumber> numbers = numbersIn(text);
+        const auto nan = std::ranges::find_if(numbers, [column](const PrintedNumber& one) {
+            return one.begin <= column && column < one.end && !one.isFinite();
+        });
+        if (nan != numbers.end() && !takesWords && readsAsWord(text, *nan)) {
+            hasWord = true;
+        } else if (nan != numbers.end()) {
             return WrittenNumber{{}, u"nan"_s, {}, bytes.first(at).count('\n') + 1, text.simplified()};
         }
     }
@@ -87,7 +92,31 @@ void searchBinary(FileSearch& found, const data_files::Request& request, QDeadli
     }
 }
 
-FileSearch searchNamedFile(const QString& path, const QString& wanted, QDeadlineTimer deadline) {
+FileSearch searchNan(bool takesWords, bool& hasWord, const QString& path, QDeadlineTimer deadline) {
+    FileSearch found;
+    if (isTextFile(path)) {
+        searchText(found, path, std::bind_front(firstNanIn, takesWords, std::ref(hasWord)), deadline);
+    } else {
+        searchBinary(found, {data_files::Request::Kind::FindNan, toNative(path)}, deadline);
+    }
+    return found;
+}
+
+/// Adds the result for the file's contents under the file's own name.
+void searchUnpacked(FileSearch& found, const QString& path, QDeadlineTimer deadline,
+                    const std::function<FileSearch(const QString&, QDeadlineTimer)>& search) {
+    const UnpackedFile contents(path, deadline);
+    const FileSearch own = contents.error().isEmpty() ? search(contents.path(), deadline)
+                                                      : FileSearch{{}, {{path, contents.error()}}};
+    for (const FileGap& gap : own.gaps) {
+        found.gaps.push_back({path, gap.reason});
+    }
+    if (found.first = own.first; found.first) {
+        found.first->file = path;
+    }
+}
+
+FileSearch searchNamedFile(const QString& wanted, const QString& path, QDeadlineTimer deadline) {
     static const QRegularExpression kElement(uR"(^([^[]+)(?:\[( *\d{1,18} *(?:, *\d{1,18} *)*)\])?$)"_s);
     FileSearch found;
     if (isTextFile(path)) {
@@ -117,15 +146,20 @@ QString WrittenNumber::sentence() const {
 
 FileSearch findWrittenNan(const QStringList& paths, QDeadlineTimer deadline) {
     FileSearch found;
+    QStringList withWords; // a mere word must not hide a later number
+    bool hasWord = false;
     for (const QString& path : oldestFirst(paths)) {
-        if (isTextFile(path)) {
-            searchText(found, path, firstNanIn, deadline);
-        } else {
-            searchBinary(found, {data_files::Request::Kind::FindNan, toNative(path)}, deadline);
-        }
+        searchUnpacked(found, path, deadline, std::bind_front(searchNan, false, std::ref(hasWord)));
         if (found.first) {
-            break;
+            return found;
         }
+        if (std::exchange(hasWord, false)) {
+            withWords << path;
+        }
+    }
+    if (!withWords.isEmpty()) {
+        searchUnpacked(found, withWords.first(), deadline,
+                       std::bind_front(searchNan, true, std::ref(hasWord)));
     }
     return found;
 }
@@ -138,8 +172,10 @@ FileSearch findWrittenNumber(const QStringList& paths, const QString& wanted, QD
         if (const QStringList named =
                 files.filter(QRegularExpression(QRegularExpression::escape(ending) + u'$'));
             !named.isEmpty()) {
-            return searchNamedFile(std::ranges::min(named, {}, [](const QString& one) { return one.size(); }),
-                                   wanted.sliced(colon + 1), deadline);
+            FileSearch found;
+            searchUnpacked(found, std::ranges::min(named, {}, [](const QString& one) { return one.size(); }),
+                           deadline, std::bind_front(searchNamedFile, wanted.sliced(colon + 1)));
+            return found;
         }
     }
     FileSearch found;

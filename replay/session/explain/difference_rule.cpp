@@ -1,4 +1,5 @@
 // Another result than that of a good run.
+#include "replay/causes/compare/short_list.h"
 #include "replay/causes/explanation/printed_numbers.h"
 #include "replay/session/api/section_api.h"
 #include "replay/session/explain/result_comparison.h"
@@ -17,9 +18,18 @@ using explain::Step;
 
 namespace {
 
+constexpr double kZeroSumResidue = 1e-13;
+
+/// Both numbers are as small as the rounding error of ordinary terms that cancel.
+bool areResidues(const compare::ValuePair& value) {
+    constexpr double kLeastResidue = 1e-22;
+    const double size = std::max(std::abs(realIn({0, value.bad})), std::abs(realIn({0, value.good})));
+    return value.isReal() && size > kLeastResidue && size < kZeroSumResidue;
+}
+
 /// Why another rank count gives another value there; empty if it should not.
 QString excuseOfLayout(const compare::Difference& difference) {
-    constexpr double kResidue = 1e-13;
+
     const compare::ValuePair& value = difference.values.value().first;
     if (!value.isReal()) {
         return difference.call.function == trace::FunctionId::Bcast ? u"a setting of the layout"_s
@@ -28,7 +38,8 @@ QString excuseOfLayout(const compare::Difference& difference) {
     const double bad = Scalar{{}, u"real"_s, {0, value.bad}}.text().toDouble();
     const double good = Scalar{{}, u"real"_s, {0, value.good}}.text().toDouble();
     const bool cancels = bad == 0 || good == 0 || (bad < 0) != (good < 0);
-    return cancels && std::abs(bad) < kResidue && std::abs(good) < kResidue && difference.values->count == 1
+    return cancels && std::abs(bad) < kZeroSumResidue && std::abs(good) < kZeroSumResidue &&
+                   difference.values->count == 1
                ? u"the rounding error of a sum that is zero"_s
                : QString();
 }
@@ -121,6 +132,11 @@ class DifferenceRule {
             co_return co_await compareSection();
         }
         co_await compareMessages();
+        if (!m_report.differences.empty()) {
+            m_inquest.fallback = {explain::Fact::Kind::Difference,
+                                  u"The first differing message, which can be harmless, is at %1."_s.arg(
+                                      textOf(m_report.differences.front()))};
+        }
         m_results.emplace(m_inquest, m_report, m_options.tolerance);
         co_await m_results->open();
         if (hasFinished()) {
@@ -130,12 +146,16 @@ class DifferenceRule {
             co_await runAll(replays);
             describeCoverage();
         }
-        if (m_symptom) {
-            setSymptom(m_symptom->text());
-        } else if (m_results->coverage().isComplete()) {
+        if (!m_symptom && resultsSuffice()) {
+            m_inquest.fallback.reset();
+            if (m_results->coverage().hasTimedOut) {
+                noteComparisonTimeout(m_inquest);
+            }
             if (!m_report.differences.empty()) {
-                m_inquest.note(u"Only messages differ; `diff` lists them. The first is at "_s +
-                               textOf(m_report.differences.front()));
+                m_inquest.note(
+                    u"%1; `diff` lists them. The first is at "_s.arg(
+                        m_inquest.isUndecided() ? u"Messages differ too"_s : u"Only messages differ"_s) +
+                    textOf(m_report.differences.front()));
             }
             co_return Unit{};
         }
@@ -172,8 +192,24 @@ class DifferenceRule {
         return m_symptom && m_symptom->output.stream == 0 && m_symptom->difference.isReal();
     }
 
+    /// Otherwise the messages stand in for the results. In a repetition, that would only find timers.
+    [[nodiscard]] bool resultsSuffice() const {
+        const ResultComparison::Coverage& covered = m_results->coverage();
+        return covered.isComplete() || m_hasOpenDifference ||
+               (covered.agreeing != 0 && m_results->isRepetition());
+    }
+
     Task<> findSymptom() {
         m_symptom = co_await m_results->findDifference();
+        if (m_symptom && m_results->coverage().mayVary && m_results->isRepetition()) {
+            m_inquest.leaveUndecided(
+                u"%1. The program and its input are those of the good run, and not all replays that vary clocks and seeds have finished"_s
+                    .arg(m_symptom->text()));
+            m_hasOpenDifference = true;
+            m_symptom.reset();
+        } else if (m_symptom) {
+            setSymptom(m_symptom->text());
+        }
         co_return Unit{};
     }
 
@@ -198,14 +234,18 @@ class DifferenceRule {
             m_inquest.note(
                 u"The difference may come from a clock or a seed: not all replays that vary them have finished"_s);
         }
-        if (m_symptom) {
+        if (m_symptom || m_hasOpenDifference) {
             return;
         }
-        if (covered.agreeing != 0) {
+        covered.files.report(m_inquest);
+        if (!covered.doubt.isEmpty()) {
+            m_inquest.leaveUndecided(covered.doubt);
+        } else if (covered.agreeing != 0) {
             ruleOut(u"Other results in the output of %1%2"_s.arg(
                 rankListText(covered.ranks),
-                covered.files != 0 ? u" and in "_s + compare::countText(quint64(covered.files), u"file"_s)
-                                   : QString()));
+                covered.files.agreeing != 0
+                    ? u" and in "_s + compare::countText(quint64(covered.files.agreeing), u"file"_s)
+                    : QString()));
         }
         if (covered.varying != 0) {
             m_inquest.note(u"Results that change with clocks, seeds or process ids were left out: %1%2"_s.arg(
@@ -215,7 +255,7 @@ class DifferenceRule {
         }
         if (!covered.firstCount.isEmpty()) {
             m_inquest.note(
-                u"Integers can depend on the layout, and were left out. One differs in \"%1\""_s.arg(
+                u"A restart changes counts, so integers were left out. One differs in \"%1\""_s.arg(
                     covered.firstCount.simplified()));
         }
         if (!covered.otherRanks.isEmpty()) {
@@ -223,8 +263,10 @@ class DifferenceRule {
             m_inquest.note(covered.error.isEmpty() ? text
                                                    : u"%1, because the good run cannot be replayed: %2"_s.arg(
                                                          text, covered.error));
+            if (m_report.sameRanks) {
+                m_inquest.leaveUndecided(u"Not all output was compared"_s);
+            }
         }
-        noteUncomparedFiles(m_inquest, covered.otherFiles);
     }
 
     /// Without a symptom, the messages stand in for the results that could not be compared.
@@ -299,6 +341,18 @@ class DifferenceRule {
                              u"The run differs from the good one: %1."_s.arg(text));
     }
     void ruleOut(const QString& text) { m_inquest.result.coverage.push_back({text}); }
+
+    /// One sentence for all sites.
+    void ruleOutAt(const QString& form, const QString& site) {
+        QStringList& sites = m_harmlessSites[form];
+        std::erase_if(m_inquest.result.coverage,
+                      [text = form.arg(compare::shortListText(sites))](const explain::Coverage& one) {
+                          return one.subject == text;
+                      });
+        sites << site;
+        sites.removeDuplicates();
+        ruleOut(form.arg(compare::shortListText(sites)));
+    }
     [[nodiscard]] auto differs() const {
         return std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance);
     }
@@ -340,9 +394,9 @@ class DifferenceRule {
         const QString site = compare::siteText(difference.call.site);
         if (!m_report.sameRanks && gathersBlocks(difference) && m_results->coverage().hasReadFile &&
             !m_options.ignored.contains(site)) {
-            m_inquest.note(
-                u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s
-                    .arg(site));
+            m_inquest.noteAbout(
+                u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s,
+                site);
             if (!m_symptom) {
                 m_inquest.result.coverage.push_back({u"wrong values in the data gathered at "_s + site,
                                                      {},
@@ -358,8 +412,16 @@ class DifferenceRule {
         const compare::ValuePair& value = difference.values->first;
         if (const QString reason = m_report.sameRanks ? QString() : excuseOfLayout(difference);
             !reason.isEmpty()) {
-            m_inquest.note(u"The difference at %1 was taken for %2"_s.arg(site, reason));
+            m_inquest.noteAbout(u"The difference at %1 was taken for "_s + reason, site);
             m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
+            co_return true;
+        }
+        if (!m_report.sameRanks && difference.reduction && areResidues(value) && m_given.tolerance.exact() &&
+            !(m_symptom && m_symptom->difference.isFaint()) && m_options.tolerance.absolute == 0) {
+            m_options.tolerance.absolute = kZeroSumResidue;
+            m_inquest.note(
+                u"In messages, differences below 1e-13 were taken for rounding, as at %1; --atol changes that"_s
+                    .arg(site));
             co_return true;
         }
         constexpr double kFloatRounding = 1e-5;
@@ -371,7 +433,7 @@ class DifferenceRule {
         m_inquest.setActivity(u"testing the difference at "_s + site);
         const bool varies = co_await m_results->variesByItself(difference);
         if (varies) {
-            ruleOut(u"Differing data at %1: it comes from a clock, a seed or a process id"_s.arg(site));
+            ruleOutAt(u"Differing data at %1: it comes from a clock, a seed or a process id"_s, site);
         } else if (m_symptom && m_report.differences.size() == 1 && m_excuses[site] == kMostTests - 1) {
             co_return false; // a loop may use only its last result
         } else {
@@ -379,13 +441,13 @@ class DifferenceRule {
             if (!harmless) {
                 co_return false;
             }
-            ruleOut(u"Differing data that is sent at %1: the good data changes nothing in its receiver"_s.arg(
-                site));
+            ruleOutAt(u"Differing data that is sent at %1: the good data changes nothing in its receiver"_s,
+                      site);
         }
         m_options.excused.emplace_back(difference.call.rank.value(), difference.call.event.value());
         if ((varies || m_symptom) && ++m_excuses[site] == kMostTests) {
             m_options.ignored << site;
-            m_inquest.note(u"The later calls at %1 were taken for harmless too"_s.arg(site));
+            m_inquest.noteAbout(u"The later calls at %1 were taken for harmless too"_s, site);
         }
         co_return true;
     }
@@ -525,7 +587,7 @@ class DifferenceRule {
             m_inquest.note(u"%1. It comes from %2, and may depend on the layout on purpose"_s.arg(
                 text, links.last().placeText()));
             m_inquest.verdicts.clear();
-            if (!m_results->coverage().otherFiles.empty()) {
+            if (!m_results->coverage().files.gaps.empty()) {
                 m_inquest.result.interruption =
                     u"The runs compute different numbers from %1 on, and not all files could be compared."_s
                         .arg(links.last().placeText());
@@ -537,6 +599,7 @@ class DifferenceRule {
         } else if (wrong.root.reachesWanted) {
             m_inquest.note(u"The first differing result descends from this computation: "_s + text);
         } else {
+            m_inquest.verdicts.back().reachesSymptom = m_inquest.verdicts.back().blame != Blame::None;
             m_inquest.note(
                 u"The steps explain an earlier difference, and the symptom can have further causes: "_s +
                 text);
@@ -558,8 +621,8 @@ class DifferenceRule {
             co_await m_numbers.findRareStores(parting::Run::Bad, rank, event, true);
         if (!rare.empty()) {
             m_inquest
-                .addLead(rare.front().claim() +
-                         u" It is the first such statement before the differing result."_s)
+                .addObservation(rare.front().claim() +
+                                u" It is the first such statement before the differing result."_s)
                 .add({.role = Step::Role::Cause,
                       .rank = rank,
                       .location = rare.front().location,
@@ -685,7 +748,7 @@ class DifferenceRule {
         const QString line = QString::fromStdString(trial.changed.output).split(u'\n').value(index);
         if (!line.isEmpty() && explain::patternOf(line) == explain::patternOf(wrong.goodLine) &&
             (wrong.number.isEmpty() ||
-             explain::numbersIn(line).value(wrong.column).text == wrong.goodNumber)) {
+             explain::fieldsIn(line).value(wrong.column).text == wrong.goodNumber)) {
             confirm(u" It then prints \"%1\"."_s.arg(line.simplified()));
         } else {
             m_inquest.verdicts.back().evidence += u" That does not show that the result becomes right."_s;
@@ -728,6 +791,8 @@ class DifferenceRule {
     std::optional<DifferingResult> m_symptom;
     std::map<QString, int> m_excuses; ///< by site
     bool m_skipsGather = false;
+    bool m_hasOpenDifference = false;
+    std::map<QString, QStringList> m_harmlessSites; ///< by the form of their sentence
 };
 
 } // namespace

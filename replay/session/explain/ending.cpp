@@ -101,9 +101,13 @@ Ending announcedEnding(const ExplainAccess& access) {
 } // namespace
 
 bool announcesFailure(const QByteArray& output) {
-    // Words must follow, since "Error: 1e-5" and "Error: max 0.1" are results.
+    // "Error: 1e-5" and "Error: max 0.1" are results, and "Fatal errors: 0" and "Aborting on NaN: off" are no
+    // failures.
     static const QRegularExpression kFailure(
-        uR"(^[^\w\n]*((fatal |)error ?[:!]+( +[a-z'-]+){3}(?![^\n]*\d\.\d)|fatal\b)|\baborting\b)"_s,
+        uR"(^[^\w\n]*(?![^\n]*: *(none|no|off|false|no errors?\b[^\n]*)\W*$)()"
+        uR"(error ?[:!]+( +[a-z'-]+){3}(?![^\n]*\d\.\d)|fatal errors? *[:=]? *[1-9])"
+        uR"(|fatal( error)?( ?[:!-]+ *[a-z'"/]|[^\w\n]*$)|fatal error (in|on|at|from|while)\b))"
+        uR"(|(^|[^\w\s]) *aborting(( the)? (run|job|program|execution|simulation|calculation|now))?([^\w\n]*$| due to| because))"_s,
         QRegularExpression::CaseInsensitiveOption | QRegularExpression::MultilineOption);
     return QString::fromLatin1(output).contains(kFailure);
 }

@@ -5,6 +5,7 @@
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/facts.h"
 #include "replay/session/explain/good_build.h"
+#include "replay/session/explain/growth/growth_rule.h"
 #include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/step_names.h"
@@ -135,10 +136,11 @@ Task<> applyRules(Inquest& inquest) {
         }
     }
     if (!inquest.request.onlyEndless) {
-        co_await listFillValues(inquest);
+        co_await attempt(tieGrowthToSymptom(inquest));
         co_await nameInputsOfLead(inquest);
         co_await nameCallers(inquest);
         co_await nameTimeSteps(inquest);
+        co_await attempt(listOtherNan(inquest));
     }
     co_return Unit{};
 }

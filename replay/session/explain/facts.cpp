@@ -137,7 +137,8 @@ Task<> gatherFacts(Inquest& inquest) {
     std::vector<Fact>& facts = inquest.result.facts;
     const std::vector<Fact> messages = lastMessages(inquest);
     facts.insert(facts.begin(), messages.begin(), messages.end());
-    if (const auto printed = printedNans(inquest, "nan", 1); !printed.empty()) {
+    if (const auto printed = printedNans(inquest, "nan", 1);
+        !printed.empty() && hasNanInNumberPlace(printed.front().text)) {
         facts.push_back({Fact::Kind::Nan, printed.front().sentence});
     }
     co_return Unit{};

@@ -340,7 +340,6 @@ Task<> explainFailure(Inquest& inquest) {
     const NanList nans = co_await addFirstNanFact(inquest);
     const bool isInScript = ending.signal == 0 && inquest.skipsScript(view.location);
     if (!isInScript) {
-        co_await explainGrowthBeforeNan(inquest, nans);
         const bool hasBadAddress = ending.signal == SIGSEGV || ending.signal == SIGBUS;
         Task<> search =
             hasBadAddress ? followBadAddress(inquest, view.rank) : followTestedValue(inquest, view);
@@ -349,7 +348,9 @@ Task<> explainFailure(Inquest& inquest) {
             inquest.note(followed.error().text);
         }
         if (!inquest.hasConfirmed() && !inquest.keepsFirstLead) {
+            co_await explainGrowthBeforeNan(inquest, nans);
             co_await explainGrowthOfMessages(inquest, view.rank);
+            co_await tieGrowthToSymptom(inquest);
         }
     }
     if (!hasFailedInMpi(view)) {
@@ -361,8 +362,8 @@ Task<> explainFailure(Inquest& inquest) {
     } else if (!inquest.hasConfirmed() && !isInScript) {
         co_await searchCorruption(inquest, ending.signal != 0);
         // An index that is computed from a huge value leaves its array.
-        std::ranges::stable_partition(inquest.verdicts,
-                                      [](const explain::Verdict& one) { return one.plot != nullptr; });
+        std::ranges::stable_partition(
+            inquest.verdicts, [](const explain::Verdict& one) { return one.plot && one.reachesSymptom; });
     }
     co_return Unit{};
 }

@@ -16,8 +16,6 @@ Task<> explainCourantNumber(Inquest& inquest);
 Task<> explainFailedRead(Inquest& inquest);
 /// A rule: an allocation has failed, or a rank was killed.
 Task<> explainLackOfMemory(Inquest& inquest);
-/// Adds the marks of missing data in binary inputs as a fact.
-Task<> listFillValues(Inquest& inquest);
 /// Adds the inputs behind the first lead as a fact, once.
 Task<> nameInputsOfLead(Inquest& inquest);
 

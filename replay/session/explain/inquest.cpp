@@ -2,7 +2,9 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/causes/compare/short_list.h"
 #include "replay/session/api/comparison_api.h"
+#include "replay/session/explain/rules.h"
 
 namespace stopline::replay {
 
@@ -21,12 +23,33 @@ void Inquest::setSymptom(explain::Symptom kind, const QString& text) {
     if (!result.hasSymptom()) {
         result.kind = kind;
         result.symptom = text;
+    } else if (kind != explain::Symptom::None && kind != result.kind && text != result.symptom &&
+               std::ranges::count(result.otherSymptoms, kind, &std::pair<explain::Symptom, QString>::first) ==
+                   0) {
+        result.otherSymptoms.emplace_back(kind, text);
     }
 }
 
 void Inquest::note(const QString& text) {
     result.notes << sentence(text);
     result.notes.removeDuplicates();
+}
+
+void Inquest::noteAbout(const QString& form, const QString& subject) {
+    QStringList& subjects = m_subjects[form];
+    result.notes.removeOne(sentence(form.arg(compare::shortListText(subjects))));
+    if (!subjects.contains(subject)) {
+        subjects << subject;
+    }
+    note(form.arg(compare::shortListText(subjects)));
+}
+
+void Inquest::leaveUndecided(const QString& reason) {
+    if (m_undecided.isEmpty()) {
+        m_undecided = sentence(reason);
+    } else {
+        note(reason);
+    }
 }
 
 void Inquest::noteDoubts(RankId rank, const std::vector<std::string>& doubts) {
@@ -66,6 +89,11 @@ explain::Explanation Inquest::conclude() {
         note(u"Only the first %1 of %2 leads are shown"_s.arg(kMostVerdicts).arg(verdicts.size()));
         verdicts.resize(kMostVerdicts);
     }
+    listOtherMisuse(*this);
+    if (!result.hasSymptom() && result.interruption.isEmpty() && !m_undecided.isEmpty()) {
+        result.interruption = m_undecided;
+        result.isUndecided = true;
+    }
     for (explain::Verdict& verdict : verdicts) {
         verdict.shorten();
         for (Step& step : verdict.steps) {
@@ -74,6 +102,9 @@ explain::Explanation Inquest::conclude() {
         if (!verdict.steps.isEmpty()) {
             result.verdicts.push_back(verdict);
         }
+    }
+    if (fallback && result.verdicts.empty() && (result.hasSymptom() || !result.interruption.isEmpty())) {
+        result.facts.push_back(*fallback);
     }
     return result;
 }

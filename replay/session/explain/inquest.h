@@ -18,6 +18,7 @@ namespace stopline::replay {
 
 class DependenceGraph;
 class JobInputs;
+struct NanList;
 struct Trail;
 
 using Blame = explain::Verdict::Blame;
@@ -42,18 +43,21 @@ class Inquest : public ExplainAccess {
     Ending ending;                       ///< it is the symptom if no rule finds another
     QVector<OriginChoice> symptomValues; ///< such as a wrong number, or the operands of a failed test
     std::shared_ptr<DependenceGraph> graph;
+    std::shared_ptr<const NanList> firstNans;         ///< see findFirstNans()
     std::shared_ptr<JobInputs> inputs;                ///< see JobInputs::of()
     std::vector<std::shared_ptr<const Trail>> trails; ///< the last link of each search, with its operands
     std::optional<explain::Verdict>
         changedInput; ///< the lead for a difference, if only the input has changed
     std::map<std::pair<RankId, std::string>, seek::Mark> branchMoments; ///< by request; see momentOf()
-    bool hasEqualInput = false; ///< its files and arguments are those of the good run
+    std::optional<explain::Fact> fallback; ///< a cheap result for an answer without steps
+    bool hasEqualInput = false;            ///< its files and arguments are those of the good run
     bool hasNamedInputs = false;
     bool hasFacts = false;
+    bool hasSoughtNans = false;
     bool sawThreads = false;
     bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
 
-    /// The first one counts.
+    /// The first one is explained. Those of other kinds are listed.
     void setSymptom(explain::Symptom kind, const QString& text);
     /// The reference stays valid.
     explain::Verdict& addLead(const QString& claim, Blame blame = Blame::None) {
@@ -65,6 +69,15 @@ class Inquest : public ExplainAccess {
         return result.verdicts.emplace_back(verdict);
     }
     void note(const QString& text);
+    /// One note for all calls with this `form`, whose %1 lists their subjects.
+    void noteAbout(const QString& form, const QString& subject);
+    /// Unless a symptom is found, the answer is "could not decide". Further reasons become notes.
+    void leaveUndecided(const QString& reason);
+    [[nodiscard]] bool isUndecided() const { return !m_undecided.isEmpty(); }
+    /// A fact with steps, which no chain ties to the symptom.
+    explain::Verdict& addObservation(const QString& text) {
+        return verdicts.emplace_back(explain::Verdict{.claim = text, .reachesSymptom = false});
+    }
     void noteDoubts(RankId rank, const std::vector<std::string>& doubts);
     void setActivity(const QString& text);
     /// The frames of the failed rank, innermost first. Empty if there are none.
@@ -131,6 +144,8 @@ class Inquest : public ExplainAccess {
     std::map<RankId, GoodChain>
         m_otherGoodRanks; ///< their replays stay, since each takes the whole run's time
     QString m_activity;
+    QString m_undecided;
+    std::map<QString, QStringList> m_subjects; ///< of merged notes, by their form
     std::function<void()> m_release;
     std::map<QString, parting::SourceText> m_sources;
     QHash<QString, QStringList> m_scripts; ///< the lines of Python files

@@ -25,23 +25,59 @@ bool hasDifferentCollectives(const Timeline& timeline, const Finding& finding) {
            detailsOf(timeline, *sides[0].call).function != detailsOf(timeline, *sides[1].call).function;
 }
 
+bool isMisuse(const Finding& finding) {
+    return finding.level == FindingLevel::Error && finding.kind >= FindingKind::InvalidArgument &&
+           finding.kind < FindingKind::Exception;
+}
+
 } // namespace
+
+void listOtherMisuse(Inquest& inquest) {
+    constexpr int kMostListed = 3;
+    explain::Explanation& result = inquest.result;
+    int count = 0;
+    for (const Finding& finding : inquest.findings) {
+        const auto states = [&finding](const explain::Verdict& one) {
+            return one.claim.startsWith(finding.text);
+        };
+        if (!isMisuse(finding) || finding.text == inquest.ending.text || finding.text == result.symptom ||
+            std::ranges::any_of(inquest.verdicts, states) || ++count > kMostListed) {
+            continue;
+        }
+        const FindingSource source = finding.sides.empty() ? FindingSource() : finding.sides.front().source;
+        const SourceLocation place{source.file, source.line, {}, {}};
+        const QString text =
+            place.known() ? u"%1 See %2."_s.arg(finding.text, lineText(place)) : finding.text;
+        if (result.hasSymptom()) {
+            result.otherSymptoms.emplace_back(explain::Symptom::Misuse, text);
+        } else {
+            inquest.setSymptom(explain::Symptom::Misuse, text);
+        }
+    }
+    if (count > kMostListed) {
+        inquest.note(u"There are more errors in MPI calls; `findings` lists them"_s);
+    }
+}
 
 Task<> explainMisuse(Inquest& inquest) {
     // While a rank is in an endless loop, the others wait at harmless near matches.
     const bool hasSymptom = inquest.result.hasSymptom();
     const auto finding = std::ranges::find_if(inquest.findings, [hasSymptom](const Finding& one) {
         return (one.kind == FindingKind::NearMatch && hasSymptom) || one.kind == FindingKind::MpiError ||
-               (one.level == FindingLevel::Error && one.kind >= FindingKind::InvalidArgument &&
-                one.kind < FindingKind::Exception);
+               isMisuse(one);
     });
     if (finding == inquest.findings.end()) {
         co_return Unit{};
     }
-    inquest.setSymptom(explain::Symptom::Misuse, Inquest::sentence(finding->rule().summary.toString()));
+    if (!hasSymptom) {
+        inquest.setSymptom(explain::Symptom::Misuse, Inquest::sentence(finding->rule().summary.toString()));
+    }
     // A wrong call can be harmless beside a failure elsewhere.
     const std::optional<RankView>& failed = inquest.ending.failed;
-    explain::Verdict& verdict = addFinding(inquest, *finding, !failed || hasFailedInMpi(*failed));
+    explain::Verdict& verdict = addFinding(inquest, *finding,
+                                           failed ? hasFailedInMpi(*failed)
+                                                  : inquest.result.kind != explain::Symptom::Nan &&
+                                                        inquest.result.kind != explain::Symptom::Difference);
     if (verdict.steps.isEmpty() || inquest.skipsScript(verdict.steps.first().location) ||
         hasDifferentCollectives(inquest.timeline(), *finding)) {
         co_return Unit{};

@@ -10,8 +10,6 @@
 
 #include <QFileInfo>
 
-#include <bit>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -19,20 +17,14 @@ using explain::Step;
 
 namespace {
 
-template <typename Real>
-std::string bytesOfOne() {
-    const auto bytes = std::bit_cast<std::array<char, sizeof(Real)>>(Real(1));
-    return {bytes.begin(), bytes.end()};
-}
-
-Task<> blameFirstNan(Inquest& inquest) {
+Task<> showFirstNan(Inquest& inquest) {
     OriginApi& origin = inquest.session.origin;
     const Status possible = inquest.prepareSearch();
     co_await possible;
     Task<> search = inquest.await(origin.findNan(NanList::Request::First));
     co_await search;
     inquest
-        .addLead(
+        .addObservation(
             u"This is the run's first operation that makes a NaN or an infinity. It can be a harmless one."_s)
         .addEffects(origin.chain().links);
     co_return Unit{};
@@ -116,15 +108,16 @@ Task<> passComparison(Inquest& inquest, Trail& trail) {
 
 Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     // After a blow-up, the chain would lead through many steps to a mere overflow.
-    QString firstPlace;
-    if (inquest.result.kind == explain::Symptom::Nan) {
-        const NanList nans = co_await findFirstNans(inquest);
-        firstPlace = nans.operations.value(0).link.placeText();
-        explain::Verdict* growth = co_await explainGrowthBeforeNan(inquest, nans);
-        if (growth != nullptr) {
-            growth->add(printed.step);
-            co_return Unit{};
-        }
+    const NanList nans = co_await findFirstNans(inquest);
+    const QString firstPlace = nans.operations.value(0).link.placeText();
+    if (inquest.symptomValues.isEmpty()) {
+        inquest.symptomValues << printed.choice;
+    }
+    explain::Verdict* blowUp = co_await explainGrowthBeforeNan(inquest, nans);
+    co_await tieGrowthToSymptom(inquest);
+    if (blowUp != nullptr && blowUp->reachesSymptom) {
+        blowUp->add(printed.step);
+        co_return Unit{};
     }
     inquest.setActivity(u"following the NaN"_s);
     const QDeadlineTimer patience(inquest.deadline.remainingTime() / 2);
@@ -150,11 +143,12 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
         co_await attempt(passComparison(inquest, trail));
     }
     if (trail.suspect() || trail.end().kind > seek::Link::Kind::Initial || !trail.chain.listsAll) {
-        co_await blameFirstNan(inquest);
+        co_await showFirstNan(inquest);
         const Trail first{inquest.session.origin.chain()};
         explain::Verdict& lead = inquest.verdicts.back();
         if (std::ranges::count(trail.chain.links, firstPlace, &OriginLink::placeText) !=
             0) { // the chain ties it to the symptom
+            lead.reachesSymptom = true;
             inquest.verdicts.splice(std::prev(inquest.verdicts.end(), 2), inquest.verdicts,
                                     std::prev(inquest.verdicts.end()));
         }
@@ -183,26 +177,12 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     co_await nameOperands(inquest, trail);
     update();
     const QString operation = QString::fromStdString(trail.chain.answer.computation.exception);
-    verdict.blame = Blame::Cause;
+
     verdict.claim = u"The %1%2 comes from this statement, whose operands are finite%3."_s.arg(
         inquest.result.kind == explain::Symptom::Nan ? (isBinary ? u"written "_s : u"printed "_s) : QString(),
         printed.choice.scalar.text(),
         operation.isEmpty() ? QString() : u". It is computed from "_s + operation);
     verdict.steps.first().text += u", with "_s + trail.operandsText();
-    experiment::Request request = cure.request;
-    request.change = trail.changeOfStore(
-        trail.end().cell.bytes.size() == sizeof(float) ? bytesOfOne<float>() : bytesOfOne<double>());
-    const experiment::Trial trial = co_await inquest.test(trail.end().rank, request);
-    if (const QString success = cure.judge(trial); !success.isEmpty()) {
-        const QString text =
-            u"In a replay in which this result is 1, rank %1 %2."_s.arg(rankText(trail.end().rank), success);
-        if (trail.witness.sent.event == 0) {
-            verdict.experiment = text;
-        } else {
-            verdict.evidence = text + u" The rest of the way to the output was not tested."_s;
-        }
-    }
-    co_await doubtLateNan(inquest, verdict, trail);
     // Zeros make quotients fail, and negative numbers roots and logarithms.
     QVector<OriginChoice> operands = trail.values();
     std::ranges::stable_sort(operands, {}, [](const OriginChoice& one) {
@@ -222,7 +202,8 @@ namespace {
 /// Keeps a text as the symptom for the case that no search can tell whether it is a number.
 class SuspectedNan {
   public:
-    SuspectedNan(Inquest& inquest, QString symptom) : m_inquest(inquest), m_symptom(std::move(symptom)) {}
+    SuspectedNan(Inquest& inquest, QString symptom, const QString& line)
+        : m_inquest(inquest), m_symptom(std::move(symptom)), m_isRefuted(!hasNanInNumberPlace(line)) {}
     ~SuspectedNan() {
         if (!m_isRefuted) {
             accept();
@@ -232,19 +213,26 @@ class SuspectedNan {
     SuspectedNan& operator=(const SuspectedNan&) = delete;
 
     void accept() { m_inquest.setSymptom(explain::Symptom::Nan, m_symptom); }
-    /// The text can be a word, or the rest of an earlier run. That is assumed if no rank has made a NaN.
-    Task<> settleByFirstNan(const QString& whyNotFollowed) {
-        m_inquest.note(u"%1 That was not followed: %2"_s.arg(m_symptom, whyNotFollowed));
-        const Status made = co_await attempt(blameFirstNan(m_inquest));
-        const NanList& scanned = m_inquest.session.origin.nans();
-        m_isRefuted = !made && scanned.complete && scanned.operations.isEmpty() && scanned.notes.isEmpty();
+    /// `line` has the text, which no replay has seen formatted. It counts only if it is no word of the
+    /// program or of its input, and if the run may have computed a NaN.
+    Task<> settle(QString line, QString whyNotFollowed) {
+        m_isRefuted = co_await isLiteralNan(m_inquest, line);
+        if (!m_isRefuted) {
+            const Status made = co_await attempt(showFirstNan(m_inquest));
+            m_isRefuted = !made && makesNoNan(m_inquest.session.origin.nans());
+        }
+        m_inquest.note(
+            m_isRefuted
+                ? u"%1 That was taken for a word, since no rank is known to format such a number"_s.arg(
+                      m_symptom)
+                : u"%1 That was not followed: %2"_s.arg(m_symptom, whyNotFollowed));
         co_return Unit{};
     }
 
   private:
     Inquest& m_inquest;
     QString m_symptom;
-    bool m_isRefuted = false;
+    bool m_isRefuted;
 };
 
 explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch& found) {
@@ -281,10 +269,8 @@ explain::Coverage coverageOfOutput(const Inquest& inquest) {
 /// A constant NaN marks missing data, and the type of raw bytes is a guess. So the element counts only if the
 /// run computes a NaN.
 Task<> explainBinaryNan(Inquest& inquest, const explain::WrittenNumber& written) {
-    const Status made = co_await attempt(blameFirstNan(inquest));
-    const NanList& scanned = inquest.session.origin.nans();
-    const bool makesNone = scanned.complete && scanned.operations.isEmpty() && scanned.notes.isEmpty();
-    if (!made && (makesNone || written.element.name.empty())) {
+    const Status made = co_await attempt(showFirstNan(inquest));
+    if (!made && (makesNoNan(inquest.session.origin.nans()) || written.element.name.empty())) {
         inquest.note(
             written.sentence() +
             u" No operation is known to make a NaN, so it was taken for a mark of missing data or for another type, and no further binary file was searched"_s);
@@ -320,11 +306,11 @@ Task<> explainWrittenNan(Inquest& inquest) {
         co_return Unit{};
     }
     const explain::WrittenNumber& written = *found.first;
-    SuspectedNan suspected(inquest, written.sentence());
+    SuspectedNan suspected(inquest, written.sentence(), written.text);
     const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
     if (!printed) {
         const QString why = printed.error().text;
-        co_return co_await suspected.settleByFirstNan(why);
+        co_return co_await suspected.settle(written.text, why);
     }
     suspected.accept();
     co_return co_await followNan(inquest, printed.value());
@@ -335,16 +321,11 @@ Task<PrintedValue> locateNan(Inquest& inquest, const PrintedNan& line) {
     co_return co_await locatePrinted(inquest, line.rank, query, line.number);
 }
 
-Task<> explainPrintedNan(Inquest& inquest) {
-    constexpr std::size_t kMostLines = 6;
-    // An infinity can be a limit or the name of a norm, so NaNs come first.
-    std::vector<PrintedNan> lines = printedNans(inquest, "nan", kMostLines);
-    std::ranges::copy(printedNans(inquest, "inf", kMostLines), std::back_inserter(lines));
+Task<> explainPrintedLines(Inquest& inquest, std::vector<PrintedNan> lines) {
     if (lines.empty()) {
-        inquest.result.coverage.push_back(coverageOfOutput(inquest));
         co_return Unit{};
     }
-    SuspectedNan suspected(inquest, lines.front().sentence);
+    SuspectedNan suspected(inquest, lines.front().sentence, lines.front().text);
     QString why;
     for (const PrintedNan& line : lines) {
         const Result<PrintedValue> printed = co_await attempt(locateNan(inquest, line));
@@ -354,29 +335,86 @@ Task<> explainPrintedNan(Inquest& inquest) {
         }
         why = why.isEmpty() ? printed.error().text : why;
     }
-    co_return co_await suspected.settleByFirstNan(why);
+    co_return co_await suspected.settle(lines.front().text, why);
+}
+
+/// Programs print infinities on purpose. One is a symptom only if it is computed, and printed after the
+/// set-up.
+Task<> explainInfinities(Inquest& inquest, std::vector<PrintedNan> lines) {
+    if (lines.empty()) {
+        co_return Unit{};
+    }
+    const NanList nans = co_await findFirstNans(inquest);
+    std::vector<PrintedNan> suspects;
+    for (std::size_t i = 0; i < lines.size() && !makesNoNan(nans); ++i) {
+        const Result<bool> isEarly = co_await attempt(isPrintedInSetup(inquest, lines[i]));
+        if (!isEarly || !isEarly.value()) {
+            suspects.push_back(lines[i]);
+        }
+    }
+    if (suspects.empty() && hasNanInNumberPlace(lines.front().text)) {
+        const QString reason = makesNoNan(nans) ? u"No operation computes an infinity"_s
+                                                : u"The infinity appears only in the set-up"_s;
+        inquest.result.facts.push_back(
+            {explain::Fact::Kind::Nan,
+             u"%1 %2, so it can be intended; `--number` follows it."_s.arg(lines.front().sentence, reason)});
+    }
+    co_return co_await explainPrintedLines(inquest, suspects);
 }
 
 } // namespace
+
+Task<> listOtherNan(Inquest& inquest) {
+    using enum explain::Symptom;
+    const explain::Explanation& result = inquest.result;
+    if (inquest.hasSoughtNans || result.kind == None || result.kind == Killed ||
+        hasNanInNumberPlace(result.symptom)) {
+        co_return Unit{};
+    }
+    const std::vector<PrintedNan> printed = printedNans(inquest, "nan", 1);
+    if (!printed.empty() && hasNanInNumberPlace(printed.front().text)) {
+        if (inquest.ending.kind == None) { // otherwise it is among the facts of the ending
+            co_await locateNan(inquest, printed.front());
+            inquest.setSymptom(Nan, printed.front().sentence);
+        }
+        co_return Unit{};
+    }
+    const FileFindings journal = co_await listWrittenFiles(inquest);
+    const explain::FileSearch found = co_await searchFiles(inquest, journal.outputs, false);
+    if (found.first && (!found.first->element.name.empty() || hasNanInNumberPlace(found.first->text))) {
+        inquest.result.facts.push_back({explain::Fact::Kind::Nan, found.first->sentence()});
+    }
+    co_return Unit{};
+}
 
 Task<> explainNan(Inquest& inquest) {
     const auto isFound = [&inquest] {
         return inquest.result.kind == explain::Symptom::Nan || !inquest.verdicts.empty();
     };
     inquest.setActivity(u"following the NaN"_s);
-    co_await explainPrintedNan(inquest);
+    constexpr std::size_t kMostLines = 6;
+    const std::vector<PrintedNan> printed = printedNans(inquest, "nan", kMostLines);
+    const std::vector<PrintedNan> infinities = printedNans(inquest, "inf", kMostLines);
+    if (printed.empty() && infinities.empty()) {
+        inquest.result.coverage.push_back(coverageOfOutput(inquest));
+    }
+    inquest.hasSoughtNans = true;
+    co_await explainPrintedLines(inquest, printed);
+    if (!isFound()) {
+        co_await explainInfinities(inquest, infinities);
+    }
     if (!isFound()) {
         co_await explainWrittenNan(inquest);
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
     if (!isFound() && sent != inquest.findings.end()) {
         inquest.setSymptom(explain::Symptom::Nan, sent->text);
-        co_await blameFirstNan(inquest);
+        co_await showFirstNan(inquest);
     }
     // No chain has led to an operation, as in a program without debug information.
     const NanList nans = inquest.session.origin.nans();
     if (isFound() && !nans.operations.isEmpty() && !inquest.verdicts.empty() &&
-        inquest.verdicts.front().blame == Blame::None) {
+        !std::ranges::all_of(inquest.verdicts, &explain::Verdict::reachesSymptom)) {
         co_await explainGrowthBeforeNan(inquest, nans);
         co_await explainGrowthOfMessages(inquest, nans.operations.first().link.rank);
     }

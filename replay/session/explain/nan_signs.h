@@ -11,13 +11,24 @@ struct PrintedNan {
     RankId rank{0};
     QString number;
     QString sentence;
+    QString text;
 };
-/// The first lines with a number that is spelt with this word, "nan" or "inf".
+/// The first lines with a number that is spelt with this word, "nan" or "inf". Those in which it reads as a
+/// word come last. Of several lines, one is the latest.
 [[nodiscard]] std::vector<PrintedNan> printedNans(const Inquest& inquest, const char* word, std::size_t most);
+
+/// The line has a NaN or an infinity that does not read as a word.
+[[nodiscard]] bool hasNanInNumberPlace(const QString& line);
+/// Each NaN or infinity of the line reads as a word, or stands with the word before it in the program or its
+/// input.
+Task<bool> isLiteralNan(Inquest& inquest, QString line);
+/// The rank's time loop, or all its messages and reductions, come after the line.
+Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line);
+[[nodiscard]] bool makesNoNan(const NanList& scanned);
 
 /// Adds the first operation that has made one as a fact, or else what the search has covered.
 Task<NanList> addFirstNanFact(Inquest& inquest);
-/// The same search without a fact. No rank moves.
+/// The same search without a fact. It runs once, and no rank moves.
 Task<NanList> findFirstNans(Inquest& inquest);
 
 } // namespace stopline::replay

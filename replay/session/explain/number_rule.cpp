@@ -22,7 +22,7 @@ bool isInCollective(const Timeline& timeline, const OriginLink& link) {
 
 /// For a value from a message. Tells whether the owner had assigned it again when it came to the user's
 /// statement itself.
-Task<bool> blameStaleCopy(Inquest& inquest, const DependenceGraph::Bridge& bridge) {
+Task<bool> stateAgeOfCopy(Inquest& inquest, const DependenceGraph::Bridge& bridge) {
     constexpr int kNear = 6; // farther away, a lagging value is more often meant
     const Trail& trail = bridge.trail;
     const QVector<OriginLink>& links = trail.chain.links;
@@ -42,17 +42,13 @@ Task<bool> blameStaleCopy(Inquest& inquest, const DependenceGraph::Bridge& bridg
         co_return false;
     }
     const seek::Link& store = answer.value().links.front();
-    explain::Verdict& verdict = inquest.verdicts.emplace_front(explain::Verdict{
-        u"This statement reads a stale ghost cell. Its owner has changed the value since the last exchange."_s});
-    verdict.blame = Blame::Cause;
+    explain::Verdict& verdict = inquest.addObservation(
+        u"This statement reads a received copy whose owner has changed the value since the last exchange. The older value can be intended."_s);
     verdict.add(
         inquest.stepAt(links.first().rank, bridge.user, Step::Role::Cause, u"reads "_s + sent->value));
     verdict.add(Step::of(*sent, Step::Role::Input));
     verdict.add(inquest.stepAt(sent->rank, store.spot, Step::Role::Input,
                                u"changed to "_s + trail.last.scalar.format(store.value)));
-    if (const DependenceGraph::Node* reader = inquest.graph->nodeAt(verdict.steps.first().location)) {
-        inquest.graph->addPath(verdict, reader->path);
-    }
     co_return true;
 }
 
@@ -79,19 +75,20 @@ Task<> judgeDependences(Inquest& inquest) {
         inquest.verdicts.push_front(*verdict);
         co_return Unit{};
     }
+    inquest.verdicts.push_front({u"The number is computed here, from these inputs."_s});
+    co_await addComputation(*graph, inquest.verdicts.front());
     for (const DependenceGraph::Bridge& bridge : graph->bridges()) {
-        const bool isStale = co_await blameStaleCopy(inquest, bridge);
-        if (isStale) {
+        const bool isOld = co_await stateAgeOfCopy(inquest, bridge);
+        if (isOld) {
             co_return Unit{};
         }
     }
-    inquest.verdicts.push_front({u"The number is computed here, from these inputs."_s});
     inquest.result.coverage.push_back(
         {u"a stale ghost cell, unset memory or an integer overflow"_s,
          {},
          {{u"none shows in %1 statements that the number depends on, but only samples of the messages and of distant values were followed. A good run (`--reference`) lets the search choose among all"_s
                .arg(graph->nodes().size())}}});
-    co_return co_await addComputation(*graph, inquest.verdicts.front());
+    co_return Unit{};
 }
 
 Task<> explainWrittenNumber(Inquest& inquest) {

@@ -1,12 +1,15 @@
 #include "replay/session/explain/result_comparison.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/debuginfo/elf_file.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/files/file_check.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/written_values.h"
+#include "replay/session/jobs/job_files.h"
 #include "tracelib/format/control/varied_replay.h"
 
+#include <QDir>
 #include <QMap>
 
 namespace stopline::replay {
@@ -17,6 +20,11 @@ using explain::OutputDifference;
 using trace::varied::kVariations;
 
 namespace {
+
+/// For a file that only one run has written.
+bool isCacheName(const QString& name) {
+    return QDir::isAbsolutePath(name) || name.contains(u"__pycache__/");
+}
 
 QString binaryDifferenceText(const QString& subject, const OutputDifference& difference) {
     const data_files::Element& element = difference.data.element;
@@ -29,13 +37,8 @@ QString binaryDifferenceText(const QString& subject, const OutputDifference& dif
     if (!difference.data.mismatch.empty()) {
         return subject + u' ' + QString::fromStdString(difference.data.mismatch);
     }
-    QString text = u"%1 differs from byte %2 on"_s.arg(subject, QString::number(difference.position));
-    if (element.isReal()) {
-        text += u". Read as a %1, byte %2 has %3"_s.arg(
-            element.type == data_files::Element::Type::Float ? u"float"_s : u"double"_s,
-            QString::number(element.offset), values);
-    }
-    return text;
+    // The type of raw bytes is a guess, so only a replay of the write can give the value.
+    return u"%1 differs from byte %2 on"_s.arg(subject, QString::number(difference.position));
 }
 
 } // namespace
@@ -96,12 +99,20 @@ Task<> ResultComparison::open() {
             const agent::Hello& own = live->link()->hello();
             m_directory = rank == 0 ? own.directory : m_directory;
             sameThreads = sameThreads && own.threads == good.threads;
+            if (rank == 0) {
+                const std::string build =
+                    debuginfo::ElfFile(toNative(QDir(own.directory).filePath(own.program))).buildId();
+                m_hasSameProgram = build.empty()
+                                       ? toNative(own.program) == good.program
+                                       : std::ranges::count(good.modules, build, &CodeModule::build) != 0;
+            }
             m_rules.names << own.program << fromNative(good.program) << own.directory
                           << fromNative(good.directory) << own.host << fromNative(good.host)
                           << fromNative(own.command.substr(0, own.command.find('\0')))
                           << fromNative(good.command.empty() ? std::string() : good.command.front());
         }
     }
+    m_rules.ranks = {m_good.file().rankCount(), m_inquest.timeline().rankCount()};
     m_rules.names.removeDuplicates();
     std::ranges::stable_sort(m_rules.names, std::greater(), [](const QString& name) { return name.size(); });
     using enum explain::OutputRules::Pairing;
@@ -129,8 +140,11 @@ void ResultComparison::dropExpected(OutputComparison& found, const OutputName& n
     found.differences.removeIf([&](const OutputDifference& one) {
         const bool isCount =
             one.kind == OutputDifference::Kind::Integer && !hasSameLayout() && !isReduced(one);
-        if (isCount && m_coverage.firstCount.isEmpty()) {
+        if (isCount && name.stream != 0 && m_messages.restart && m_coverage.firstCount.isEmpty()) {
             m_coverage.firstCount = one.line;
+        } else if (isCount && found.doubt.isEmpty()) {
+            found.doubt = u"it has %1 instead of %2 in \"%3\", and integers can depend on the layout"_s.arg(
+                one.number, one.goodNumber, explain::elided(one.line.simplified(), 100));
         }
         return isCount || (one.kind == OutputDifference::Kind::Text && name.stream == 2);
     });
@@ -142,7 +156,7 @@ Task<> ResultComparison::varyPeers(RankId rank, QString line) {
     static const QRegularExpression kDuration(uR"(elapsed|wall|cpu|took|\d ?(m?s|secs?|seconds)\b)"_s,
                                               QRegularExpression::CaseInsensitiveOption);
     const bool mayPassReadings =
-        !m_messages.sameRanks || line.contains(kDuration) ||
+        isRepetition() || !m_messages.sameRanks || line.contains(kDuration) ||
         std::ranges::any_of(m_messages.differences, [](const compare::Difference& one) {
             return !one.reduction && one.bytes <= trace::varied::kMostMessageBytes;
         });
@@ -182,6 +196,16 @@ Task<OutputComparison> ResultComparison::compareOutput(QVector<RankId> writers, 
         const std::function<OutputComparison()> work = comparisonOf(writers, name, own);
         found = co_await Inquest::inBackground(work);
         dropExpected(found, name);
+        if (name.stream == 2 || (name.stream == 1 && m_messages.restart)) {
+            found.doubt.clear();
+        }
+        // A doubt is worth one round, since a date or a process id can be all that differs.
+        if (found.differences.isEmpty() &&
+            (!found.doubt.isEmpty() || (!found.gap.isEmpty() && found.agreeing != 0)) &&
+            variants < kVariations && !m_deadline.hasExpired()) {
+            co_await m_good.vary(rank, m_deadline);
+            continue;
+        }
         // Rounded timers can keep their values by chance, so the rounds go on while they explain more.
         const bool endsRound = variants != 0 && variants % kVariations == 0;
         if (found.differences.isEmpty() || variants == kMostVariants ||
@@ -245,6 +269,8 @@ Task<> ResultComparison::compareStreams(RankId rank) {
         const OutputComparison found = co_await compareOutput(writers, name, bytes);
         if (!found.differences.isEmpty()) {
             m_found.push_back({rank, name, found.differences.first()});
+        } else if (!found.doubt.isEmpty() && m_coverage.doubt.isEmpty()) {
+            m_coverage.doubt = u"The output of rank %1 differs: %2"_s.arg(rankText(rank), found.doubt);
         }
     }
     m_coverage.ranks << rank;
@@ -266,13 +292,44 @@ Task<QString> ResultComparison::loadAllRanks() {
     co_return QString();
 }
 
+// Fortran opens its inputs for writing too, and libraries keep caches.
+QStringList ResultComparison::filledGoodFiles() const {
+    QStringList names;
+    for (const auto& [rank, results] : m_good.ranks()) {
+        for (const auto& [name, copy] : results.files) {
+            if (QFileInfo(copy.path).size() != 0 && !isCacheName(name)) {
+                names << name;
+            }
+        }
+    }
+    names.removeDuplicates();
+    return names;
+}
+
+/// A replay keeps the copies of removed files. Each file that this run has removed accounts for one.
+Task<> ResultComparison::doubtUnwritten(QStringList names) {
+    Future<FileFindings> listed;
+    m_inquest.files.listOutputs(listed.handler());
+    const FileFindings journal = co_await listed;
+    const std::function<QStringList()> list = std::bind_front(explain::oldestFirst, journal.outputs);
+    const QStringList existing = co_await Inquest::inBackground(list);
+    if (journal.listsAll && !m_messages.restart && !replaysRecording(m_inquest) &&
+        names.size() > journal.outputs.size() - existing.size()) {
+        for (const QString& name : std::as_const(names)) {
+            m_coverage.files.doubts.push_back({name, u"this run has not written it"_s});
+        }
+    }
+    co_return Unit{};
+}
+
 Task<> ResultComparison::compareFiles() {
     const FileFindings journal = co_await listWrittenFiles(m_inquest);
     for (const QString& file : journal.remoteOutputs) {
-        m_coverage.otherFiles.push_back({file, u"it lies on another host's own disk"_s});
+        m_coverage.files.gaps.push_back({file, u"it lies on another host's own disk"_s});
     }
     if (journal.outputs.isEmpty()) {
-        co_return Unit{};
+        const QStringList all = filledGoodFiles();
+        co_return co_await doubtUnwritten(all);
     }
     const QString obstacle = co_await loadAllRanks();
     const QMap<QString, QVector<RankId>> writersByFile(m_good.writersByFile());
@@ -282,31 +339,47 @@ Task<> ResultComparison::compareFiles() {
     }
     const QSet<QString> uneven =
         hasSameLayout() ? QSet<QString>() : explain::unevenSeries(names, writersByFile.keys());
+    QStringList unwritten = filledGoodFiles();
+    const QHash<QString, QString> renamed = explain::pairRenamed(names, unwritten);
+    for (auto pair = renamed.begin(); pair != renamed.end(); ++pair) {
+        m_rules.names << QFileInfo(pair.key()).fileName() << QFileInfo(pair.value()).fileName();
+    }
     for (const QString& path : journal.outputs) {
         const OutputName name = OutputName::ofFile(path, m_directory);
-        const QVector<RankId> writers = writersByFile.value(name.file);
-        OutputComparison found{.gap = obstacle.isEmpty() ? u"the good run has not written it"_s : obstacle};
+        const OutputName goodName{0,
+                                  writersByFile.contains(name.file) ? name.file : renamed.value(name.file)};
+        const QVector<RankId> writers = writersByFile.value(goodName.file);
+        unwritten.removeOne(goodName.file);
+        OutputComparison found{.gap = obstacle, .doubt = u"the good run has not written it"_s};
         if (obstacle.isEmpty() && !writers.isEmpty()) {
             const QByteArray own = QByteArray::fromStdString(toNative(path));
-            found = co_await compareOutput(writers, name, own);
+            found = co_await compareOutput(writers, goodName, own);
             m_coverage.hasReadFile |= found.agreeing != 0;
+        } else if (name.file.contains(u"__pycache__/")) {
+            continue;
         }
-        if (!found.differences.isEmpty() && (m_messages.restart || uneven.contains(name.file))) {
+        if (!writers.isEmpty() && goodName.file != name.file) { // the pairing can be wrong
+            m_inquest.noteAbout(u"Files with other names were paired: %1"_s,
+                                u"%1 with %2"_s.arg(name.file, goodName.file));
+            m_coverage.files.add(name.file, found);
+            continue;
+        }
+        const bool differs = !found.differences.isEmpty() ||
+                             (found.hasOtherBytes && (!found.doubt.isEmpty() || !found.gap.isEmpty()));
+        if (differs && (m_messages.restart || uneven.contains(name.file))) {
             found = {.gap = m_messages.restart ? "it differs, but a restart writes other parts"_L1
                                                : explain::kUnevenSeries};
         }
         if (!found.differences.isEmpty()) {
             m_found.push_back({writers.first(), name, found.differences.first()});
             if (found.differences.first().isReal() && !found.differences.first().isFaint()) {
-                break;
+                co_return Unit{};
             }
-        } else if (found.gap.isEmpty()) {
-            ++m_coverage.files;
         } else {
-            m_coverage.otherFiles.push_back({name.file, found.gap});
+            m_coverage.files.add(name.file, found);
         }
     }
-    co_return Unit{};
+    co_return co_await doubtUnwritten(unwritten);
 }
 
 Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
@@ -327,7 +400,7 @@ Task<std::optional<DifferingResult>> ResultComparison::findDifference() {
         co_await compareFiles();
     }
     m_coverage.hasTimedOut =
-        m_deadline.hasExpired() && !(m_coverage.otherRanks.isEmpty() && m_coverage.otherFiles.empty());
+        m_deadline.hasExpired() && !(m_coverage.otherRanks.isEmpty() && m_coverage.files.gaps.empty());
     co_return m_found.empty() ? std::nullopt : std::optional(std::ranges::min(m_found, {}, kindOf));
 }
 
@@ -337,7 +410,13 @@ Task<bool> ResultComparison::variesByItself(const compare::Difference& differenc
         co_return false;
     }
     const RankId rank = difference.good.rank;
+    // The result of a gather has one block of each rank, but the sender's own data begins at 0.
+    const quint64 blocks = difference.call.function == trace::FunctionId::Gather ||
+                                   difference.call.function == trace::FunctionId::Allgather
+                               ? quint64(m_good.file().rankCount())
+                               : 1;
     const auto varies = [&](quint64 offset, quint64 bytes) {
+        offset %= std::max<quint64>(difference.goodBytes / blocks, 1);
         const quint64 end = difference.good.event.value() + 1;
         const auto& words = m_good.ranks().at(rank).varyingWords;
         return words.lower_bound({end, offset / 4 * 4}) != words.lower_bound({end, offset + bytes});

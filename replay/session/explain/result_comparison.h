@@ -3,6 +3,7 @@
 
 #include "replay/causes/compare/report.h"
 #include "replay/causes/explanation/written_numbers.h"
+#include "replay/session/explain/file_tally.h"
 #include "replay/session/explain/good_results.h"
 #include "replay/session/explain/inquest.h"
 
@@ -28,20 +29,20 @@ class ResultComparison {
   public:
     struct Coverage {
         QVector<RankId> ranks; ///< whose output was compared
-        qsizetype files = 0;
+        FileTally files;
         bool hasReadFile = false; ///< some of its values agree
         qsizetype agreeing = 0;   ///< as in explain::OutputComparison, like the next two
         qsizetype varying = 0;
         QString firstVarying;
         QString firstCount;         ///< a line whose integer may differ because of the layout
         QVector<RankId> otherRanks; ///< whose output was not compared
-        std::vector<explain::FileGap> otherFiles;
-        QString error;            ///< of a replay
-        bool mayVary = false;     ///< a difference remains, but not all variations have run to the end
-        bool hasTimedOut = false; ///< with results left to compare
+        QString doubt;              ///< about the output
+        QString error;              ///< of a replay
+        bool mayVary = false;       ///< a difference remains, but not all variations have run to the end
+        bool hasTimedOut = false;   ///< with results left to compare
 
         [[nodiscard]] bool isComplete() const {
-            return agreeing + varying > 0 && otherRanks.isEmpty() && otherFiles.empty();
+            return agreeing + varying > 0 && otherRanks.isEmpty() && files.gaps.empty();
         }
     };
 
@@ -53,11 +54,18 @@ class ResultComparison {
     Task<std::optional<DifferingResult>> findDifference();
     /// True if the differing values come from a clock, a seed or a process id.
     Task<bool> variesByItself(const compare::Difference& difference);
+    /// Both runs have the same executable, input and layout, so only a reading or a race can set them apart.
+    [[nodiscard]] bool isRepetition() const {
+        return m_hasSameProgram && m_inquest.hasEqualInput && hasSameLayout();
+    }
     [[nodiscard]] const Coverage& coverage() const { return m_coverage; }
 
   private:
     Task<> compareStreams(RankId rank);
     Task<> compareFiles();
+    /// `names` are files of the good run without a counterpart.
+    Task<> doubtUnwritten(QStringList names);
+    [[nodiscard]] QStringList filledGoodFiles() const;
     /// Returns why the files cannot be compared, or an empty text.
     Task<QString> loadAllRanks();
     /// `own` has the bytes of a stream, or the path of a file.
@@ -78,6 +86,7 @@ class ResultComparison {
     const compare::Tolerance m_tolerance;
     explain::OutputRules m_rules;
     QString m_directory;
+    bool m_hasSameProgram = false;
     GoodResults m_good;
     Coverage m_coverage;
     std::vector<DifferingResult> m_found;

@@ -15,6 +15,10 @@ Task<> explainMisuse(Inquest& inquest);
 Task<> explainLoop(Inquest& inquest);
 Task<> explainNumber(Inquest& inquest);
 
+/// These two add symptoms beside the explained one. They follow no chain.
+void listOtherMisuse(Inquest& inquest);
+Task<> listOtherNan(Inquest& inquest);
+
 /// Adds the origin of a NaN or an infinity that the program has printed or tested.
 Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary = false);
 /// Adds the computation of a wrong number, without a good run.

@@ -41,7 +41,7 @@ bool isTiedToSymptom(const Inquest& inquest, const Finding& finding) {
         return sideAt(finding, place) != finding.sides.end();
     };
     return std::ranges::any_of(inquest.failedStack(), hasSideAt) ||
-           (!inquest.verdicts.empty() &&
+           (!inquest.verdicts.empty() && inquest.verdicts.front().reachesSymptom &&
             std::ranges::any_of(inquest.verdicts.front().steps, hasSideAt, &Step::location));
 }
 
@@ -119,6 +119,7 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
         explain::Verdict& verdict = addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
         const bool reaches = pathToSymptom(inquest, found[i]) != nullptr;
         if (!isTied && reaches) { // but the graph folds a line's executions
+            verdict.reachesSymptom = true;
             verdict.claim =
                 found[i].text +
                 u" Values of that statement reach the symptom, but no experiment shows that this matters."_s;
@@ -154,8 +155,9 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
     constexpr std::size_t kMostSides = 3;
     const qsizetype blamed = finding.sides.size() > 1 && isDisagreement(finding) ? 2 : 1;
     explain::Verdict& verdict =
-        isTied ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
-               : inquest.addLead(finding.text + u" No chain or experiment ties this to the symptom."_s);
+        isTied
+            ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
+            : inquest.addObservation(finding.text + u" No chain or experiment ties this to the symptom."_s);
     for (const FindingSide& side :
          std::span(finding.sides).first(std::min(finding.sides.size(), kMostSides))) {
         verdict.add(

@@ -86,6 +86,9 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
     if (written.element.type == data_files::Element::Type::Integer) {
         co_return failure(u"only the floating-point elements of a file can be followed"_s);
     }
+    if (written.number.startsWith(u'*')) {
+        co_return failure(u"the number is too wide for its field, so its value is unknown"_s);
+    }
     std::optional<PrintedValue> best;
     experiment::WriteFit bestFit;
     for (int number = 0; number < inquest.timeline().rankCount() && !(best && written.isText()); ++number) {
@@ -101,8 +104,9 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
     }
     if (!best) {
         co_return failure(u"no rank passes %1 to %2 before its last MPI call"_s.arg(
-            written.number, written.isText() ? u"printf, a C++ stream or a Fortran unit"_s
-                                             : u"a known function that writes files"_s));
+            written.isText() || !written.element.name.empty() ? written.number : u"these bytes as a number"_s,
+            written.isText() ? u"printf, a C++ stream or a Fortran unit"_s
+                             : u"a known function that writes files"_s));
     }
     if (!written.isText()) {
         best->step.text = written.number + u" written"_s;
@@ -133,16 +137,6 @@ Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const Diffe
         }
     }
     co_return failure(u"no rank writes both values from the same place"_s);
-}
-
-void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps) {
-    constexpr std::size_t kMostNamed = 5;
-    for (std::size_t i = 0; i < std::min(gaps.size(), kMostNamed); ++i) {
-        inquest.note(u"The file %1 could not be compared in full: %2"_s.arg(gaps[i].file, gaps[i].reason));
-    }
-    if (gaps.size() > kMostNamed) {
-        inquest.note(u"In all, %1 files could not be compared in full"_s.arg(gaps.size()));
-    }
 }
 
 void noteComparisonTimeout(Inquest& inquest) {

@@ -21,8 +21,6 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
 struct DifferingResult;
 /// For a number in a file, if both runs make the same calls.
 Task<parting::Both<OriginChoice>> locateBothWrites(Inquest& inquest, const DifferingResult& result);
-/// Names the first few files that could not be compared.
-void noteUncomparedFiles(Inquest& inquest, const std::vector<explain::FileGap>& gaps);
 /// Marks an answer without a symptom as undecided.
 void noteComparisonTimeout(Inquest& inquest);
 

@@ -112,7 +112,7 @@ class Tests(Case):
         self.build("clang", "flang_basics.f90", "-O0", "-fopenmp")
         self.assertEqual(self.races(), [(self.at("RACE"), "total")])
         self.assertRegex(self.stopline("explain", *APP, code=None),
-                         rf"cause .*{self.at('ROOT')} .* with x\(3\) = -5\n(.*\n)+.* input .*{self.at('LOWER')} ")
+                         rf"traced .*{self.at('ROOT')} .* with x\(3\) = -5\n(.*\n)+.* input .*{self.at('LOWER')} ")
 
     def check_variables(self):
         self.build("clang", "flang_basics.f90", "-O0", "-fopenmp")

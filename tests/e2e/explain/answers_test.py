@@ -46,7 +46,7 @@ class Tests(explain_test.Tests):
         self.assertEqual(self.fact("stack")["frames"][1]["values"]["speed"], "-nan(0x8000000000000)")
         self.assertEqual(self.sources("nan"), ["const double speed = mass / mass;"])
         self.explain(*job(self.build("own_checks.cpp", ('has("nan") && ', ""), name="plain"), "nan"))
-        self.expect("lead", "SPEED")
+        self.expect_traced("SPEED")
         self.explain(*job(program, "flag"))
         self.assertEqual(self.sources("nan"), ["const double speed = mass / mass;"])
         self.expect_traced("bad != 0", "MPI_Allreduce")
@@ -95,15 +95,15 @@ class Tests(explain_test.Tests):
         program = self.build("unrelated_race_goes_first.f90", options="-O2 -fopenmp")
         self.explain("--number", "charge =", *job(program, ranks=1))
         self.assertIn("in an integer power", self.expect("lead", "BUG")["claim"])
-        self.assertIn("No chain or experiment ties this to the symptom", self.reply["verdicts"][1]["claim"])
+        self.assertIn("No chain or experiment ties this to the symptom", self.expect_observation()["text"])
 
     def test_nan_of_a_high_rank(self):
         self.explain(*job(self.build("high_rank_nan.c"), 17, ranks=18))
-        self.assertEqual(self.expect("confirmed", "sqrt", "the fault")["steps"][0]["rank"], 17)
+        self.assertEqual(self.expect_traced("sqrt", "the fault")["steps"][0]["rank"], 17)
 
     def test_input_older_than_the_log(self):
         self.explain("--log-size", "32M", *job(self.build("late_setup.c"), 2000, 1000, ranks=4))
-        self.expect("lead", "sqrt(room)")
+        self.expect_traced("sqrt(room)")
         self.assertIn("on ranks 0-3, the start of the history is lost", self.reply["notRuledOut"][0])
 
     def test_lost_history(self):

@@ -61,13 +61,13 @@ class Tests(ExplainCase):
 
     def test_row_left_out_of_a_uniform_field(self):
         self.explain(*self.layouts(PLATE, SHORT_WALL, ("kScale * (2 +", "0 * (2 +")))
-        self.assertIn("184 bytes on all ranks together, against 192", self.expect_traced("WALL")["claim"])
+        self.assertIn("184 bytes on all ranks together, against 192", self.expect_observation()["text"])
 
     def test_row_left_out_of_integers(self):
         self.explain(*self.layouts(PLATE, SHORT_WALL, ("double real", "long real"), ("(real)0.15", "2"),
                                    ("double part", "long part"), ("double energy", "long energy"), ("(double)v", "v"),
                                    ("1, MPI_DOUBLE", "1, MPI_LONG"), ("%.8e", "%ld")))
-        self.assertIn("184 bytes on all ranks together, against 192", self.expect_traced("WALL")["claim"])
+        self.assertIn("184 bytes on all ranks together, against 192", self.expect_observation()["text"])
 
     def test_sum_counts_terms_twice(self):
         twice = "for (int n = 0; n <= (rank > 0 && k == 1); ++n) part +="
@@ -98,7 +98,7 @@ class Tests(ExplainCase):
 
     def test_nan_through_maxval(self):
         self.explain(*self.case("nan_through_maxval.f90"))
-        self.assertEqual(self.expect("lead", "BUG")["steps"][0]["rank"], 1)
+        self.assertEqual(self.expect_traced("BUG")["steps"][0]["rank"], 1)
 
     def test_unset_local(self):
         self.explain(*self.case("unset_local_has_stale_pointer.c"))
@@ -159,7 +159,7 @@ class Tests(ExplainCase):
 
     def test_number_that_a_helper_formats(self):
         self.explain(*self.case("column_writer.cpp", options="-O0"))
-        self.assertIn("0 / 0", self.expect("confirmed", "MEAN")["claim"])
+        self.assertIn("0 / 0", self.expect_traced("MEAN")["claim"])
 
     def test_graph_of_stored_runs(self):
         program = *self.case("far_causes.c", ("if (strcmp(fault, \"announced\") == 0 && field[30] > 0)",

@@ -59,3 +59,16 @@ class ExplainCase(Case):
     def expect_no_symptom(self, *arguments):
         reply = self.explain(*arguments, code=0)
         self.assertEqual((reply["result"], reply["verdicts"]), ("no symptom", []))
+
+    def expect_undecided(self, *arguments):
+        """Returns the reason."""
+        self.reply = json.loads(re.findall('^{".*', self.stopline("explain", "--json", *arguments, code=2), re.M)[0])
+        self.assertEqual((self.reply["result"], self.reply["verdicts"]), ("could not decide", []), self.reply)
+        return self.reply["incomplete"]
+
+    def expect_observation(self, statement=""):
+        """Returns the first fact with steps."""
+        found = [one for one in self.reply["facts"] if one["kind"] == "observation"]
+        self.assertTrue(found, self.reply)
+        self.assertIn(statement, found[0]["steps"][0]["source"], self.reply)
+        return found[0]

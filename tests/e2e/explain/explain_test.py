@@ -114,7 +114,7 @@ class Tests(ExplainCase):
 
     def test_nan_from_overflow(self):
         self.explain(*job(self.build("heat.c", ("sum / area", "0.0 / (area - 605032704)")), "overflow"))
-        texts = [one["text"] for one in self.expect("confirmed", "MEAN", "AREA")["steps"]]
+        texts = [one["text"] for one in self.expect_traced("MEAN", "AREA")["steps"]]
         self.assertIn("area: 605032704 assigned, after the 32-bit overflow of 70000 * 70000 in line 57", texts)
 
     def test_return_before_an_exchange(self):
@@ -149,26 +149,26 @@ class Tests(ExplainCase):
 
     def test_nan_from_quotient(self):
         self.fault("nan", "--html", "report.html")
-        self.assertIn("rank 1 sends 10 instead of", self.expect("lead", "DENSITY", "VOLUME")["evidence"])
+        self.assertIn("computed from 0 / 0", self.expect_traced("DENSITY", "VOLUME")["claim"])
         page = (self.folder / "report.html").read_text()
         self.assertIn("&lt;density&gt;", page)
         self.assertRegex(page, "<mark>.*DENSITY</mark>")
 
     def test_nan_after_many_iterations(self):
         self.assertIn("skips iterations", self.fault("lasting")["notes"][0])
-        self.expect("lead", "DENSITY")
+        self.expect_traced("DENSITY")
 
     def test_nan_in_optimised_code(self):
         for source, cause in (("symptoms.c", "DENSITY"), ("root.f90", "sqrt"), ("throws.cpp", "width / width")):
             with self.subTest(source):
                 self.explain(*job(self.build(source, options="-O3"), *["nan"] * source.endswith(".c")))
-                self.expect("confirmed" if source == "throws.cpp" else "lead", cause)  # the others pass a message
+                self.expect_traced(cause)
 
     def test_nan_in_a_file(self):
         for source, line, *arguments in (("profile.f90", 4), ("profile.cpp", 3), ("profile.cpp", 3, "stream")):
             with self.subTest((source, arguments)):
                 self.explain(*job(self.build(source), *arguments))
-                self.expect("confirmed", "/ mass")
+                self.expect_traced("/ mass")
                 self.assertIn(f"Line {line} of speed1.txt", self.reply["symptom"])
         self.expect_no_symptom(*job(self.build("profile.f90", ("3 * rank", "7 * rank"))))
         self.assertIn("A NaN in the job's files so far.", self.reply["ruledOut"])
@@ -179,9 +179,9 @@ class Tests(ExplainCase):
 
     def test_number_from_stale_ghost(self):
         self.explain("--number", "1: ", *job(self.build(STALE)))
-        self.expect("lead", "r[i] = u[i + 1]", "1.01 * u[i]")
+        self.assertIn("1.01 * u[i]", str(self.expect_observation("r[i] = u[i + 1]")))
         self.explain("--number", "1: ", *job(self.build(STALE, EXCHANGE)))
-        self.assertNotIn("stale", self.reply["verdicts"][0]["claim"])
+        self.assertNotIn("observation", [one["kind"] for one in self.reply["facts"]])
 
     def other_layout(self, source, *edits):
         program = self.build(source, *edits)
@@ -290,12 +290,12 @@ class Tests(ExplainCase):
         self.assertIn("has not restored u[0]", self.reply["verdicts"][0]["claim"])
 
     def test_recordings(self):
-        for name, cause, role in ("nan", "DENSITY", "cause"), ("skip", "SKIP", "either"), ("null", "OWNERS", "either"):
+        for name, cause, role in ("nan", "DENSITY", "traced"), ("skip", "SKIP", "either"), ("null", "OWNERS", "either"):
             with self.subTest(name):
                 command = "record" if name == "nan" else "check"
                 self.stopline(command, "-o", "run.stopline", *job(self.build("symptoms.c"), name), code=None)
                 self.explain("run.stopline")
-                self.assertIn("In a replay", self.expect("lead", cause, role=role)["evidence"])
+                self.assertEqual("In a replay" in str(self.expect("lead", cause, role=role)), role == "either")
 
     def test_verb_and_budget(self):
         output = self.script("-explain; run; wait exited; explain budget 0.001; explain; goto-step 1; "

@@ -45,7 +45,7 @@ def ask(bad, good=None, same_layout=False):
         Path(folder, "bad").write_bytes(bad)
         Path(folder, "good").write_bytes(good or b"")
         request = (struct.pack("Q", FIND_NAN if good is None else COMPARE) + text("bad") + text("good")
-                   + struct.pack("3Q2d2Q", 0, 0, same_layout, 1e-9, 0, 0, 0))
+                   + struct.pack("3Q2d5Q", 0, 0, same_layout, 1e-9, 0, 0, 0, True, 0, 0))
         reply = io.BytesIO(subprocess.check_output([READER], input=request, cwd=folder, timeout=300))
     answer = SimpleNamespace()
     for name, code in (field.split(":") for field in FIELDS.split()):

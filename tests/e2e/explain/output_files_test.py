@@ -13,9 +13,9 @@ VIEWS = ("subarray.mpi", "indexed.mpi", "struct.mpi")
 SYMPTOMS = {"out.nc": "out.nc:temp[3,5] is 2.1666667 instead of 1.8333334",
             "out.nc4": "out.nc4:temp[3,5] is 2.1666667 instead of 1.8333334",
             "out.txt": "line 31 of out.txt has 2.16666667 instead of 1.83333333",
-            "out.bin": f"byte 232 has {DOUBLES}",
-            "out.unf": f"byte 256 has {DOUBLES}",
-            "subarray.mpi": f"byte 240 has {DOUBLES}"}
+            "out.bin": "out.bin differs from byte 238 on",
+            "out.unf": "out.unf differs from byte 262 on",
+            "subarray.mpi": "subarray.mpi differs from byte 246 on"}
 
 
 class Tests(ExplainCase):
@@ -54,7 +54,7 @@ class Tests(ExplainCase):
         program = self.build("files/wrong_only_in_file.f90", options="-O2 -fno-inline")
         self.record(program, ranks=1)
         self.explain(*REFERENCE, *job(program))
-        self.expect_text("symptom", "field.bin differs from byte 64 on. Read as a double, byte 64 has")
+        self.expect_text("symptom", "field.bin differs from byte 64 on.")
         self.expect_step("BUG")
         fixed = self.build("files/wrong_only_in_file.f90", ("if (ranks > 1) call set_up()", ""), name="fixed",
                            options="-O2 -fno-inline")
@@ -111,7 +111,7 @@ class Tests(ExplainCase):
         self.assertEqual((self.reply["symptom"], self.reply["verdicts"]), (None, []))
         self.expect_text("incomplete", "Gathered data differs")
         self.expect_text("notes", "same values in another order", "blocks.txt could not", "shares.log could not",
-                         "shared file pointer", "In all, 6 files")
+                         "shared file pointer", "part.")
         self.expect_text("notRuledOut", "values in the data gathered at")
 
     def test_netcdf_written_in_turns(self):
@@ -146,10 +146,12 @@ class Tests(ExplainCase):
         program = self.keep_in_folder(*files, "out.unf")
         damaged = self.folder / "good/out.nc4"
         damaged.write_bytes(damaged.read_bytes()[:900])
-        self.expect_no_symptom("--reference", "good", *job(program, *files))
+        self.assertEqual(self.expect_undecided("--reference", "good", *job(program, *files)),
+                         "Wrong results are not ruled out in out.nc, out.nc4.")
         self.expect_text("ruledOut", "Other results in 2 files")
-        self.expect_text("notes", "in the good run, this HDF5 file is damaged", "seems to hold a time",
-                         "out.unf could not be compared in full: this run has not written it")
+        self.expect_text("notes", "in the good run, this HDF5 file is damaged", "clock were left out, as at out.txt:1",
+                         "@ranks differs in whole numbers")
+        self.expect_text("notRuledOut", "out.unf: not written by this run")
         self.assertIn("has overwritten the good file",
                       self.stopline("explain", "--reference", ".", *job(program, "out.bin"), code=2))
 
@@ -168,7 +170,7 @@ class Tests(ExplainCase):
             with self.subTest(file):
                 self.explain(*job(program, file))
                 self.expect_text("symptom", symptom)
-                self.assertIn("FIELD", self.lines("cause"), self.reply)
+                self.assertIn("FIELD", self.lines("traced"), self.reply)
 
     def test_nan_as_a_mark(self):
         program = self.formats(("sqrt(heat) / 3", "cell == 29 ? NAN : heat"))

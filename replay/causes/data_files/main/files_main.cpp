@@ -23,11 +23,11 @@ Answer answerRequest(const Request& request) {
         case Request::Kind::FindNan:
             return all ? findNanInVariables(*all) : findRawNan(request);
         case Request::Kind::Read:
-            return all ? readVariable(request, *all) : readRaw(request);
+            return all && !(isNpy(request.path) && request.variable != kNpyVariable)
+                       ? readVariable(request, *all)
+                       : readRaw(request);
         case Request::Kind::Measure:
             return all ? measureVariables(*all) : measureRaw(request);
-        case Request::Kind::FindFill:
-            return all ? findFillInVariables(*all) : findRawFill(request);
         }
         return {.gap = "stopline-files belongs to another version of Stopline"};
     } catch (const std::exception& error) {

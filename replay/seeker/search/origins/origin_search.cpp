@@ -659,8 +659,13 @@ bool OriginSearch::explainCall(const Found& write) {
             return false;
         }
     }
+    std::string name = call.facts().name;
+    if (name.empty() && caller != nullptr &&
+        caller != write.stack.data()) { // the log does not name the calls of libc
+        name = m_search.image().nameAt(std::prev(caller)->code);
+    }
     add(Link::Kind::Produced, callingLine(),
-        call.facts().name[0] != '\0' ? call.facts().name : "a source of random numbers");
+        name.empty() ? "a clock, a random source or another input" : name);
     return false;
 }
 

@@ -1,6 +1,7 @@
 #include "replay/session/explain/growth/growth_rule.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "replay/session/explain/dependence_graph.h"
 #include "replay/session/explain/growth/growth_report.h"
 #include "replay/session/explain/growth/large_values.h"
 #include "replay/session/explain/growth/parameters.h"
@@ -27,6 +28,11 @@ bool isDrastic(const BlowUp& found) {
            (found.isWild() || most.size > least.size * kLarge / 10);
 }
 
+auto growthIn(Inquest& inquest) {
+    return std::ranges::find_if(inquest.verdicts,
+                                [](const explain::Verdict& one) { return one.plot != nullptr; });
+}
+
 class GrowthRule {
   public:
     explicit GrowthRule(Inquest& inquest) : m_inquest(inquest) {}
@@ -34,7 +40,7 @@ class GrowthRule {
     /// The notes of chains that have led nowhere are dropped.
     Task<explain::Verdict*> apply(std::function<Task<>()> search) {
         constexpr double kShareOfBudget = 0.8;
-        if (hasGrowth(m_inquest)) {
+        if (growthIn(m_inquest) != m_inquest.verdicts.end()) {
             co_return m_verdict;
         }
         const QStringList notes = m_inquest.result.notes;
@@ -73,6 +79,7 @@ class GrowthRule {
         if (nans.operations.isEmpty()) {
             co_return failure(u"there is no NaN"_s);
         }
+        m_startsAtSymptom = false;
         const NanOperation first = nans.operations.takeFirst();
         const OriginChoice operation{
             first.link.rank, {{}, u"real"_s, {}}, {seek::Query::Kind::Operation, {}, first.moment}};
@@ -91,7 +98,7 @@ class GrowthRule {
         if (!isDrastic(found)) {
             co_return failure(u"the messages grow little"_s);
         }
-        m_caveat = u" It was found in the messages, and no chain ties it to the symptom."_s;
+        m_startsAtSymptom = false;
         const growth::Element element = co_await locate(found, peak);
         const OriginChoice received = choiceOf(rank, element);
         Trail trail;
@@ -130,7 +137,8 @@ class GrowthRule {
 
     void state(const BlowUp& found, const explain::GrowthPlot& plot, const QString& subject) {
         m_verdict = m_verdict != nullptr ? m_verdict : &m_inquest.verdicts.emplace_front();
-        m_verdict->claim = claimOf(found, plot, subject) + m_caveat;
+        m_verdict->claim = claimOf(found, plot, subject);
+        m_verdict->reachesSymptom = m_startsAtSymptom;
         m_inquest.hasNamedInputs = true;
         m_verdict->plot = std::make_shared<explain::GrowthPlot>(plot);
         if (m_inquest.timeline().firstEvent(found.rank).value() > 1) {
@@ -286,7 +294,7 @@ class GrowthRule {
     Inquest& m_inquest;
     explain::Verdict* m_verdict = nullptr;
     std::optional<Step> m_symptom;
-    QString m_caveat;
+    bool m_startsAtSymptom = true;
     bool m_needsProof = false; ///< the symptom has another likely cause
 };
 
@@ -315,9 +323,33 @@ Task<explain::Verdict*> explainGrowthOfMessages(Inquest& inquest, RankId rank) {
     return applyGrowthRule(inquest, &GrowthRule::fromMessages, rank);
 }
 
+Task<> tieGrowthToSymptom(Inquest& inquest) {
+    const auto growth = growthIn(inquest);
+    if (growth == inquest.verdicts.end() || growth->reachesSymptom || growth->steps.isEmpty()) {
+        co_return Unit{};
+    }
+    const auto isOnWay = [&growth](const Step& step) {
+        return std::ranges::any_of(growth->steps, [&step](const Step& own) {
+            return own.role != Step::Role::Input && own.location.known() &&
+                   lineText(own.location) == lineText(step.location);
+        });
+    };
+    bool isTied = std::ranges::any_of(inquest.verdicts, [&isOnWay](const explain::Verdict& one) {
+        return one.reachesSymptom && std::ranges::any_of(one.steps, isOnWay);
+    });
+    if (!isTied && !inquest.symptomValues.isEmpty()) {
+        const DependenceGraph* graph = co_await DependenceGraph::ofSymptom(inquest);
+        isTied = std::ranges::any_of(graph->nodes(), isOnWay, &DependenceGraph::Node::step);
+    }
+    growth->reachesSymptom = isTied;
+    inquest.verdicts.splice(isTied ? inquest.verdicts.begin() : inquest.verdicts.end(), inquest.verdicts,
+                            growth);
+    co_return Unit{};
+}
+
 bool hasGrowth(const Inquest& inquest) {
     return std::ranges::any_of(inquest.verdicts,
-                               [](const explain::Verdict& one) { return one.plot != nullptr; });
+                               [](const explain::Verdict& one) { return one.plot && one.reachesSymptom; });
 }
 
 bool isMadeByZero(const Trail& operation) {
@@ -332,25 +364,6 @@ Step testStep(const Trail& branch) {
     step.text = branch.operandsText().isEmpty() ? u"the failed test"_s
                                                 : u"the failed test, with "_s + branch.operandsText();
     return step;
-}
-
-Task<> doubtLateNan(Inquest& inquest, explain::Verdict& verdict, const Trail& statement) {
-    constexpr std::uint32_t kFirstLateStep = 6;
-    const auto isNegativeState = [](const OriginChoice& one) {
-        return !isRound(one) && one.scalar.text().toDouble() < 0;
-    };
-    if (verdict.isConfirmed() || isMadeByZero(statement) ||
-        std::ranges::none_of(realOperands(statement), isNegativeState)) {
-        co_return Unit{};
-    }
-    const Result<StepLoop> loop = co_await attempt(timeLoopOf(inquest, statement.end().rank));
-    if (loop && loop.value().steps->count() >= kFirstLateStep &&
-        statement.end().event >= loop.value().steps->bounds(kFirstLateStep).first) {
-        verdict.blame = Blame::None;
-        verdict.claim +=
-            u" The statement can be correct: an operand is negative after several time steps, as when the step is too large."_s;
-    }
-    co_return Unit{};
 }
 
 Task<> addParametersOf(Inquest& inquest, explain::Verdict& verdict, const Trail& statement) {

@@ -17,13 +17,15 @@ Task<explain::Verdict*> explainGrowthBeforeNan(Inquest& inquest, NanList nans);
 /// Starts from the data that a rank has received. It needs no debug information.
 Task<explain::Verdict*> explainGrowthOfMessages(Inquest& inquest, RankId rank);
 
+/// A growth before the run's first NaN, or in messages, is only a fact. This makes it a lead if the symptom
+/// depends on its statement, and otherwise puts it behind the leads.
+Task<> tieGrowthToSymptom(Inquest& inquest);
+/// Only a lead counts.
 [[nodiscard]] bool hasGrowth(const Inquest& inquest);
 /// A zero makes a quotient fail, whatever else grows.
 [[nodiscard]] bool isMadeByZero(const Trail& operation);
 /// The branch at the end of a trail, as an effect.
 [[nodiscard]] explain::Step testStep(const Trail& branch);
-/// Takes the blame from a statement that makes a NaN of a negative state, after some time steps.
-Task<> doubtLateNan(Inquest& inquest, explain::Verdict& verdict, const Trail& statement);
 /// For a computation in the time loop that goes wrong too fast to show a growth.
 Task<> addParametersOf(Inquest& inquest, explain::Verdict& verdict, const Trail& statement);
 

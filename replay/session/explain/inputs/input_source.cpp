@@ -180,7 +180,7 @@ class InputWalk {
         if (const auto input = inputOf(trail.chain)) {
             addInput(node, trail, *input);
         } else if (trail.end().kind == seek::Link::Kind::Unknown) {
-            addEqualNumber(node, trail);
+            co_return Unit{};
         } else if (trail.values().isEmpty() && trail.chain.listsAll &&
                    trail.end().kind != seek::Link::Kind::Produced) {
             if (!m_flag && trail.chain.kind != u"real") {
@@ -228,33 +228,6 @@ class InputWalk {
                   (input.isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(input));
     }
 
-    /// For a history that lacks the read. A round number could be equal by chance, unless its key fits too.
-    void addEqualNumber(const Node& node, const Trail& trail) {
-        static const QRegularExpression kThreeDigits(uR"([1-9]\.?\d[\d.]*[1-9])"_s);
-        const QString& value = trail.end().value;
-        const std::string name = source::lowerCase(lastNameIn(node.names.value(0)));
-        QStringList places;
-        for (const InputFile& file : m_inputs->files()) {
-            int number = 0;
-            for (const std::string_view line :
-                 source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "")) {
-                ++number;
-                const auto isEqual = [&value](const source::InputNumber& one) {
-                    return source::valueOfNumber(one.text) == value.toDouble();
-                };
-                if (std::ranges::any_of(source::inputNumbers(source::withoutComment(line)), isEqual) &&
-                    (value.contains(kThreeDigits) ||
-                     std::ranges::count(source::inputWords(line), name) != 0)) {
-                    places << file.lineText(number);
-                }
-            }
-        }
-        if (places.size() == 1) {
-            addSource(node, trail, InputSource::Kind::Line, places.first(),
-                      u"was not followed to its read, but equals the number in "_s + places.first());
-        }
-    }
-
     Task<> addDefault(const Node& node, const Trail& trail) {
         const KeyCatalog* keys = co_await m_inputs->keys(m_inquest);
         const std::optional<KeyCatalog::Key> component =
@@ -269,13 +242,8 @@ class InputWalk {
         if (key != nullptr) {
             const QString name = QString::fromStdString(key->name);
             const std::vector<InputFile>& files = m_inputs->files();
-            QString predicate = u"is a default: %1 does not set `%2` (%3)"_s.arg(
+            const QString predicate = u"is a default: %1 does not set `%2` (%3)"_s.arg(
                 files.size() == 1 ? files.front().name : u"the input"_s, name, lineText(key->location));
-            for (const KeyCatalog::UnknownKey& one : keys->unknownKeys()) {
-                predicate += one.similar && one.similar->name == key->name
-                                 ? u". A similar key is in "_s + files[one.file].lineText(one.line)
-                                 : QString();
-            }
             addSource(node, trail, InputSource::Kind::Default, u"the default of `%1`"_s.arg(name), predicate);
         }
         co_return Unit{};
@@ -415,7 +383,7 @@ Task<> nameInputsOfLead(Inquest& inquest) {
     std::ranges::transform(walk.found(), std::back_inserter(lines), &InputSource::sentence);
     if (!lines.isEmpty()) {
         addInputFact(inquest,
-                     u"The values in the lead at %1 depend on %2"_s.arg(
+                     u"The values at %1 depend on %2"_s.arg(
                          lineText(inquest.verdicts.front().steps.first().location),
                          lines.size() > 1 ? u"these inputs, the nearest first:"_s : u"this input:"_s),
                      lines);

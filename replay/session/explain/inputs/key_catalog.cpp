@@ -180,7 +180,11 @@ void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
     for (const std::string_view line : source::inputLines(input.bytes)) {
         ++number;
         for (const std::string_view key : source::inputKeys(line)) {
-            if (const std::string word = source::lowerCase(key); m_quotedWords.contains(word)) {
+            // A parser can read the number of `range1` or `range_1` by itself.
+            const std::string word = source::lowerCase(key);
+            const std::string stem = word.substr(0, word.find_last_not_of("0123456789_") + 1);
+            if (m_quotedWords.contains(word) || m_quotedWords.contains(stem) ||
+                m_quotedWords.contains(stem + '_')) {
                 ++known;
             } else if (!isInSources(word)) {
                 unknown.push_back(

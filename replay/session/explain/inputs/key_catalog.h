@@ -41,7 +41,6 @@ class KeyCatalog {
     /// "r1 = 30.0 (solver.f90:19)" for each key that the input lacks, and whose default is a real number
     /// other than 0.
     [[nodiscard]] QStringList realDefaults() const;
-    [[nodiscard]] bool hasSources() const { return !m_sourceWords.empty(); }
     [[nodiscard]] bool isInSources(const std::string& word) const { return m_sourceWords.contains(word); }
 
   private:

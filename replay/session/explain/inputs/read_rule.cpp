@@ -1,11 +1,8 @@
-// A rank fails while it opens or reads a file, or its message quotes the input.
+// A rank fails while it opens or reads a file.
 #include "gdbmi/source/input_text.h"
 #include "replay/session/explain/input_rules.h"
 #include "replay/session/explain/inputs/job_inputs.h"
-#include "replay/session/explain/written_values.h"
 #include "replay/session/search/input_search.h"
-
-#include <QFile>
 
 namespace stopline::replay {
 
@@ -29,58 +26,6 @@ QStringList linesWithWords(const std::vector<InputFile>& files, const std::vecto
         }
     }
     return lines.size() <= kMostLines ? lines : QStringList();
-}
-
-/// Many programs write their error to a log.
-QStringList lastLinesOfLogs(const QStringList& paths) {
-    constexpr qint64 kTailBytes = 1000;
-    constexpr qsizetype kFew = 4;
-    const auto lastFew = [](const QStringList& all) {
-        return all.mid(std::max<qsizetype>(all.size() - kFew, 0));
-    };
-    QStringList lines;
-    for (const QString& path : lastFew(paths)) {
-        QFile file(path);
-        if (file.open(QIODevice::ReadOnly) && file.seek(std::max<qint64>(file.size() - kTailBytes, 0))) {
-            const QByteArray tail = file.read(kTailBytes);
-            lines += lastFew(QString::fromUtf8(source::isPlainText(tail.toStdString()) ? tail : QByteArray())
-                                 .split(u'\n', Qt::SkipEmptyParts));
-        }
-    }
-    return lines;
-}
-
-/// A word that the sources lack must come from the input. Of the others, only identifiers are distinct
-/// enough.
-Task<> addQuotedLines(Inquest& inquest, JobInputs& inputs) {
-    static const QRegularExpression kComplaint(
-        u"error|invalid|illegal|unknown|unrecogni|unsupported|not |must |fatal"_s,
-        QRegularExpression::CaseInsensitiveOption);
-    const KeyCatalog* keys = co_await inputs.keys(inquest);
-    const FileFindings journal = co_await listWrittenFiles(inquest);
-    const std::function<QStringList()> readLogs = std::bind_front(lastLinesOfLogs, journal.outputs);
-    QStringList messages = co_await Inquest::inBackground(readLogs);
-    for (const explain::Fact& fact : inquest.result.facts) {
-        messages = fact.kind == explain::Fact::Kind::Message ? fact.lines + messages : messages;
-    }
-    for (const QString& message : messages.filter(kComplaint)) {
-        QStringList lines;
-        for (const std::string& word :
-             source::inputWords(QString(message).remove(u'#').remove(u'!').toStdString())) {
-            const bool isForeign = keys->hasSources() && !keys->isInSources(word);
-            if (word.size() > 2 && source::inputNumbers(word).empty() &&
-                (isForeign || word.find('_') != std::string::npos)) {
-                lines += linesWithWords(inputs.files(), {word});
-            }
-        }
-        lines.removeDuplicates();
-        if (!lines.isEmpty()) {
-            addInputFact(inquest, u"The message \"%1\" has a word of this input:"_s.arg(message.simplified()),
-                         lines);
-            break;
-        }
-    }
-    co_return Unit{};
 }
 
 /// Completes "rank N ...".
@@ -147,7 +92,7 @@ Task<> explainFailedRead(Inquest& inquest) {
     inquest.setActivity(u"looking for a failed read"_s);
     JobInputs* known = co_await JobInputs::of(inquest);
     // The next rule reports a rank that cannot be searched.
-    co_await inquest.within(kShareOfBudget, addQuotedLines(inquest, *known));
+
     co_await inquest.within(kShareOfBudget, examineLastRead(inquest, *known));
     co_return Unit{};
 }

@@ -1,0 +1,152 @@
+"""`explain` and `diff` guess nothing, and never rule out a file that differs."""
+import subprocess
+import unittest
+
+from explain_case import REFERENCE, SOURCES, ExplainCase, job
+
+FOLDER = ("--reference", "good")
+SUMMARY = r'printf("Fatal errors: %d\n", fatal);'
+
+
+class Tests(ExplainCase):
+    def case(self, source, *edits, options="-O0"):
+        return self.build(f"evidence/{source}", *edits, options=options)
+
+    def keep(self, *command):
+        (self.folder / "good").mkdir(exist_ok=True)
+        subprocess.run(list(map(str, job(*command, ranks=1))), cwd=self.folder / "good", check=True, timeout=90)
+
+    def record_as(self, name, *command, ranks=2):
+        (self.folder / name).unlink(missing_ok=True)
+        self.stopline("record", "--data=all", "-o", name, *job(*command, ranks=ranks))
+
+    def test_clean_summary(self):
+        harmless = r"""volatile double zero = 0, unused = zero / zero; puts("NaN check: on\nLooking for NaN");
+            puts("Aborting on errors: off\nFatal error: none");"""
+        self.expect_no_symptom(*job(self.case("clean_summary_words.c", (SUMMARY, harmless + SUMMARY))))
+
+    def test_summary_with_errors(self):
+        self.explain(*job(self.case("clean_summary_words.c", ("i * i < 0", "i == 0"))))
+        self.assertEqual(self.reply["symptom"], 'Rank 0 prints "Fatal errors: 2", and exits with code 0.')
+
+    def test_words_hide_no_nan(self):
+        lines = r'for (int i = 0; i < 9; i++) puts("NaN check done"); printf("mean %g K\n", 0.0 / fatal);'
+        self.explain(*job(self.case("clean_summary_words.c", (SUMMARY, lines))))
+        self.assertEqual(self.reply["symptom"], 'Rank 0 prints "mean -nan K".')
+
+    def test_intended_infinity(self):
+        program = self.case("inviscid_reynolds_banner.c")
+        self.expect_no_symptom(*job(program))
+        self.assertIn('"Reynolds number = inf"', self.reply["facts"][0]["text"])
+        self.assertEqual(self.explain(*job(program, "bug"))["kind"], "misuse")
+        self.expect_either("MPI_Recv")
+
+    def test_every_symptom(self):
+        late = ("MPI_Finalize();", r'if (rank == 0) printf("drag = %g\n", flux * reynolds); MPI_Finalize();')
+        program = self.case("inviscid_reynolds_banner.c", late)
+        self.assertEqual(self.explain(*job(program, "bug"))["symptom"], 'Rank 0 prints "drag = inf".')
+        self.expect_traced("/ viscosity")
+        other, = self.reply["otherSymptoms"]
+        self.assertEqual(other["kind"], "misuse")
+        self.assertIn("MPI_INT", other["symptom"])
+        self.assertEqual(self.reply["next"],
+                         ["goto-step 1", "origin EXPRESSION", "values EXPRESSION at app.c:9", "findings"])
+
+    def test_old_level_of_a_ghost_cell(self):
+        self.explain("--number", "probe =", *job(self.case("old_level_ghost_flux.c")))
+        self.expect_traced("273.15", "ghost - old")
+        self.assertIn("since the last exchange", self.expect_observation("ghost - old")["text"])
+
+    def test_numbered_keys_and_byte_offset(self):
+        (self.folder / "deck.in").write_text("length = 2\nweight = 3\nheight = 4\nrange1 = 5\nrange2 = 8\n")
+        run = job(self.case("numbered_keys_and_odd_offset.f90"))
+        self.assertEqual(self.explain("--number", "dump.bin:double@4", *run)["symptom"],
+                         "The value of the double at byte 4 of dump.bin is 15.")
+        self.expect_traced("area = length")
+        self.assertNotIn("unused", str(self.reply))
+        self.assertIn("length of a Fortran record",
+                      self.stopline("explain", "--number", "dump.bin:double[0]", *run, code=2))
+
+    def test_equal_timer_is_no_restart(self):
+        program = self.case("false_restart_from_equal_timer.c")
+        self.record_as("good", program)
+        self.record_as("bad", program, "bad")
+        self.assertRegex(self.stopline("diff", "good", "bad", code=1), "^First difference.*iteration 21: MPI_Allreduce")
+
+    def test_broadcasts_and_a_bound_in_a_module(self):
+        program = self.case("module_bound_and_bcast_notes.f90")
+        self.record(program, ranks=1)
+        output = self.script("run; wait exited; diff; diff-values mesh::u(1:mesh::n) at app.f90:15",
+                             *REFERENCE, *job(program))
+        self.assertNotIn("MPI_Bcast", output)
+        self.assertIn("8 of 8 values", output)
+
+    def test_scratch_name_and_timers(self):
+        program = self.case("scratch_name_and_timers.f90")
+        self.record(program)
+        self.expect_no_symptom(*REFERENCE, *job(program))
+        self.assertRegex(str(self.reply["notes"]), r"scratch\.\d+ with scratch\.\d+")
+
+    def test_timer_without_a_label_in_a_folder(self):
+        program = self.case("scratch_name_and_timers.f90", ("print *, 'seconds',", "write(11, *) 'solver',"))
+        self.keep(program)
+        self.expect_no_symptom(*FOLDER, *job(program))
+        self.assertIn("Numbers that come from a clock were left out, as at fort.11:1.", self.reply["notes"])
+
+    def test_indentation_is_a_change(self):
+        program = self.case("indented_key.c")
+        (self.folder / "good.yaml").write_text("fluid:\n  density: 2\n  viscosity: 0.25\n")
+        (self.folder / "bad.yaml").write_bytes(b"fluid:\r\n  density: 2\r\nviscosity: 0.25\r\n")
+        self.record_as("good.stopline", program, "good.yaml", ranks=1)
+        self.explain("--budget", 400, *REFERENCE, *job(program, "bad.yaml", ranks=1))
+        self.assertIn(["bad.yaml:3: viscosity: 0.25 (has other indentation or spacing than in the good run)"],
+                      [one["lines"] for one in self.reply["facts"]])
+        self.expect("confirmed", "viscosity")
+
+    def test_big_endian_rounding(self):
+        program = self.case("big_endian_false_difference.f90", options="-fconvert=big-endian")
+        self.keep(program)
+        self.expect_no_symptom(*FOLDER, *job(program))
+
+    def test_text_forms_in_a_folder(self):
+        program = self.case("fortran_text_forms.f90")
+        for form in ("touching", "stars", "exponent", "comma", "wall"):
+            with self.subTest(form):
+                self.keep(program, form)
+                self.assertIn("line 2 of table.txt has", self.explain(*FOLDER, *job(program, form))["symptom"])
+
+    def test_text_forms_in_a_recording(self):
+        program = self.case("fortran_text_forms.f90")
+        for form, text in ("touching", "-2.93666e+00 instead of -1.37000e+00"), ("stars", "******** instead of 2.855"):
+            self.record_as("good.stopline", program, form, ranks=1)
+            self.assertIn(text, self.explain(*REFERENCE, *job(program, form))["symptom"])
+
+    def test_integers_stay_undecided(self):
+        program = self.case("fortran_text_forms.f90", ("'results'", "'particles', 100 - ranks"))
+        self.record_as("good.stopline", program, "none", ranks=1)
+        self.assertIn("table.txt", self.expect_undecided(*REFERENCE, *job(program, "none")))
+        self.assertIn("98 instead of 99", str(self.reply["notes"]))
+
+    def test_missing_file(self):
+        program = self.case("fortran_text_forms.f90", ("if (rank == 0)", "if (ranks == 1)"))
+        self.record_as("good.stopline", program, "d", ranks=1)
+        self.assertIn("table.txt", self.expect_undecided(*REFERENCE, *job(program, "d")))
+
+    def test_fill_values_and_packing(self):
+        program = self.case("wrong_files_pass.c", options="-Wl,--no-as-needed -lnetcdf")
+        for mode in ("fill", "scale", "packed", "large"):
+            with self.subTest(mode):
+                self.keep(program, mode)
+                self.assertIn("out.dat:u[1] is", self.explain(*FOLDER, *job(program, mode))["symptom"])
+
+    def test_h5py(self):
+        command = self.python(), SOURCES / "evidence/hdf5_differences_lost.py"
+        self.keep(*command)
+        self.assertIn("lzf.h5:u[0] is 2.74 instead of 1.37",
+                      self.stopline("explain", "--budget", 20, *FOLDER, *job(*command), code=1))
+        (self.folder / "good/lzf.h5").unlink()
+        self.assertIn("attribute.h5", self.expect_undecided(*FOLDER, *job(*command)))
+
+
+if __name__ == "__main__":
+    unittest.main()
