@@ -348,6 +348,12 @@ bool LinkComparison::explainRestart(const Places& places) {
     if (!m_runs.isRestart() || !isBefore(Run::Bad) || !isBefore(Run::Good)) {
         return false;
     }
+    for (const Run run : kRuns) { // a failed search has no place either
+        if (lastLink(run).kind == seek::Link::Kind::Unknown) {
+            throw compare::CompareError((run == Run::Good ? "in the good run, the rank " : "the rank ") +
+                                        lastLink(run).by);
+        }
+    }
     // A restart derives some variables from others with the routines of the main loop.
     if (m_chains.bad.differing &&
         m_runs.sources().correspond(frameOf(lastLink(Run::Bad).spot), frameOf(lastLink(Run::Good).spot))) {

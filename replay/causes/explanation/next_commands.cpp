@@ -32,11 +32,11 @@ QString commandFor(Symptom kind) {
 QStringList nextCommands(const Explanation& explanation) {
     QStringList commands;
     const QVector<Step> steps = explanation.steps();
-    if (const auto first = std::ranges::find_if(steps, &Step::isReachable); first != steps.end()) {
-        commands << u"goto-step %1"_s.arg(first - steps.begin() + 1) << u"origin EXPRESSION"_s;
-        if (first->location.known()) {
-            commands << u"values EXPRESSION at "_s + lineText(first->location);
-        }
+    const auto first = std::ranges::find_if(
+        steps, [](const Step& one) { return one.isReachable() && one.location.known(); });
+    if (first != steps.end()) {
+        commands << u"goto-step %1"_s.arg(first - steps.begin() + 1) << u"origin EXPRESSION"_s
+                 << u"values EXPRESSION at "_s + lineText(first->location);
     } else {
         commands << commandFor(explanation.kind);
     }

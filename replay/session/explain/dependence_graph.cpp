@@ -285,6 +285,12 @@ std::optional<explain::Verdict> DependenceGraph::abnormality(const QString& subj
     const dependences::Path& path = m_bridges.back().path;
     explain::Verdict verdict{.claim = u"%1 depends on %2."_s.arg(subject, abnormalityAt(trail)),
                              .blame = Blame::Cause};
+    if (!trail.chain.answer.computation.overflow.empty()) {
+        constexpr int kNear = 4; // farther away, most results depend on some random generator
+        verdict.blame = Blame::None;
+        verdict.reachesSymptom = path.distance <= kNear;
+        verdict.claim += u" Random generators and hashes do that on purpose."_s;
+    }
     // A value of another type is right where it is stored, so the cause is its first reader.
     QVector<OriginLink> links = trail.chain.links;
     while (isReadAsOtherType(trail) && links.size() > (path.reader != 0 ? 0 : 1) &&

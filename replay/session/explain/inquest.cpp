@@ -85,6 +85,9 @@ bool Inquest::hasConfirmed() const {
 explain::Explanation Inquest::conclude() {
     setSymptom(ending.kind, ending.text);
     std::ranges::stable_partition(verdicts, &explain::Verdict::isConfirmed);
+    verdicts.unique([](const explain::Verdict& one, const explain::Verdict& next) {
+        return !next.reachesSymptom && next.claim == one.claim;
+    });
     if (constexpr std::size_t kMostVerdicts = 4; verdicts.size() > kMostVerdicts) {
         note(u"Only the first %1 of %2 leads are shown"_s.arg(kMostVerdicts).arg(verdicts.size()));
         verdicts.resize(kMostVerdicts);
@@ -96,6 +99,10 @@ explain::Explanation Inquest::conclude() {
     }
     for (explain::Verdict& verdict : verdicts) {
         verdict.shorten();
+        if (constexpr qsizetype kStepsOfFact = 4;
+            !verdict.reachesSymptom && !verdict.plot && !result.verdicts.empty()) {
+            verdict.steps.resize(std::min(verdict.steps.size(), kStepsOfFact));
+        }
         for (Step& step : verdict.steps) {
             step.source = step.source.isEmpty() ? statementAt(step.location) : step.source;
         }

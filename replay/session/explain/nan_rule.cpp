@@ -2,6 +2,7 @@
 #include "replay/causes/explanation/written_numbers.h"
 #include "replay/rewind/files/file_check.h"
 #include "replay/session/explain/growth/growth_rule.h"
+#include "replay/session/explain/growth/onset_search.h"
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
@@ -215,11 +216,19 @@ class SuspectedNan {
     void accept() { m_inquest.setSymptom(explain::Symptom::Nan, m_symptom); }
     /// `line` has the text, which no replay has seen formatted. It counts only if it is no word of the
     /// program or of its input, and if the run may have computed a NaN.
-    Task<> settle(QString line, QString whyNotFollowed) {
+    Task<> settle(QString line, QString whyNotFollowed, bool isOnlySign = false) {
         m_isRefuted = co_await isLiteralNan(m_inquest, line);
         if (!m_isRefuted) {
             const Status made = co_await attempt(showFirstNan(m_inquest));
             m_isRefuted = !made && makesNoNan(m_inquest.session.origin.nans());
+        }
+        if (!m_isRefuted && isOnlySign) { // timers of length 0 give such NaNs too
+            m_isRefuted = true;
+            m_inquest.verdicts.clear();
+            m_inquest.leaveUndecided(
+                u"%1 Neither the output nor a message has a NaN, and this one was not followed: %2"_s.arg(
+                    m_symptom, whyNotFollowed));
+            co_return Unit{};
         }
         m_inquest.note(
             m_isRefuted
@@ -310,7 +319,10 @@ Task<> explainWrittenNan(Inquest& inquest) {
     const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
     if (!printed) {
         const QString why = printed.error().text;
-        co_return co_await suspected.settle(written.text, why);
+        const bool isOnlySign =
+            inquest.ending.kind == explain::Symptom::None && inquest.prepareSearch() &&
+            std::ranges::count(inquest.findings, FindingKind::NotANumber, &Finding::kind) == 0;
+        co_return co_await suspected.settle(written.text, why, isOnlySign);
     }
     suspected.accept();
     co_return co_await followNan(inquest, printed.value());
@@ -336,6 +348,28 @@ Task<> explainPrintedLines(Inquest& inquest, std::vector<PrintedNan> lines) {
         why = why.isEmpty() ? printed.error().text : why;
     }
     co_return co_await suspected.settle(lines.front().text, why);
+}
+
+/// The set-up of a correct program can send a NaN that nothing uses.
+Task<> explainSentNan(Inquest& inquest, const Finding& sent) {
+    const OutputMoments& output = inquest.searches.output();
+    if (const MaybeCall call = sent.sides.front().call;
+        call && inquest.ending.kind == explain::Symptom::None && !output.lines().empty()) {
+        const RankId rank = (*call).rank;
+        const Result<StepLoop> loop = co_await attempt(timeLoopOf(inquest, rank));
+        if (loop && inquest.timeline().call(*call).begin < loop.value().steps->bounds(1).first) {
+            inquest.result.facts.push_back(
+                {explain::Fact::Kind::Nan,
+                 sent.text + u" That was before the time loop, and no result shows a NaN."_s});
+            inquest.result.coverage.push_back(
+                {u"a NaN in later messages"_s,
+                 {},
+                 {{u"only the first one is recorded; `first-nan all` lists the operations that make one"_s}}});
+            co_return Unit{};
+        }
+    }
+    inquest.setSymptom(explain::Symptom::Nan, sent.text);
+    co_return co_await showFirstNan(inquest);
 }
 
 /// Programs print infinities on purpose. One is a symptom only if it is computed, and printed after the
@@ -408,8 +442,7 @@ Task<> explainNan(Inquest& inquest) {
     }
     const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
     if (!isFound() && sent != inquest.findings.end()) {
-        inquest.setSymptom(explain::Symptom::Nan, sent->text);
-        co_await showFirstNan(inquest);
+        co_await explainSentNan(inquest, *sent);
     }
     // No chain has led to an operation, as in a program without debug information.
     const NanList nans = inquest.session.origin.nans();

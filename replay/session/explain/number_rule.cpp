@@ -71,12 +71,18 @@ Task<> addComputation(DependenceGraph& graph, explain::Verdict& verdict) {
 /// Adds one first lead.
 Task<> judgeDependences(Inquest& inquest) {
     DependenceGraph* graph = co_await DependenceGraph::ofSymptom(inquest);
-    if (const auto verdict = graph->abnormality(u"The number"_s)) {
-        inquest.verdicts.push_front(*verdict);
-        co_return Unit{};
+    const auto abnormal = graph->abnormality(u"The number"_s);
+    if (abnormal) {
+        inquest.verdicts.push_front(*abnormal);
+        if (abnormal->reachesSymptom) {
+            co_return Unit{};
+        }
     }
     inquest.verdicts.push_front({u"The number is computed here, from these inputs."_s});
     co_await addComputation(*graph, inquest.verdicts.front());
+    if (abnormal) {
+        co_return Unit{};
+    }
     for (const DependenceGraph::Bridge& bridge : graph->bridges()) {
         const bool isOld = co_await stateAgeOfCopy(inquest, bridge);
         if (isOld) {

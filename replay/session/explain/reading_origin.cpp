@@ -10,7 +10,7 @@ namespace {
 
 bool isClockFunction(const std::string& name) {
     static const QRegularExpression kClock(
-        uR"(^_*(p?mpi_wtime|omp_get_wtime|clock|clock_gettime|gettimeofday|getrusage|times?|gfortran_(cpu_time|system_clock|etime|date_and_time))[_\d]*$|_clock::now)"_s,
+        uR"(\b_*(p?mpi_wtime|omp_get_wtime|clock|clock_gettime|gettimeofday|getrusage|times?|gfortran_(cpu_time|system_clock|etime|date_and_time))[_\d]*$|_clock::now)"_s,
         QRegularExpression::CaseInsensitiveOption);
     return QString::fromStdString(name).contains(kClock);
 }
@@ -27,12 +27,18 @@ Task<NearOrigin> nearOriginOf(Inquest& inquest, OriginChoice value) {
         co_await extendQuietly(inquest, trail, open.front());
         const seek::Link& end = trail.chain.answer.links.back();
         const QVector<OriginChoice> operands = trail.values();
-        if (end.kind == Produced && isClockFunction(end.by)) {
+        const std::vector<seek::Operand>& all = trail.chain.answer.computation.operands;
+        const auto isReading = [](const seek::Operand& one) {
+            return one.role == seek::Operand::Role::Result && isClockFunction(one.name);
+        };
+        if ((end.kind == Produced && isClockFunction(end.by)) || std::ranges::any_of(all, isReading)) {
             co_return NearOrigin::Clock;
         }
         const bool isOpaque =
             end.kind == Produced && operands.isEmpty() && !end.by.starts_with("MPI_") && end.by != "calloc";
-        if (end.kind >= Thread || isOpaque) {
+        if (end.kind >= Thread || isOpaque ||
+            std::ranges::any_of(trail.chain.choices, &OriginChoice::isFinal) ||
+            Inquest::isScript(trail.end().location)) {
             origin = NearOrigin::Unknown;
         }
         std::ranges::copy(operands.mid(0, trail.end().isReduction ? 2 : -1), std::back_inserter(open));

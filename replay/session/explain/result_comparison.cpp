@@ -21,6 +21,11 @@ using trace::varied::kVariations;
 
 namespace {
 
+bool hasUnknownType(const OutputDifference& one) {
+    return one.kind == OutputDifference::Kind::Bytes &&
+           one.data.element.type == data_files::Element::Type::None && one.data.mismatch.empty();
+}
+
 /// For a file that only one run has written.
 bool isCacheName(const QString& name) {
     return QDir::isAbsolutePath(name) || name.contains(u"__pycache__/");
@@ -370,7 +375,8 @@ Task<> ResultComparison::compareFiles() {
             found = {.gap = m_messages.restart ? "it differs, but a restart writes other parts"_L1
                                                : explain::kUnevenSeries};
         }
-        if (!found.differences.isEmpty()) {
+        // In a repetition, bytes of an unknown type are often padding, addresses or tables in their order.
+        if (!found.differences.isEmpty() && !(isRepetition() && hasUnknownType(found.differences.first()))) {
             m_found.push_back({writers.first(), name, found.differences.first()});
             if (found.differences.first().isReal() && !found.differences.first().isFaint()) {
                 co_return Unit{};

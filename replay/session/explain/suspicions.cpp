@@ -180,7 +180,8 @@ Task<> searchCorruption(Inquest& inquest, bool hasCrashed) {
         };
         if (verdict &&
             (inquest.verdicts.empty() || std::ranges::none_of(inquest.verdicts.front().steps, isShown))) {
-            inquest.verdicts.push_front(*verdict);
+            inquest.verdicts.insert(
+                verdict->reachesSymptom ? inquest.verdicts.begin() : inquest.verdicts.end(), *verdict);
         }
     }
     if (inquest.sawThreads) {

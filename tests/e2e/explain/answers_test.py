@@ -94,7 +94,7 @@ class Tests(explain_test.Tests):
         self.environment["OMP_NUM_THREADS"] = "2"
         program = self.build("unrelated_race_goes_first.f90", options="-O2 -fopenmp")
         self.explain("--number", "charge =", *job(program, ranks=1))
-        self.assertIn("in an integer power", self.expect("lead", "BUG")["claim"])
+        self.assertIn("in an integer power", self.expect_traced("BUG")["claim"])
         self.assertIn("No chain or experiment ties this to the symptom", self.expect_observation()["text"])
 
     def test_nan_of_a_high_rank(self):

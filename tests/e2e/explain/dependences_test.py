@@ -127,7 +127,7 @@ class Tests(ExplainCase):
         for options in ("-O0", NATIVE):
             program = self.case("far_causes.c", options=options)
             self.explain("--number", "Error:", *program, "overflow")
-            self.assertIn("70000 * 70000", self.expect("lead", "AREA")["claim"])
+            self.assertIn("70000 * 70000", self.expect_observation()["text"])
             self.explain("--number", "Error:", *program, "unset")
             self.assertIn("The number depends on memory that was never set.",
                           [one["claim"] for one in self.reply["verdicts"]])
@@ -155,7 +155,7 @@ class Tests(ExplainCase):
     def test_overflow_in_an_integer_power(self):
         self.explain(*self.case("stages.f90", ("u = 2", "u = 2.5d0 * 10**(25 + rank * error) ! POWER"), options="-O0"))
         self.assertIn("in an integer power", self.reply["verdicts"][0]["claim"])
-        self.assertIn("POWER", self.lines("cause") + self.lines("input"))
+        self.assertIn("POWER", self.lines("traced") + self.lines("input"))
 
     def test_number_that_a_helper_formats(self):
         self.explain(*self.case("column_writer.cpp", options="-O0"))
@@ -168,7 +168,7 @@ class Tests(ExplainCase):
         self.script("run; wait; save saved.stopline", *program)
         for run in ("flight.stopline", "saved.stopline"):
             self.explain(run)
-            self.assertIn("70000 * 70000", self.expect("lead", "AREA")["claim"])
+            self.assertIn("70000 * 70000", self.expect_observation()["text"])
 
     def test_unreceived_message(self):
         self.explain(*self.case("missed_stop.c", options="-O0"))

@@ -52,13 +52,29 @@ class Tests(ExplainCase):
         self.assertEqual(self.reply["next"],
                          ["goto-step 1", "origin EXPRESSION", "values EXPRESSION at app.c:9", "findings"])
 
+    def test_unused_nan_in_the_set_up(self):
+        sent = "double z = 0.0 / bad; MPI_Allreduce(MPI_IN_PLACE, &z, 1, MPI_DOUBLE, MPI_SUM, MPI_COMM_WORLD);"
+        program = self.case("false_restart_from_equal_timer.c", ("double x =", sent + "\ndouble x ="))
+        self.expect_no_symptom(*job(program))
+        self.assertIn("before the time loop", self.reply["facts"][0]["text"])
+
+    def test_random_generator_is_no_lead(self):
+        noise = "int seed = 1894397146 + rank, draw = seed + seed;\nfor (int i = 0; i < N; i++) u[i] = 1e-9 * draw +"
+        scaled = "double a = u[edge] * 2;\ndouble b = a * 3;\ndouble d = b * 5;\ndouble celsius = d"
+        self.explain("--number", "probe =", *job(self.case(
+            "old_level_ghost_flux.c", ("for (int i = 0; i < N; i++) u[i] =", noise),
+            ("double celsius = u[edge]", scaled))))
+        self.expect_traced("273.15")
+        self.assertIn("overflows", self.expect_observation("seed + seed")["text"])
+
     def test_old_level_of_a_ghost_cell(self):
         self.explain("--number", "probe =", *job(self.case("old_level_ghost_flux.c")))
         self.expect_traced("273.15", "ghost - old")
         self.assertIn("since the last exchange", self.expect_observation("ghost - old")["text"])
 
     def test_numbered_keys_and_byte_offset(self):
-        (self.folder / "deck.in").write_text("length = 2\nweight = 3\nheight = 4\nrange1 = 5\nrange2 = 8\n")
+        (self.folder / "deck.in").write_text("length = 2\nweight = 3\nheight = 4\nrange1 = 5\nrange2 = 8\n"
+                                             "mine = 1\nlength = mine\n")
         run = job(self.case("numbered_keys_and_odd_offset.f90"))
         self.assertEqual(self.explain("--number", "dump.bin:double@4", *run)["symptom"],
                          "The value of the double at byte 4 of dump.bin is 15.")

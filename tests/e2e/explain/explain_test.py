@@ -103,7 +103,7 @@ class Tests(ExplainCase):
         for options in ("-O0", "-O3"):
             with self.subTest(options):
                 self.heat("overflow", "--number", "mean =", options=options)
-                self.assertIn("70000 * 70000 in line 57, which overflows", self.expect("lead", "AREA")["claim"])
+                self.assertIn("70000 * 70000 in line 57, which overflows", self.expect_traced("AREA")["claim"])
 
     def test_number_in_a_string(self):
         far = "static void format(char* text, double x) { sprintf(text, \"%g\", x); }\nstatic void relax"

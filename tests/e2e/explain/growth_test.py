@@ -26,7 +26,7 @@ class Tests(ExplainCase):
         return self.expect_growth("+= vent->rate *", "`air[72][256]` on rank 1 grows", "in an oscillation", *words)
 
     def expect_no_growth(self):
-        self.assertEqual([one["claim"] for one in self.reply["verdicts"] if one["growth"]], [])
+        self.assertEqual([one for one in self.reply["verdicts"] + self.reply["facts"] if one.get("growth")], [])
 
     def test_late_growth(self):
         self.explain("--html", "report.html", *self.room())
@@ -112,11 +112,15 @@ class Tests(ExplainCase):
 
     def test_iteration_limit(self):
         self.explain(*self.rod(omega=2.3))
-        self.assertEqual(self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")["start"], 1)
+        self.expect_traced("iteration < kMostIterations")
+        fact = self.expect_observation("settings.omega *")
+        self.assertIn("rod.in:3: omega 2.3", fact["text"])
+        self.assertEqual(fact["growth"]["start"], 1)
 
     def test_solver_in_a_later_step(self):
         self.explain(*self.rod(("check(energy);", "if (step == 9) settings.omega *= 2;"), omega=1.15))
-        self.expect_growth("settings.omega *", "from iteration 1 of the loop at app.cpp:", "in step 9")
+        self.assertRegex(self.expect_observation("settings.omega *")["text"],
+                         r"from iteration 1 of the loop at app.cpp:\d+ in step 9")
 
     def test_steady_heating_is_no_blow_up(self):
         self.explain(*self.rod(("= heat[i] + settings", "= heat[i] + 0.5 + settings"), limit=1e6))

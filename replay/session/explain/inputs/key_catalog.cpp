@@ -175,6 +175,14 @@ QStringList KeyCatalog::realDefaults() const {
 
 void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
     std::vector<UnknownKey> unknown;
+    // An input can define constants of its own.
+    std::set<std::string> used;
+    for (const std::string_view line : source::inputLines(input.bytes)) {
+        if (const std::string_view code = source::withoutComment(line); std::ranges::count(code, '=') == 1) {
+            std::ranges::copy(source::inputWords(code.substr(code.find('='))),
+                              std::inserter(used, used.end()));
+        }
+    }
     std::size_t known = 0;
     int number = 0;
     for (const std::string_view line : source::inputLines(input.bytes)) {
@@ -186,7 +194,7 @@ void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
             if (m_quotedWords.contains(word) || m_quotedWords.contains(stem) ||
                 m_quotedWords.contains(stem + '_')) {
                 ++known;
-            } else if (!isInSources(word)) {
+            } else if (!isInSources(word) && !used.contains(word)) {
                 unknown.push_back(
                     {index, number, std::size_t(key.data() - input.bytes.data()), std::string(key)});
             }
