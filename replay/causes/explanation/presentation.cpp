@@ -122,7 +122,6 @@ struct Writer {
     std::function<void(const QStringList&)> block;
     std::function<void(int number, const Verdict&, const Step&)> place;
     std::function<void(const GrowthPlot&)> plot = {};
-    qsizetype mostNotes = PTRDIFF_MAX;
 };
 
 QString labelOf(const Verdict& verdict) {
@@ -175,12 +174,8 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
     for (const QString& text : coverageTexts(explanation, &Coverage::gapText)) {
         out.line(u"Not ruled out:"_s, text);
     }
-    const qsizetype hidden = explanation.notes.size() - out.mostNotes;
-    for (const QString& text : explanation.notes.mid(0, hidden > 1 ? out.mostNotes : -1)) {
+    for (const QString& text : explanation.notes) {
         out.line(u"Note:"_s, text);
-    }
-    if (hidden > 1) {
-        out.line(u"Note:"_s, u"The JSON and HTML forms have %1 more notes."_s.arg(hidden));
     }
     if (!explanation.interruption.isEmpty() && !explanation.isUndecided) {
         out.line(u"Incomplete:"_s, explanation.interruption);
@@ -238,12 +233,8 @@ QString resultText(const Explanation& explanation) {
 }
 
 QStringList textLines(const Explanation& explanation, Part part) {
-    constexpr qsizetype kNotesBesideLead = 3;
     QStringList lines;
     Writer out;
-    if (explanation.lead() != nullptr) {
-        out.mostNotes = kNotesBesideLead;
-    }
     out.line = [&lines](const QString& label, const QString& text) {
         lines << u"%1 %2"_s.arg(label, text).trimmed();
     };

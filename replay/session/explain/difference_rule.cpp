@@ -144,7 +144,9 @@ class DifferenceRule {
             replays.push_back(findSymptom());
             replays.push_back(prepareNumbers());
             co_await runAll(replays);
+            const qsizetype earlier = m_inquest.result.notes.size();
             describeCoverage();
+            m_coverageNotes = m_inquest.result.notes.mid(earlier);
         }
         if (!m_symptom && resultsSuffice()) {
             m_inquest.fallback.reset();
@@ -322,6 +324,18 @@ class DifferenceRule {
     static QString textOf(const compare::Difference& difference) {
         return u"%1: %2"_s.arg(difference.headline(), difference.summary());
     }
+    /// Once a message is the symptom, the reason for each file matters little.
+    void shortenCoverageNotes() {
+        const FileTally& files = m_results->coverage().files;
+        if (!m_symptom && !files.gaps.empty()) {
+            m_inquest.result.notes.removeIf(
+                [this](const QString& one) { return m_coverageNotes.contains(one); });
+            m_inquest.note(u"%1 could not be compared in full, first %2: %3"_s.arg(
+                compare::countText(files.gaps.size() + files.doubts.size(), u"file"_s),
+                files.gaps.front().file, files.gaps.front().reason));
+        }
+    }
+
     void setSymptom(const compare::Difference& difference) {
         for (const Sender& sender : difference.values ? difference.senders : std::vector<Sender>()) {
             const compare::ValuePair& value = difference.values->first;
@@ -329,6 +343,7 @@ class DifferenceRule {
                 sender, {{}, value.isReal() ? u"real"_s : u"signed"_s, {0, value.bad}});
         }
         if (hasFinished()) {
+            shortenCoverageNotes();
             m_inquest.setSymptom(
                 explain::Symptom::Difference,
                 u"Only messages are known to differ from the good run: %1."_s.arg(textOf(difference)));
@@ -792,6 +807,7 @@ class DifferenceRule {
     std::map<QString, int> m_excuses; ///< by site
     bool m_skipsGather = false;
     bool m_hasOpenDifference = false;
+    QStringList m_coverageNotes;
     std::map<QString, QStringList> m_harmlessSites; ///< by the form of their sentence
 };
 
