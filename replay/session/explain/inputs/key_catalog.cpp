@@ -175,14 +175,26 @@ QStringList KeyCatalog::realDefaults() const {
 
 void KeyCatalog::addUnknownKeys(const InputFile& input, std::size_t index) {
     std::vector<UnknownKey> unknown;
+    // An input can define constants of its own.
+    std::set<std::string> used;
+    for (const std::string_view line : source::inputLines(input.bytes)) {
+        if (const std::string_view code = source::withoutComment(line); std::ranges::count(code, '=') == 1) {
+            std::ranges::copy(source::inputWords(code.substr(code.find('='))),
+                              std::inserter(used, used.end()));
+        }
+    }
     std::size_t known = 0;
     int number = 0;
     for (const std::string_view line : source::inputLines(input.bytes)) {
         ++number;
         for (const std::string_view key : source::inputKeys(line)) {
-            if (const std::string word = source::lowerCase(key); m_quotedWords.contains(word)) {
+            // A parser can read the number of `range1` or `range_1` by itself.
+            const std::string word = source::lowerCase(key);
+            const std::string stem = word.substr(0, word.find_last_not_of("0123456789_") + 1);
+            if (m_quotedWords.contains(word) || m_quotedWords.contains(stem) ||
+                m_quotedWords.contains(stem + '_')) {
                 ++known;
-            } else if (!isInSources(word)) {
+            } else if (!isInSources(word) && !used.contains(word)) {
                 unknown.push_back(
                     {index, number, std::size_t(key.data() - input.bytes.data()), std::string(key)});
             }
