@@ -1,4 +1,5 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "gdbmi/gdb/effect_ban.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
 #include "gdbmi/base/native/native_text.h"
@@ -67,7 +68,7 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
         if (diagnostics::logIsOn) {
             diagnostics::writeLog("to " + q->objectName().toStdString(), line.toStdString());
         }
-        transport->send(readLimit.around(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())}))));
+        transport->send(EffectBan::around(readLimit.around(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())})))));
     });
     QObject::connect(&queue, &CommandQueue::notResponding, q, &GdbSession::notResponding);
     QObject::connect(&queue, &CommandQueue::resumeTakenBack, q,

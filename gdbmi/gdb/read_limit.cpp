@@ -33,7 +33,7 @@ bool ReadLimit::take(Record& record) {
                record.token) {
         record = parseLine(std::to_string(*record.token) + R"(^error,msg="Quit")");
     }
-    return m_offered && record.type == RecordType::Result && record.token == 0U;
+    return record.type == RecordType::Result && record.token == 0U;
 }
 
 } // namespace stopline::mi

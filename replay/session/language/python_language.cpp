@@ -1,4 +1,5 @@
 // The values of Python frames, in the shapes that gdb gives those of compiled code.
+#include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/session/language/language.h"
 
@@ -37,6 +38,15 @@ Language::Handler<QJsonValue> convertingRows(T (*convert)(const QJsonValue&),
         }
         handler(rows ? Result<QVector<T>>(converted) : rows.error());
     };
+}
+
+/// The expression is a helper's last argument, or the first one of those that it passes on.
+QString whyBanned(const QJsonArray& arguments) {
+    if (!mi::EffectBan::isActive() || arguments.isEmpty()) {
+        return {};
+    }
+    const QJsonValue last = arguments.last();
+    return mi::EffectBan::whyRefusedInPython(last.isArray() ? last[0].toString() : last.toString());
 }
 
 class PythonLanguage final : public Language {
@@ -104,6 +114,15 @@ class PythonLanguage final : public Language {
     /// The frame becomes the first argument.
     void callInFrame(FrameContext in, const char* helper, QJsonArray arguments,
                      const Handler<QJsonValue>& handler) const {
+        if (const QString why = whyBanned(arguments); !why.isEmpty()) {
+            QMetaObject::invokeMethod(
+                &in.gdb,
+                [handler, why] {
+                    handler(Error{ErrorCode::Unavailable, why});
+                },
+                Qt::QueuedConnection);
+            return;
+        }
         arguments.prepend(in.scope.frame);
         mi::callHelper(in.gdb, gdbScope(in.scope), helper, arguments, handler);
     }

@@ -1,5 +1,6 @@
 #include "replay/session/search/call_evaluator.h"
 
+#include "gdbmi/gdb/effect_ban.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/search/ask_gdb.h"
@@ -15,7 +16,8 @@ Task<CallEvaluator::Value> CallEvaluator::evaluate(RankId rank, QString expressi
     const RankProcess* process = m_ranks.current(rank);
     const Language& language =
         languageOf(process != nullptr ? currentFrame(m_inspector, process->view()) : FrameId());
-    if (!language.calls(expression) || language.assigns(expression) || m_ranks.isExternal()) {
+    if (!language.calls(expression) || language.assigns(expression) || m_ranks.isExternal() ||
+        mi::EffectBan::isActive()) {
         co_return plain;
     }
     const Result<QJsonValue> frame = co_await askGdb(m_inspector, rank, FrameId(), "calls.place");

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
+#include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/rank_table.h"
 
 namespace stopline::replay {
@@ -80,9 +81,13 @@ seek::Query VisitCollector::questionFor(const VisitQuery& query, RankId rank) co
     const auto section = query.sections.find(rank);
     const auto sharers =
         quint64(m_ranks.alone() && section != query.sections.end() ? m_ranks.count() : query.ranks.size());
+    QString expression = query.expression.trimmed();
+    if (mi::EffectBan::isActive()) {
+        expression += mi::EffectBan::kMark;
+    }
     seek::Query question{seek::Query::Kind::Visits};
     question.text = wire::encode(seek::VisitRequest{
-        query.expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
+        expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
         live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
         std::max(kMostVisits / sharers, kLeastVisitsOfRank),
         section != query.sections.end() ? section->second : seek::SectionRequest()});

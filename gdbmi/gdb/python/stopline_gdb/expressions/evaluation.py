@@ -170,6 +170,8 @@ def qualify(expression: str) -> str:
     if not fortran:
         from stopline_gdb.expressions.accessors import expand
 
+        if not gdb.parameter("may-call-functions"):  # under an EffectBan, which cannot see into macros
+            refuse_assignment(gdb.execute(f"macro expand {expression}", to_string=True).partition(": ")[2].strip())
         text = expand(respelled(view, expression))
         return _recovered_in_c(view, with_fetched_pieces(view, with_plain_pointers(view, text)))
     text = with_default_reals(reductions.with_reductions(view, expression), evaluate) if view else expression

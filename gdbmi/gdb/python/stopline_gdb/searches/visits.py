@@ -15,8 +15,10 @@ _MISSING, _SIGNED, _UNSIGNED, _FLOAT, _DOUBLE, _TEXT = range(6)
 _INTEGERS = (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_ENUM, gdb.TYPE_CODE_PTR)
 # These are faults of the expression, not of one visit.
 _FATAL = re.compile(r"No symbol|ambiguous|syntax error|no member|Cannot evaluate function|Couldn't find method|"
-                    r"Invalid|Could not find operator|unknown return type|not a number|[Ww]rong number")
+                    r"Invalid|Could not find operator|unknown return type|not a number|[Ww]rong number|"
+                    r"may-call-functions|would change the program")
 _LONGEST_TEXT = 200
+_BAN_MARK = "\t"  # EffectBan::kMark
 
 
 def _word(number: int) -> bytes:
@@ -84,6 +86,8 @@ def evaluate(path: str, total: int, until_true: bool, line: int, *addresses: int
     for command in ("handle SIGSYS nostop noprint pass", "handle SIGSTOP nostop noprint nopass",
                     "set unwindonsignal on", "set language c"):
         gdb.execute(command, to_string=True)
+    if visits.expression.endswith(_BAN_MARK):
+        gdb.execute("set may-call-functions off", to_string=True)
     # gdb can call a function only while the program is really stopped.
     may_call = bool(re.search(r"[\w>]\s*\(|\[", visits.expression))
     points = [_Visit(address, visits, may_call) for address in addresses]
