@@ -48,8 +48,10 @@ Task<> awaitEndOfSearch(Context& c) {
     if (c.session.searches().searching()) {
         c.tracker().expectOperation();
     }
+    // A user sees the progress, and can cancel. After a timeout, nobody would print the result.
+    const Waiter::Limit limit = c.options().interactive ? c.line.within : c.limit();
     const bool over = co_await c.untilAtMost(
-        [&] { return !c.session.searches().searching() && !c.session.origin().reading(); }, c.limit());
+        [&] { return !c.session.searches().searching() && !c.session.origin().reading(); }, limit);
     if (!over) {
         co_return timeout(u"still under way (%1); `cancel` ends it"_s.arg(c.session.control().operation()));
     }
