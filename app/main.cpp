@@ -18,6 +18,9 @@
 #include "app/commands/verify_main.h"
 #include "app/dap_diagram/painting_application.h"
 #include "app/libc_border/libc_border.h"
+#include "app/mcp/mcp_server.h"
+#include "app/serve/client_mains.h"
+#include "app/serve/serve_main.h"
 #include "app/batch/script_files.h"
 #include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
@@ -110,6 +113,21 @@ int runDap(char** argv) {
     return app::dap::runServer(session, app::standardCommands(), diagram);
 }
 
+int runServe(const app::CommandLine& line, char** argv) {
+    const Result<app::ServeRole> role = app::splitOffServer(line);
+    if (!role) {
+        return app::reportNoRun(role.error());
+    }
+    int one = 1;
+    const QCoreApplication application(one, argv);
+    QCoreApplication::setApplicationName(QStringLiteral("stopline"));
+    if (!role.value().claim) {
+        return app::awaitServer(role.value().address, line);
+    }
+    replay::Session owner;
+    return app::serveRun(replay::UsesAll(owner.api()), allCommands(), line, role.value().claim);
+}
+
 int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments, char** argv) {
     // Qt's own options (-style, -platform …) are nobody's business here: the program gets one argument.
     int one = 1;
@@ -145,6 +163,14 @@ int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments,
         replay::Session owner;
         return app::runExplain(replay::UsesAll(owner.api()), line);
     }
+    case app::RunMode::Do:
+        return app::runDo(line);
+    case app::RunMode::Join:
+        return app::joinRun(allCommands(), line);
+    case app::RunMode::Runs:
+        return app::listRuns(line);
+    case app::RunMode::Mcp:
+        return app::runMcpServer();
     default:
         return runBatch(line);
     }
@@ -192,7 +218,13 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Diff:
     case app::RunMode::Export:
     case app::RunMode::EachJob:
+    case app::RunMode::Do:
+    case app::RunMode::Join:
+    case app::RunMode::Runs:
+    case app::RunMode::Mcp:
         return runWithoutWindow(line, arguments, argv);
+    case app::RunMode::Serve:
+        return runServe(line, argv);
     case app::RunMode::Dap:
         return runDap(argv);
     case app::RunMode::Window:

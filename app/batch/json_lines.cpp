@@ -39,8 +39,12 @@ QString invalidJsonLine(int number, const QString& message) {
     return compact({{u"line"_s, number}, {u"ok"_s, false}, {u"error"_s, errorObject(u"invalid"_s, message)}});
 }
 
-QString failureJsonLine(const Error& error) {
-    return compact({{u"ok"_s, false}, {u"error"_s, errorObject(error)}});
+QString failureJsonLine(const Error& error, int request) {
+    QJsonObject object{{u"ok"_s, false}, {u"error"_s, errorObject(error)}};
+    if (request > 0) {
+        object.insert(u"request", request);
+    }
+    return compact(object);
 }
 
 } // namespace stopline::app

@@ -5,8 +5,10 @@
 #include "app/cli/debugger_options.h"
 #include "app/cli/diff_options.h"
 #include "app/cli/each_job_options.h"
+#include "app/cli/explain_options.h"
 #include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
+#include "app/cli/serve_command_line.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/usage_errors.h"
 #include "replay/job/launch/slurm_step.h"
@@ -72,15 +74,23 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
     // The options may come before `open`, `attach` and `cores`, so these share the parser.
     parser.addOptions(debuggerCommand().options() + aloneOptions());
+    // `serve` takes the place of the program's name, before any form of the debugger.
+    const bool isServe = arguments.value(0) == u"serve";
+    const QStringList all = isServe ? arguments : QStringList{QStringLiteral("stopline")} + arguments;
+    if (isServe) {
+        parser.addOptions(optionsOfServe());
+    }
 
-    bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
+    bool parsed = parseOptions(parser, all);
     // With -n, the word names a program.
     const bool external = isExternalCommand(parser.positionalArguments().value(0)) && !parser.isSet(QStringLiteral("n"));
     const QString first = parser.positionalArguments().value(0);
-    const Subcommand& command = external || first == u"open" ? *findSubcommand(first) : debuggerCommand();
-    if (parsed && !command.name.isEmpty()) { // no program follows that could own the options
+    const Subcommand& form = external || first == u"open" ? *findSubcommand(first) : debuggerCommand();
+    const Subcommand& command = isServe ? *findSubcommand(arguments.first()) : form;
+    const bool servesFile = isServe && namesRecording(first);
+    if (parsed && (!form.name.isEmpty() || servesFile)) { // no program follows that could own the options
         parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsOptions);
-        parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
+        parsed = parseOptions(parser, all);
     }
     // `--batch --help` reads as "a script called --help": nobody has one.
     if (parser.value(options.batch) == QLatin1StringView("--help") ||
@@ -88,6 +98,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         CommandLine result;
         result.mode = RunMode::ScriptHelp;
         return result;
+    }
+    if (const QString wrong = isServe ? foreignOptionText(parser, command) : QString(); !wrong.isEmpty()) {
+        return invalid(wrong);
     }
     if (!parsed) {
         return invalid(optionErrorText(parser, command));
@@ -101,7 +114,10 @@ CommandLine parseCommandLine(const QStringList& arguments) {
 
     CommandLine result;
     result.debugLog = parser.value(debugLogOption());
-    const QStringList words = parser.positionalArguments();
+    QStringList words = parser.positionalArguments();
+    if (servesFile) {
+        words.prepend(QStringLiteral("open"));
+    }
     if (!words.isEmpty() && words.first() == QLatin1StringView("open")) {
         if (words.size() != 2) {
             return invalid(QStringLiteral("open needs one recording: stopline open run.stopline. To debug a program "
@@ -211,7 +227,8 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     if (result.runAtOnce && !result.hasProgram()) {
         return invalid(QStringLiteral("--run needs a program to run: stopline --run -n 4 ./app"));
     }
-    return result;
+    const QString wrong = readServeOptions(parser, isServe, result);
+    return wrong.isEmpty() ? result : invalid(wrong);
 }
 
 } // namespace stopline::app

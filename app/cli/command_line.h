@@ -5,6 +5,7 @@
 #include "replay/session/api/explain_request.h"
 #include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
+#include "app/cli/serve_options.h"
 #include "replay/causes/compare/options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/launch/external_ranks.h"
@@ -32,6 +33,11 @@ enum class RunMode {
     Explain, ///< explain: find the cause of the failure of `launch` or `openFile`
     EachJob, ///< a launcher that the command of --each-job has started, with its words in `launch.command`
     Dap,     ///< dap: serve an editor on standard input and output
+    Serve,   ///< serve: keep a run in the background
+    Do,      ///< do: send verbs to a served run
+    Join,    ///< join: a prompt for a served run
+    Runs,    ///< runs: list the served runs
+    Mcp,     ///< mcp: serve a coding assistant on standard input and output
     Print,   ///< `text` is all there is to do: help, version
     ScriptHelp, ///< --batch --help: list the verbs
     Invalid, ///< `text` says what is wrong and the remedy
@@ -69,6 +75,7 @@ struct CommandLine {
     std::optional<quint64> historyBytes;
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
     CheckOptions check;
+    ServeOptions serve;
     replay::ExplainRequest explain;
     compare::Options comparison;
     replay::RewindSettings rewind;

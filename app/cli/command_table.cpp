@@ -9,6 +9,7 @@
 #include "app/cli/flight_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
+#include "app/cli/serve_command_line.h"
 
 #include <algorithm>
 
@@ -51,7 +52,7 @@ QList<OptionGroup> debuggerGroups(const QList<OptionGroup>& first, const QList<O
     const DebuggerOptions options;
     return first +
            QList<OptionGroup>{{u"Prompt and scripts"_s, options.ofScripts()},
-                              {u"Window"_s, options.ofWindow()}} +
+                              {u"Window"_s, options.ofWindow() + OptionList{servedWindowOption()}}} +
            last + QList{generalGroup(OptionList{debugLogOption()} + general)};
 }
 
@@ -277,6 +278,76 @@ Subcommand exportEntry() {
                    generalGroup()}};
 }
 
+Subcommand serveEntry() {
+    const DebuggerOptions options;
+    const QCommandLineOption wait(
+        u"wait"_s, u"Exit with code 3 if the run is not ready after this time (default 60). It goes on."_s,
+        u"seconds"_s);
+    return {
+        .name = u"serve"_s,
+        .task = u"Keep a run, and question it many times"_s,
+        .operands = u"JOB|FILE"_s,
+        .summary = u"start a debugging run in the background"_s,
+        .paragraphs =
+            {u"Starts a debugging run that outlives the terminal, and returns when it is ready for `stopline do`, `stopline join` and `stopline mcp`. It also takes `attach` and `cores` with their operands."_s,
+             u"The run listens on a Unix socket that only you can use."_s},
+        .examples = {u"-n 4 ./app args"_s, u"--name night run.stopline"_s},
+        .groups = QList<OptionGroup>{{u"The run"_s, optionsOfServe() + OptionList{wait, options.verbose}},
+                                     launchGroup({options.run}),
+                                     traceGroup(),
+                                     {u"Replaying one rank"_s, aloneOptions()}} +
+                  historyGroups() + QList{generalGroup({debugLogOption()})}};
+}
+
+Subcommand doEntry() {
+    return {
+        .name = u"do"_s,
+        .task = u"Keep a run, and question it many times"_s,
+        .operands = u"VERB…"_s,
+        .summary = u"perform verbs in a served run"_s,
+        .paragraphs =
+            {u"Performs each argument as a line of a script, and prints the answers. Ctrl+C cancels them. Put -- before verbs that begin with a minus sign."_s,
+             u"The exit code is 0 after success, 1 if a verb failed, 2 for an invalid verb or a run that cannot be reached, and 3 if a wait timed out."_s},
+        .examples = {u"run 'findings wait'"_s, u"--json 'origin u[3] rank 1'"_s, u"--answer 7 --page 2"_s,
+                     u"quit"_s},
+        .groups = {generalGroup(optionsOfDo())}};
+}
+
+Subcommand joinEntry() {
+    return {
+        .name = u"join"_s,
+        .task = u"Keep a run, and question it many times"_s,
+        .operands = u"[NAME]"_s,
+        .summary = u"open a prompt for a served run"_s,
+        .paragraphs =
+            {u"Opens a prompt for a served run. After `leave`, Ctrl+D or a lost connection, the run goes on."_s},
+        .examples = {},
+        .groups = {generalGroup()}};
+}
+
+Subcommand runsEntry() {
+    return {
+        .name = u"runs"_s,
+        .task = u"Keep a run, and question it many times"_s,
+        .operands = u"[NAME]"_s,
+        .summary = u"list the served runs"_s,
+        .paragraphs = {u"Lists your served runs on this host, with their ranks and their latest requests."_s},
+        .examples = {},
+        .groups = {generalGroup()}};
+}
+
+Subcommand mcpEntry() {
+    return {
+        .name = u"mcp"_s,
+        .task = u"Keep a run, and question it many times"_s,
+        .operands = {},
+        .summary = u"offer the served runs to a coding assistant"_s,
+        .paragraphs =
+            {u"Serves the Model Context Protocol on standard input and output. The assistant's client starts this command. Stopline itself calls no model."_s},
+        .examples = {},
+        .groups = {generalGroup()}};
+}
+
 Subcommand doctorEntry() {
     return {
         .name = u"doctor"_s,
@@ -352,8 +423,9 @@ const Subcommand& debuggerCommand() {
 const QList<Subcommand>& subcommandTable() {
     static const QList<Subcommand> table{explainEntry(), checkEntry(),  diffEntry(),   recordEntry(),
                                          openEntry(),    replayEntry(), verifyEntry(), infoEntry(),
-                                         exportEntry(),  attachEntry(), coresEntry(),  doctorEntry(),
-                                         dapEntry(),     helpEntry()};
+                                         exportEntry(),  attachEntry(), coresEntry(),  serveEntry(),
+                                         doEntry(),      joinEntry(),   runsEntry(),   mcpEntry(),
+                                         doctorEntry(),  dapEntry(),    helpEntry()};
     return table;
 }
 

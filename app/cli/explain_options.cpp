@@ -13,8 +13,6 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 
-namespace {
-
 bool namesRecording(const QString& path) {
     QFile file(path);
     std::uint64_t magic = 0;
@@ -22,6 +20,8 @@ bool namesRecording(const QString& path) {
            (QFileInfo(path).isFile() && file.open(QIODevice::ReadOnly) &&
             file.read(reinterpret_cast<char*>(&magic), sizeof magic) > 0 && magic == replay::kFileMagic);
 }
+
+namespace {
 
 QString readSeconds(const QCommandLineParser& parser, const QString& name, std::chrono::milliseconds& time) {
     const double seconds = parser.value(name).toDouble();

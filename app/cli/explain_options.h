@@ -5,6 +5,9 @@
 
 namespace stopline::app {
 
+/// By its extension or its first bytes.
+[[nodiscard]] bool namesRecording(const QString& path);
+
 /// The command line of `stopline explain`.
 class ExplainOptions {
   public:

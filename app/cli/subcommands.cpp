@@ -10,6 +10,7 @@
 #include "app/cli/launch_options.h"
 #include "app/cli/man_page.h"
 #include "app/cli/rewind_options.h"
+#include "app/cli/serve_command_line.h"
 #include "app/cli/usage_errors.h"
 #include "tracelib/format/each_job.h"
 #include "tracelib/format/mapping.h"
@@ -275,7 +276,8 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     static const QHash<QString, CommandLine (*)(const QCommandLineParser&)> readers{
         {u"record"_s, readRecord}, {u"replay"_s, readReplay}, {u"verify"_s, readVerify},   {u"check"_s, readCheck},
         {u"dap"_s, readDap},       {u"doctor"_s, readDoctor}, {u"explain"_s, readExplain}, {u"info"_s, readInfo},
-        {u"diff"_s, readDiff},     {u"export"_s, readExport}, {u"help"_s, readHelp}};
+        {u"diff"_s, readDiff},     {u"export"_s, readExport}, {u"help"_s, readHelp},       {u"do"_s, readDo},
+        {u"join"_s, readJoin},     {u"runs"_s, readRuns},     {u"mcp"_s, readMcp}};
     const QString name = arguments.value(0);
     if (const auto read = readers.value(name)) {
         const Subcommand& command = *findSubcommand(name);

@@ -53,6 +53,17 @@ QString optionErrorText(const QCommandLineParser& parser, const Subcommand& comm
     return problem + u" `%1 --help` lists the options."_s.arg(command.command());
 }
 
+QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& command) {
+    const QStringList own = optionNamesOf(command);
+    for (const QString& name : parser.optionNames()) {
+        if (!own.contains(name)) {
+            return u"Unknown option '%1'.%2 `%3 --help` lists the options."_s.arg(
+                name, unknownOptionHint(name, command), command.command());
+        }
+    }
+    return {};
+}
+
 QString unknownTopicText(const QString& topic) {
     const QString meant = closestSubcommand(topic);
     return u"`%1` is not a subcommand. "_s.arg(topic) +

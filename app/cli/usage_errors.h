@@ -10,6 +10,8 @@ namespace stopline::app {
 
 /// Why the parser has failed. For an unknown option it names the subcommands that have it, or a similar one.
 [[nodiscard]] QString optionErrorText(const QCommandLineParser& parser, const Subcommand& command);
+/// For a command that shares its parser with others. Empty if all given options are its own.
+[[nodiscard]] QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& command);
 
 /// For `stopline help TOPIC`.
 [[nodiscard]] QString unknownTopicText(const QString& topic);

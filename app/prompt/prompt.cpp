@@ -30,19 +30,19 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-namespace {
-
-QString historyFile() {
+QString promptHistoryFile() {
     const QDir folder = QFileInfo(QSettings().fileName()).dir();
     folder.mkpath(u"."_s);
     return folder.filePath(u"history"_s);
 }
 
+namespace {
+
 class Prompt : public QObject {
   public:
     Prompt(replay::UsesAll session, const Registry& registry, const CommandLine& line, TextSink& sink)
         : m_session(session), m_sink(sink),
-          m_editor(historyFile(), [this](const QString& before) { return completions(before); }),
+          m_editor(promptHistoryFile(), [this](const QString& before) { return completions(before); }),
           m_reporter(session), m_runner(session, registry, options(line)), m_memory(session, nullptr) {
         connect(&m_editor, &LineEditor::entered, this, &Prompt::perform);
         connect(&m_editor, &LineEditor::ended, this, [this] {

@@ -7,6 +7,9 @@
 
 namespace stopline::app {
 
+/// Creates its folder.
+[[nodiscard]] QString promptHistoryFile();
+
 /// Reads and performs verbs until `quit` or the end of the input. Returns the exit code.
 int runPrompt(replay::UsesAll session, const Registry& registry, const CommandLine& line, TextSink& sink);
 

@@ -4,14 +4,8 @@ namespace stopline::app {
 
 using namespace replay;
 
-QColor heatColour(double fraction) {
-    return QColor::fromRgbF(float(0.1 + 0.88 * fraction * fraction * fraction), float(0.1 + 0.82 * fraction),
-                            float(0.4 + fraction - 1.15 * fraction * fraction));
-}
-
 double ValueAxis::fraction(double value) const {
-    const double span = m_range.high / 2 - m_range.low / 2; // the whole difference could overflow
-    return span > 0 ? (value / 2 - m_range.low / 2) / span : 0.5;
+    return fractionOfRange(m_range, value);
 }
 
 QStringList ValueAxis::labels() const {

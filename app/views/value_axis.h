@@ -1,14 +1,12 @@
 #pragma once
 
+#include "app/array_files/heat_colour.h"
 #include "replay/session/inspect/array_data.h"
 
 #include <QPainter>
 #include <QPalette>
 
 namespace stopline::app {
-
-/// Dark blue at 0 to yellow at 1, with steadily rising lightness.
-[[nodiscard]] QColor heatColour(double fraction);
 
 /// The vertical axis of a plot.
 class ValueAxis {

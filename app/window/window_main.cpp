@@ -2,6 +2,7 @@
 
 #include "app/window/lost_connection.h"
 #include "app/window/question_dialog.h"
+#include "app/window/served_window.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/cli/session_setup.h"
@@ -136,6 +137,11 @@ int runWindow(char* programName, const CommandLine& line) {
     }
     if (line.hasProgram()) {
         window.setLaunch(line.launch);
+    }
+    const auto served = serveWindow(window, line);
+    if (!served) {
+        std::fprintf(stderr, "stopline: %s\n", qPrintable(served.error().text));
+        return kScriptWrong;
     }
     window.show();
     if (!unattended) {

@@ -4,15 +4,13 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/state/array_writing.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/trace/communicators.h"
 #include "app/verbs/verbs.h"
 #include "replay/session/inspect/array_reader.h"
 
 #include <QScopeGuard>
-
-#include <atomic>
-#include <thread>
 
 namespace stopline::app {
 
@@ -131,26 +129,6 @@ QJsonObject arrayJson(const ArrayData& array) {
             {u"values"_s, values}};
 }
 
-/// Writes on a thread, so that a large export can be cancelled. An existing file is replaced only on success.
-Task<> exportArrays(Context& c, Arrays arrays, QString path) {
-    std::atomic<int> percent = 0;
-    std::atomic<bool> done = false;
-    Status status = Unit{};
-    const std::jthread writer([&](const std::stop_token& stop) {
-        status = writeCsv(arrays, path, [&](int written) {
-            percent = written;
-            return !stop.stop_requested();
-        });
-        done = true;
-    });
-    const auto written = [&] {
-        c.progress(u"Writing %1: %2%"_s.arg(path, QString::number(percent)));
-        return done.load();
-    };
-    co_await c.untilAtMost(written, std::nullopt);
-    co_return status;
-}
-
 /// For the reader's bare pointers, as far as replays find their allocations.
 Task<ArrayReader::OwnSlices> allocatedSlices(Context& c, const ArrayReader& reader, QString pointer) {
     const auto slices = std::make_shared<ArrayReader::OwnSlices>();
@@ -168,7 +146,7 @@ Task<ArrayReader::OwnSlices> allocatedSlices(Context& c, const ArrayReader& read
     co_return *slices;
 }
 
-Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QStringList file,
+Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, ArrayExport file,
                   ArrayReader::OwnSlices own) {
     const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression, own);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
@@ -185,7 +163,8 @@ Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QString
     for (const auto& array : reader.arrays()) {
         c.print(array->rank(), u"%1 %2: %3"_s.arg(shortType(array->layout().type),
                                                   array->layout().shapeText(), array->statisticsText()));
-        for (const QString& line : file.isEmpty() ? firstValues(*array) : QStringList()) {
+        for (const QString& line :
+             file.format == ArrayExport::Format::None ? firstValues(*array) : QStringList()) {
             c.print(array->rank(), u"  "_s + line);
         }
         QJsonObject object = arrayJson(*array);
@@ -199,18 +178,13 @@ Task<> showArrays(Context& c, QString expression, QVector<RankId> ranks, QString
     co_await noteIterations(c, ranks);
     own.isEmpty() ? c.showPanel(u"array"_s, expression, ranks)
                   : c.showPanel(u"array"_s, own.first(), {own.firstKey()});
-    if (!file.isEmpty()) {
-        co_await exportArrays(c, reader.arrays(), file.first());
-    }
+    co_await exportArray(c, file, reader.arrays());
     co_return Unit{};
 }
 
 Task<> arrayVerb(Context& c) {
-    QString expression = c.line.rest.section(u" csv "_s, 0, 0);
-    const QStringList file = splitWords(c.line.rest.section(u" csv "_s, 1));
-    if (file.size() > 1) {
-        co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
-    }
+    QString expression = c.line.rest;
+    const ArrayExport file = co_await ArrayExport::take(expression);
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
     const ArrayReader::OwnSlices none;
     co_return co_await showArrays(c, expression, ranks, file, none);
@@ -257,11 +231,12 @@ void addAcrossVerbs(Registry& registry) {
                   .waits = true,
                   .handler = acrossVerb});
     registry.add(
-        {.usage = u"array SLICE [rank RANKS] [csv FILE]",
+        {.usage = u"array SLICE [rank RANKS] [csv|npy|png FILE]",
          .help = u"print statistics and the first values of a, p[0:n] or u(1,:,:), or export all values",
          .example = u"array u[0:n] rank 1 csv u.csv",
          .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks),
-                       arg::clause(u"csv", arg::File)},
+                       arg::clause(u"csv", arg::File), arg::clause(u"npy", arg::File),
+                       arg::clause(u"png", arg::File)},
          .waits = true,
          .handler = arrayVerb});
     registry.add({.usage = u"modules [NAME]",

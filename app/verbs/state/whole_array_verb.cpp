@@ -3,6 +3,7 @@
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/state/array_writing.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
 #include "replay/session/inspect/array_placement.h"
@@ -40,6 +41,7 @@ void reportWholeArray(Context& c, const ArrayScan& scan) {
 
 Task<> wholeArrayVerb(Context& c) {
     QString text = c.line.rest;
+    const ArrayExport file = co_await ArrayExport::take(text);
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(text, u"all"_s));
     QString slice = text;
     const PlacementRequest request = PlacementRequest::take(slice);
@@ -64,22 +66,23 @@ Task<> wholeArrayVerb(Context& c) {
     c.reply.text << reader.doubts();
     co_await noteIterations(c, ranks);
     c.showPanel(u"whole-array"_s, text, ranks);
+    co_await exportArray(c, file, *whole);
     co_return Unit{};
 }
 
 } // namespace
 
 void addWholeArrayVerb(Registry& registry) {
-    registry.add(
-        {.usage =
-             u"whole-array SLICE [grid AxB] [offset EXPRESSIONS] [ghost WIDTHS] [transposed] [rank RANKS]",
-         .help = u"join the slices of all ranks into one array; print its blocks and statistics",
-         .example = u"whole-array u grid 2x2 ghost 1",
-         .arguments = {arg::words(arg::Expression), arg::clause(u"grid", arg::Word),
-                       arg::clause(u"offset", arg::Expression), arg::clause(u"ghost", arg::Word),
-                       arg::clause(u"rank", arg::Ranks)},
-         .waits = true,
-         .handler = wholeArrayVerb});
+    registry.add({.usage = u"whole-array SLICE [grid AxB] [offset EXPRESSIONS] [ghost WIDTHS] [transposed] "
+                           u"[rank RANKS] [npy|png FILE]",
+                  .help = u"join the slices of all ranks into one array; print its blocks and statistics",
+                  .example = u"whole-array u grid 2x2 ghost 1",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"grid", arg::Word),
+                                arg::clause(u"offset", arg::Expression), arg::clause(u"ghost", arg::Word),
+                                arg::clause(u"rank", arg::Ranks), arg::clause(u"npy", arg::File),
+                                arg::clause(u"png", arg::File)},
+                  .waits = true,
+                  .handler = wholeArrayVerb});
 }
 
 } // namespace stopline::app

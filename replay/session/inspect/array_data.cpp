@@ -1,7 +1,7 @@
 #include "replay/session/inspect/array_data.h"
 
 #include "replay/history/describe/words.h"
-#include "replay/session/inspect/csv_file.h"
+#include "replay/session/inspect/export_file.h"
 
 #include <bit>
 #include <charconv>
@@ -157,7 +157,7 @@ static bool writeArrayRows(const Arrays& arrays, QIODevice& file, const std::fun
 }
 
 Status writeCsv(const Arrays& arrays, const QString& path, const std::function<bool(int)>& proceed) {
-    return writeCsvFile(path, [&](QIODevice& file) { return writeArrayRows(arrays, file, proceed); });
+    return writeExportFile(path, [&](QIODevice& file) { return writeArrayRows(arrays, file, proceed); });
 }
 
 } // namespace stopline::replay

@@ -51,6 +51,7 @@ class ArrayData {
     [[nodiscard]] const ArrayLayout& layout() const { return m_layout; }
     [[nodiscard]] qint64 count() const { return m_count; }
     [[nodiscard]] double value(qint64 index) const;
+    [[nodiscard]] QByteArrayView bytes() const { return m_bytes; }
     /// Exact: it reads back as the same value.
     [[nodiscard]] QString text(qint64 index) const;
     [[nodiscard]] const ValueRange& range() const { return m_range; }

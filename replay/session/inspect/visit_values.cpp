@@ -2,7 +2,7 @@
 
 #include "replay/causes/chains/payload.h"
 #include "replay/history/describe/words.h"
-#include "replay/session/inspect/csv_file.h"
+#include "replay/session/inspect/export_file.h"
 
 #include <bit>
 
@@ -101,7 +101,7 @@ CsvWriter visitCsvWriter(const PastValues& values) {
         }
     }
     return [rows](const QString& path, const std::function<bool(int)>& proceed) -> Status {
-        return writeCsvFile(path, [&](QIODevice& file) {
+        return writeExportFile(path, [&](QIODevice& file) {
             bool written = file.write("rank,visit,event,thread,value\n") > 0;
             for (std::size_t i = 0; written && i < rows->size(); ++i) {
                 if (i % 4096 == 0 && !proceed(int(i * 100 / rows->size()))) {

@@ -6,7 +6,7 @@
 namespace stopline::replay {
 
 /// `fill` returns false if a write has failed or the user has cancelled.
-[[nodiscard]] inline Status writeCsvFile(const QString& path, const OutputFiller& fill) {
+[[nodiscard]] inline Status writeExportFile(const QString& path, const OutputFiller& fill) {
     const Status written = writeOutput(path, fill);
     if (written) {
         noteExportedFile(path);

@@ -1,0 +1,46 @@
+// The declaration of a tool of `stopline mcp`.
+#pragma once
+
+#include "app/remote/run_protocol.h"
+
+#include <vector>
+
+namespace stopline::app {
+
+struct ToolParameter {
+    enum class Type { Text, Texts, Count, Flag };
+    QStringView name;
+    Type type;
+    QStringView description;
+    bool required = false;
+};
+
+/// The work for one call of a tool.
+struct ToolPlan {
+    RunRequest request{};
+    QString run{}; ///< its name; empty for the only one, or for a new one without a given name
+    int page = 1;
+    QStringList serve{}; ///< unless empty, `stopline serve` first starts the run with these arguments
+    QString directory{}; ///< of that command
+};
+
+struct Tool {
+    enum class Effect { ReadOnly, Harmless, Destructive };
+    QStringView name;
+    Effect effect;
+    QStringView description;
+    std::vector<ToolParameter> parameters; ///< without `run`, which all tools have
+    /// The arguments have the declared types.
+    Result<ToolPlan> (*translate)(const QJsonObject& arguments);
+
+    /// For tools/list.
+    [[nodiscard]] QJsonObject declaration() const;
+    /// The request of a read-only tool is read-only, which the run's server enforces.
+    [[nodiscard]] Result<ToolPlan> plan(const QJsonObject& arguments) const;
+};
+
+[[nodiscard]] const std::vector<Tool>& assistantTools();
+/// The method, for the assistant.
+[[nodiscard]] QString assistantInstructions();
+
+} // namespace stopline::app

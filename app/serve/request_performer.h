@@ -1,0 +1,50 @@
+#pragma once
+
+#include "app/batch/stop_actor.h"
+#include "app/dispatch/script_text.h"
+#include "app/serve/served_request.h"
+
+namespace stopline::app {
+
+/// Performs the verbs of several requests on one dispatcher, as a script would. The requests take turns.
+class RequestPerformer : public QObject {
+    Q_OBJECT
+  public:
+    explicit RequestPerformer(Dispatcher& dispatcher);
+    ~RequestPerformer() override;
+
+    /// The request must exist until it has finished.
+    void start(ServedRequest& request, const Script& script);
+    /// The request whose turn it is, or null.
+    [[nodiscard]] ServedRequest* current() const { return m_turns.value(0); }
+    /// For a stop between two requests.
+    void showDisplays();
+
+  signals:
+    /// A display or a command of a breakpoint has answered.
+    void acted(const stopline::app::ScriptLine& line, const stopline::app::Reply& reply);
+    void verbStarted(const QString& text);
+    /// The job has ended after `quit`. The last event of that request follows.
+    void quit(int code);
+
+  private:
+    Task<> perform(Context& c, ServedRequest& request, Script script);
+    Task<int> performLines(Context& c, ServedRequest& request, const Script& script, QJsonObject& trust);
+    Task<> awaitTurn(Context& c, ServedRequest& request, const ScriptLine& line);
+    Task<Reply> performLine(Context& c, ServedRequest& request, const ScriptLine& line);
+    Task<std::optional<Error>> awaitConsequences(Context& c, const ServedRequest& request,
+                                                 const ScriptLine& line, std::uint32_t launchesBefore);
+    Task<> endRun(Context& c, int code);
+    [[nodiscard]] bool isAbandoned(const ServedRequest& request) const {
+        return m_quitting || request.isCancelled();
+    }
+    [[nodiscard]] QString whyRefused(const ServedRequest& request, const ScriptLine& line);
+
+    Dispatcher& m_dispatcher;
+    replay::UsesAll m_session;
+    StopActor m_actor;
+    QList<ServedRequest*> m_turns;
+    bool m_quitting = false;
+};
+
+} // namespace stopline::app
