@@ -9,6 +9,7 @@
 
 #include <QFrame>
 #include <QPainter>
+#include <QRegularExpression>
 #include <Qsci/qscilexercpp.h>
 #include <Qsci/qscilexerfortran.h>
 #include <Qsci/qscilexerpython.h>
@@ -388,20 +389,34 @@ QString SourceEditor::variableAt(const QPoint& point) const {
     return replay::languageOf({0, replay::languageOfFile(m_debugPath)}).variableAt(text(line), column);
 }
 
+QString SourceEditor::subscriptsAt(const QPoint& point) const {
+    static const QRegularExpression kBrackets(QStringLiteral(R"(^\w+((?: *([(\[](?:[^()\[\]]++|(?2))++[)\]]))+))"));
+    const long position = SendScintilla(SCI_CHARPOSITIONFROMPOINTCLOSE, static_cast<unsigned long>(point.x()), long(point.y()));
+    if (position < 0) {
+        return {};
+    }
+    const long end = SendScintilla(SCI_GETLINEENDPOSITION, SendScintilla(SCI_LINEFROMPOSITION, position));
+    return kBrackets.match(text(int(position), int(end))).captured(1).trimmed();
+}
+
 void SourceEditor::contextMenuEvent(QContextMenuEvent* event) {
+    showMenu(event->pos(), hasSelectedText() ? selectedText().simplified() : variableAt(event->pos()));
+}
+
+void SourceEditor::showMenu(const QPoint& point, const QString& expression) {
     // lineAt() knows no line in the margins, or right of the text.
-    const long position = SendScintilla(SCI_POSITIONFROMPOINT, static_cast<unsigned long>(qMax(0, event->pos().x())), static_cast<long>(event->pos().y()));
+    const long position = SendScintilla(SCI_POSITIONFROMPOINT, static_cast<unsigned long>(qMax(0, point.x())), static_cast<long>(point.y()));
     const int line = static_cast<int>(SendScintilla(SCI_LINEFROMPOSITION, position)) + 1;
     QMenu menu(this);
     if (line >= 1) {
         menu.addAction(tr("Toggle breakpoint at line %1").arg(line), this,
                        [this, line] { emit breakpointToggled(line); });
         menu.addAction(tr("Run to line %1").arg(line), this, [this, line] { emit runToRequested(line); });
-        emit menuOpening(&menu, line, hasSelectedText() ? selectedText().simplified() : variableAt(event->pos()));
+        emit menuOpening(&menu, line, expression);
         menu.addSeparator();
     }
     menu.addAction(tr("Copy"), this, [this] { copy(); })->setEnabled(hasSelectedText());
-    menu.exec(event->globalPos());
+    menu.exec(viewport()->mapToGlobal(point));
 }
 
 } // namespace stopline::app

@@ -50,6 +50,10 @@ class SourceEditor : public QsciScintilla {
     [[nodiscard]] int cursorLine() const;
     /// The variable at a point of the viewport, or nothing.
     [[nodiscard]] QString variableAt(const QPoint& point) const;
+    /// The bracketed subscripts or arguments that follow it on its line: "(i, j)".
+    [[nodiscard]] QString subscriptsAt(const QPoint& point) const;
+    /// Opens the context menu at a point of the viewport.
+    void showMenu(const QPoint& point, const QString& expression);
     /// Takes colours and fonts from the palette again.
     void restyle();
 

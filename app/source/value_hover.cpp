@@ -1,10 +1,13 @@
 #include "app/source/value_hover.h"
 
 #include "app/script/source_finder.h"
+#include "gdbmi/gdb/effect_ban.h"
 
+#include <QContextMenuEvent>
 #include <QFileInfo>
 #include <QHelpEvent>
 #include <QPointer>
+#include <QTimer>
 #include <QToolTip>
 
 namespace stopline::app {
@@ -21,30 +24,83 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
     if (event->type() == QEvent::MouseMove || event->type() == QEvent::Leave) {
         ++m_moves;
     }
-    if (event->type() != QEvent::ToolTip || m_look->frame() < 0 || m_look->stale()) {
-        return false;
+    if (event->type() == QEvent::ToolTip && showsSelectedFrame()) {
+        const auto* help = static_cast<QHelpEvent*>(event);
+        showValue({elementAt(help->pos()), m_editor->variableAt(help->pos())}, help->globalPos());
+        return true;
     }
-    const auto* help = static_cast<QHelpEvent*>(event);
-    const mi::Frame& frame = m_look->frames().at(m_look->frame());
-    const QString expression = m_editor->variableAt(help->pos());
-    if (expression.isEmpty() ||
-        QFileInfo(frame.fullName).fileName() != QFileInfo(m_editor->debugPath()).fileName()) {
+    if (event->type() == QEvent::ContextMenu && showsSelectedFrame() && !m_editor->hasSelectedText()) {
+        const QPoint point = static_cast<QContextMenuEvent*>(event)->pos();
+        if (!elementAt(point).isEmpty()) {
+            showMenuOfElement(point);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool ValueHover::showsSelectedFrame() const {
+    return m_look->frame() >= 0 && !m_look->stale() &&
+           QFileInfo(m_look->frames().at(m_look->frame()).fullName).fileName() ==
+               QFileInfo(m_editor->debugPath()).fileName();
+}
+
+QString ValueHover::elementAt(const QPoint& point) const {
+    const QString variable = m_editor->variableAt(point);
+    const QString element = variable + m_editor->subscriptsAt(point);
+    const bool inPython = FrameId(m_look->frames().at(m_look->frame())).interpreted();
+    const bool hasEffects = !mi::EffectBan::whyRefused(element).isEmpty() ||
+                            (inPython && !mi::EffectBan::whyRefusedInPython(element).isEmpty());
+    return variable.isEmpty() || element == variable || hasEffects ? QString() : element;
+}
+
+void ValueHover::read(const QString& expression, const ResultHandler<QString>& handler) {
+    const auto ban = std::make_shared<std::optional<mi::EffectBan>>(std::in_place);
+    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()), expression,
+                                   [self = QPointer(this), ban, handler](const Result<QString>& value) {
+                                       ban->reset();
+                                       if (self) {
+                                           handler(value);
+                                       }
+                                   });
+}
+
+void ValueHover::showValue(QStringList expressions, const QPoint& globalPoint) {
+    expressions.removeAll(QString());
+    if (expressions.isEmpty() || !showsSelectedFrame()) {
         QToolTip::hideText();
-        return false;
+        return;
     }
-    m_session.inspector().evaluate(
-        m_look->rank(), frame, expression,
-        [self = QPointer(this), moves = m_moves, expression,
-         at = help->globalPos()](const Result<QString>& value) {
-            constexpr qsizetype kLongest = 400;
-            if (self && self->m_moves == moves && value) {
-                const QString text = expression + u" = "_s + value.value().left(kLongest) +
-                                     (value.value().size() > kLongest ? u"…"_s : QString());
-                QToolTip::showText(at, u"<code>%1</code>"_s.arg(text.toHtmlEscaped()),
-                                   self->m_editor->viewport());
-            }
-        });
-    return true;
+    const QString expression = expressions.takeFirst();
+    read(expression, [=, this, moves = m_moves](const Result<QString>& value) {
+        constexpr qsizetype kLongest = 400;
+        if (m_moves != moves) {
+            return;
+        }
+        if (!value) {
+            showValue(expressions, globalPoint);
+            return;
+        }
+        const QString text = expression + u" = "_s + value.value().left(kLongest) +
+                             (value.value().size() > kLongest ? u"…"_s : QString());
+        QToolTip::showText(globalPoint, u"<code>%1</code>"_s.arg(text.toHtmlEscaped()), m_editor->viewport());
+    });
+}
+
+/// The menu's actions evaluate freely, so they get the element only once it is known to be no call.
+void ValueHover::showMenuOfElement(const QPoint& point) {
+    constexpr std::chrono::seconds kPatience(2);
+    const auto open = [editor = m_editor, point,
+                       isOpen = std::make_shared<bool>()](const QString& expression) {
+        if (!std::exchange(*isOpen,
+                           true)) { // the menu has an event loop, which must not run within gdb's answer
+            QTimer::singleShot(0, editor, [=] { editor->showMenu(point, expression); });
+        }
+    };
+    const QString variable = m_editor->variableAt(point);
+    const QString element = elementAt(point);
+    QTimer::singleShot(kPatience, this, [=] { open(variable); });
+    read(element, [=](const Result<QString>& value) { open(value ? element : variable); });
 }
 
 } // namespace stopline::app

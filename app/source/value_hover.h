@@ -6,7 +6,8 @@
 
 namespace stopline::app {
 
-/// Shows the value of the variable under the pointer, in the file of the selected frame.
+/// Finds the variable or element under the pointer, in the file of the selected frame. It shows its value,
+/// and names it in the context menu. It never calls a function of the program.
 class ValueHover : public QObject {
   public:
     using Access = replay::Uses<replay::InspectorApi>;
@@ -17,6 +18,14 @@ class ValueHover : public QObject {
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
+    [[nodiscard]] bool showsSelectedFrame() const;
+    /// The variable with its subscripts, which may turn out to be a call. Empty if it has none.
+    [[nodiscard]] QString elementAt(const QPoint& point) const;
+    void read(const QString& expression, const replay::ResultHandler<QString>& handler);
+    /// Shows the first of them that has a value.
+    void showValue(QStringList expressions, const QPoint& globalPoint);
+    void showMenuOfElement(const QPoint& point);
+
     Access m_session;
     Look* m_look;
     SourceEditor* m_editor;

@@ -51,6 +51,7 @@ class Look : public QObject {
     void readingStarted(); ///< reading() from now on, until the next frameChanged()
     void frameChanged();
     void callChanged();
+    void watchWanted(const QString& expression);
     void callSelected(); ///< by selectCall()
     void valueEdited(); ///< the user has assigned to a variable
     void viewWanted(const QString& panel, const QString& expression);

@@ -31,6 +31,7 @@ void addValueActions(QMenu& menu,
                        spec.ranks << look.rank();
                        addBreakpointHere(session, spec);
                    });
+    menu.addAction(QMenu::tr("Add watch"), &look, [&look, expression] { emit look.watchWanted(expression); });
 }
 
 } // namespace stopline::app

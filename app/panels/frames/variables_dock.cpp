@@ -110,6 +110,10 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
         menu->popup(m_view->viewport()->mapToGlobal(point));
     });
     connect(m_model, &VariablesModel::assignmentWanted, this, &VariablesDock::assign);
+    connect(look, &Look::watchWanted, this, [this](const QString& expression) {
+        m_model->setData(m_model->index(m_model->rowCount() - 1, 0), expression, Qt::EditRole);
+        m_view->scrollToTop();
+    });
     connect(look, &Look::valueEdited, this, &VariablesDock::reload);
 
     connect(m_model, &VariablesModel::watchesEdited, this, [this] {

@@ -11,7 +11,7 @@ target_link_libraries(daily_window_test PRIVATE stopline_app stopline_replay Qt6
 target_compile_definitions(daily_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
     DEMO="${CMAKE_BINARY_DIR}/demo/rows")
 add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
-add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime coloursFreeFormByItsText)
+add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMouseNamesElementsAndCallsNothing coloursFreeFormByItsText)
 add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABanner showsTheRunningBuild aSavedRunKeepsItsStory
     arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)

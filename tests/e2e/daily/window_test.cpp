@@ -22,7 +22,9 @@
 #include "viewer/widget/diagram_widget.h"
 
 #include <QAbstractButton>
+#include <QApplication>
 #include <QFile>
+#include <QHelpEvent>
 #include <QIODevice>
 #include <QLabel>
 #include <QLineEdit>
@@ -38,6 +40,8 @@
 #include <QTemporaryDir>
 #include <QTest>
 #include <QTextBrowser>
+#include <QTimer>
+#include <QToolTip>
 #include <QTreeWidget>
 
 #include <QStatusBar>
@@ -127,6 +131,33 @@ class DailyWindowTest : public QObject {
             QTest::mouseClick(diagram, Qt::LeftButton, {}, QPoint(x, plot.top() + plot.height() / 8));
         }
         QVERIFY(diagram->selection() == wanted);
+    }
+    QPoint pointOf(int line, const QString& text) {
+        const long position =
+            editor()->positionFromLineIndex(line - 1, int(editor()->text(line - 1).indexOf(text)));
+        return {int(editor()->SendScintilla(SourceEditor::SCI_POINTXFROMPOSITION, 0UL, position)) + 3,
+                int(editor()->SendScintilla(SourceEditor::SCI_POINTYFROMPOSITION, 0UL, position)) + 3};
+    }
+    void expectHover(const QPoint& point, const QString& start) {
+        QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
+        QCoreApplication::sendEvent(editor()->viewport(), &hover);
+        SOON(QToolTip::text().startsWith(u"<code>"_s + start));
+    }
+    void addWatchByMenu(const QPoint& point) {
+        QTimer user;
+        user.callOnTimeout([&user] {
+            if (auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget())) {
+                const QList<QAction*> items = menu->actions();
+                const auto item = std::ranges::find(items, u"Add watch"_s, &QAction::text);
+                QVERIFY(item != items.end());
+                QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(*item).center());
+                user.stop();
+            }
+        });
+        user.start(20);
+        QContextMenuEvent click(QContextMenuEvent::Mouse, point, editor()->mapToGlobal(point));
+        QCoreApplication::sendEvent(editor()->viewport(), &click);
+        SOON(!user.isActive());
     }
     void shoot(const QString& name) {
         if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS"); !folder.isEmpty()) {
@@ -224,6 +255,19 @@ class DailyWindowTest : public QObject {
         SOON(isAt(0, 13) && says(u"pastBanner"_s, u"In the past"_s));
         api().notices().say(Severity::Warning, u"Mind this."_s);
         QVERIFY(m_window->messageBar()->isVisible() && button(u"Return to the present"_s) != nullptr);
+    }
+
+    void theMouseNamesElementsAndCallsNothing() {
+        constexpr int kLine = 13;
+        run(u"elements.f90"_s, u"mpif90"_s);
+        SOON(api().ranks().allStopped() && idle() && editor() != nullptr && currentLine().contains(u"abort"));
+        expectHover(pointOf(kLine, u"t(i"_s), u"s%t(i, order(1)) = 6<"_s);
+        expectHover(pointOf(kLine, u"tally"_s), u"tally = "_s);
+        addWatchByMenu(pointOf(kLine, u"t(i"_s));
+        addWatchByMenu(pointOf(kLine, u"tally"_s));
+        QCOMPARE(m_window->findChild<VariablesDock*>()->model()->watches().join(u';'),
+                 u"s%t(i, order(1));tally"_s);
+        expectHover(pointOf(kLine, u"calls"_s), u"calls = 0<"_s);
     }
 
     void keysAddUp() {

@@ -1,0 +1,20 @@
+! An element and a call look alike.
+program elements
+  use mpi
+  implicit none
+  type slab
+    integer :: t(2, 3) = reshape([1, 2, 3, 4, 5, 6], [2, 3])
+  end type
+  type(slab) :: s
+  integer :: i = 2, order(2) = [3, 1], calls = 0, e
+  integer, external :: tally
+  call MPI_Init(e)
+  if (e == 0) call abort()
+  print *, s%t(i, order(1)), tally(calls)
+end program
+
+integer function tally(calls)
+  integer :: calls
+  calls = calls + 1
+  tally = calls
+end function
