@@ -663,6 +663,13 @@ class DifferenceRule {
         if (!wrong.counterparts.empty() &&
             (wrong.root.reachesWanted || (!printed && suspects.empty()) || wrong.root.depth > 1)) {
             co_await followWrongNumber(wrong);
+            // A library can compute other intermediate numbers on another layout, and its operands are
+            // unknown.
+            if (!m_report.sameRanks && !m_inquest.verdicts.empty() &&
+                m_inquest.verdicts.back().blame == Blame::None &&
+                m_inquest.verdicts.back().steps.size() == 1 && repair() == nullptr) {
+                co_await addRareStore(wrong.rank, wrong.root.execution.spot.event);
+            }
         } else if (wrong.root.kind == numbers::Root::Kind::Sum && wrong.root.reachesWanted &&
                    wrong.root.execution.spot.line != 0) {
             co_await explainSum(wrong);
