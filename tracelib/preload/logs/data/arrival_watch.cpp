@@ -15,7 +15,7 @@ namespace {
 constexpr std::int64_t kMostCreditNs = 20'000'000;
 constexpr std::int64_t kLeastCreditNs = 100'000;
 constexpr std::int64_t kRunPerCredit = 128;
-constexpr std::int64_t kNsPerLook = 400;
+constexpr std::int64_t kNsPerLook = 1000;
 constexpr std::int64_t kNsPerBlock = 10;
 constexpr std::int64_t kNsPerPage = 30;
 constexpr std::int64_t kBytesPerNs = 8;
