@@ -103,8 +103,12 @@ void StepBar::present() {
                      : steps.busy(m_look->rank()) ? tr("of …")
                                                   : tr("none"));
     m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
-    m_number->setMaximum(count);
-    m_number->setValue(step <= count ? step : 0);
+    const int shown = step <= count ? step : 0;
+    if (m_number->maximum() != count ||
+        m_number->value() != shown) { // either call discards a half-typed number
+        m_number->setMaximum(count);
+        m_number->setValue(shown);
+    }
     m_slider->setRange(1, std::max(1, count));
     m_slider->setPageStep(std::max(1, count / 10));
     m_slider->setValue(step);

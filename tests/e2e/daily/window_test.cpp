@@ -258,7 +258,7 @@ class DailyWindowTest : public QObject {
     }
 
     void theMouseNamesElementsAndCallsNothing() {
-        constexpr int kLine = 13;
+        constexpr int kLine = 22;
         run(u"elements.f90"_s, u"mpif90"_s);
         SOON(api().ranks().allStopped() && idle() && editor() != nullptr && currentLine().contains(u"abort"));
         expectHover(pointOf(kLine, u"t(i"_s), u"s%t(i, order(1)) = 6<"_s);
@@ -277,9 +277,11 @@ class DailyWindowTest : public QObject {
         const std::uint64_t event = api().ranks().rank(RankId(0)).place.event.value();
 
         auto* number = named(u"timeStep"_s)->parentWidget()->findChild<QSpinBox*>();
+        SOON(number->value() == 6);
         number->setFocus();
         number->selectAll();
         press(Qt::Key_3);
+        emit m_window->look()->stackChanged(); // a refresh must not discard the digit
         press(Qt::Key_Return);
         SOON(isInStep(3));
         press(Qt::Key_Z, Qt::ControlModifier);

@@ -1,5 +1,15 @@
 ! An element and a call look alike.
+module counting
+contains
+  integer function tally(calls)
+    integer :: calls
+    calls = calls + 1
+    tally = calls
+  end function
+end module
+
 program elements
+  use counting
   use mpi
   implicit none
   type slab
@@ -7,14 +17,7 @@ program elements
   end type
   type(slab) :: s
   integer :: i = 2, order(2) = [3, 1], calls = 0, e
-  integer, external :: tally
   call MPI_Init(e)
   if (e == 0) call abort()
   print *, s%t(i, order(1)), tally(calls)
 end program
-
-integer function tally(calls)
-  integer :: calls
-  calls = calls + 1
-  tally = calls
-end function
