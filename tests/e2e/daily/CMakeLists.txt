@@ -16,5 +16,5 @@ add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABa
     arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
 set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
-    LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000")
+    LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000;FONTCONFIG_FILE=${PROJECT_SOURCE_DIR}/tests/gui/fonts.conf")
 set_tests_properties(e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES LABELS "daily;long")

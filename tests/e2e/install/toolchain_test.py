@@ -1,5 +1,4 @@
 """Current MPIs and gdb from conda-forge, and builds that take minutes. The argument names one test."""
-import os
 import unittest
 
 from support import BUILD, PROGRAMS, ROOT, Case
