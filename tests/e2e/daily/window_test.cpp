@@ -34,6 +34,7 @@
 #include <QPoint>
 #include <QProcess>
 #include <QRect>
+#include <QRegularExpression>
 #include <QSettings>
 #include <QSlider>
 #include <QSpinBox>
@@ -410,8 +411,10 @@ class DailyWindowTest : public QObject {
         run(u"zero_by_zero.c"_s);
         click(u"Explain"_s);
         SOON(api().explainer().explanation() != nullptr);
-        QVERIFY(api().explainer().explanation()->verdicts.at(0).experiment.contains(u"0.3333333333"));
-        QVERIFY(in<QTextBrowser>(u"explanation"_s)->toPlainText().contains(u"prints 0.333333 instead"));
+        QVERIFY(api().explainer().explanation()->verdicts.at(0).steps.at(0).text.contains(u"0.3333333333"));
+        QVERIFY(in<QTextBrowser>(u"explanation"_s)
+                    ->toPlainText()
+                    .contains(QRegularExpression(uR"(mass = 0\.333333\b)"_s)));
     }
 
     void longNamesLoseTheirClass() {

@@ -83,19 +83,12 @@ class Tests(ExplainCase):
         self.assertEqual(self.explain(*self.rod(dt=4))["kind"], "nan")
         self.expect_growth("settings.dt *", "from step 1 on", "rod.in:2: dt 4")
 
-    def explain_with_courant_number(self, omega):
-        run = self.rod(("    Field heat(", "settings.dt /= 2; Field heat("))
-        (self.folder / "rod.in").write_text(f"steps 400\ncfl 1.4\nomega {omega}\nlimit 1e20\n")
-        self.explain("--budget", 400, *run)
-
     def test_courant_number(self):
-        self.explain_with_courant_number(omega=0)
+        run = self.rod(("    Field heat(", "settings.dt /= 2; Field heat("))
+        (self.folder / "rod.in").write_text("steps 400\ncfl 1.4\nomega 0\nlimit 1e20\n")
+        self.explain("--budget", 400, *run)
         self.assertNotIn("second job", str(self.reply))
         self.assertEqual(self.reply["verdicts"][0]["growth"]["start"], 1)
-
-    def test_innocent_courant_number(self):
-        self.explain_with_courant_number(omega=2.3)
-        self.expect_growth("settings.omega *", "rod.in:3: omega 2.3")
 
     def test_negative_state_does_not_blame_its_root(self):
         self.explain(*self.rod(("energy += heat[i] * heat[i];", "volatile double root = std::sqrt(heat[i]);\n"

@@ -121,7 +121,7 @@ class Tests(ExplainCase):
     def test_other_orders_warn(self):
         self.prepare(RACE)
         launch = job(self.program, ranks=3)
-        either = "-take 0 3 1 3; wait exited; -take 0 3 2 3; wait exited"
+        either = "-take 0 3 1 3; -wait exited; -take 0 3 2 3; -wait exited"  # the message that came is refused
         self.assertIn(COMMANDS, self.script(f"run; wait exited; {either}", *launch))
         self.assertIn(COMMANDS, self.stopline("check", "--explore", 1, *launch))
         self.assertNotIn(COMMANDS, self.stopline("record", "-o", "run.stopline", *launch))
