@@ -86,7 +86,7 @@ reverse_tests(named openmpi ${MPIRUN_OPENMPI} . "c|inlined_program_and_long_copy
 reverse_tests(versions openmpi ${MPIRUN_OPENMPI} . "each_version|line_that_gdb_loses|statement_that_begins_before_its_loop|only_a_vectorised_version|avx_comparison")
 reverse_tests(stages openmpi ${MPIRUN_OPENMPI} . "next")
 reverse_tests(inlined openmpi ${MPIRUN_OPENMPI} . "links|steps|expressions")
-reverse_tests(subscripts openmpi ${MPIRUN_OPENMPI} . "names_at_o3|worker")
+reverse_tests(subscripts openmpi ${MPIRUN_OPENMPI} . "names_at_o3")
 reverse_tests(blocks openmpi ${MPIRUN_OPENMPI} . "origins|pointers|fortran")
 reverse_tests(positions openmpi ${MPIRUN_OPENMPI} . "second_thread.*|inlined_calls|parallel_loop|crash_elsewhere|other_thread")
 reverse_tests(operands openmpi ${MPIRUN_OPENMPI} . "statements|optimised_sums|accessors")

@@ -36,7 +36,8 @@ def _is_lost_string(value: Any) -> bool:
     kind = value.type.strip_typedefs()
     if kind.code == gdb.TYPE_CODE_ARRAY:  # gdb makes this of a string that has lost only its length
         return bool(kind.sizeof == 0 and str(kind) == "character (*)")
-    return bool(kind.code == gdb.TYPE_CODE_STRING and value.address is None and value.is_optimized_out)
+    # Asked for the address of a string that is not in memory, gdb would call malloc in the program.
+    return bool(kind.code == gdb.TYPE_CODE_STRING and value.is_optimized_out)
 
 
 class _LostString:
