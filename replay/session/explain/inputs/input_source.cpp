@@ -180,7 +180,7 @@ class InputWalk {
         if (const auto input = inputOf(trail.chain)) {
             addInput(node, trail, *input);
         } else if (trail.end().kind == seek::Link::Kind::Unknown) {
-            co_return Unit{};
+            addEqualNumber(node, trail);
         } else if (trail.values().isEmpty() && trail.chain.listsAll &&
                    trail.end().kind != seek::Link::Kind::Produced) {
             if (!m_flag && trail.chain.kind != u"real") {
@@ -226,6 +226,33 @@ class InputWalk {
                                                                        : Line;
         addSource(node, trail, kind, inputText(input),
                   (input.isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(input));
+    }
+
+    /// For a history that lacks the read. A round number could be equal by chance.
+    void addEqualNumber(const Node& node, const Trail& trail) {
+        static const QRegularExpression kThreeDigits(uR"([1-9]\.?\d[\d.]*[1-9])"_s);
+        const QString& value = trail.end().value;
+        if (!value.contains(kThreeDigits)) {
+            return;
+        }
+        QStringList places;
+        for (const InputFile& file : m_inputs->files()) {
+            int number = 0;
+            for (const std::string_view line :
+                 source::inputLines(file.hasSettings() ? std::string_view(file.bytes) : "")) {
+                ++number;
+                const auto isEqual = [&value](const source::InputNumber& one) {
+                    return source::valueOfNumber(one.text) == value.toDouble();
+                };
+                if (std::ranges::any_of(source::inputNumbers(source::withoutComment(line)), isEqual)) {
+                    places << file.lineText(number);
+                }
+            }
+        }
+        if (places.size() == 1) {
+            addSource(node, trail, InputSource::Kind::Line, places.first(),
+                      u"was not followed to its read, but equals the number in "_s + places.first());
+        }
     }
 
     Task<> addDefault(const Node& node, const Trail& trail) {
