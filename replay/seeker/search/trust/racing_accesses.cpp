@@ -1,5 +1,6 @@
 #include "replay/seeker/search/trust/racing_accesses.h"
 
+#include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/debuginfo/process_maps.h"
 #include "replay/seeker/search/call_log.h"
 #include "replay/seeker/search/trust/untraced_replay.h"
