@@ -38,7 +38,9 @@ class Tests(PythonCase):
             """, "short_function.py", ranks=1)
 
     def test_by_re_execution(self) -> None:
-        self.dialogue(STEP_IN_THE_PAST + "> kill\n...\n" + UNDO, "short_function.py", rewind="auto", ranks=1)
+        undo = UNDO.replace("> undo", "> undo\nwarning: If the program starts commands or contacts a server, a "
+                                      "re-execution really does so, and such commands can change your files.")
+        self.dialogue(STEP_IN_THE_PAST + "> kill\n...\n" + undo, "short_function.py", rewind="auto", ranks=1)
 
 
 if __name__ == "__main__":
