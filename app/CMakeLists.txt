@@ -2,7 +2,7 @@
 stopline_component(stopline_script script QT core USES stopline_inspect stopline_steps)
 stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
 stopline_component(stopline_array_files array_files QT core USES stopline_dispatch)
-stopline_component(stopline_verbs verbs GROUPED APART past state QT core USES stopline_array_files)
+stopline_component(stopline_verbs verbs GROUPED APART past questions state QT core USES stopline_array_files)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
 stopline_component(stopline_app_core cli QT core USES stopline_batch)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)

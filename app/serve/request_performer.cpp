@@ -7,6 +7,8 @@
 #include "app/serve/run_state.h"
 #include "app/serve/verb_rules.h"
 #include "gdbmi/gdb/effect_ban.h"
+#include "replay/session/api/past_values_api.h"
+#include "replay/session/api/scan_api.h"
 
 namespace stopline::app {
 
@@ -171,7 +173,8 @@ Task<Reply> RequestPerformer::performLine(Context& c, ServedRequest& request, co
     // ended.
     co_await c.until([&] {
         return verb.isFinished() ||
-               (isAbandoned(request) && (!ban || !m_session.control().operation().isEmpty()));
+               (isAbandoned(request) && (!ban || !m_session.control().operation().isEmpty() ||
+                                         !m_session.pastValues().scans().progress().isEmpty()));
     });
     if (!verb.isFinished()) {
         request.decide(false);

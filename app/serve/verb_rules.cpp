@@ -2,6 +2,7 @@
 
 #include "app/array_files/array_export.h"
 #include "app/dispatch/rank_lists.h"
+#include "app/verbs/questions/question_line.h"
 #include "gdbmi/gdb/effect_ban.h"
 
 #include <QRegularExpression>
@@ -31,13 +32,11 @@ QString whySearchWouldAct(UsesAll session) {
     return {};
 }
 
-bool namesCompiledLine(const ScriptLine& line) {
+bool isCompiledFile(const QString& file) {
     static const QRegularExpression compiled(
-        uR"(\.([ch](h|c|pp|xx|\+\+)?|[it]pp|inc|inl|f(or|pp|tn|\d\d)?):\d+$)"_s,
+        uR"(\.([ch](h|c|pp|xx|\+\+)?|[it]pp|inc|inl|f(or|pp|tn|\d\d)?)$)"_s,
         QRegularExpression::CaseInsensitiveOption);
-    QString text = line.rest;
-    takeRankSuffix(text);
-    return text.contains(compiled);
+    return file.contains(compiled);
 }
 
 } // namespace
@@ -62,7 +61,7 @@ bool readsShownRanks(const ScriptLine& line) {
 }
 
 QString whyNotReadOnly(UsesAll session, const ScriptLine& line) {
-    const bool searches = isAmong(line, u"origin operand values");
+    const bool searches = isAmong(line, u"origin operand values counts why writes walk");
     const bool reads =
         isAmong(line, u"stacks messages bookmarks output frame locals print across array whole-array");
     if (!searches && !reads && line.text != u"findings") {
@@ -77,10 +76,12 @@ QString whyNotReadOnly(UsesAll session, const ScriptLine& line) {
     if (QString why = mi::EffectBan::whyRefused(line.rest); !why.isEmpty()) {
         return why;
     }
-    if (line.name == u"values" && !namesCompiledLine(line)) {
-        if (QString why = mi::EffectBan::whyRefusedInPython(line.rest.section(u" at "_s, 0, -2));
-            !why.isEmpty()) {
-            return why;
+    const auto values = ValuesLine::parse(QuestionLine::parse(line.rest).subject);
+    if (line.name == u"values" && values && !isCompiledFile(values->file)) {
+        for (const QString& text : values->expressions + QStringList{values->condition}) {
+            if (QString why = mi::EffectBan::whyRefusedInPython(text); !why.isEmpty()) {
+                return why;
+            }
         }
     }
     return searches ? whySearchWouldAct(session) : QString();

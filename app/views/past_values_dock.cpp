@@ -2,6 +2,7 @@
 
 #include "app/dispatch/rank_lists.h"
 #include "app/views/csv_export.h"
+#include "replay/session/api/scan_api.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
 
@@ -55,7 +56,7 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
         report(m_session.searches().searching() ? Unit{} : m_session.pastValues().goTo(rank, index));
     });
     connect(m_session.events(), &SessionEvents::pastValuesChanged, this, &PastValuesDock::reload);
-    connect(m_session.events(), &SessionEvents::operationFinished, this, &PastValuesDock::updateButtons,
+    connect(m_session.events(), &SessionEvents::operationChanged, this, &PastValuesDock::updateButtons,
             Qt::QueuedConnection);
     reload();
 }
@@ -77,8 +78,10 @@ void PastValuesDock::start(bool untilTrue) {
                            untilTrue};
     if (query.expression.isEmpty() || query.file.isEmpty() || query.line < 1) {
         m_status->setText(tr("Type an expression, and a line such as solver.c:42."));
+    } else if (!ranks) {
+        report(ranks.error());
     } else {
-        report(ranks ? m_session.pastValues().start(query) : Status(ranks.error()));
+        report(untilTrue ? m_session.pastValues().start(query) : m_session.pastValues().scan(query));
     }
 }
 
@@ -91,7 +94,7 @@ void PastValuesDock::report(const Status& begun) {
 void PastValuesDock::reload() {
     constexpr qsizetype kMostNotes = 3;
     const PastValues& values = m_session.pastValues().values();
-    if (!values.ranks.empty() && std::exchange(m_shown, values.query) != values.query) {
+    if (values.query.line != 0 && std::exchange(m_shown, values.query) != values.query) {
         m_expression->setText(m_shown.expression);
         m_line->setText(m_shown.file + u':' + QString::number(m_shown.line));
         m_ranks->setText(ranksText(m_shown.ranks));
@@ -123,6 +126,10 @@ void PastValuesDock::updateButtons() {
     m_searching = m_session.pastValues().searching();
     m_start->setText(m_searching ? tr("Cancel") : tr("Plot"));
     m_when->setEnabled(!m_searching);
+    if (const QString progress = m_session.pastValues().scans().progress();
+        m_searching && !progress.isEmpty()) {
+        m_status->setText(progress);
+    }
 }
 
 void PastValuesDock::exportCsv() {

@@ -1,6 +1,7 @@
 #include "replay/rewind/checkpoint_rewinder.h"
 
 #include "gdbmi/agent/host/checkpoint_policy.h"
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/causes/chains/rank_debug_build.h"
@@ -360,10 +361,8 @@ void CheckpointRewinder::startPast(RankId rank) {
         }
     };
     if (RankProcess& live = *m_ranks.live(rank); asksSeeker(live, targetOf(rank))) {
-        seek::Query query{seek::Query::Kind::Checkpoint, {}, targetOf(rank).mark.trimmed()};
-        query.stop = targetOf(rank).stop;
-        query.nearEvent = targetOf(rank).place.event.value();
-        SeekClient::of(live).ask(query, start);
+        const seek::CheckpointRequest request{targetOf(rank).stop, targetOf(rank).place.event.value()};
+        SeekClient::of(live).ask({request, targetOf(rank).mark.trimmed()}, start);
     } else {
         start({});
     }

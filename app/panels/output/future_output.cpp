@@ -1,5 +1,6 @@
 #include "app/panels/output/future_output.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include <algorithm>
 #include <utility>
 
@@ -48,7 +49,7 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
         const auto isEqual = [&line](const OutputLine& one) {
             return one.rank == line.rank && one.stream == line.stream && one.text == line.text;
         };
-        seek::Query query{seek::Query::Kind::Output};
+        seek::OutputRequest query;
         query.text = line.text.toStdString();
         query.stream = line.stream;
         query.nearEvent = m_arrivals[std::size_t(index)].value();

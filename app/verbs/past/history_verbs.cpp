@@ -5,6 +5,8 @@
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/session/api/explain_api.h"
+#include "replay/session/api/past_values_api.h"
+#include "replay/session/api/scan_api.h"
 
 namespace stopline::app {
 
@@ -17,8 +19,12 @@ Error nothingUnderWay() {
     return failure(u"nothing is under way"_s);
 }
 
+bool onlyScans(const Context& c) {
+    return !c.session.pastValues().scans().progress().isEmpty() && c.session.control().operation().isEmpty();
+}
+
 QString whyNotCancel(const Context& c) {
-    return c.session.control().operation().isEmpty() && !c.tracker().operationPending()
+    return !onlyScans(c) && c.session.control().operation().isEmpty() && !c.tracker().operationPending()
                ? nothingUnderWay().text
                : QString();
 }
@@ -26,6 +32,12 @@ QString whyNotCancel(const Context& c) {
 /// Completes when the operation has ended and no rank runs, so that the next verb can be used.
 Task<> cancelVerb(Context& c) {
     const UsesAll session = c.session;
+    if (onlyScans(c)) {
+        session.control().cancel();
+        co_await c.until([&] { return !onlyScans(c); });
+        co_await reportAllRanks(c);
+        co_return Unit{};
+    }
     // A new operation first asks where the ranks are, and shows as under way only after that.
     co_await c.untilAtMost(
         [&] { return !session.control().operation().isEmpty() || !c.tracker().operationPending(); },

@@ -29,6 +29,8 @@ void closeDescriptorsFrom(int first);
 [[nodiscard]] pid_t tracerOf(pid_t pid); ///< 0: none
 /// True when the process is a child of this one, a child of a child, and so on.
 [[nodiscard]] bool isDescendant(pid_t pid);
+/// 0 when there is no such process.
+[[nodiscard]] pid_t parentOf(pid_t pid);
 
 /// Kills the agent's descendants that are in its process group. Does nothing when the group is not the
 /// agent's own.

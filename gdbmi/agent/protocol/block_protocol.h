@@ -1,5 +1,4 @@
-// The memory to which a pointer leads. A query of the kind Block has the pointer's value as the address of
-// its cell, and a BlockRequest as its text. The answer has the stack and the event of the allocation, and
+// The memory to which a pointer leads. The answer has the stack and the event of the allocation, and
 // BlockFacts as its data.
 #pragma once
 
@@ -8,8 +7,10 @@
 namespace stopline::seek {
 
 struct BlockRequest {
+    static constexpr std::string_view kName = "block";
+    Address pointer = 0;
     Address slot = 0; ///< the memory that holds the pointer; 0: there is none
-    auto fields() { return std::tie(slot); }
+    auto fields() { return std::tie(pointer, slot); }
 };
 
 struct BlockFacts {

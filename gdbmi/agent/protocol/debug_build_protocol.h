@@ -1,18 +1,22 @@
 // Queries about a second build of the program. The agent gives each query to the seeker of its mark's build.
-//
-// RunDebugBuild starts that build if it is new, and replays it. Its text is a Request, and its answer's data
-// a Run. CompareBuilds goes to the job's program, and its answer's data is a Deviation. For both, the agent
-// puts its descriptor of the trace::SendSamples into `stream`.
 #pragma once
 
 #include "gdbmi/agent/protocol/seek_protocol.h"
 
 namespace stopline::debug_build {
 
+/// Starts the build if it is new, and replays it. The answer's data is a Run.
 struct Request {
+    static constexpr std::string_view kName = "debug build";
     std::string path;
     std::uint64_t lastEvent = 0; ///< 0: up to the rank's failure or exit
     auto fields() { return std::tie(path, lastEvent); }
+};
+
+/// For the job's program. The answer's data is a Deviation.
+struct CompareRequest {
+    static constexpr std::string_view kName = "compare builds";
+    static auto fields() { return std::tie(); }
 };
 
 /// A check that has failed, or a crash.

@@ -61,16 +61,12 @@ struct Source {
 };
 
 struct Request {
+    static constexpr std::string_view kName = "dependence";
     std::vector<Seed> seeds = {};
     Place read = {}; ///< instead of seeds: the answer's data are its bytes
     /// A number. The answer's data are empty unless the instruction at `read` only multiplies it by zero.
     std::string factor = {};
     auto fields() { return std::tie(seeds, read, factor); }
-
-    [[nodiscard]] seek::Query query() const {
-        return experiment::Request{experiment::Request::Kind::Dependences, {.value = wire::encode(*this)}}
-            .query();
-    }
 };
 
 struct Graph {

@@ -10,6 +10,7 @@ namespace stopline::verify {
 inline constexpr const char* kDigestVariable = "STOPLINE_DIGEST";
 
 struct DigestOrder {
+    static constexpr std::string_view kName = "digest";
     std::uint8_t fill = 0; ///< see trace::VerifyOrder, as the next one
     bool fillsHeap = false;
     std::vector<std::uint64_t> wanted = {}; ///< the keys of the pieces to name, ascending

@@ -1,5 +1,4 @@
-// Replays that test a hypothesis. A query of the kind Experiment carries a Request. See
-// resources/docs/internals/explain.md.
+// Replays that test a hypothesis. See resources/docs/internals/explain.md.
 #pragma once
 
 #include "gdbmi/agent/protocol/seek_protocol.h"
@@ -33,10 +32,13 @@ struct Witness {
     auto fields() { return std::tie(moment, cell, sent); }
 
     /// The value at which an origin query starts.
-    [[nodiscard]] static Witness of(const seek::Query& query) { return {query.mark, query.cell, query.sent}; }
+    [[nodiscard]] static Witness of(const seek::OriginRequest& query) {
+        return {query.mark, query.cell, query.sent};
+    }
 };
 
 struct Request {
+    static constexpr std::string_view kName = "experiment";
     enum class Kind : std::uint8_t {
         // The data of these four is a Trial.
         ToWitness,
@@ -52,29 +54,20 @@ struct Request {
         /// A link just after the first store of a NaN or an infinity to the change's cell by the function at
         /// `until`.
         FirstBadStore,
-        Dependences, ///< the change's `value` is a request of dependence_protocol.h
-        Numbers,     ///< the change's `value` is a request of number_protocol.h
-        Loop,        ///< around the witness's call, or around `until` in the witness's segment
-        Printed,     ///< the operand that the statement at the witness prints as `value` to stream `until`
-        Memory,      ///< the program's memory at the witness, as cells; the spot has the moment
+        Loop,    ///< around the witness's call, or around `until` in the witness's segment
+        Printed, ///< the operand that the statement at the witness prints as `value` to stream `until`
+        Memory,  ///< the program's memory at the witness, as cells; the spot has the moment
         /// The first number that is formatted as the change's `value` before its `event`, as an operand at
         /// the
         /// spot; or no operand.
         Formatted,
         Written, ///< the same for the write that best fits a WrittenElement; the data is a WriteFit
-        Inputs,  ///< the change's `value` is a request of input_protocol.h
     };
     Kind kind = Kind::ToEnd;
     Change change = {};
     Witness witness = {};
     seek::Address until = 0;
     auto fields() { return std::tie(kind, change, witness, until); }
-
-    [[nodiscard]] seek::Query query() const {
-        seek::Query query{seek::Query::Kind::Experiment};
-        query.text = wire::encode(*this);
-        return query;
-    }
 };
 
 /// A number in a binary file, with its neighbours.

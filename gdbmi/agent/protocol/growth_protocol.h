@@ -58,6 +58,7 @@ struct Element {
 };
 
 struct Request {
+    static constexpr std::string_view kName = "growth";
     enum class Kind : std::uint8_t {
         Arrays,   ///< a vector of those that hold the `cells` at `moment`
         Survey,   ///< of the `arrays` and of blocks like them, before the calls of the `events`
@@ -71,10 +72,6 @@ struct Request {
     std::vector<std::uint64_t> events = {}; ///< ascending
     Sample sample = {};
     auto fields() { return std::tie(kind, moment, cells, arrays, events, sample); }
-
-    [[nodiscard]] seek::Query query() const {
-        return numbers::Request{.kind = numbers::Request::Kind::Growth, .known = wire::encode(*this)}.query();
-    }
 };
 
 } // namespace stopline::growth

@@ -7,6 +7,7 @@ namespace stopline::inputs {
 
 /// Each kind names the type of the answer's data.
 struct Request {
+    static constexpr std::string_view kName = "input";
     enum class Kind : std::uint8_t {
         Stored,     ///< the Source of the value that the statement at `moment` stores in `cell`
         Held,       ///< the same for the value that the cell has at that moment
@@ -23,10 +24,6 @@ struct Request {
     bool mayBeScaled = false;
     std::string text = {};
     auto fields() { return std::tie(kind, moment, cell, mayBeScaled, text); }
-
-    [[nodiscard]] seek::Query query() const {
-        return experiment::Request{experiment::Request::Kind::Inputs, {.value = wire::encode(*this)}}.query();
-    }
 };
 
 struct Source {

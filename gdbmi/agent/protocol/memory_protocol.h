@@ -1,7 +1,5 @@
-// The search for memory errors or data races in one rank. A query of the kind Memory carries a Request. Each
-// partial answer carries one Problem, and the answer a Summary. A query of the kind MemoryPlace carries a
-// problem's `sighting`, and its answer has the spot just before the access. See
-// resources/docs/internals/memory.md.
+// The search for memory errors or data races in one rank. Each partial answer to a Request carries one
+// Problem, and the last answer a Summary. See resources/docs/internals/memory.md.
 #pragma once
 
 #include "gdbmi/agent/protocol/mark.h"
@@ -25,12 +23,20 @@ struct Carried {
 enum class Subject : std::uint8_t { Memory, Threads };
 
 struct Request {
+    static constexpr std::string_view kName = "memory";
     /// The rank has exited or crashed, or waits in a call. Otherwise it may be in an endless loop.
     bool endsByItself = true;
     /// Ascending by event. If there are any, only their uses are searched.
     std::vector<Carried> received = {};
     Subject subject = Subject::Memory;
     auto fields() { return std::tie(endsByItself, received, subject); }
+};
+
+/// The answer has the spot just before a problem's access.
+struct PlaceRequest {
+    static constexpr std::string_view kName = "memory place";
+    std::string sighting;
+    auto fields() { return std::tie(sighting); }
 };
 
 struct Block {

@@ -39,12 +39,12 @@ struct Execution {
 };
 
 struct Request {
+    static constexpr std::string_view kName = "number";
     enum class Kind : std::uint8_t {
         Summary,     ///< of the good run
         Root,        ///< of `wanted`, or else that with the longest chain of foreign numbers
         Counterpart, ///< a vector of those that fit the pattern's centre, with different results
         Stores,      ///< a vector of them, in the order of each line's first store
-        Growth,      ///< `known` is a request of growth_protocol.h
     };
     Kind kind = Kind::Summary;
     std::uint64_t fromEvent = 0; ///< the code after its call; 0: from the oldest checkpoint
@@ -58,11 +58,6 @@ struct Request {
     auto fields() {
         return std::tie(kind, fromEvent, toEvent, mostOperations, mostNumbers, isCoarse, known, wanted,
                         pattern);
-    }
-
-    [[nodiscard]] seek::Query query() const {
-        return experiment::Request{experiment::Request::Kind::Numbers, {.value = wire::encode(*this)}}
-            .query();
     }
 };
 

@@ -1,5 +1,5 @@
-// The control flow of one run, for a comparison with another one. A query of the kind Path carries a
-// PathRequest, and each kind of request names the type of the answer's data. See
+// The control flow of one run, for a comparison with another one. Each kind of PathRequest
+// names the type of the answer's data. See
 // resources/docs/internals/comparing.md.
 #pragma once
 
@@ -12,7 +12,7 @@ inline constexpr const char* kStores = "a store";
 inline constexpr const char* kLoads = "a load";
 /// Of a call whose target is no code.
 inline constexpr const char* kBadAddress = "a bad address";
-/// Query::term for the operands of the last store alone, with the previous value as one of them.
+/// OriginRequest::term for the operands of the last store alone, with the previous value as one of them.
 inline constexpr std::uint64_t kLastUpdate = UINT64_MAX;
 
 struct SourceFrame {
@@ -46,11 +46,12 @@ struct Stretch {
 };
 
 struct PathRequest {
+    static constexpr std::string_view kName = "path";
     enum class Kind : std::uint8_t {
         Files,       ///< ProgramFiles
         Owners,      ///< a SourceFrame for each of `lines`, with its function
-        Calls,       ///< the CallList up to the query's `sent` call
-        Place,       ///< the ExecutedPlace at the query's mark, or of its `sent` call
+        Calls,       ///< the CallList up to the `call`
+        Place,       ///< the ExecutedPlace at the query's mark, or of the `call`
         Stop,        ///< the ExecutedPlace of the live rank, which has failed or is paused at that mark
         Path,        ///< the Path to the statement at the end of `lines`
         Branch,      ///< the answer's spot is at decision number `index` of that path
@@ -65,8 +66,9 @@ struct PathRequest {
     std::uint64_t index = 0; ///< a path ends at the mark if it has so many decisions by then
     std::uint64_t ordinal = 0;
     std::uint64_t mostRecords = UINT64_MAX; ///< ends a path that may be endless
+    std::uint64_t call = 0;                 ///< its first event
     auto fields() {
-        return std::tie(kind, lines, stretch, instruction, hasMark, index, ordinal, mostRecords);
+        return std::tie(kind, lines, stretch, instruction, hasMark, index, ordinal, mostRecords, call);
     }
 };
 

@@ -1,8 +1,9 @@
-// Values that optimised code keeps in registers, or has dropped. A query of the kind LastValues carries a
-// RegisterRequest, whose task tells what the answer holds.
+// Values that optimised code keeps in registers, or has dropped. The task of a RegisterRequest
+// tells what the answer holds.
 #pragma once
 
 #include "gdbmi/agent/protocol/mark.h"
+#include "gdbmi/agent/protocol/seek_protocol.h"
 
 namespace stopline::seek {
 
@@ -25,29 +26,18 @@ struct LocalPart {
     auto fields() { return std::tie(variable, line, offset, size, pointer); }
 };
 
-/// Where a value was at a moment.
-struct HeldValue {
-    Mark moment = {};
-    std::string bytes = {};
-    std::vector<Cell> cells = {}; ///< registers or memory, as in Operand; none for a constant
-    bool derived = false;         ///< the value is computed from the cells, and is not in the only one
-    bool inMemory = false;
-    auto fields() { return std::tie(moment, bytes, cells, derived, inMemory); }
-};
-
 struct RegisterRequest {
+    static constexpr std::string_view kName = "registers";
     enum class Task : std::uint8_t {
-        LastValues,   ///< the answer's data is a LastValue for each of the `parts`
-        Starts,       ///< the same, but only with values that can be followed
-        Crash,        ///< the data is a CrashCause
-        Follow,       ///< the answer has the links of `value`
-        FollowCopies, ///< the same, also through assignments that only copy it
+        LastValues, ///< the answer's data is a LastValue for each of the `parts`
+        Starts,     ///< the same, but only with values that can be followed
+        Crash,      ///< the data is a CrashCause
     };
     Task task = Task::LastValues;
     StoppedFrame frame = {};
     std::vector<LocalPart> parts = {};
-    HeldValue value = {};
-    auto fields() { return std::tie(task, frame, parts, value); }
+
+    auto fields() { return std::tie(task, frame, parts); }
 };
 
 /// In the source file of the frame's function.

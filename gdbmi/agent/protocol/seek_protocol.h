@@ -3,8 +3,10 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/mark.h"
+#include "gdbmi/agent/protocol/wire.h"
 #include "tracelib/format/control/probe_control.h"
 
+#include <optional>
 #include <string>
 
 namespace stopline::seek {
@@ -20,6 +22,7 @@ struct QueryContext {
     trace::LogPosition end;
     std::int32_t live = 0; ///< pid; 0: none, as the next one
     std::int32_t past = 0;
+    std::int64_t samples = 0; ///< the agent's descriptor of the trace::SendSamples of a debug build
 };
 
 /// A breakpoint or a watchpoint of the user.
@@ -87,8 +90,10 @@ struct LogRange {
     auto fields() { return std::tie(position, bytes); }
 };
 
-/// The part of a rank's history in which to look for operations that make a NaN or an infinity.
+/// The part of a rank's history in which to look for operations that make a NaN or an infinity. The
+/// answer has their links, up to the query's mark if that is a known stop.
 struct NanRange {
+    static constexpr std::string_view kName = "NaNs";
     std::uint64_t firstSegment = 0;
     bool trustsFlags = true;                  ///< skips the checkpoints before the first exception flag
     bool toTheEnd = false;                    ///< goes on after the first checkpoint interval with a new line
@@ -96,65 +101,77 @@ struct NanRange {
     auto fields() { return std::tie(firstSegment, trustsFlags, toTheEnd, knownLines); }
 };
 
-struct Query {
+/// Where a value was at a moment.
+struct HeldValue {
+    Mark moment = {};
+    std::string bytes = {};
+    std::vector<Cell> cells = {}; ///< registers or memory, as in Operand; none for a constant
+    bool derived = false;         ///< the value is computed from the cells, and is not in the only one
+    bool inMemory = false;
+    auto fields() { return std::tie(moment, bytes, cells, derived, inMemory); }
+};
+
+/// Follows a value. The answer has its links, and the computation of the last one.
+struct OriginRequest {
+    static constexpr std::string_view kName = "origin";
+    /// Where the value is.
     enum class Kind : std::uint8_t {
-        Step, ///< from `mark`, as the next four
-        Next,
-        Finish,
-        Continue,     ///< to one of the `sites`
-        Origin,       ///< of `cell`
+        Origin,       ///< in `cell` of the process that the user sees
         Operand,      ///< the same for an address in the replays of `mark`
-        SentOrigin,   ///< of the `sent` element, which has the size of `cell`
+        SentOrigin,   ///< in the `sent` element, which has the size of `cell`
         SentValue,    ///< only the first link of that
-        Nans,         ///< links for the operations in `nans`, up to `mark` if that is a known stop
-        Operation,    ///< the link and the operands of the one at `mark`
-        Evaluate,     ///< at `mark`; `text` has the JSON arguments of calls.evaluate
-        WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
-        Payload,      ///< of the call of `sent`
-        Stack,        ///< of that call too
-        Output,       ///< the line `text` of `stream`
-        LastLine,     ///< of a rank that has exited
-        Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
-        LastValues,   ///< of variables that are optimised out at `mark`
-        /// A link with the inputs of the instruction at `mark`: the condition of a branch, the arguments of a
-        /// call, or the address of an access. With an event in `sent`, those of that call.
+        Operation,    ///< the operation at `mark` makes it, as a NaN or an infinity
+        WindowOrigin, ///< `cell` has its bytes in `window`; no links if this rank is not its source
+        /// The inputs of the instruction at `mark`: the condition of a branch, the arguments of a call, or
+        /// the address of an access. With an event in `sent`, those of that call.
         Instruction,
-        Path,       ///< see path_protocol.h
-        Experiment, ///< see experiment_protocol.h
-        Checkpoint, ///< takes one at `mark`, for the stop number `stop`, whose event is `nearEvent`
-        ToLive,     ///< translates the address of `cell` from the past process to the live one
-        ToPast,
-        ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
-        Verify,  ///< a second seeker answers; see verify_protocol.h
-        Digest,  ///< of the agent; `text` and the answer's data are as in digest_protocol.h
-        Memory,  ///< see memory_protocol.h, as for the next one
-        MemoryPlace,
-        Block, ///< the heap block that holds the address of `cell` at `mark`
-        // See debug_build_protocol.h.
-        RunDebugBuild,
-        CompareBuilds,
+        Held,
+        HeldCopies, ///< the same, also through assignments that only copy it
     };
-    Kind kind = Kind::Step;
-    std::vector<std::string> libraries = {}; ///< the program's own
-    Mark mark = {};
-    std::vector<Site> sites = {};
+    Kind kind = Kind::Origin;
+    Mark mark = {}; ///< travels as the query's mark
     Cell cell = {};
     SentElement sent = {};
-    std::uint64_t stop = 0;
-    std::string text = {};
-    int stream = 1;
-    std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
-    std::uint64_t nearEvent = 0;  ///< where to look first
     WindowElement window = {};
-    NanRange nans = {};
+    HeldValue held = {};
+    std::string outcome = {}; ///< of an instruction, for its link
     std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
-    LogRange range = {};
     /// The operands are for a comparison with another run, so they must not depend on the values.
     bool compares = false;
-    auto fields() {
-        return std::tie(kind, libraries, mark, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
-                        window, range, nans, term, compares);
+    auto fields() { return std::tie(kind, cell, sent, window, held, outcome, term, compares); }
+};
+
+/// Carries one request of any type. Each search has its own type, with a unique `kName` and fields().
+class Query {
+  public:
+    Query() = default;
+    template <typename Request, typename = decltype(Request::kName)>
+    Query(const Request& request, Mark at = {})
+        : mark(std::move(at)), m_name(Request::kName), m_request(wire::encode(request)) {}
+    Query(const OriginRequest& request);
+
+    [[nodiscard]] const std::string& name() const { return m_name; }
+    template <typename... Requests>
+    [[nodiscard]] bool is() const {
+        return ((m_name == Requests::kName) || ...);
     }
+    /// Nothing if it carries another type.
+    template <typename Request>
+    [[nodiscard]] std::optional<Request> as() const {
+        return is<Request>() ? wire::decode<Request>(m_request) : std::nullopt;
+    }
+    /// The same, with its mark.
+    [[nodiscard]] std::optional<OriginRequest> origin() const;
+
+    Mark mark;
+    std::vector<std::string> libraries; ///< the program's own
+
+  private:
+    std::string m_name;
+    std::string m_request;
+
+  public:
+    auto fields() { return std::tie(m_name, m_request, mark, libraries); }
 };
 
 /// A moment with its description.
@@ -231,11 +248,12 @@ struct Computation {
     std::string summary = {};     ///< "a sum of 1000 terms; the largest are listed"
     std::string gap = {};         ///< why operands may be missing
     std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles; see `terms`
-    /// With Query::compares: the last instruction of each source line that has taken part, the latest first.
+    /// With OriginRequest::compares: the last instruction of each source line that has taken part, the latest
+    /// first.
     std::vector<Spot> statements = {};
     std::vector<double> compared = {}; ///< the two numbers whose comparison has given a branch or a flag
     std::string overflow = {};         ///< of 32-bit integers on the way: "70000 * 70000 in line 7"
-    std::uint64_t terms = 0;    ///< of that sum. Without Query::compares, only the first have partial sums.
+    std::uint64_t terms = 0;    ///< of that sum. Outside a comparison, only the first have partial sums.
     std::string exception = {}; ///< the operation on the way that has made a NaN or an infinity
     auto fields() {
         return std::tie(operands, summary, gap, partialSums, statements, compared, overflow, terms,
@@ -272,7 +290,7 @@ struct Answer {
     std::vector<Address> stack; ///< return addresses, innermost first
     Computation computation;
     std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
-    std::string data;              ///< of ReadLog, Visits, Evaluate and Verify
+    std::string data;              ///< encoded as the request says
     bool partial = false;          ///< further answers to this query follow
     auto fields() {
         return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,

@@ -1,5 +1,4 @@
-// The request and the answer of seek::Query::Kind::Verify, which travel in Query::text and Answer::data. A
-// query without a request only ends the one before it.
+// The comparison of replays with the live run. A second seeker answers these requests.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +13,18 @@ inline constexpr std::uint64_t kMostRanksAtOnce = 4;
 
 /// Asks for the verdict on the interval with a segment. Query::mark is the stop of the live rank.
 struct Request {
+    static constexpr std::string_view kName = "verify";
     std::uint64_t segment = 0;
     bool awaited = false;                      ///< the user waits, so it runs at normal priority
     std::string noPresent = {};                ///< why the live rank is no truth; completes "rank N ..."
     std::vector<std::uint64_t> registers = {}; ///< of its stopped thread, in DWARF's order
     auto fields() { return std::tie(segment, awaited, noPresent, registers); }
+};
+
+/// Ends the Request before it.
+struct CancelRequest {
+    static constexpr std::string_view kName = "cancel verification";
+    static auto fields() { return std::tie(); }
 };
 
 /// A variable or an array that has other contents in the replay than in the live run.

@@ -1,22 +1,26 @@
-// The values of an expression at the past visits of a source line. A query of the kind Visits carries a
-// VisitRequest. Partial answers carry lists of Visit in the order of the run, and the answer a VisitSummary.
+// The values of an expression at the past visits of a source line. Partial answers to a VisitRequest carry
+// lists of Visit in the order of the run, and the last answer a VisitSummary.
 #pragma once
 
+#include "gdbmi/agent/protocol/scan_range.h"
 #include "gdbmi/agent/protocol/section_protocol.h"
 
 namespace stopline::seek {
 
 struct VisitRequest {
-    std::string expression;
-    std::string file; ///< the end of a path
+    static constexpr std::string_view kName = "visits";
+    std::vector<std::string> expressions; ///< at least one
+    std::string file;                     ///< the end of a path
     int line = 0;
     bool untilTrue = false; ///< only the first visit with a value other than 0 is wanted
-    bool exited = false;    ///< the past ends with the rank's log, not at the query's mark
-    int ranksOnHost = 1;    ///< that are searched at the same time
+    ScanRange range = {};
     std::uint64_t mostVisits = 0;
     SectionRequest section = {}; ///< unless its form is None, the expression is an array section
+    std::string condition = {};  ///< for the visits that are wanted
+    bool summarises = false;     ///< the scan goes on after `mostVisits`
     auto fields() {
-        return std::tie(expression, file, line, untilTrue, exited, ranksOnHost, mostVisits, section);
+        return std::tie(expressions, file, line, untilTrue, range, mostVisits, section, condition,
+                        summarises);
     }
 };
 
@@ -42,7 +46,19 @@ struct Visit {
     int thread = 0; ///< 0 is the main thread, and the others count up as they first visit the line
     Mark moment = {};
     VisitValue value = {};
-    auto fields() { return std::tie(number, event, pc, thread, moment, value); }
+    std::vector<VisitValue> further = {}; ///< of the other expressions
+    auto fields() { return std::tie(number, event, pc, thread, moment, value, further); }
+};
+
+/// The numbers of one expression. The visits that it names are among the listed ones; 0 is none.
+struct ValueStatistics {
+    std::uint64_t numbers = 0; ///< without the NaNs
+    double sum = 0;
+    std::uint64_t least = 0;
+    std::uint64_t greatest = 0;
+    std::uint64_t nans = 0;
+    std::uint64_t firstNan = 0;
+    auto fields() { return std::tie(numbers, sum, least, greatest, nans, firstNan); }
 };
 
 struct VisitSummary {
@@ -50,12 +66,15 @@ struct VisitSummary {
     int line = 0; ///< the next one with code, if the requested line has none
     std::string function;
     std::uint64_t visits = 0;
-    std::uint64_t missing = 0; ///< visits at which the expression had no value
-    std::string whyMissing;    ///< at the first of them
-    bool truncated = false;    ///< there are more than VisitRequest::mostVisits
-    bool startsLate = false;   ///< the history lacks the rank's start
+    std::uint64_t missing = 0;                    ///< visits at which the expression had no value
+    std::string whyMissing;                       ///< at the first of them
+    bool truncated = false;                       ///< there are more than VisitRequest::mostVisits
+    bool startsLate = false;                      ///< the history lacks the rank's start
+    std::uint64_t matching = 0;                   ///< visits at which the condition held
+    std::vector<ValueStatistics> statistics = {}; ///< by expression, if a summary was requested
     auto fields() {
-        return std::tie(file, line, function, visits, missing, whyMissing, truncated, startsLate);
+        return std::tie(file, line, function, visits, missing, whyMissing, truncated, startsLate, matching,
+                        statistics);
     }
 };
 

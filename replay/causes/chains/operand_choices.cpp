@@ -35,7 +35,7 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
     }
     OriginChoice choice{rank,
                         {name.isEmpty() ? namelessText(operand, kind) : name, kind, operand.cell},
-                        {seek::Query::Kind::Operand, {}, operand.moment, {}, operand.cell},
+                        {seek::OriginRequest::Kind::Operand, operand.moment, operand.cell},
                         operand.role == Role::Index,
                         operand.role == Role::Result,
                         QString::fromStdString(operand.remark)};

@@ -43,7 +43,7 @@ struct OriginLink {
 struct OriginChoice {
     RankId rank{0};
     Scalar scalar;
-    seek::Query query;
+    seek::OriginRequest query;
     bool isIndex = false;
     bool isFinal = false; ///< it has no origin in the program
     QString remark = {};  ///< "index", "in term 17"
@@ -51,9 +51,9 @@ struct OriginChoice {
     /// The same operand in the chain of a good run.
     struct Good {
         qsizetype choice = 0;
-        QString value;                         ///< empty if it is equal
-        std::optional<seek::Query> query = {}; ///< in place of `choice`
-        bool stays = false;                    ///< the good run's chain does not follow
+        QString value;                                 ///< empty if it is equal
+        std::optional<seek::OriginRequest> query = {}; ///< in place of `choice`
+        bool stays = false;                            ///< the good run's chain does not follow
     };
     std::optional<Good> good = {};
     std::optional<Sender> goodSender = {}; ///< of a contribution

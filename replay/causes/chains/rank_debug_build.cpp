@@ -1,5 +1,7 @@
 #include "replay/causes/chains/rank_debug_build.h"
 
+#include "gdbmi/agent/protocol/question_protocol.h"
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 
@@ -31,14 +33,20 @@ void RankDebugBuild::setRun(debug_build::Run run) {
 }
 
 void RankDebugBuild::route(seek::Query& query) const {
-    using enum seek::Query::Kind;
-    const seek::Query::Kind kind = query.kind;
-    if (m_shown && (kind == Visits || kind == Nans)) { // their mark is the end of the history
+    using enum seek::OriginRequest::Kind;
+    const auto origin = query.origin();
+    const bool startsAtCall =
+        query.is<seek::CallStackRequest>() ||
+        (origin && (origin->kind == SentOrigin || origin->kind == SentValue || origin->kind == WindowOrigin));
+    const auto walk = query.as<seek::WalkRequest>();
+    const bool coversHistory =
+        query.is<seek::VisitRequest, seek::NanRange, seek::CountRequest, seek::WhyRequest>() ||
+        (walk && !walk->function.empty());
+    if (m_shown && coversHistory) { // their mark is the end of the history
         query.mark = m_run.failure() != nullptr ? m_run.failure()->spot.moment
                                                 : Mark::endOf(m_live.link()->status().replay.calls);
         query.mark.build = m_number;
-    } else if (m_shown &&
-               (kind == SentOrigin || kind == SentValue || kind == WindowOrigin || kind == Stack)) {
+    } else if (m_shown && startsAtCall) {
         query.mark.build = m_number;
     }
     if (query.mark.build != 0) {

@@ -1,5 +1,7 @@
 #include "replay/causes/chains/seek_client.h"
 
+#include "gdbmi/agent/protocol/question_protocol.h"
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "replay/causes/chains/rank_debug_build.h"
@@ -45,7 +47,14 @@ void SeekClient::ask(seek::Query query, Handler handler) {
         }
     }
     RankDebugBuild::of(m_live).route(query);
+    if (query.is<seek::CheckpointRequest, seek::AddressRequest, seek::EvaluateRequest>()) {
+        cancelScans(); // the seeker answers in order, and a command waits for these
+    }
     m_open[++m_asked] = std::move(handler);
+    if (query.is<seek::VisitRequest, seek::CountRequest, seek::WhyRequest, seek::WriteRequest,
+                 seek::WalkRequest>()) {
+        m_lastScan = m_asked;
+    }
     if (m_live.link()->connected()) {
         m_live.link()->sendData({DataHeader::Kind::Query, m_asked}, wire::encode(std::move(query)));
     } else {
@@ -53,7 +62,14 @@ void SeekClient::ask(seek::Query query, Handler handler) {
     }
 }
 
+void SeekClient::cancelScans() {
+    if (const quint64 scan = std::exchange(m_lastScan, 0); m_open.contains(scan)) {
+        m_live.link()->sendData({DataHeader::Kind::CancelQueries, scan}, {});
+    }
+}
+
 void SeekClient::cancel() {
+    m_lastScan = 0;
     if (!m_open.empty()) {
         m_live.link()->sendData({DataHeader::Kind::CancelQueries, m_asked}, {});
     }

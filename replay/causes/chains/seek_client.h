@@ -23,6 +23,8 @@ class SeekClient : public QObject {
     void ask(seek::Query query, Handler handler);
     /// The open queries get errors as their answers.
     void cancel();
+    /// The same up to the last open scan, if there is one.
+    void cancelScans();
 
   signals:
     void progressed(const QString& text);
@@ -34,6 +36,7 @@ class SeekClient : public QObject {
 
     RankProcess& m_live;
     quint64 m_asked = 0;
+    quint64 m_lastScan = 0;
     std::map<quint64, Handler> m_open;
 };
 

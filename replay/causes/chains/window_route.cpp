@@ -18,7 +18,8 @@ QVector<OriginChoice> windowSources(const Timeline& timeline, RankId rank, Event
         const int distance = i % 2 == 0 ? i / 2 : size - (i + 1) / 2; // neighbours come first
         const RankId peer(
             members[std::size_t(((named ? element.writer : element.member) + distance) % size)]);
-        seek::Query query{named ? seek::Query::Kind::SentOrigin : seek::Query::Kind::WindowOrigin};
+        seek::OriginRequest query{named ? seek::OriginRequest::Kind::SentOrigin
+                                        : seek::OriginRequest::Kind::WindowOrigin};
         query.cell = scalar.cell;
         query.sent = element.sent;
         query.window = element;

@@ -9,7 +9,7 @@ namespace stopline::parting {
 namespace {
 
 /// The store or the call that has taken a cell's value out of a message; nothing if it has another origin.
-std::optional<seek::Spot> unpackingOf(const RunPair& runs, RankId rank, seek::Query query) {
+std::optional<seek::Spot> unpackingOf(const RunPair& runs, RankId rank, seek::OriginRequest query) {
     constexpr int kMostCopies = 4;
     const auto isValue = [](const seek::Operand& one) { return one.role != seek::Operand::Role::Index; };
     std::optional<seek::Spot> copy;
@@ -32,10 +32,11 @@ std::optional<seek::Spot> unpackingOf(const RunPair& runs, RankId rank, seek::Qu
 }
 
 /// The cells beside it in memory, and the nearest other elements of the stencil, which give the other axes.
-std::vector<seek::Query> neighboursOf(const replay::OriginChoice& cell, const replay::OriginChain& reader) {
+std::vector<seek::OriginRequest> neighboursOf(const replay::OriginChoice& cell,
+                                              const replay::OriginChain& reader) {
     constexpr std::size_t kMostNeighbours = 6;
     const seek::Address address = cell.query.cell.address;
-    std::vector<seek::Query> found(2, cell.query);
+    std::vector<seek::OriginRequest> found(2, cell.query);
     found[0].cell.address -= cell.query.cell.bytes.size();
     found[1].cell.address += cell.query.cell.bytes.size();
     for (const replay::OriginChoice& one : reader.choices) {
@@ -45,7 +46,7 @@ std::vector<seek::Query> neighboursOf(const replay::OriginChoice& cell, const re
             found.push_back(one.query);
         }
     }
-    std::ranges::stable_sort(found, {}, [address](const seek::Query& one) {
+    std::ranges::stable_sort(found, {}, [address](const seek::OriginRequest& one) {
         return std::max(one.cell.address, address) - std::min(one.cell.address, address);
     });
     found.resize(std::min(found.size(), kMostNeighbours));
@@ -58,7 +59,7 @@ std::optional<seek::Spot> fillThatOmits(const RunPair& runs, const replay::Origi
                                         std::uint64_t storedAt) {
     const replay::OriginChoice& cell = reader.choices.at(reader.differing.value());
     const std::optional<seek::Spot> own = unpackingOf(runs, cell.rank, cell.query);
-    for (const seek::Query& neighbour : neighboursOf(cell, reader)) {
+    for (const seek::OriginRequest& neighbour : neighboursOf(cell, reader)) {
         // Another statement can belong to a later phase of the same exchange.
         if (auto fill = unpackingOf(runs, cell.rank, neighbour);
             fill &&

@@ -35,7 +35,7 @@ std::optional<OriginLink> GhostSource::laterStore() const {
         }
         const experiment::Request request{experiment::Request::Kind::NextStore,
                                           {{}, link.moment, link.cell, m_good}};
-        const seek::Answer answer = m_runs.ask(Run::Bad, link.rank, request.query());
+        const seek::Answer answer = m_runs.ask(Run::Bad, link.rank, request);
         if (!answer.links.empty() && answer.links.front().spot.event >= send().event.value()) {
             return OriginLink::from(link.rank, answer.links.front(), {{}, m_chain.kind, {}});
         }
@@ -49,9 +49,8 @@ std::optional<std::int64_t> GhostSource::distanceToGoodValue() const {
     }
     const experiment::Request request{
         experiment::Request::Kind::Memory, {}, {.sent = {send().event.value()}}};
-    const auto memory =
-        wire::decode<std::vector<seek::Cell>>(m_runs.ask(Run::Bad, send().rank, request.query()).data)
-            .value_or(std::vector<seek::Cell>());
+    const auto memory = wire::decode<std::vector<seek::Cell>>(m_runs.ask(Run::Bad, send().rank, request).data)
+                            .value_or(std::vector<seek::Cell>());
     const seek::Address source = m_chain.links[std::min(m_send + 2, m_chain.links.size() - 1)].cell.address;
     std::optional<std::int64_t> nearest;
     bool isElsewhere = false;
@@ -73,7 +72,8 @@ std::optional<std::int64_t> GhostSource::distanceToGoodValue() const {
 QVector<OriginLink> GhostSource::originsOfIndices(const OriginLink& copy) const {
     constexpr int kMostCopies = 4;
     const auto originOf = [&](const seek::Mark& moment, const seek::Cell& cell) {
-        return m_runs.ask(Run::Bad, copy.rank, {seek::Query::Kind::Operand, {}, moment, {}, cell});
+        return m_runs.ask(Run::Bad, copy.rank,
+                          seek::OriginRequest{seek::OriginRequest::Kind::Operand, moment, cell});
     };
     QVector<OriginLink> found;
     if (copy.kind != seek::Link::Kind::Copied || copy.cell.address == 0) {

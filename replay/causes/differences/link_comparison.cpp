@@ -1,5 +1,6 @@
 #include "replay/causes/differences/link_comparison.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/causes/chains/good_operands.h"
 #include "replay/causes/chains/payload.h"
 #include "replay/history/symbols/function_label.h"
@@ -147,8 +148,8 @@ void LinkComparison::compareContributions() {
         if (theirs == m_chains.good.choices.end()) {
             continue;
         }
-        seek::Query query = theirs->query;
-        query.kind = seek::Query::Kind::SentValue;
+        seek::OriginRequest query = theirs->query;
+        query.kind = seek::OriginRequest::Kind::SentValue;
         const QString value =
             choice.scalar.format(m_runs.ask(Run::Good, choice.rank, query).links.at(0).value);
         choice.goodSender = {choice.rank, query.sent};
@@ -508,12 +509,13 @@ bool LinkComparison::offer(const OriginChoice& instruction) {
 bool LinkComparison::offerSentElement() {
     OriginChain& chain = m_chains.bad;
     const RankId rank = chain.links.last().rank;
-    Both<seek::Query> queries;
+    Both<seek::OriginRequest> queries;
     Both<seek::PayloadPart> sent;
     for (const Run run : kRuns) {
-        queries[run] = {.kind = seek::Query::Kind::Payload, .sent = m_goodSenders.at(0).element};
+        queries[run] = {.kind = seek::OriginRequest::Kind::SentOrigin, .sent = m_goodSenders.at(0).element};
         queries[run].sent.event = lastLink(run).spot.event;
-        const std::vector<seek::PayloadPart> parts = m_runs.ask(run, rank, queries[run]).parts;
+        const std::vector<seek::PayloadPart> parts =
+            m_runs.ask(run, rank, seek::CallDataRequest{queries[run].sent}).parts;
         const auto part = std::ranges::find(parts, true, &seek::PayloadPart::sent);
         sent[run] = part != parts.end() ? *part : seek::PayloadPart();
     }
@@ -530,7 +532,6 @@ bool LinkComparison::offerSentElement() {
                                 isReal ? u"real"_s : u"signed"_s,
                                 {0, sent.bad.bytes.substr(index * size, size)}};
     for (const Run run : kRuns) {
-        queries[run].kind = seek::Query::Kind::SentOrigin;
         queries[run].sent.offset = index * size;
         queries[run].cell = {0, sent[run].bytes.substr(index * size, size)};
     }
@@ -635,7 +636,8 @@ bool LinkComparison::offerArguments() {
     for (const Run run : kRuns) {
         seek::Spot spot = lastLink(run).spot;
         while (spot.function == lastLink(run).spot.function) {
-            spot = m_runs.ask(run, own.rank, {seek::Query::Kind::Finish, {}, spot.moment}).spot;
+            spot =
+                m_runs.ask(run, own.rank, {seek::StepRequest{seek::StepRequest::Way::Out}, spot.moment}).spot;
         }
         calls[run] = spot.moment;
     }

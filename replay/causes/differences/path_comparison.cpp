@@ -211,8 +211,8 @@ std::vector<TakenBranch> branchesBefore(RunPair& runs, Run run, const seek::Exec
 replay::OriginChoice choiceOfInstruction(RankId rank, const Both<seek::Mark>& moments, const QString& name,
                                          const Both<QString>& outcomes) {
     const auto queryOf = [&](Run run) {
-        seek::Query query{seek::Query::Kind::Instruction, {}, moments[run]};
-        query.text = outcomes[run].toStdString();
+        seek::OriginRequest query{seek::OriginRequest::Kind::Instruction, moments[run]};
+        query.outcome = outcomes[run].toStdString();
         query.compares = true;
         return query;
     };

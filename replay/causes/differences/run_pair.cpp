@@ -19,10 +19,9 @@ seek::Answer RunPair::ask(Run run, RankId rank, const seek::Query& query) const 
 
 seek::Answer RunPair::ask(Run run, const seek::PathRequest& request, const seek::Mark& mark,
                           std::uint64_t event) const {
-    seek::Query query{seek::Query::Kind::Path, {}, mark};
-    query.sent.event = event;
-    query.text = wire::encode(request);
-    return ask(run, m_ranks[run], query);
+    seek::PathRequest atCall = request;
+    atCall.call = event;
+    return ask(run, m_ranks[run], seek::Query(atCall, mark));
 }
 
 SourceVersions& RunPair::sources() {

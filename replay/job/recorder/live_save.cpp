@@ -1,5 +1,6 @@
 #include "replay/job/recorder/live_save.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/staging_transfer.h"
 #include "gdbmi/agent/protocol/trace_piece.h"
 #include "gdbmi/agent/protocol/wire.h"
@@ -178,7 +179,7 @@ void LiveSave::onBlocks(const QByteArray& bytes) {
 }
 
 void LiveSave::fetchData() {
-    seek::Query query{seek::Query::Kind::ReadLog};
+    seek::LogRequest query;
     query.stream = int(m_stream);
     query.range = {m_data.bytes[m_stream], kDataPieceBytes};
     m_patience.start(kFetchPatienceMs);

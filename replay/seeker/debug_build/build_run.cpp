@@ -45,12 +45,12 @@ seek::Answer BuildRun::answer(const seek::Query& query) {
     m_inquiry.doubts.clear();
     try {
         m_replays.refresh();
-        if (query.kind == seek::Query::Kind::CompareBuilds) {
+        if (query.is<CompareRequest>()) {
             m_inquiry.activity = "comparing the two builds";
-            result.data = wire::encode(compare(query.stream));
+            result.data = wire::encode(compare(int(m_inquiry.context.samples)));
         } else {
             m_inquiry.activity = "in the debug build";
-            advance(wire::decode<Request>(query.text).value_or(Request()).lastEvent, query.stream);
+            advance(query.as<Request>().value_or(Request()).lastEvent, int(m_inquiry.context.samples));
             result.data = wire::encode(m_run);
         }
     } catch (const seek::SearchError& error) {

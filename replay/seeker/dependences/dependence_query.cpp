@@ -3,7 +3,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/dependences/sweep.h"
 #include "replay/seeker/flow/arithmetic.h"
-#include "replay/seeker/numbers/sampled_replay.h"
+#include "replay/seeker/scan/translated_replay.h"
 #include "replay/seeker/search/code_map.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
@@ -83,7 +83,7 @@ class DependenceQuery {
             const auto inside = std::ranges::lower_bound(m_starts, first, {}, &Start::segment);
             Record record(m_sites, {inside, m_starts.end()}, m_threads.empty());
             m_starts.erase(inside, m_starts.end());
-            numbers::replaySampled(m_inquiry, m_search, first, end, record);
+            scan::replaySampled(m_inquiry, m_search, first, end, record);
             STOPLINE_LOG("recorded ", record.words(), " words of the segments from ", first, " to ", end);
             m_words += std::min(record.words(), Record::kMostWords);
             if (end > m_inquiry.context.end.calls) {
@@ -187,21 +187,16 @@ bool multipliesByZero(seek::Probe& probe, const std::string& factor) {
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                          std::string_view encoded) {
-    const auto request = wire::decode<Request>(encoded);
-    if (!request) {
-        throw seek::SearchError("got a request that it cannot read");
+std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+
+    if (!request.factor.empty()) {
+        return multipliesByZero(*search.replays().reach(request.read.moment), request.factor) ? request.factor
+                                                                                              : std::string();
     }
-    if (!request->factor.empty()) {
-        return multipliesByZero(*search.replays().reach(request->read.moment), request->factor)
-                   ? request->factor
-                   : std::string();
-    }
-    if (const Place& place = request->read; place.size != 0) {
+    if (const Place& place = request.read; place.size != 0) {
         return search.replays().reach(place.moment)->tracee().machine().read(place.address, place.size);
     }
-    return wire::encode(DependenceQuery(inquiry, search, request->seeds).run());
+    return wire::encode(DependenceQuery(inquiry, search, request.seeds).run());
 }
 
 } // namespace stopline::dependences

@@ -1,11 +1,12 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/dependence_protocol.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::dependences {
 
 /// For a Request of dependence_protocol.h.
 [[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        std::string_view encoded);
+                                        const Request& request);
 
 } // namespace stopline::dependences

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replay/seeker/dependences/site_table.h"
-#include "replay/seeker/numbers/sample_streams.h"
+#include "replay/seeker/scan/sample_streams.h"
 
 #include <deque>
 
@@ -26,7 +26,7 @@ struct Start {
 };
 
 /// The latest instructions of a translated replay, in an order that agrees with the threads' waits.
-class Record : public numbers::SampleReader {
+class Record : public scan::SampleReader {
   public:
     static constexpr std::uint64_t kMostWords = 12 << 20;
     /// Consecutive instructions of one thread. Each has its sample, and then a word with its visit and site.

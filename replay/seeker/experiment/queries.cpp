@@ -1,9 +1,6 @@
 #include "replay/seeker/experiment/queries.h"
 
-#include "replay/seeker/dependences/dependence_query.h"
-#include "replay/seeker/experiment/inputs/input_queries.h"
 #include "replay/seeker/experiment/program_state.h"
-#include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
 
 namespace stopline::experiment {
@@ -22,14 +19,10 @@ void readMemory(const Setup& setup, seek::Answer& answer) {
 
 } // namespace
 
-void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request,
                  seek::Answer& answer) {
-    const auto request = wire::decode<Request>(query.text);
-    if (!request) {
-        throw seek::SearchError("got a request that it cannot read");
-    }
-    const Setup setup{inquiry, search, *request};
-    switch (request->kind) {
+    const Setup setup{inquiry, search, request};
+    switch (request.kind) {
     case Request::Kind::ToWitness:
     case Request::Kind::ToStore:
     case Request::Kind::ToNextCall:
@@ -45,12 +38,6 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::FirstBadStore:
         answer.links = {findFirstBadStore(setup)};
         break;
-    case Request::Kind::Dependences:
-        answer.data = dependences::answerRequest(inquiry, search, request->change.value);
-        break;
-    case Request::Kind::Numbers:
-        answer.data = numbers::answerRequest(inquiry, search, request->change.value);
-        break;
     case Request::Kind::Loop:
         answer.data = wire::encode(examineLoop(setup));
         break;
@@ -62,9 +49,6 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
         break;
     case Request::Kind::Written:
         findWrittenElement(setup, answer);
-        break;
-    case Request::Kind::Inputs:
-        answer.data = inputs::answerRequest(setup);
         break;
     case Request::Kind::Memory:
         readMemory(setup, answer);

@@ -6,7 +6,7 @@
 namespace stopline::experiment {
 
 /// Answers the queries of experiment_protocol.h.
-void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request,
                  seek::Answer& answer);
 
 /// What the searches of this folder work with.

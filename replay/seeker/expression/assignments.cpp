@@ -29,6 +29,7 @@ std::size_t readDesignator(const source::Statement& statement, std::size_t at, A
     if (!statement.ignoresCase && wordAt(statement, at - 1) == "::") {
         name.variable.insert(0, "::");
     }
+    const std::size_t first = at;
     for (int depth = 0; ++at < statement.tokens.size();) {
         const std::string word = wordAt(statement, at);
         if (word == "(" || word == "[" || depth > 0) {
@@ -41,6 +42,13 @@ std::size_t readDesignator(const source::Statement& statement, std::size_t at, A
             break;
         }
     }
+    const std::size_t length = std::min(at, statement.tokens.size()) - first;
+    const std::string factor = wordAt(statement, first - 2);
+    const bool followsOperand =
+        factor != "else" && !factor.empty() &&
+        (source::isWordCharacter(factor.back()) || factor == ")" || factor == "]" || factor == "*");
+    name.text = !statement.ignoresCase && wordAt(statement, first - 1) == "*" && !followsOperand ? "*" : "";
+    name.text += source::Statement{statement.tokens.subspan(first, length), statement.ignoresCase}.text();
     return at;
 }
 
@@ -55,14 +63,17 @@ std::string wordAt(const source::Statement& statement, std::size_t index) {
 }
 
 std::vector<AssignedName> assignedBy(const source::Statement& statement) {
+    const bool isLoop =
+        statement.tokens[0].inHead || namesIn(statement).contains(statement.ignoresCase ? "do" : "for");
+    return statement.isDirective() || isLoop ? std::vector<AssignedName>() : assignedWithCounters(statement);
+}
+
+std::vector<AssignedName> assignedWithCounters(const source::Statement& statement) {
     static const std::set<std::string> assigning{
         "=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "++", "--"};
     const bool fortran = statement.ignoresCase;
     std::vector<AssignedName> found;
-    if (statement.isDirective() || statement.tokens[0].inHead ||
-        namesIn(statement).contains(fortran ? "do" : "for")) {
-        return found;
-    }
+
     for (std::size_t at = 0; at < statement.tokens.size(); ++at) {
         const std::string before = wordAt(statement, at - 1);
         // In Fortran these precede a keyword argument or an initialisation.

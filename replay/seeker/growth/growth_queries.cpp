@@ -25,27 +25,22 @@ std::vector<std::uint64_t> callsOf(const std::vector<std::uint64_t>& events, con
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                          std::string_view encoded) {
-    const auto request = wire::decode<Request>(encoded);
-    if (!request) {
-        throw seek::SearchError("got a request that it cannot read");
-    }
-    if (request->kind == Request::Kind::Arrays) {
-        return wire::encode(arraysAround(search, request->moment, request->cells));
+std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+
+    if (request.kind == Request::Kind::Arrays) {
+        return wire::encode(arraysAround(search, request.moment, request.cells));
     }
     const seek::CallLog log(inquiry, search.replays());
-    if (request->kind == Request::Kind::Element) {
-        const Array& array = request->arrays.at(0);
-        return wire::encode(array.bytes != 0
-                                ? elementOf(search, array, request->sample)
-                                : receivedElement(search.replays(), log, array, request->sample));
+    if (request.kind == Request::Kind::Element) {
+        const Array& array = request.arrays.at(0);
+        return wire::encode(array.bytes != 0 ? elementOf(search, array, request.sample)
+                                             : receivedElement(search.replays(), log, array, request.sample));
     }
     const seek::Root& oldest = search.replays().roots().front();
-    Survey survey{.calls = callsOf(request->events, log, oldest, inquiry.context.end.calls)};
-    survey.series = request->kind == Request::Kind::Messages
-                        ? surveyMessages(log, oldest, request->events)
-                        : surveyArrays(search.replays(), request->arrays, survey.calls);
+    Survey survey{.calls = callsOf(request.events, log, oldest, inquiry.context.end.calls)};
+    survey.series = request.kind == Request::Kind::Messages
+                        ? surveyMessages(log, oldest, request.events)
+                        : surveyArrays(search.replays(), request.arrays, survey.calls);
     return wire::encode(std::move(survey));
 }
 

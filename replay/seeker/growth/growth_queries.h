@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/growth_protocol.h"
 #include "replay/seeker/search/history_search.h"
 
 #include <string>
@@ -7,8 +8,8 @@
 
 namespace stopline::growth {
 
-/// Takes an encoded Request, and returns the encoded structure that its kind names.
+/// Returns the encoded structure that the request's kind names.
 [[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        std::string_view encoded);
+                                        const Request& request);
 
 } // namespace stopline::growth

@@ -9,6 +9,8 @@
 // stopline-seeker --function NAME: prints functionLabel().
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
 #include "gdbmi/agent/protocol/agent_frames.h"
+#include "gdbmi/agent/protocol/digest_protocol.h"
+#include "gdbmi/agent/protocol/memory_protocol.h"
 #include "gdbmi/agent/protocol/rewind_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/assertion.h"
@@ -19,11 +21,16 @@
 #include "replay/seeker/bounds/store_remark.h"
 #include "replay/seeker/condition/condition_compiler.h"
 #include "replay/seeker/debug_build/build_run.h"
+#include "replay/seeker/dependences/dependence_query.h"
 #include "replay/seeker/description/instruction_list.h"
 #include "replay/seeker/description/questions.h"
+#include "replay/seeker/experiment/inputs/input_queries.h"
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/expression/line_code.h"
+#include "replay/seeker/growth/growth_queries.h"
+#include "replay/seeker/lines/line_questions.h"
 #include "replay/seeker/memory/memory_search.h"
+#include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/path/path_search.h"
 #include "replay/seeker/peek/peek.h"
 #include "replay/seeker/process_state/memory_digest.h"
@@ -129,17 +136,44 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
 seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, debug_build::BuildRun& run,
                          const seek::Query& query) {
     seek::searchedBuild = query.mark.build;
-    if (query.kind == seek::Query::Kind::RunDebugBuild || query.kind == seek::Query::Kind::CompareBuilds) {
+    if (query.is<debug_build::Request, debug_build::CompareRequest>()) {
         return run.answer(query);
     }
-    if (query.kind == seek::Query::Kind::Memory || query.kind == seek::Query::Kind::MemoryPlace) {
+    if (query.is<memory::Request, memory::PlaceRequest>()) {
         return memory::answerMemoryQuery(inquiry, seeker.search(), query);
     }
-    return query.kind == seek::Query::Kind::Verify
-               ? verify::Verifier(inquiry, seeker.search(), query).answer()
-           : query.kind == seek::Query::Kind::Digest ? verify::answerDigest(inquiry, query)
-                                                     : seeker.answer(query);
+    if (query.is<verify::Request>()) {
+        return verify::Verifier(inquiry, seeker.search(), query).answer();
+    }
+    return query.is<verify::DigestOrder>() ? verify::answerDigest(inquiry, query) : seeker.answer(query);
 }
+
+/// The questions that lie in higher layers than the Seeker.
+class HigherQuestions {
+  public:
+    void operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                    seek::Answer& answer) {
+        if (query.is<seek::PathRequest>()) {
+            m_paths(inquiry, search, query, answer);
+        } else if (const auto trial = query.as<experiment::Request>()) {
+            experiment::answerQuery(inquiry, search, *trial, answer);
+        } else if (const auto input = query.as<inputs::Request>()) {
+            answer.data = inputs::answerRequest({inquiry, search, {}}, *input);
+        } else if (const auto graph = query.as<dependences::Request>()) {
+            answer.data = dependences::answerRequest(inquiry, search, *graph);
+        } else if (const auto computed = query.as<numbers::Request>()) {
+            answer.data = numbers::answerRequest(inquiry, search, *computed);
+        } else if (const auto survey = query.as<growth::Request>()) {
+            answer.data = growth::answerRequest(inquiry, search, *survey);
+        } else {
+            m_lines.answer(inquiry, search, query, answer);
+        }
+    }
+
+  private:
+    path::PathQueries m_paths;
+    seek::LineQuestions m_lines;
+};
 
 void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
@@ -148,7 +182,8 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.publish = [&inquiry](const seek::Answer& part) {
         sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
     };
-    seek::Seeker seeker(inquiry, path::PathQueries(), experiment::answerQuery);
+    HigherQuestions higher;
+    seek::Seeker seeker(inquiry, std::ref(higher));
     if (const char* mode = std::getenv("STOPLINE_CONDITIONS");
         mode == nullptr || std::string_view(mode) != "gdb") {
         inquiry.writeFilter = condition::filterWriterFor(seeker.search().image().files());

@@ -313,6 +313,7 @@ std::optional<Pause> CheckedReplay::onTrap() {
     case Served::Kind::AfterClone:
         m_threads->serve(served, changed);
         [[fallthrough]];
+    case Served::Kind::Goal:
     case Served::Kind::Done:
         m_probe.tracee().setRegisters(changed);
         break;

@@ -155,10 +155,10 @@ seek::Answer answerMemoryQuery(seek::Inquiry& inquiry, const seek::HistorySearch
         search.image().map(newest);
         search.image().readLines(newest, query.libraries, inquiry.tick);
         CodeLayout layout(search.image(), newest);
-        if (query.kind == seek::Query::Kind::MemoryPlace) {
-            result.spot = findPlace(inquiry, search, layout, query.text);
+        if (const auto place = query.as<PlaceRequest>()) {
+            result.spot = findPlace(inquiry, search, layout, place->sighting);
         } else {
-            const Request request = wire::decode<Request>(query.text).value_or(Request());
+            const Request request = query.as<Request>().value_or(Request());
             result.data = wire::encode(searchHistory(inquiry, layout, roots, request));
         }
     } catch (const SearchError& error) {

@@ -97,8 +97,9 @@ void describeMemory(CheckedReplay& replay, Address address, const std::optional<
 }
 
 seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays) {
+    const translation::Plan plan{sighting.checks, sighting.instruction};
     auto replay = std::make_unique<CheckedReplay>(
-        stretch, Setup{.plan = {sighting.checks, sighting.instruction},
+        stretch, Setup{.plan = plan,
                        .selection = sighting.selection,
                        .watches = sighting.watches,
                        .guardsArrays = sighting.verdict != bounds::Verdict::Kind::Lawful});

@@ -1,12 +1,11 @@
 #include "replay/seeker/numbers/number_queries.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/seeker/growth/growth_queries.h"
 #include "replay/seeker/numbers/counterpart_search.h"
 #include "replay/seeker/numbers/operation_reader.h"
 #include "replay/seeker/numbers/root_search.h"
-#include "replay/seeker/numbers/sampled_replay.h"
 #include "replay/seeker/numbers/store_counter.h"
+#include "replay/seeker/scan/translated_replay.h"
 #include "replay/seeker/search/call_log.h"
 
 namespace stopline::numbers {
@@ -68,7 +67,7 @@ class NumberQuery {
         const std::uint64_t segment = root.execution.spot.moment.calls;
         PatternSearch around(found->operation);
         Feeder again(m_search.image(), around, UINT64_MAX);
-        replaySampled(m_inquiry, m_search, segment, segment + 1, again);
+        scan::replaySampled(m_inquiry, m_search, segment, segment + 1, again);
         root.pattern = around.finish();
         if (root.pattern.operations.empty()) { // threads can race
             return {};
@@ -97,15 +96,15 @@ class NumberQuery {
     }
 
   private:
-    void replay(SampleReader& reader) {
+    void replay(scan::SampleReader& reader) {
         const seek::CallLog log(m_inquiry, m_search.replays());
         const seek::Root& oldest = m_search.replays().roots().front();
         const auto callOf = [&](std::uint64_t event) {
             return event > oldest.info.event ? log.callOfEvent(event) : oldest.firstSegment;
         };
-        replaySampled(m_inquiry, m_search, callOf(m_request.fromEvent),
-                      m_request.toEvent != 0 ? callOf(m_request.toEvent) : m_inquiry.context.end.calls,
-                      reader);
+        scan::replaySampled(m_inquiry, m_search, callOf(m_request.fromEvent),
+                            m_request.toEvent != 0 ? callOf(m_request.toEvent) : m_inquiry.context.end.calls,
+                            reader);
     }
 
     template <typename Search>
@@ -124,22 +123,18 @@ class NumberQuery {
 
 } // namespace
 
-std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                          std::string_view encoded) {
-    if (const auto request = wire::decode<Request>(encoded)) {
-        NumberQuery query(inquiry, search, *request);
-        switch (request->kind) {
-        case Request::Kind::Summary:
-            return wire::encode(query.summary());
-        case Request::Kind::Root:
-            return wire::encode(query.root());
-        case Request::Kind::Counterpart:
-            return wire::encode(query.counterparts());
-        case Request::Kind::Stores:
-            return wire::encode(query.stores());
-        case Request::Kind::Growth:
-            return growth::answerRequest(inquiry, search, request->known);
-        }
+std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+
+    NumberQuery query(inquiry, search, request);
+    switch (request.kind) {
+    case Request::Kind::Summary:
+        return wire::encode(query.summary());
+    case Request::Kind::Root:
+        return wire::encode(query.root());
+    case Request::Kind::Counterpart:
+        return wire::encode(query.counterparts());
+    case Request::Kind::Stores:
+        return wire::encode(query.stores());
     }
     throw seek::SearchError("got a request that it cannot read");
 }

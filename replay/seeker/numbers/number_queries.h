@@ -1,11 +1,12 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/number_protocol.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::numbers {
 
-/// Takes an encoded Request, and returns the encoded structure that its kind names.
+/// Returns the encoded structure that the request's kind names.
 [[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
-                                        std::string_view encoded);
+                                        const Request& request);
 
 } // namespace stopline::numbers

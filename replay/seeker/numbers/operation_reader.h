@@ -2,13 +2,15 @@
 
 #include "replay/seeker/numbers/operation_site.h"
 #include "replay/seeker/numbers/operation_source.h"
-#include "replay/seeker/numbers/sample_streams.h"
 #include "replay/seeker/probe/program_image.h"
+#include "replay/seeker/scan/sample_streams.h"
 
 namespace stopline::numbers {
 
+using seek::Address;
+
 /// Turns the samples of a replay into operations.
-class OperationReader : public SampleReader {
+class OperationReader : public scan::SampleReader {
   public:
     explicit OperationReader(seek::ProgramImage& image) : m_image(image) {}
 

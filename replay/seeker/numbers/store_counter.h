@@ -1,13 +1,15 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/number_protocol.h"
-#include "replay/seeker/numbers/sample_streams.h"
 #include "replay/seeker/probe/program_image.h"
+#include "replay/seeker/scan/sample_streams.h"
 
 namespace stopline::numbers {
 
+using seek::Address;
+
 /// Adds up the bytes that each source line stores, apart from the scalars of its frame.
-class StoreCounter final : public SampleReader {
+class StoreCounter final : public scan::SampleReader {
   public:
     explicit StoreCounter(seek::ProgramImage& image) : m_image(image) {}
 

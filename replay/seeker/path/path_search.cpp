@@ -3,8 +3,10 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/path/path_record.h"
-#include "replay/seeker/path/recording_replay.h"
+#include "replay/seeker/path/site_reader.h"
 #include "replay/seeker/path/tail_calls.h"
+#include "replay/seeker/scan/cache_mapping.h"
+#include "replay/seeker/scan/translated_replay.h"
 #include "replay/seeker/search/origins/instruction_inputs.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
@@ -65,8 +67,8 @@ class PathSearch {
             break;
         case PathRequest::Kind::Place:
             answer.data = wire::encode(placeAt(
-                m_query.sent.event != 0 ? seek::callInstructionOf(m_search, m_log, m_query.sent.event)
-                                        : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark)));
+                m_request.call != 0 ? seek::callInstructionOf(m_search, m_log, m_request.call)
+                                    : seek::ThreadSearch(m_inquiry, m_search).inOwnThread(m_query.mark)));
             break;
         case PathRequest::Kind::Stop:
             answer.data =
@@ -102,7 +104,7 @@ class PathSearch {
 
     seek::CallList calls() {
         constexpr std::uint64_t kMostSegments = 4000;
-        const std::uint64_t last = m_log.callOfEvent(m_query.sent.event) - 1;
+        const std::uint64_t last = m_log.callOfEvent(m_request.call) - 1;
         const std::uint64_t first =
             std::max(last - std::min(last, kMostSegments), m_search.replays().roots().front().firstSegment);
         seek::CallList list;
@@ -221,12 +223,8 @@ class PathSearch {
     }
 
     std::uint64_t numberOf(const seek::Probe& probe, Address thread) {
-        if (!m_slotOffset) {
-            m_slotOffset =
-                RecordingReplay(m_search.replays(), m_search.replays().roots().front().firstSegment)
-                    .slotOffset();
-        }
-        return probe.memory().word(thread + Address(*m_slotOffset), sizeof(std::uint16_t));
+        const std::int64_t offset = scan::libraryFacts(m_inquiry, m_search.replays()).slotOffset;
+        return probe.memory().word(thread + Address(offset), sizeof(std::uint16_t));
     }
 
     Address pointerOfThread(std::uint64_t segment) {
@@ -278,19 +276,23 @@ class PathSearch {
         const seek::Stretch& stretch = m_request.stretch;
         const Mark mark = m_request.hasMark ? m_query.mark : Mark{UINT64_MAX};
         std::uint64_t segment = segmentAfter(stretch.event) + stretch.segment;
-        std::optional<RecordingReplay> replay(std::in_place, m_search.replays(), segment);
+        SiteReader reader(sites, m_search.image(), m_request.mostRecords);
+        std::optional<scan::TranslatedReplay> replay;
+        const auto startAt = [&](const Mark& moment) {
+            replay.emplace(m_inquiry, m_search.replays(), seek::Window{seek::Position::on(moment), mark},
+                           reader, scan::ReplayOptions{.oneThread = true});
+        };
         if (stretch.thread != 0) {
-            m_slotOffset = replay->slotOffset();
-            const Address thread = m_request.hasMark ? mark.threadOfHops().pointer : pointerOfThread(segment);
-            replay->runTo(Mark{segment}.then({Trigger::Kind::Thread, thread}));
+            startAt(seek::inThread(segment, m_request.hasMark ? mark.threadOfHops().pointer
+                                                              : pointerOfThread(segment)));
         } else {
-            path.start = m_places.framesOf(m_search.image().unwind(replay->probe().tracee()));
+            startAt({segment});
+            path.start = m_places.framesOf(reader.stack());
         }
         PathRecord record(sites, m_request.lines.size(), enteredLevels(path.start));
-        replay->start(m_search.image(), sites, mark, m_request.mostRecords);
         const auto runTo = [&](const Mark& moment) {
             const bool arrived = replay->runTo(moment);
-            record.add(replay->takeRecords());
+            record.add(reader.takeRecords());
             return arrived;
         };
         while (true) {
@@ -313,8 +315,7 @@ class PathSearch {
                 return record;
             }
             if (startsRoot(++segment)) { // marks hold only in the replays of their own checkpoint
-                replay.emplace(m_search.replays(), segment);
-                replay->start(m_search.image(), sites, mark, m_request.mostRecords);
+                startAt({segment});
             } else if (!runTo({segment})) {
                 return record;
             }
@@ -331,21 +332,17 @@ class PathSearch {
     seek::CallLog m_log;
     SourcePlaces& m_places;
     seek::ProcessMemory m_unpatched;
-    std::optional<std::int64_t> m_slotOffset;
 };
 
 } // namespace
 
 void PathQueries::operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search,
                              const seek::Query& query, seek::Answer& answer) {
-    const auto request = wire::decode<PathRequest>(query.text);
+    const auto request = query.as<PathRequest>();
     if (!request) {
         throw SearchError("got a request that it cannot read");
     }
-    if (const std::string missing = translation::missingFeature();
-        !missing.empty() && request->kind >= PathRequest::Kind::Path) {
-        throw SearchError("runs on a processor without " + missing);
-    }
+
     if (!m_places) {
         m_places.emplace(search.image());
     }

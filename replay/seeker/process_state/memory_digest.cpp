@@ -265,7 +265,7 @@ seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query
         } else if (const std::string collector = process.files.collector(); !collector.empty()) {
             digest.gap = "runs the interpreter of " + collector + ", whose variables get no hashes";
         } else {
-            const DigestOrder order = wire::decode<DigestOrder>(query.text).value_or(DigestOrder());
+            const DigestOrder order = query.as<DigestOrder>().value_or(DigestOrder());
             digest = DigestMaker(process, inquiry.control.digest.tables, order).run();
         }
     } catch (const std::exception& error) {

@@ -4,7 +4,7 @@
 
 namespace stopline::verify {
 
-/// Answers seek::Query::Kind::Digest for the live process, which waits in MPI_Finalize.
+/// Answers a DigestOrder for the live process, which waits in MPI_Finalize.
 [[nodiscard]] seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query);
 
 } // namespace stopline::verify

@@ -129,7 +129,7 @@ void logDifferences(const MemoryDifferences& differences, ProcessView& live) {
 
 Verifier::Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query)
     : m_inquiry(inquiry), m_search(search), m_present(query.mark), m_libraries(query.libraries),
-      m_request(wire::decode<Request>(query.text).value_or(Request())) {}
+      m_request(query.as<Request>().value_or(Request())) {}
 
 seek::Answer Verifier::answer() {
     seek::Answer result;

@@ -7,9 +7,9 @@
 namespace stopline::seek {
 
 std::string AnswerCache::keyOf(const Query& query, const Inquiry& inquiry, const Replays& replays) {
-    using enum Query::Kind;
-    if (query.kind != Operand && query.kind != SentOrigin && query.kind != SentValue &&
-        query.kind != Operation) {
+    using enum OriginRequest::Kind;
+    const OriginRequest::Kind kind = query.origin().value_or(OriginRequest()).kind;
+    if (kind != Operand && kind != SentOrigin && kind != SentValue && kind != Operation) {
         return {};
     }
     std::vector<std::uint64_t> history{inquiry.context.end.calls, replays.assignments().size()};

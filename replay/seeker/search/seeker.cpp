@@ -16,22 +16,25 @@
 #include "replay/seeker/search/trust/live_stop.h"
 #include "replay/seeker/search/trust/operators.h"
 #include "replay/seeker/search/values/register_search.h"
-#include "replay/seeker/search/values/visit_search.h"
 
 namespace stopline::seek {
 
 namespace {
 
-Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, const Mark& stop) {
-    using enum Query::Kind;
+Spot stepBack(Inquiry& inquiry, const HistorySearch& search, StepRequest::Way way, const Mark& stop) {
+    using enum StepRequest::Way;
     if (const PythonSearch python(search); python.present() && python.covers(search.at(stop).stack)) {
-        return kind == Step ? python.step(stop) : kind == Next ? python.next(stop) : python.finish(stop);
+        if (way == Out) {
+            return python.finish(stop);
+        }
+        return way == Into ? python.step(stop) : python.next(stop);
     }
     const ReverseStepper stepper(search);
     const Mark from = ThreadSearch(inquiry, search).inOwnThread(stop);
-    return kind == Finish ? authorsSpot(search.image(), stepper.finish(from))
-           : kind == Step ? spotOf(stepper.step(from))
-                          : stepper.nextOverInlined(from);
+    if (way == Out) {
+        return authorsSpot(search.image(), stepper.finish(from));
+    }
+    return way == Into ? spotOf(stepper.step(from)) : stepper.nextOverInlined(from);
 }
 
 } // namespace
@@ -40,7 +43,7 @@ Answer Seeker::answer(const Query& query) {
     Answer result;
     m_inquiry.doubts.clear();
     m_inquiry.passes = 0;
-    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ", query.mark.text());
+    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.name(), " from ", query.mark.text());
     std::string key;
     const auto begin = std::chrono::steady_clock::now();
     try {
@@ -90,7 +93,8 @@ void Seeker::judge(const Query& query, std::chrono::nanoseconds searchTime) {
     if (!report.hasReplayed()) {
         return;
     }
-    for (const Site& site : query.sites) {
+    const LastHitRequest hit = query.as<LastHitRequest>().value_or(LastHitRequest());
+    for (const Site& site : hit.sites) {
         doubtCodeOfOperator(m_inquiry, m_image, site.address);
     }
     if (m_inquiry.doubts.contains(kOtherValue)) {
@@ -121,7 +125,7 @@ Address Seeker::translate(Address address, int from, int to) {
                : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
 }
 
-void Seeker::takeCheckpoint(const Query& query) {
+void Seeker::takeCheckpoint(const Query& query, const CheckpointRequest& request) {
     const Mark moment = resolveStop(m_inquiry, m_search, query.mark);
     const bool inWorker = !query.mark.pending().empty() && query.mark.stops.back().thread.pointer != 0;
     if (inWorker && m_inquiry.doubts.size() != m_inquiry.doubts.count(kSeveralThreads)) {
@@ -130,14 +134,52 @@ void Seeker::takeCheckpoint(const Query& query) {
     const auto probe = m_replays.reach(moment);
     probe->catchUp(query.mark.calls);
     // The past process enters the call, and so gets to its event.
-    if (inWorker && probe->event() < query.nearEvent && !probe->bringMainThreadToCall(query.mark.calls + 1)) {
+    if (inWorker && probe->event() < request.event && !probe->bringMainThreadToCall(query.mark.calls + 1)) {
         throw SearchError("does not come to the call beside its stop in a replay");
     }
-    probe->publishCheckpoint(query.stop);
+    probe->publishCheckpoint(request.stop);
+}
+
+void Seeker::followValue(const OriginRequest& request, Answer& result) {
+    using Kind = OriginRequest::Kind;
+    const auto search = [&] {
+        return OriginSearch(m_inquiry, m_search, result, request.term, request.compares);
+    };
+    switch (request.kind) {
+    case Kind::Origin:
+    case Kind::SentOrigin:
+    case Kind::SentValue: {
+        OriginSearch origin = search();
+        if (request.kind == Kind::Origin) {
+            origin.startAt(resolveStop(m_inquiry, m_search, request.mark), request.cell);
+        } else {
+            origin.startAt(request.sent, request.cell.bytes);
+        }
+        if (request.kind != Kind::SentValue) {
+            origin.follow();
+        }
+        break;
+    }
+    case Kind::WindowOrigin:
+        search().followInWindow(request.window, request.cell.bytes);
+        break;
+    case Kind::Operand:
+        search().followOperand(request.mark, request.cell);
+        break;
+    case Kind::Operation:
+        OriginSearch(m_inquiry, m_search, result).explainException(request.mark);
+        break;
+    case Kind::Instruction:
+        explainInstruction(m_inquiry, m_search, request, result);
+        break;
+    case Kind::Held:
+    case Kind::HeldCopies:
+        followHeldValue(m_inquiry, m_search, request, result);
+        break;
+    }
 }
 
 void Seeker::perform(const Query& query, Answer& result) {
-    using Kind = Query::Kind;
     const QueryContext& context = m_inquiry.context;
     m_inquiry.coverage =
         Coverage(double(context.end.calls + 1) -
@@ -145,108 +187,52 @@ void Seeker::perform(const Query& query, Answer& result) {
     // A checkpoint has no breakpoints in its code, and outlives the rank.
     const int newest = m_replays.roots().back().slot->pid.load();
     m_image.map(newest);
-    if ((query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) ||
-        query.kind == Kind::Block) {
+    if (!query.is<CheckpointRequest, AddressRequest, CallDataRequest, CallStackRequest>()) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
     const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
-    switch (query.kind) {
-    case Kind::Step:
-    case Kind::Next:
-    case Kind::Finish:
-        result.spot = stepBack(m_inquiry, m_search, query.kind, stop());
-        break;
-    case Kind::Continue:
-        findLastHit(m_inquiry, m_search, stop(), query.sites, result);
-        break;
-    case Kind::Origin:
-    case Kind::SentOrigin:
-    case Kind::SentValue: {
-        OriginSearch origin(m_inquiry, m_search, result, query.term, query.compares);
-        query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
-                                   : origin.startAt(query.sent, query.cell.bytes);
-        if (query.kind != Kind::SentValue) {
-            origin.follow();
-        }
-        break;
-    }
-    case Kind::WindowOrigin:
-        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
-            .followInWindow(query.window, query.cell.bytes);
-        break;
-    case Kind::Operand:
-        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
-            .followOperand(query.mark, query.cell);
-        break;
-    case Kind::Nans:
-        NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
+    if (const auto step = query.as<StepRequest>()) {
+        result.spot = stepBack(m_inquiry, m_search, step->way, stop());
+    } else if (const auto hit = query.as<LastHitRequest>()) {
+        findLastHit(m_inquiry, m_search, stop(), hit->sites, result);
+    } else if (const auto origin = query.origin()) {
+        followValue(*origin, result);
+    } else if (const auto nans = query.as<NanRange>()) {
+        NanSearch(m_inquiry, m_search, *nans, result).run([&] {
             return !query.mark.pending().empty() && query.mark.isTraceable() ? stop()
                                                                              : Mark::endOf(context.end.calls);
         });
-        break;
-    case Kind::Operation:
-        OriginSearch(m_inquiry, m_search, result).explainException(query.mark);
-        break;
-    case Kind::LastValues:
-        answerAboutRegisters(m_inquiry, m_search, query, result);
-        break;
-    case Kind::Evaluate:
+    } else if (const auto registers = query.as<RegisterRequest>()) {
+        answerAboutRegisters(m_inquiry, m_search, stop(), *registers, result);
+    } else if (const auto evaluation = query.as<EvaluateRequest>()) {
         result.spot.moment = stop();
-        result.data =
-            askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment), "calls.evaluate", query.text);
-        break;
-    case Kind::Payload:
-        result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)
-                           .payload(query.sent.edge);
-        break;
-    case Kind::Stack: {
+        result.data = askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment), "calls.evaluate",
+                                   evaluation->arguments);
+    } else if (const auto data = query.as<CallDataRequest>()) {
+        result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), data->sent.event)
+                           .payload(data->sent.edge);
+    } else if (const auto stack = query.as<CallStackRequest>()) {
         const CallLog log(m_inquiry, m_replays);
-        const ReplayedCall call = ReplayedCall::atEvent(m_replays, log, query.sent.event);
+        const ReplayedCall call = ReplayedCall::atEvent(m_replays, log, stack->event);
         for (const StackFrame& frame : m_image.unwind(call.probe().tracee())) {
             result.stack.push_back(frame.code + 1);
         }
-        break;
-    }
-    case Kind::Output:
-        result.spot = findOutput(m_inquiry, m_search, query);
-        break;
-    case Kind::LastLine:
+    } else if (const auto output = query.as<OutputRequest>()) {
+        result.spot = findOutput(m_inquiry, m_search, *output);
+    } else if (query.is<LastLineRequest>()) {
         result.spot = PythonSearch(m_search).present()
                           ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
                           : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
-        break;
-    case Kind::Checkpoint:
-        takeCheckpoint(query);
-        break;
-    case Kind::Visits:
-        findVisits(m_inquiry, m_search, query, result);
-        break;
-    case Kind::Instruction:
-        explainInstruction(m_inquiry, m_search, query, result);
-        break;
-    case Kind::Experiment:
-        m_runExperiment(m_inquiry, m_search, query, result);
-        break;
-    case Kind::Path:
-        m_answerPath(m_inquiry, m_search, query, result);
-        break;
-    case Kind::Block:
-        findBlock(m_inquiry, m_search, stop(), query, result);
-        break;
-    case Kind::ReadLog: // the agent answers it
-    case Kind::Verify:
-    case Kind::Digest:
-    case Kind::Memory:
-    case Kind::MemoryPlace:
-    case Kind::RunDebugBuild:
-    case Kind::CompareBuilds:
-        break;
-    case Kind::ToLive:
-        result.address = translate(query.cell.address, context.past, context.live);
-        break;
-    case Kind::ToPast:
-        result.address = translate(query.cell.address, context.live, context.past);
-        break;
+    } else if (const auto checkpoint = query.as<CheckpointRequest>()) {
+        takeCheckpoint(query, *checkpoint);
+    } else if (const auto block = query.as<BlockRequest>()) {
+        findBlock(m_inquiry, m_search, stop(), *block, result);
+    } else if (const auto memory = query.as<AddressRequest>()) {
+        result.address = memory->direction == AddressRequest::Direction::ToLive
+                             ? translate(memory->address, context.past, context.live)
+                             : translate(memory->address, context.live, context.past);
+    } else {
+        m_extension(m_inquiry, m_search, query, result);
     }
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/seeker/search/answer_cache.h"
 #include "replay/seeker/search/history_search.h"
 #include "replay/seeker/search/trust/racing_accesses.h"
@@ -12,10 +13,8 @@ class Seeker {
   public:
     using Extension = std::function<void(Inquiry&, const HistorySearch&, const Query&, Answer&)>;
 
-    /// Paths and experiments lie in higher layers.
-    Seeker(Inquiry& inquiry, Extension answerPath, Extension runExperiment)
-        : m_inquiry(inquiry), m_answerPath(std::move(answerPath)), m_runExperiment(std::move(runExperiment)) {
-    }
+    /// `extension` answers the requests of higher layers.
+    Seeker(Inquiry& inquiry, Extension extension) : m_inquiry(inquiry), m_extension(std::move(extension)) {}
 
     Answer answer(const Query& query);
     [[nodiscard]] const HistorySearch& search() const { return m_search; }
@@ -25,12 +24,12 @@ class Seeker {
     void perform(const Query& query, Answer& result);
     /// Completes Inquiry::trust when the probes have ended.
     void judge(const Query& query, std::chrono::nanoseconds searchTime);
-    void takeCheckpoint(const Query& query);
+    void followValue(const OriginRequest& request, Answer& result);
+    void takeCheckpoint(const Query& query, const CheckpointRequest& request);
     [[nodiscard]] Address translate(Address address, int from, int to);
 
     Inquiry& m_inquiry;
-    Extension m_answerPath;
-    Extension m_runExperiment;
+    Extension m_extension;
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};

@@ -6,6 +6,7 @@
 #include "replay/seeker/probe/process_memory.h"
 #include "replay/seeker/translation/array_check.h"
 #include "replay/seeker/translation/sampling.h"
+#include "replay/seeker/translation/tap.h"
 #include "replay/seeker/translation/thread_stream.h"
 #include "tracelib/format/control/memory_control.h"
 
@@ -13,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 
 namespace stopline::translation {
 
@@ -41,25 +43,17 @@ struct CodeFacts {
     Address function = 0; ///< the entry of the function around it, if its frames are filled
     Address end = 0;      ///< these facts hold up to here
     bool hasFramePointer = false;
+    bool isCounted = false; ///< with Checks::Samples, it gets a CountedBlock
 };
-
-/// A thread notes the number when it comes to an instruction, or leaves a conditional branch.
-struct Record {
-    enum class When : std::uint8_t { Before, Taken, NotTaken };
-    When when = When::Before;
-    std::uint16_t number = 0;
-};
-/// The word at kFreeRecords counts down to the index of the latest number. At 0 the thread raises an alarm.
-inline constexpr Address kFreeRecords = machine::kMemoryAreaBegin;
-inline constexpr Address kRecords = kFreeRecords + 8;
-inline constexpr std::uint64_t kMostRecords = std::uint64_t{1} << 25;
 
 struct Plan {
     Checks checks = Checks::None;
     Address counted = 0; ///< the instruction whose visits each thread counts
-    /// With these, only one thread may run in the cache. The threads that it creates leave it.
-    std::multimap<Address, Record> records = {};
-    std::set<Address> entries = {}; ///< they get only one translation, so a breakpoint can count their visits
+    // The rest is for Checks::Samples.
+    bool oneThread = false; ///< the threads that it creates leave the cache
+    /// Addresses with their indices. Each gets a Goal, and only one translation.
+    std::map<Address, std::size_t> goals = {};
+    Address pastControl = 0; ///< in the probe, for TapHeader
 };
 
 /// One probe, as the cache needs it.
@@ -70,6 +64,7 @@ struct Host {
     std::function<Logging(const InstructionFacts&)> loggingOf = {};  ///< for Checks::Threads
     std::function<const ArrayChecks*(Address)> arrayChecksAt = {};   ///< for Checks::Bounds
     std::function<std::optional<Sampling>(Address)> samplingOf = {}; ///< for Checks::Samples
+    std::function<std::span<const Tap>(Address)> tapsAt = {};        ///< likewise
 };
 
 /// A check that has failed. The instruction has not been executed yet.
@@ -93,6 +88,7 @@ struct Served {
         Done,    ///< the thread can go on with the changed registers
         Alarm,   ///< it can go on too
         Untranslatable,
+        Goal,
         Stream, ///< the thread's stream must be emptied
         BeforeClone,
         AfterClone, ///< in the creating thread
@@ -121,7 +117,7 @@ class CodeCache {
 
     /// Copies the code so far into a new probe.
     void install(Host host);
-    /// The translation of one of Plan::entries. It reaches the probe with the next enter().
+    /// The translation of one of Plan::goals. It reaches the probe with the next enter().
     [[nodiscard]] Address entryOf(Address source);
     /// Moves a stopped thread into the cache.
     void enter(Registers& registers);
@@ -141,6 +137,10 @@ class CodeCache {
     }
     /// The registers that the thread would have without translation, at an alarm, a trap or a fault.
     [[nodiscard]] Registers original(const Registers& registers) const;
+    /// Where a thread goes on after a fault in a term of a Tap. Nothing if the fault is the program's.
+    [[nodiscard]] std::optional<Address> afterFailedTerm(Address pc) const;
+    /// In the order of their counters.
+    [[nodiscard]] const std::vector<CountedBlock>& blocks() const;
     /// The functions with filled frames that have been translated.
     [[nodiscard]] std::vector<Address> filledFunctions() const;
     /// The number of translated instructions whose accesses could not be decoded.

@@ -79,10 +79,9 @@ QString DebugBuilds::nameShown(RankId rank) const {
 
 Task<> DebugBuilds::replay(RankView until) {
     const RankId rank = until.rank;
-    seek::Query query{seek::Query::Kind::RunDebugBuild};
-    query.mark.build = currentNumber();
-    query.text = wire::encode(debug_build::Request{
+    seek::Query query(debug_build::Request{
         toNative(file()), hasRunToItsEnd(until) ? 0 : std::max<quint64>(until.place.event.value(), 1)});
+    query.mark.build = currentNumber();
     const QPointer<RankDebugBuild> build = &RankDebugBuild::of(*m_core.ranks.live(rank));
     build->select(query.mark.build, file());
     const seek::Answer answer = co_await m_search.ask(rank, query);
@@ -102,7 +101,7 @@ Task<> DebugBuilds::replay(RankView until) {
 }
 
 Task<> DebugBuilds::compare(RankId rank) {
-    const seek::Query query{seek::Query::Kind::CompareBuilds};
+    const seek::Query query = debug_build::CompareRequest();
     if (entryOf(rank).error.isEmpty()) {
         const seek::Answer answer = co_await m_search.ask(rank, query);
         entryOf(rank).deviation = wire::decode<debug_build::Deviation>(answer.data);

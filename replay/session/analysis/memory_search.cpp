@@ -166,8 +166,7 @@ Task<> MemorySearch::askInTurn(std::shared_ptr<std::vector<RankId>> queue) {
                                live->link()->status().insideCall;
         std::ranges::transform(m_results.at(std::size_t(rank.value())).received,
                                std::back_inserter(request.received), &CarriedMessage::bytes);
-        seek::Query query{seek::Query::Kind::Memory};
-        query.text = wire::encode(request);
+        const seek::Query query = request;
         const SeekClient::Handler take = [this, rank](const seek::Answer& answer) {
             onAnswer(m_results.at(std::size_t(rank.value())), answer);
             showProgress();
@@ -275,8 +274,7 @@ Status MemorySearch::goTo(const FindingSide& side) {
     if (side.inDebugBuild) {
         return m_debugBuilds.goTo(side);
     }
-    seek::Query query{seek::Query::Kind::MemoryPlace};
-    query.text = side.sighting;
+    const seek::Query query = memory::PlaceRequest{side.sighting};
     return m_search.begin(Verb::Go, findAccess(side.ranks.first(), query));
 }
 

@@ -7,6 +7,7 @@
 namespace stopline::replay {
 
 class LastValueApi;
+class ScanApi;
 
 struct VisitQuery {
     QString expression;
@@ -15,6 +16,10 @@ struct VisitQuery {
     QVector<RankId> ranks;
     bool untilTrue = false; ///< go to the first visit at which the expression is not 0
     std::map<RankId, seek::SectionRequest> sections = {}; ///< for each rank, if the expression is a section
+    QStringList further = {};                             ///< expressions
+    QString condition = {};
+    std::map<RankId, seek::ScanRange> ranges = {}; ///< by default, the whole past
+    bool summarises = false;                       ///< only the first visits and the notable ones are listed
 
     friend bool operator==(const VisitQuery&, const VisitQuery&) = default;
 };
@@ -40,6 +45,13 @@ struct PastValues {
 class PastValuesApi : public Interface {
   public:
     virtual Status start(const VisitQuery& query) = 0;
+    /// The same as a scan, which is no operation; see ScanApi. It cannot go to a visit.
+    virtual Status scan(const VisitQuery& query) = 0;
+    /// Of the last start() or scan().
+    [[nodiscard]] virtual const Status& result() const = 0;
+    /// Replaces the values by the rows of another question, for goTo().
+    virtual void adopt(PastValues rows) = 0;
+    [[nodiscard]] virtual ScanApi& scans() = 0;
     /// `index` is one of RankVisits::visits.
     virtual Status goTo(RankId rank, std::size_t index) = 0;
     /// Of the last query. They stay after a cancel.

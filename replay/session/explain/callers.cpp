@@ -1,5 +1,6 @@
 #include "replay/session/explain/callers.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/session/explain/guards.h"
 
 #include <ranges>
@@ -29,8 +30,8 @@ Task<CallStack> stackOfStep(Inquest& inquest, const explain::Step& step) {
     if (!call || !recorded.empty()) {
         co_return recorded;
     }
-    seek::Query query{seek::Query::Kind::Stack};
-    query.sent.event = timeline.call(*call).begin.value();
+    seek::CallStackRequest query;
+    query.event = timeline.call(*call).begin.value();
     const seek::Answer answer = co_await inquest.ask(step.rank, query);
     co_return inquest.session.findings.stackAt(step.rank, answer.stack);
 }

@@ -20,14 +20,14 @@ dependences::Place placeOfCell(const seek::Mark& moment, const seek::Cell& cell,
 /// Nothing if only the operands of the last link tell where its value was made.
 std::optional<dependences::Seed> seedOf(const Trail& trail, const dependences::Path& path) {
     const OriginLink& end = trail.end();
-    const seek::Query& query = trail.last.query;
+    const seek::OriginRequest& query = trail.last.query;
     if (Inquest::isScript(end.location)) {
         return std::nullopt;
     }
     if (end.kind == seek::Link::Kind::Assigned) {
         return dependences::Seed{placeOfCell(end.moment, end.cell, trail.chain.kind), true, path};
     }
-    if (query.kind == seek::Query::Kind::Operand && query.mark.calls == end.moment.calls &&
+    if (query.kind == seek::OriginRequest::Kind::Operand && query.mark.calls == end.moment.calls &&
         !trail.values().isEmpty() && !end.isReduction) {
         return dependences::Seed{placeOfCell(query.mark, query.cell, trail.chain.kind), false, path};
     }
@@ -36,11 +36,10 @@ std::optional<dependences::Seed> seedOf(const Trail& trail, const dependences::P
 
 /// Many schemes give an unset earlier stage the weight 0.
 Task<bool> isMultipliedByZero(Inquest& inquest, const OriginChoice& value, const seek::Spot& user) {
-    if (user.pc == 0 || !value.scalar.isFinite() || value.query.kind != seek::Query::Kind::Operand) {
+    if (user.pc == 0 || !value.scalar.isFinite() || value.query.kind != seek::OriginRequest::Kind::Operand) {
         co_return false;
     }
-    const seek::Query query =
-        dependences::Request{.read = {user.moment}, .factor = value.scalar.cell.bytes}.query();
+    const seek::Query query = dependences::Request{.read = {user.moment}, .factor = value.scalar.cell.bytes};
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(value.rank, query));
     co_return answer && !answer.value().data.empty();
 }
@@ -89,12 +88,12 @@ void DependenceGraph::openOperands(const End& end) {
 }
 
 Task<OriginChoice> DependenceGraph::choiceAt(RankId rank, dependences::Place place) {
-    const seek::Query query = dependences::Request{.read = place}.query();
+    const seek::Query query = dependences::Request{.read = place};
     const seek::Answer answer = co_await m_inquest.ask(rank, query);
     const seek::Cell cell{place.address, answer.data};
     co_return OriginChoice{rank,
                            {u"*"_s, place.real ? u"real"_s : u"signed"_s, cell},
-                           {seek::Query::Kind::Operand, {}, place.moment, {}, cell}};
+                           {seek::OriginRequest::Kind::Operand, place.moment, cell}};
 }
 
 Task<> DependenceGraph::follow(Open value) {
@@ -165,7 +164,7 @@ Task<> DependenceGraph::sweep(RankId rank, std::vector<End> ends) {
             end.path.distance > 0 ? 1 : 0; // the record has the link's line again
         numbers.push_back(end.path.reader);
     }
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const Result<dependences::Graph> answer =
         co_await attempt(m_inquest.get<dependences::Graph>(rank, query));
     if (!answer || answer.value().unswept.size() == ends.size()) {

@@ -705,7 +705,7 @@ class DifferenceRule {
         co_return Unit{};
     }
 
-    [[nodiscard]] Result<seek::Query> queryForSymptom() const {
+    [[nodiscard]] Result<seek::OutputRequest> queryForSymptom() const {
         const OutputMoments& output = m_inquest.searches.output();
         qsizetype left = m_symptom->difference.position;
         for (std::size_t i = 0; i < output.lines().size() && !m_symptom->difference.line.isEmpty(); ++i) {
@@ -722,8 +722,8 @@ class DifferenceRule {
             co_return failure(u"it is no number"_s);
         }
         const explain::OutputDifference& one = m_symptom->difference;
-        const seek::Query own = co_await queryForSymptom();
-        seek::Query theirs{seek::Query::Kind::Output};
+        const seek::OutputRequest own = co_await queryForSymptom();
+        seek::OutputRequest theirs;
         theirs.text = one.goodLine.toStdString();
         theirs.stream = own.stream;
         const PrintedValue bad = co_await locatePrinted(m_inquest, m_symptom->rank, own, one.number);
@@ -734,7 +734,7 @@ class DifferenceRule {
     }
 
     Task<> showPrintingStatement() {
-        const seek::Query query = co_await queryForSymptom();
+        const seek::OutputRequest query = co_await queryForSymptom();
         const seek::Answer answer = co_await m_inquest.ask(m_symptom->rank, query);
         m_inquest.addLead(u"This statement prints the differing result."_s)
             .add(m_inquest.stepAt(m_symptom->rank, answer.spot, Step::Role::Effect,

@@ -1,4 +1,5 @@
 // A crash, an abort, an exception or an error exit.
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/session/explain/abnormal_values.h"
 #include "replay/session/explain/growth/growth_rule.h"
 #include "replay/session/explain/growth/large_values.h"
@@ -128,7 +129,7 @@ bool printsForCaller(Inquest& inquest, const seek::SourceFrame& frame) {
 Task<bool> onlyTestsRank(Inquest& inquest, const Guard& guard) {
     constexpr int kMostCopies = 4;
     const seek::Mark moment = co_await momentOf(inquest, guard);
-    OriginChoice next{guard.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+    OriginChoice next{guard.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
     Trail trail;
     for (int copies = 0; copies <= kMostCopies; ++copies) {
         co_await extendQuietly(inquest, trail, next);
@@ -197,7 +198,7 @@ Task<seek::ExecutedPlace> findThrow(Inquest& inquest, RankId rank, const seek::E
 /// An exit code alone has no place, so the last message of the rank stands for it.
 Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view) {
     co_await inquest.beginQueries();
-    seek::Query query{seek::Query::Kind::LastLine};
+    seek::Query query;
     if (view.phase == RankPhase::Stopped) {
         const Result<Mark> found =
             co_await inquest.searches.operation().markOf(inquest.ranks.live(view.rank));
@@ -221,7 +222,7 @@ Task<seek::ExecutedPlace> placeOfFailure(Inquest& inquest, const RankView& view)
             queries.push_back(query);
         }
     }
-    queries.push_back({seek::Query::Kind::LastLine});
+    queries.emplace_back(seek::LastLineRequest());
     Result<seek::Answer> found = failure(u"no place"_s);
     for (std::size_t i = 0; i < queries.size() && !found; ++i) {
         found = co_await attempt(inquest.ask(view.rank, queries[i]));

@@ -7,10 +7,9 @@
 namespace stopline::replay {
 
 seek::Query pathQuery(const seek::PathRequest& request, const seek::Mark& mark, EventIndex call) {
-    seek::Query query{seek::Query::Kind::Path, {}, mark};
-    query.sent.event = call.value();
-    query.text = wire::encode(request);
-    return query;
+    seek::PathRequest atCall = request;
+    atCall.call = call.value();
+    return {atCall, mark};
 }
 
 Task<seek::ExecutedPlace> placeOfCall(Inquest& inquest, CallRef call) {
@@ -42,7 +41,7 @@ Task<std::vector<Guard>> guardsOf(Inquest& inquest, const seek::ExecutedPlace& p
 
 Task<seek::Mark> momentOf(Inquest& inquest, const Guard& guard) {
     const seek::Query query = pathQuery(guard.request);
-    const std::pair key(guard.rank, query.text);
+    const std::pair key(guard.rank, wire::encode(guard.request));
     if (!inquest.branchMoments.contains(key)) { // each search replays from a checkpoint
         const seek::Answer answer = co_await inquest.ask(guard.rank, query);
         if (answer.spot.pc == 0) {

@@ -13,7 +13,7 @@ using Compared = std::vector<double>;
 /// Empty if the numbers are not known.
 Task<Compared> comparedAt(Inquest& inquest, RankId rank, const seek::Mark& moment) {
     constexpr int kMostSearches = 5;
-    const OriginChoice branch{rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+    const OriginChoice branch{rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
     Trail trail;
     co_await extend(inquest, trail, branch);
     Compared compared = trail.chain.answer.computation.compared;

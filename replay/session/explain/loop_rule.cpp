@@ -33,7 +33,7 @@ Task<RankLoop> examineRank(Inquest& inquest, RankId rank, bool callsMpi) {
         request.witness.moment = seek::Mark{stop.calls};
         request.until = stop.stops.back().pc;
     }
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const experiment::Loop loop = co_await inquest.get<experiment::Loop>(rank, query);
     co_return RankLoop{rank, loop, callsMpi};
 }
@@ -110,7 +110,7 @@ Task<> addSkippedUpdate(Inquest& inquest, explain::Verdict& verdict, OriginChoic
     const experiment::Request request{experiment::Request::Kind::SkippedStores,
                                       {experiment::Change::Kind::Store, from, variable.query.cell},
                                       {variable.query.mark}};
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const seek::Answer answer = co_await inquest.ask(variable.rank, query);
     if (answer.links.size() == 2) {
         const Step branch =

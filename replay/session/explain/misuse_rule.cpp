@@ -11,7 +11,7 @@ using namespace Qt::StringLiterals;
 namespace {
 
 Task<QVector<OriginChoice>> argumentsOf(Inquest& inquest, CallRef call) {
-    OriginChoice choice{call.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction}};
+    OriginChoice choice{call.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction}};
     choice.query.sent.event = inquest.timeline().call(call).begin.value();
     Trail trail;
     co_await extend(inquest, trail, choice);

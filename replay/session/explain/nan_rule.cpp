@@ -58,8 +58,7 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
     const seek::Query query = experiment::Request{experiment::Request::Kind::FirstBadStore,
                                                   trail.changeOfStore({}),
                                                   {},
-                                                  trail.chain.answer.links.back().spot.pc}
-                                  .query();
+                                                  trail.chain.answer.links.back().spot.pc};
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(end.rank, query));
     const seek::Link first = answer ? answer.value().links.at(0) : seek::Link();
     if (first.spot.pc == 0 || first.spot.event + kFewEvents / 4 > end.event.value()) {
@@ -68,7 +67,7 @@ Task<bool> skipIterations(Inquest& inquest, Trail& trail, std::ptrdiff_t& visits
     }
     const seek::Cell cell{end.cell.address, first.value};
     const OriginChoice choice{
-        end.rank, {{}, u"real"_s, cell}, {seek::Query::Kind::Operand, {}, first.spot.moment, {}, cell}};
+        end.rank, {{}, u"real"_s, cell}, {seek::OriginRequest::Kind::Operand, first.spot.moment, cell}};
     co_await extend(inquest, trail, choice);
     inquest.note(u"The chain skips iterations: at %1 it goes on with the first such value in that cell"_s.arg(
         end.placeText()));
@@ -90,7 +89,8 @@ Task<> passComparison(Inquest& inquest, Trail& trail) {
     const std::vector<Guard> guards = co_await guardsOf(inquest, place, end.rank, place.stretch.event, true);
     for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
         const seek::Mark moment = co_await momentOf(inquest, guards[i]);
-        const OriginChoice jump{end.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+        const OriginChoice jump{
+            end.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
         Trail branch;
         co_await extend(inquest, branch, jump);
         const QVector<OriginChoice> compared = branch.values();
@@ -329,7 +329,7 @@ Task<> explainWrittenNan(Inquest& inquest) {
 }
 
 Task<PrintedValue> locateNan(Inquest& inquest, const PrintedNan& line) {
-    const seek::Query query = co_await inquest.searches.output().queryFor(line.line);
+    const seek::OutputRequest query = co_await inquest.searches.output().queryFor(line.line);
     co_return co_await locatePrinted(inquest, line.rank, query, line.number);
 }
 

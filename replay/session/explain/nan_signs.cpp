@@ -102,7 +102,7 @@ Task<bool> isLiteralNan(Inquest& inquest, QString line) {
 
 Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
     constexpr std::uint64_t kMostEvents = 100'000;
-    const seek::Query query = co_await inquest.searches.output().queryFor(line.line);
+    const seek::OutputRequest query = co_await inquest.searches.output().queryFor(line.line);
     const seek::Answer printed = co_await inquest.ask(line.rank, query);
     const Timeline& timeline = inquest.timeline();
     const std::uint64_t last = std::min<std::uint64_t>(timeline.lastEvent(line.rank).value(), kMostEvents);

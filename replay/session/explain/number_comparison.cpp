@@ -20,7 +20,7 @@ constexpr std::uint64_t kFewOperations = 40'000'000;
 constexpr std::uint64_t kManyOperations = 800'000'000;
 
 OriginChoice choiceOfHeld(RankId rank, const numbers::Held& held) {
-    return {rank, {{}, u"real"_s, held.cell}, {seek::Query::Kind::Operand, {}, held.moment, {}, held.cell}};
+    return {rank, {{}, u"real"_s, held.cell}, {seek::OriginRequest::Kind::Operand, held.moment, held.cell}};
 }
 
 /// The counterpart has nearly the same operands, as when a solver amplifies rounding errors.
@@ -123,7 +123,7 @@ numbers::Request NumberComparison::requestFor(NumberKind kind, Span span, Run ru
 template <typename T>
 Task<T> NumberComparison::ask(Run run, RankId rank, numbers::Request request) {
     Task<seek::Answer> asked =
-        (m_inquest.*(run == Run::Good ? &Inquest::askGoodRun : &Inquest::ask))(rank, request.query());
+        (m_inquest.*(run == Run::Good ? &Inquest::askGoodRun : &Inquest::ask))(rank, request);
     const seek::Answer answer = co_await asked;
     std::optional<T> data = wire::decode<T>(answer.data);
     if (!data) {
@@ -172,8 +172,9 @@ Task<std::vector<SuspectNumber>> NumberComparison::sourcesOf(OriginChoice choice
 }
 
 Task<SuspectNumber> NumberComparison::sentBy(Sender sender, std::size_t bytes) {
-    const seek::Query query{
-        .kind = seek::Query::Kind::SentValue, .cell = {0, std::string(bytes, '\0')}, .sent = sender.element};
+    const seek::OriginRequest query{.kind = seek::OriginRequest::Kind::SentValue,
+                                    .cell = {0, std::string(bytes, '\0')},
+                                    .sent = sender.element};
     const seek::Answer answer = co_await m_inquest.ask(sender.rank, query);
     const double value = realIn({0, answer.links.at(0).value});
     co_return SuspectNumber{sender.rank, sender.element.event - 1, value};

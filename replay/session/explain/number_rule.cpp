@@ -35,7 +35,7 @@ Task<bool> stateAgeOfCopy(Inquest& inquest, const DependenceGraph::Bridge& bridg
     experiment::Request request{
         experiment::Request::Kind::NextStore, trail.changeOfStore({}), {}, bridge.user.pc};
     request.change.event = sent->event.value() + 1 + bridge.user.event - sent[-1].event.value();
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(trail.end().rank, query));
     if (!answer || answer.value().links.empty() ||
         answer.value().links.front().spot.event <= sent->event.value()) {
@@ -139,7 +139,7 @@ Task<> explainNumber(Inquest& inquest) {
     inquest.setSymptom(explain::Symptom::Number,
                        u"Rank %1 prints %2 in \"%3\"."_s.arg(rankText(rank), number, line.simplified()));
     inquest.setActivity(u"following the number"_s);
-    const seek::Query query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
+    const seek::OutputRequest query = co_await output.queryFor(std::size_t(found - output.lines().begin()));
     const Result<PrintedValue> printed = co_await attempt(locatePrinted(inquest, rank, query, number));
     co_await followNumber(inquest, printed);
     co_return co_await searchCorruption(inquest, false);

@@ -197,10 +197,8 @@ Task<> testSkippedAssignments(Inquest& inquest, const Trail& trail, const Cure& 
         co_return Unit{};
     }
     inquest.setActivity(u"looking for a skipped assignment"_s);
-    const seek::Query query = experiment::Request{experiment::Request::Kind::SkippedStores,
-                                                  trail.changeOfStore({}),
-                                                  {seek::Mark{trail.readIn}}}
-                                  .query();
+    const seek::Query query = experiment::Request{
+        experiment::Request::Kind::SkippedStores, trail.changeOfStore({}), {seek::Mark{trail.readIn}}};
     const Result<seek::Answer> answer = co_await attempt(inquest.ask(end.rank, query));
     const std::vector<seek::Link> links = answer ? answer.value().links : std::vector<seek::Link>();
     std::vector<std::pair<std::size_t, QString>> cures;

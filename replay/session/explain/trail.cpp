@@ -117,7 +117,7 @@ Task<> nameOperands(Inquest& inquest, Trail& trail) {
 }
 
 Task<Trail> examineInstruction(Inquest& inquest, RankId rank, const seek::Mark& moment) {
-    const OriginChoice choice{rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+    const OriginChoice choice{rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
     Trail trail;
     co_await extend(inquest, trail, choice);
     co_await nameOperands(inquest, trail);
@@ -169,15 +169,14 @@ Task<Trail> blameBranch(Inquest& inquest, explain::Verdict& verdict, RankId rank
     co_return branch;
 }
 
-Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::Query line, QString number,
+Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequest line, QString number,
                                  bool inGoodRun) {
     const auto ask = std::bind_front(inGoodRun ? &Inquest::askGoodRun : &Inquest::ask, &inquest, rank);
     const seek::Answer statement = co_await ask(line);
     const seek::Query query = experiment::Request{experiment::Request::Kind::Printed,
                                                   {.value = number.toStdString()},
                                                   {statement.spot.moment},
-                                                  seek::Address(line.stream)}
-                                  .query();
+                                                  seek::Address(line.stream)};
     const seek::Answer answer = co_await ask(query);
     co_return PrintedValue::of(inquest, rank, answer.computation.operands.at(0), statement.spot, number);
 }
@@ -186,7 +185,7 @@ PrintedValue PrintedValue::of(const Inquest& inquest, RankId rank, const seek::O
                               const seek::Spot& statement, const QString& number) {
     return {{rank,
              {u"the printed number"_s, argument.real ? u"real"_s : u"signed"_s, argument.cell},
-             {seek::Query::Kind::Operand, {}, argument.moment, {}, argument.cell}},
+             {seek::OriginRequest::Kind::Operand, argument.moment, argument.cell}},
             inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
 }
 

@@ -1,6 +1,7 @@
 // Follows values for the rules.
 #pragma once
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/session/explain/inquest.h"
 
 namespace stopline::replay {
@@ -50,7 +51,7 @@ struct PrintedValue {
                                          const seek::Spot& statement, const QString& number);
 };
 /// `line` is a query for a line of output.
-Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::Query line, QString number,
+Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequest line, QString number,
                                  bool inGoodRun = false);
 
 } // namespace stopline::replay

@@ -37,7 +37,7 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
             request.until = answer.address;
             request.witness.cell.address = fit->offset;
         }
-        const seek::Query query = request.query();
+        const seek::Query query = request;
         Task<seek::Answer> asked =
             run == parting::Run::Good ? inquest.askGoodRun(rank, query) : inquest.ask(rank, query);
         answer = co_await asked;
@@ -93,7 +93,7 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
     experiment::WriteFit bestFit;
     for (int number = 0; number < inquest.timeline().rankCount() && !(best && written.isText()); ++number) {
         const RankId rank(number);
-        const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank)).query();
+        const seek::Query query = requestForWrite(written, lastCallEvent(inquest, rank));
         const seek::Answer answer = co_await inquest.ask(rank, query);
         const auto fit = wire::decode<experiment::WriteFit>(answer.data).value_or(experiment::WriteFit());
         if (!answer.computation.operands.empty() && (!best || fit < bestFit)) {

@@ -1,5 +1,6 @@
 #include "replay/session/explain/wrong_operand.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/explain/trail.h"
 
@@ -131,7 +132,7 @@ class WrongOperand {
 
     Task<std::string> dataOf(MessageIndex message) {
         const Sender sender = senderOf(m_inquest.timeline(), message);
-        const seek::Query query{.kind = seek::Query::Kind::Payload, .sent = sender.element};
+        const seek::CallDataRequest query{sender.element};
         const seek::Answer answer = co_await m_inquest.ask(sender.rank, query);
         std::string bytes = answer.parts.empty() ? std::string() : answer.parts.front().bytes;
         co_return bytes;

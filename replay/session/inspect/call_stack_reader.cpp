@@ -1,5 +1,6 @@
 #include "replay/session/inspect/call_stack_reader.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/causes/chains/seek_client.h"
 
 namespace stopline::replay {
@@ -20,8 +21,8 @@ void readCallStack(Uses<RecordingApi, SearchApi, FindingApi> session, CallRef ca
         handler(Error{ErrorCode::Unavailable, why});
         return;
     }
-    seek::Query query{seek::Query::Kind::Stack};
-    query.sent.event = session.recording().timeline().call(call).begin.value();
+    seek::CallStackRequest query;
+    query.event = session.recording().timeline().call(call).begin.value();
     session.searches().askSeeker(call.rank, query, [session, call, handler](const seek::Answer& answer) {
         if (!answer.error.empty()) {
             handler(Error{ErrorCode::Unavailable, rankSentence(call.rank, answer.error)});

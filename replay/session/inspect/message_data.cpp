@@ -1,5 +1,6 @@
 #include "replay/session/inspect/message_data.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/countdown.h"
@@ -114,8 +115,7 @@ void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& r
                     : payloads);
     });
     for (std::size_t i = 0; i < sources.size(); ++i) {
-        seek::Query query{seek::Query::Kind::Payload};
-        query.sent = sources[i].sender.element;
+        const seek::CallDataRequest query{sources[i].sender.element};
         answered.begin();
         session.searches().askSeeker(sources[i].sender.rank, query,
                                      [answers, i, answered](const seek::Answer& answer) {

@@ -19,6 +19,7 @@ struct VisitRow {
     std::uint64_t event;
     int thread;
     seek::VisitValue value;
+    std::vector<seek::VisitValue> further;
 };
 
 QString csvCell(const seek::VisitValue& value) {
@@ -97,20 +98,25 @@ CsvWriter visitCsvWriter(const PastValues& values) {
     const auto rows = std::make_shared<std::vector<VisitRow>>();
     for (const RankVisits& rank : values.ranks) {
         for (const seek::Visit& visit : rank.visits) {
-            rows->push_back({rank.rank, visit.number, visit.event, visit.thread, visit.value});
+            rows->push_back({rank.rank, visit.number, visit.event, visit.thread, visit.value, visit.further});
         }
     }
-    return [rows](const QString& path, const std::function<bool(int)>& proceed) -> Status {
+    QByteArray header = "rank,visit,event,thread,value";
+    for (qsizetype i = 0; i < values.query.further.size(); ++i) {
+        header += ",value" + QByteArray::number(i + 2);
+    }
+    header += '\n';
+    return [rows, header](const QString& path, const std::function<bool(int)>& proceed) -> Status {
         return writeExportFile(path, [&](QIODevice& file) {
-            bool written = file.write("rank,visit,event,thread,value\n") > 0;
+            bool written = file.write(header) > 0;
             for (std::size_t i = 0; written && i < rows->size(); ++i) {
                 if (i % 4096 == 0 && !proceed(int(i * 100 / rows->size()))) {
                     return false;
                 }
                 const VisitRow& row = (*rows)[i];
-                const QStringList cells{rankText(row.rank), QString::number(row.number),
-                                        QString::number(row.event), QString::number(row.thread),
-                                        csvCell(row.value)};
+                QStringList cells{rankText(row.rank), QString::number(row.number), QString::number(row.event),
+                                  QString::number(row.thread), csvCell(row.value)};
+                std::ranges::transform(row.further, std::back_inserter(cells), csvCell);
                 written = file.write(QString(cells.join(u',') + u'\n').toUtf8()) > 0;
             }
             return written;

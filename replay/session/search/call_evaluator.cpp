@@ -1,5 +1,6 @@
 #include "replay/session/search/call_evaluator.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
@@ -34,8 +35,9 @@ Task<CallEvaluator::Value> CallEvaluator::evaluateInReplay(RankId rank, const QJ
     if (!mark || m_ranks.live(rank) == nullptr) {
         co_return plain;
     }
-    seek::Query query{seek::Query::Kind::Evaluate, {}, mark.value()};
-    query.text = QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString();
+    const seek::EvaluateRequest request{
+        QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString()};
+    const seek::Query query(request, mark.value());
     const seek::Answer answer = co_await m_search.ask(rank, query);
     if (!answer.error.empty()) {
         co_return Error{

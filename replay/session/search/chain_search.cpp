@@ -12,8 +12,8 @@ using LinkKind = seek::Link::Kind;
 
 namespace {
 
-seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scalar& scalar) {
-    seek::Query query{kind};
+seek::OriginRequest senderQuery(seek::OriginRequest::Kind kind, const Sender& sender, const Scalar& scalar) {
+    seek::OriginRequest query{kind};
     query.sent = sender.element;
     query.cell = scalar.cell;
     return query;
@@ -63,7 +63,7 @@ std::optional<qsizetype> ChainSearch::Outcome::destination() const {
 }
 
 OriginChoice ChainSearch::choiceOf(const Sender& sender, const Scalar& scalar) {
-    return {sender.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, sender, scalar)};
+    return {sender.rank, scalar, senderQuery(seek::OriginRequest::Kind::SentOrigin, sender, scalar)};
 }
 
 Task<ChainSearch::Outcome> ChainSearch::extend(const OriginChain& chain, const OriginChoice& choice) const {
@@ -109,7 +109,7 @@ Task<ChainSearch::Outcome> ChainSearch::follow(Draft draft, OriginChoice choice)
 Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
     draft.scalar = choice.scalar;
     draft.last = {choice, draft.chain.links.size()};
-    seek::Query& query = draft.last->choice.query;
+    seek::OriginRequest& query = draft.last->choice.query;
     query.compares = draft.chain.compares;
     draft.chain.term = choice.query.term;
     draft.chain.partialSums.clear();
@@ -216,7 +216,7 @@ Task<bool> ChainSearch::followWindow(Draft& draft) const {
         draft.last = {source, draft.chain.links.size()};
         const seek::Answer answer = co_await m_search.ask(source.rank, source.query);
         if (!answer.links.empty()) {
-            if (source.query.kind == seek::Query::Kind::WindowOrigin) {
+            if (source.query.kind == seek::OriginRequest::Kind::WindowOrigin) {
                 draft.addNote(
                     tr("link %1 was matched by its time and value").arg(draft.chain.links.size() + 1));
             }
@@ -235,8 +235,8 @@ Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& s
     std::vector<Future<seek::Answer>> values;
     values.reserve(senders.size());
     for (const Sender& sender : senders) {
-        values.push_back(
-            m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, draft.scalar)));
+        values.push_back(m_search.ask(
+            sender.rank, senderQuery(seek::OriginRequest::Kind::SentValue, sender, draft.scalar)));
     }
     for (std::size_t i = 0; i < senders.size(); ++i) {
         const seek::Answer answer = co_await values[i];

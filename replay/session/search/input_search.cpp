@@ -27,8 +27,7 @@ Task<inputs::Source> originalOf(const SearchOperation& search, inputs::Source so
     if (source.kind != inputs::Source::Kind::Text) {
         co_return source;
     }
-    const seek::Query query =
-        inputs::Request{.kind = inputs::Request::Kind::Locate, .text = source.text}.query();
+    const seek::Query query = inputs::Request{.kind = inputs::Request::Kind::Locate, .text = source.text};
     const seek::Answer answer = co_await search.ask(RankId(0), query);
     inputs::Source original = wire::decode<inputs::Source>(answer.data).value_or(inputs::Source());
     original.isScaled = source.isScaled;
@@ -38,7 +37,7 @@ Task<inputs::Source> originalOf(const SearchOperation& search, inputs::Source so
 Task<> searchInput(const SearchOperation& search, OriginChain& chain, OriginChoice last) {
     const OriginLink end = chain.links.last();
     const bool isStored = end.kind >= seek::Link::Kind::Assigned && end.kind <= seek::Link::Kind::Produced;
-    if (!isStored && last.query.kind != seek::Query::Kind::Operand) {
+    if (!isStored && last.query.kind != seek::OriginRequest::Kind::Operand) {
         co_return Unit{};
     }
     inputs::Request request{inputs::Request::Kind::Held, last.query.mark, last.query.cell};
@@ -46,7 +45,7 @@ Task<> searchInput(const SearchOperation& search, OriginChain& chain, OriginChoi
         request = {inputs::Request::Kind::Stored, end.moment, end.cell};
     }
     request.mayBeScaled = mayBeRead(chain);
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const seek::Answer answer = co_await search.ask(end.rank, query);
     const inputs::Source found = wire::decode<inputs::Source>(answer.data).value_or(inputs::Source());
     if (found.kind == inputs::Source::Kind::None) {

@@ -129,8 +129,7 @@ Task<std::vector<seek::LastValue>> LastValueFinder::askSeeker(Job& job, const se
     if (live == nullptr || job.cancelled) {
         co_return failure(rankSentence(job.rank, SearchOperation::kNoProcess));
     }
-    seek::Query query{seek::Query::Kind::LastValues, {}, mark};
-    query.text = wire::encode(job.request);
+    const seek::Query query(job.request, mark);
     const QObject listener;
     if (job.progress) {
         QObject::connect(&SeekClient::of(*live), &SeekClient::progressed, &listener, job.progress);

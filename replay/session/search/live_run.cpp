@@ -1,5 +1,6 @@
 #include "replay/session/search/live_run.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/record/current_recording.h"
@@ -131,7 +132,7 @@ class LiveRun::Rank final : public compare::RankSource {
                 done();
                 return;
             }
-            seek::Query query{seek::Query::Kind::ReadLog};
+            seek::LogRequest query;
             query.stream = int(stream);
             query.range = {position, size};
             SeekClient::of(*live).ask(query, [result, done](const seek::Answer& answer) {

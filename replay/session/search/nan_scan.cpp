@@ -42,8 +42,7 @@ Task<qsizetype> NanScan::run(NanList::Request request) {
 }
 
 Task<> NanScan::ask(RankId rank) {
-    seek::Query query{seek::Query::Kind::Nans};
-    query.nans = m_unfinished.at(rank);
+    seek::Query query = m_unfinished.at(rank);
     // A replay would run on beyond a stop between two calls.
     RankProcess* live = m_ranks.live(rank);
     if (live != nullptr && live == m_ranks.current(rank) && live->stopped()) {

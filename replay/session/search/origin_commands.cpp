@@ -135,7 +135,8 @@ Task<Destinations> OriginCommands::followSent(std::vector<Sender> senders, Scala
 }
 
 Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
-    OriginChoice choice{call.rank, {{}, QStringLiteral("text"), {}}, {seek::Query::Kind::Instruction}};
+    OriginChoice choice{
+        call.rank, {{}, QStringLiteral("text"), {}}, {seek::OriginRequest::Kind::Instruction}};
     choice.query.sent = call.element;
     choice.query.compares = true;
     choice.goodSender = good.senders.at(0);
@@ -229,7 +230,7 @@ Task<Destinations> OriginCommands::followNan(qsizetype operation) {
     const NanOperation& chosen = nans().operations[operation];
     Task<Destinations> search = followAfresh({chosen.link.rank,
                                               {{}, QStringLiteral("real"), {}},
-                                              {seek::Query::Kind::Operation, {}, chosen.moment}});
+                                              {seek::OriginRequest::Kind::Operation, chosen.moment}});
     co_return co_await search;
 }
 

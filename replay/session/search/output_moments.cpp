@@ -54,11 +54,11 @@ Status OutputMoments::goTo(qint64 number) {
     }
     const auto index = std::size_t(number - m_dropped);
     const RankId rank = m_lines[index].rank;
-    const Result<seek::Query> query = queryFor(index);
+    const Result<seek::OutputRequest> query = queryFor(index);
     return query ? m_search.begin(Verb::GoToOutput, findStatement(rank, query.value()), rank) : query.error();
 }
 
-Result<seek::Query> OutputMoments::queryFor(std::size_t index) const {
+Result<seek::OutputRequest> OutputMoments::queryFor(std::size_t index) const {
     const auto line = m_lines.begin() + std::ptrdiff_t(index);
     if (line->rank.value() < 0) {
         return Error{ErrorCode::Unavailable, tr("the launcher printed that line")};
@@ -66,7 +66,7 @@ Result<seek::Query> OutputMoments::queryFor(std::size_t index) const {
     const auto isEqual = [line](const Printed& one) {
         return one.rank == line->rank && one.stream == line->stream && one.text == line->text;
     };
-    seek::Query query{seek::Query::Kind::Output};
+    seek::OutputRequest query;
     query.text = line->text.toStdString();
     query.stream = line->stream;
     query.nearEvent = line->seenAt.value();

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/session/search/search_operation.h"
 
 #include <deque>
@@ -34,7 +35,7 @@ class OutputMoments : public QObject {
         return found != m_unfinished.end() ? found->second : QByteArray();
     }
     /// For the statement that printed one of lines().
-    [[nodiscard]] Result<seek::Query> queryFor(std::size_t index) const;
+    [[nodiscard]] Result<seek::OutputRequest> queryFor(std::size_t index) const;
 
   private:
     void add(RankId rank, int stream, const QByteArray& bytes);

@@ -8,13 +8,17 @@ namespace stopline::replay {
 
 PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
     : m_signals(core.events), m_recording(record.recording), m_search(search),
-      m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search) {
+      m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search),
+      m_scans(core, stops, search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
+        m_scan.cancel();
         m_values = {};
         emit m_signals.pastValuesChanged();
     });
     connect(&search, &SearchOperation::finished, this, [this](bool ok) {
-        m_searching = false;
+        if (std::exchange(m_searching, false)) {
+            m_result = m_search.result();
+        }
         if (const auto destination = std::exchange(m_destination, {}); destination && ok) {
             m_values.current = destination;
             emit m_signals.pastValuesChanged();
@@ -23,11 +27,35 @@ PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& s
 }
 
 Status PastValueSearch::start(const VisitQuery& query) {
-    return m_search.begin(query.untilTrue ? Verb::When : Verb::Values, searchAll(query));
+    m_scan.cancel();
+    const bool wasSearching = std::exchange(m_searching, true);
+    Status begun = m_search.begin(query.untilTrue ? Verb::When : Verb::Values, searchAll(query));
+    if (!begun) {
+        m_searching = wasSearching;
+    }
+    return begun;
 }
 
-Task<Destinations> PastValueSearch::searchAll(VisitQuery query) {
-    m_searching = true;
+Status PastValueSearch::scan(const VisitQuery& query) {
+    if (!m_search.whyNot().isEmpty()) {
+        return start(query); // it runs a job without checkpoints again, or refuses
+    }
+    m_scan.cancel();
+    m_scan.start(m_scans.supervise(collect(query)), [this](const Status& status) {
+        m_result = status;
+        emit m_signals.pastValuesChanged();
+    });
+    return Unit{};
+}
+
+void PastValueSearch::adopt(PastValues rows) {
+    if (!searching()) {
+        m_values = std::move(rows);
+        emit m_signals.pastValuesChanged();
+    }
+}
+
+Task<> PastValueSearch::collect(VisitQuery query) {
     m_values = {std::move(query)};
     const std::function<void()> changed = [this] { emit m_signals.pastValuesChanged(); };
     co_await m_collector.collectInto(m_values, changed);
@@ -51,11 +79,19 @@ Task<Destinations> PastValueSearch::searchAll(VisitQuery query) {
     if (failed != m_values.ranks.end() && !hasResults) {
         co_return failure(failed->error);
     }
+    co_return Unit{};
+}
+
+Task<Destinations> PastValueSearch::searchAll(VisitQuery query) {
+    Task<> collecting = collect(std::move(query));
+    co_await collecting;
     if (!m_values.query.untilTrue) {
         co_return Destinations();
     }
     const RankVisits* first = causallyFirst();
     if (first == nullptr) {
+        const auto failed =
+            std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
         co_return failure(failed != m_values.ranks.end()
                               ? failed->error
                               : tr("the condition held at no past visit of that line"));

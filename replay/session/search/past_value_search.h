@@ -2,6 +2,7 @@
 
 #include "replay/session/api/past_values_api.h"
 #include "replay/session/search/last_value_finder.h"
+#include "replay/session/search/scans.h"
 #include "replay/session/search/visit_collector.h"
 
 namespace stopline::replay {
@@ -12,12 +13,17 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);
 
     Status start(const VisitQuery& query) override;
+    Status scan(const VisitQuery& query) override;
+    [[nodiscard]] const Status& result() const override { return m_result; }
+    void adopt(PastValues rows) override;
+    [[nodiscard]] ScanApi& scans() override { return m_scans; }
     Status goTo(RankId rank, std::size_t index) override;
     [[nodiscard]] const PastValues& values() const override { return m_values; }
-    [[nodiscard]] bool searching() const override { return m_searching; }
+    [[nodiscard]] bool searching() const override { return m_searching || m_scan.active(); }
     [[nodiscard]] LastValueApi& lastValues() override { return m_lastValues; }
 
   private:
+    Task<> collect(VisitQuery query);
     Task<Destinations> searchAll(VisitQuery query);
     [[nodiscard]] const RankVisits* causallyFirst() const;
     Task<Destinations> chooseVisit(RankId rank, std::size_t index);
@@ -27,9 +33,12 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     SearchOperation& m_search;
     LastValueFinder m_lastValues;
     VisitCollector m_collector;
+    Scans m_scans;
     PastValues m_values;
+    Status m_result = Unit{};
     bool m_searching = false;
     std::optional<std::pair<RankId, std::size_t>> m_destination;
+    TaskGroup m_scan;
 };
 
 } // namespace stopline::replay

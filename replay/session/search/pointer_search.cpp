@@ -16,9 +16,7 @@ Task<PointerTarget> findPointerTarget(const SearchOperation& search, VariableIns
     const QJsonValue pointer = co_await reply;
     const Mark mark = co_await search.currentMark(rank);
     PointerTarget target{rank, expression, quint64(pointer[u"address"].toInteger())};
-    seek::Query query{seek::Query::Kind::Block, {}, mark};
-    query.cell.address = target.address;
-    query.text = wire::encode(seek::BlockRequest{quint64(pointer[u"slot"].toInteger())});
+    const seek::Query query(seek::BlockRequest{target.address, quint64(pointer[u"slot"].toInteger())}, mark);
     const seek::Answer answer = co_await search.require(rank, query);
     const auto facts = wire::decode<seek::BlockFacts>(answer.data);
     if (!facts) {

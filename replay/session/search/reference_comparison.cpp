@@ -207,7 +207,7 @@ Status ReferenceComparison::goToCall(const compare::CallSpot& call) {
 
 /// The only value of a message is the differing one. A replay tells what it is.
 Task<Destinations> ReferenceComparison::findOnlyValue(compare::Difference difference) {
-    seek::Query query{seek::Query::Kind::SentValue};
+    seek::OriginRequest query{seek::OriginRequest::Kind::SentValue};
     query.sent = difference.senders.front().element;
     query.cell.bytes.resize(difference.bytes);
     const seek::Answer answer = co_await m_search.ask(difference.call.rank, query);

@@ -278,10 +278,10 @@ void ReplayVerifier::ask(RankId rank, quint64 segment, bool awaited) {
 }
 
 Task<seek::Answer> ReplayVerifier::askSeeker(RankId rank, verify::Request request) const {
-    seek::Query query{seek::Query::Kind::Verify, {}, Mark{UINT64_MAX}};
-    const Status described = co_await attempt(describePresent(rank, query.mark, request.registers));
+    Mark present{UINT64_MAX};
+    const Status described = co_await attempt(describePresent(rank, present, request.registers));
     request.noPresent = described.error().text.toStdString();
-    query.text = wire::encode(request);
+    const seek::Query query(request, present);
     if (m_core.ranks.live(rank) == nullptr) {
         co_await nextTurn(); // advance() must not get the answer while it asks
     }
@@ -348,7 +348,7 @@ void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {
 void ReplayVerifier::withdraw(RankId rank) {
     RankProcess* live = m_core.ranks.live(rank);
     if (std::exchange((*m_ranks)[rank].open, {}) && live != nullptr) {
-        SeekClient::of(*live).ask({seek::Query::Kind::Verify}, [](const seek::Answer&) {});
+        SeekClient::of(*live).ask(verify::CancelRequest(), [](const seek::Answer&) {});
     }
 }
 

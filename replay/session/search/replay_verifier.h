@@ -10,7 +10,7 @@
 
 namespace stopline::seek {
 struct Answer;
-struct Query;
+class Query;
 } // namespace stopline::seek
 
 namespace stopline::replay {

@@ -1,5 +1,6 @@
 #include "replay/session/search/reverse_commands.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/session/control/control_system.h"
 #include "replay/session/control/verb_rules.h"
@@ -80,25 +81,26 @@ Task<Destinations> ReverseCommands::searchAll(Verb verb) {
 }
 
 Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb verb) const {
-    using Kind = seek::Query::Kind;
+    using Way = seek::StepRequest::Way;
     const RankId rank = process->rank();
     const Result<Mark> mark = co_await m_search.markOf(process);
-    seek::Query query{verb == Verb::ReverseContinue ? Kind::Continue
-                      : verb == Verb::ReverseStep   ? Kind::Step
-                      : verb == Verb::ReverseNext   ? Kind::Next
-                                                    : Kind::Finish};
-    query.mark = co_await mark;
+    const Mark from = co_await mark;
+    seek::LastHitRequest hit;
+    seek::Query query(seek::StepRequest{Way::Into}, from);
     if (verb == Verb::ReverseContinue) {
-        query.sites = co_await sitesOf(process);
-        if (query.sites.empty()) {
+        hit.sites = co_await sitesOf(process);
+        if (hit.sites.empty()) {
             co_return failure(rankSentence(rank, "has no breakpoint or watchpoint to go back to"));
         }
+        query = {hit, from};
+    } else if (verb != Verb::ReverseStep) {
+        query = {seek::StepRequest{verb == Verb::ReverseNext ? Way::Over : Way::Out}, from};
     }
     const seek::Answer answer = co_await m_search.require(rank, query);
-    const auto site = std::ranges::find(query.sites, answer.site, &seek::Site::id);
-    const StopWhy why = site == query.sites.end() ? StopWhy::Step
-                        : site->size == 0         ? StopWhy::Breakpoint
-                                                  : StopWhy::Watchpoint;
+    const auto site = std::ranges::find(hit.sites, answer.site, &seek::Site::id);
+    const StopWhy why = site == hit.sites.end() ? StopWhy::Step
+                        : site->size == 0       ? StopWhy::Breakpoint
+                                                : StopWhy::Watchpoint;
     co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
 }
 

@@ -1,5 +1,6 @@
 #include "replay/session/search/search_operation.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
@@ -106,7 +107,7 @@ void SearchOperation::revive(const std::function<void()>& work, std::optional<Ra
 }
 
 Task<Destinations> SearchOperation::lastLines(const QVector<RankId>& ranks) const {
-    const seek::Query query{seek::Query::Kind::LastLine};
+    const seek::Query query = seek::LastLineRequest();
     std::vector<Task<seek::Answer>> questions;
     for (const RankId rank : ranks) {
         questions.push_back(require(rank, query));

@@ -25,7 +25,7 @@ void answerVisitJobs(std::vector<compare::VisitJob>& jobs, std::vector<RankVisit
 OriginChoice choiceOf(const compare::SectionElement& element) {
     return {element.rank,
             element.scalar,
-            {seek::Query::Kind::Operand, {}, element.visit.moment, {}, element.scalar.cell}};
+            {seek::OriginRequest::Kind::Operand, element.visit.moment, element.scalar.cell}};
 }
 
 } // namespace

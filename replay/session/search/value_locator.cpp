@@ -12,10 +12,9 @@ using namespace Qt::StringLiterals;
 namespace {
 
 OriginChoice choiceOfHeld(RankId rank, const QString& name, const QString& kind, const seek::HeldValue& held,
-                          seek::RegisterRequest::Task task) {
-    OriginChoice choice{
-        rank, {name, kind, {0, held.bytes}}, {seek::Query::Kind::LastValues, {}, held.moment}};
-    choice.query.text = wire::encode(seek::RegisterRequest{task, {}, {}, held});
+                          seek::OriginRequest::Kind start) {
+    OriginChoice choice{rank, {name, kind, {0, held.bytes}}, {start, held.moment}};
+    choice.query.held = held;
     return choice;
 }
 
@@ -25,7 +24,7 @@ Result<ValueLocator::Start> startAtResult(RankId rank, const CallEvaluator::Valu
     }
     const Scalar& scalar = value.scalar.value();
     return ValueLocator::Start{
-        {rank, scalar, {seek::Query::Kind::Operand, {}, value.moment, {}, scalar.cell}}};
+        {rank, scalar, {seek::OriginRequest::Kind::Operand, value.moment, scalar.cell}}};
 }
 
 Result<ValueLocator::Start> startAtLastValue(RankId rank, const LastValueFinder::Found& found) {
@@ -35,7 +34,7 @@ Result<ValueLocator::Start> startAtLastValue(RankId rank, const LastValueFinder:
         return failure(u"%1 is not in memory, and cannot be followed: %2"_s.arg(last.name, last.remark));
     }
     ValueLocator::Start begun{
-        choiceOfHeld(rank, last.name, start.kind, start.held, seek::RegisterRequest::Task::Follow),
+        choiceOfHeld(rank, last.name, start.kind, start.held, seek::OriginRequest::Kind::Held),
         start.current ? u"value of "_s + last.name
                       : u"%1 is optimised out; this is its %2"_s.arg(last.name, last.text())};
     for (const MergedVariable& merged : found.variables.merged) {
@@ -62,7 +61,7 @@ Task<ValueLocator::Start> ValueLocator::locate(RankId rank, const QString& expre
         co_return co_await inReplay(rank, arguments, scalar);
     }
     const Mark mark = co_await m_search.currentMark(rank);
-    co_return Start{{rank, scalar, {seek::Query::Kind::Origin, {}, mark, {}, scalar.cell}}};
+    co_return Start{{rank, scalar, {seek::OriginRequest::Kind::Origin, mark, scalar.cell}}};
 }
 
 Task<ValueLocator::Start> ValueLocator::outsideMemory(RankId rank, const QString& expression,
@@ -98,8 +97,7 @@ Task<ValueLocator::Start> ValueLocator::atCrash(RankId rank) {
             rankSentence(rank, "does not stand at a SIGSEGV or SIGBUS; name the value to follow"));
     }
     const Mark mark = co_await m_search.currentMark(rank);
-    seek::Query query{seek::Query::Kind::LastValues, {}, mark};
-    query.text = wire::encode(seek::RegisterRequest{seek::RegisterRequest::Task::Crash});
+    const seek::Query query(seek::RegisterRequest{seek::RegisterRequest::Task::Crash}, mark);
     const seek::Answer answer = co_await m_search.require(rank, query);
     const auto cause = wire::decode<seek::CrashCause>(answer.data);
     if (!cause) {
@@ -111,7 +109,7 @@ Task<ValueLocator::Start> ValueLocator::atCrash(RankId rank) {
         doubts.addDoubt(rank, doubt);
     }
     co_return Start{choiceOfHeld(rank, role, cause->pointer ? u"pointer"_s : u"signed"_s, cause->held,
-                                 seek::RegisterRequest::Task::FollowCopies),
+                                 seek::OriginRequest::Kind::HeldCopies),
                     u"%1: %2"_s.arg(signal, role), doubts.notes};
 }
 

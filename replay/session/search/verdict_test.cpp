@@ -1,5 +1,6 @@
 #include "replay/session/search/verdict_test.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/search/search_operation.h"
 
@@ -10,7 +11,7 @@ using experiment::Change;
 
 Task<experiment::Trial> runTrial(const SearchOperation& search, RankId rank,
                                  const experiment::Request& request) {
-    const seek::Query query = request.query();
+    const seek::Query query = request;
     const seek::Answer answer = co_await search.ask(rank, query);
     co_return wire::decode<experiment::Trial>(answer.data).value_or(experiment::Trial());
 }
@@ -28,7 +29,7 @@ Task<bool> keepsOutcome(const SearchOperation& search, GoodChain& good, const QS
         experiment::Request::Kind::ToEnd,
         {Change::Kind::Message, {}, {first.offset, first.bad}, first.good, difference.delivery.value()}};
     if (difference.values->count > 1) {
-        const seek::Query query{.kind = seek::Query::Kind::Payload, .sent = {difference.good.event.value()}};
+        const seek::CallDataRequest query{{difference.good.event.value()}};
         const Result<seek::Answer> sent =
             co_await attempt(good.require(recording, difference.good.rank, query));
         if (!sent || sent.value().parts.empty() ||
@@ -77,7 +78,7 @@ Task<OriginChain> VerdictTest::chooseOperand(OriginChain chain, const OriginChai
         const OriginChoice& one = chain.choices[i];
         return one.good && !one.good->value.isEmpty() && !one.good->query && !one.good->stays &&
                !one.isIndex && !one.isFinal && one.scalar.kind == u"real" &&
-               one.query.kind == seek::Query::Kind::Operand;
+               one.query.kind == seek::OriginRequest::Kind::Operand;
     };
     QVector<qsizetype> rivals;
     for (qsizetype i = 0; i < chain.choices.size(); ++i) {
@@ -121,7 +122,7 @@ void VerdictTest::addLink(const OriginChain& chain, const OriginChain& good, con
     }
     const seek::Link& first = chain.answer.links.front();
     if (first.kind == seek::Link::Kind::Sent ||
-        (m_legs.empty() && choice.query.kind == seek::Query::Kind::Operand)) {
+        (m_legs.empty() && choice.query.kind == seek::OriginRequest::Kind::Operand)) {
         Leg leg{choice.rank,
                 experiment::Witness::of(choice.query),
                 {{}, chain.kind, {0, good.answer.links.front().value}}};
@@ -133,7 +134,7 @@ void VerdictTest::addLink(const OriginChain& chain, const OriginChain& good, con
     if (!m_legs.empty() && chain.differing && !chain.verdict) {
         const OriginChoice& next = chain.choices[*chain.differing];
         if (next.good && !next.good->query && !next.good->stays &&
-            next.query.kind == seek::Query::Kind::Operand) {
+            next.query.kind == seek::OriginRequest::Kind::Operand) {
             m_legs.back().firstRead = {Change::Kind::Memory, next.query.mark, next.query.cell,
                                        good.choices.value(next.good->choice).scalar.cell.bytes};
         }

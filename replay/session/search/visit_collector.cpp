@@ -4,6 +4,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/search/scans.h"
 
 namespace stopline::replay {
 
@@ -73,25 +74,29 @@ Task<> VisitCollector::ask(const VisitQuery& query, RankVisits& visits,
 seek::Query VisitCollector::questionFor(const VisitQuery& query, RankId rank) const {
     constexpr quint64 kMostVisits = 1'000'000;
     constexpr quint64 kLeastVisitsOfRank = 20'000;
-    const RankProcess* live = m_ranks.live(rank);
-    const auto sharesHost = [&](RankId other) {
-        return live != nullptr && m_ranks.live(other) != nullptr &&
-               m_ranks.live(other)->view().host == live->view().host;
-    };
+    constexpr quint64 kListedInSummary = 20;
     const auto section = query.sections.find(rank);
     const auto sharers =
         quint64(m_ranks.alone() && section != query.sections.end() ? m_ranks.count() : query.ranks.size());
-    QString expression = query.expression.trimmed();
-    if (mi::EffectBan::isActive()) {
-        expression += mi::EffectBan::kMark;
+    const auto textOf = [](const QString& expression) {
+        QString text = expression.trimmed();
+        if (mi::EffectBan::isActive() && !text.isEmpty()) {
+            text += mi::EffectBan::kMark;
+        }
+        return text.toStdString();
+    };
+    seek::VisitRequest request{{textOf(query.expression)}, toNative(query.file), query.line, query.untilTrue};
+    std::ranges::transform(query.further, std::back_inserter(request.expressions), textOf);
+    request.condition = textOf(query.condition);
+    request.range = rangeOnHost(query.ranges.contains(rank) ? query.ranges.at(rank) : seek::ScanRange(),
+                                m_ranks, rank, query.ranks);
+    request.summarises = query.summarises;
+    request.mostVisits =
+        query.summarises ? kListedInSummary : std::max(kMostVisits / sharers, kLeastVisitsOfRank);
+    if (section != query.sections.end()) {
+        request.section = section->second;
     }
-    seek::Query question{seek::Query::Kind::Visits};
-    question.text = wire::encode(seek::VisitRequest{
-        expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
-        live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
-        std::max(kMostVisits / sharers, kLeastVisitsOfRank),
-        section != query.sections.end() ? section->second : seek::SectionRequest()});
-    return question;
+    return request;
 }
 
 } // namespace stopline::replay

@@ -104,9 +104,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
     if (!m_session.searches().hasSeeker(m_rank)) {
         co_return failure(u"the job has ended"_s);
     }
-    seek::Query query{seek::Query::Kind::Path};
-    query.sent.event = event.value();
-    query.text = wire::encode(seek::PathRequest{kind});
+    const seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
     Future<seek::Answer> answered;
     m_session.searches().askSeeker(m_rank, query, answered.handler());
     const seek::Answer answer = co_await answered;

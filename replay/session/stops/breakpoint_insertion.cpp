@@ -1,5 +1,6 @@
 #include "replay/session/stops/breakpoint_insertion.h"
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
@@ -160,14 +161,15 @@ void watchMemory(mi::GdbSession* gdb, mi::Scope scope, const InsertRequest& requ
 }
 
 /// Translates between a past process and its live one. An address that cannot be translated stays.
-void translateWatch(mi::GdbSession* gdb, const InsertRequest& request, seek::Query::Kind direction,
-                    quint64 address, const std::function<void(quint64)>& then) {
+void translateWatch(mi::GdbSession* gdb, const InsertRequest& request,
+                    seek::AddressRequest::Direction direction, quint64 address,
+                    const std::function<void(quint64)>& then) {
     if (request.live == nullptr) {
         then(address);
         return;
     }
     SeekClient::of(*request.live)
-        .ask({direction, {}, {}, {}, {address, {}}},
+        .ask(seek::AddressRequest{direction, address},
              [alive = QPointer(gdb), address, then](const seek::Answer& answer) {
                  if (alive) {
                      then(answer.address != 0 ? answer.address : address);
@@ -179,7 +181,7 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
                      const ResultHandler<Insertion>& done) {
     mi::GdbSession* gdb = process->gdb();
     if (!request.memory.expression.isEmpty()) {
-        translateWatch(gdb, request, seek::Query::Kind::ToPast, request.memory.liveAddress,
+        translateWatch(gdb, request, seek::AddressRequest::Direction::ToPast, request.memory.liveAddress,
                        [gdb, request, done](quint64 address) {
                            WatchedMemory memory = request.memory;
                            memory.expression.replace(
@@ -206,12 +208,13 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
                     const int registers = int(std::min<qint64>((place[u"bytes"].toInteger() + 7) / 8,
                                                                qint64(processor::kDebugRegisters) + 1));
                     const auto address = quint64(place[u"address"].toInteger());
-                    translateWatch(gdb, request, seek::Query::Kind::ToLive, address, [=](quint64 live) {
-                        watchMemory(gdb, scope, request,
-                                    {place[u"local"].toBool() ? QString() : place[u"memory"].toString(),
-                                     registers, place[u"bytes"].toInteger(), address, live},
-                                    done);
-                    });
+                    translateWatch(
+                        gdb, request, seek::AddressRequest::Direction::ToLive, address, [=](quint64 live) {
+                            watchMemory(gdb, scope, request,
+                                        {place[u"local"].toBool() ? QString() : place[u"memory"].toString(),
+                                         registers, place[u"bytes"].toInteger(), address, live},
+                                        done);
+                        });
                 });
         });
 }

@@ -220,7 +220,7 @@ std::string DataLogFiles::read(std::size_t stream, ContentRange range) const {
     return bytes;
 }
 
-seek::Answer DataLogFiles::answer(const seek::Query& query) {
+seek::Answer DataLogFiles::answer(const seek::LogRequest& query) {
     const std::size_t stream = query.stream == 0 ? trace::kCallStream : trace::kContentStream;
     const std::uint64_t end = flush().bytes[stream];
     const std::uint64_t position = std::min(query.range.position, end);

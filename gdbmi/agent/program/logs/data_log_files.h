@@ -3,6 +3,7 @@
 
 #include "gdbmi/agent/host/shared_block.h"
 #include "gdbmi/agent/protocol/rewind_protocol.h"
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/seek_protocol.h"
 #include "tracelib/format/control/log_chunks.h"
 
@@ -36,8 +37,7 @@ class DataLogFiles {
     [[nodiscard]] trace::LogPosition end() const;
 
     [[nodiscard]] std::string read(std::size_t stream, ContentRange range) const;
-    /// To a query of the kind ReadLog.
-    [[nodiscard]] seek::Answer answer(const seek::Query& query);
+    [[nodiscard]] seek::Answer answer(const seek::LogRequest& query);
     void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
     /// Makes the file of a stream at least so long.
     void extend(std::size_t stream, std::uint64_t bytes);

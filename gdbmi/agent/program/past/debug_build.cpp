@@ -4,6 +4,7 @@
 #include "gdbmi/agent/program/live/gdb_watch.h"
 #include "gdbmi/agent/program/logs/thread_rings.h"
 #include "gdbmi/agent/program/past/build_launch.h"
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "tracelib/files/store.h"
 
@@ -141,9 +142,9 @@ std::vector<std::string> DebugBuild::update(RetentionLimits limits) {
         return answers;
     }
     for (const auto& [context, query] : std::exchange(m_waiting, {})) {
-        const bool isDone =
-            query.kind == seek::Query::Kind::Checkpoint &&
-            std::ranges::count(m_checkpoints.all(), query.stop, &trace::CheckpointInfo::stop) != 0;
+        const auto checkpoint = query.as<seek::CheckpointRequest>();
+        const bool isDone = checkpoint && std::ranges::count(m_checkpoints.all(), checkpoint->stop,
+                                                             &trace::CheckpointInfo::stop) != 0;
         if (hasFailed() || isDone) {
             seek::Answer answer;
             answer.error = m_failure;

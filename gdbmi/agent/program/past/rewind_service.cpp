@@ -4,6 +4,8 @@
 #include "gdbmi/agent/host/buffer_reuse.h"
 #include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/protocol/debug_build_protocol.h"
+#include "gdbmi/agent/protocol/search_requests.h"
+#include "gdbmi/agent/protocol/verify_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "tracelib/format/control/recorder_holds.h"
 
@@ -329,14 +331,12 @@ std::string RewindService::makeRoom(std::uint64_t bytes, std::uint64_t ranks) {
 }
 
 void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
-    using Kind = seek::Query::Kind;
     seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
-    const Kind kind = asked.kind;
-    if (kind == Kind::ReadLog) {
-        sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(asked)));
+    if (const auto log = asked.as<seek::LogRequest>()) {
+        sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(*log)));
         return;
     }
-    if (kind == Kind::Verify) {
+    if (asked.is<verify::Request, verify::CancelRequest>()) {
         measure();
         shareMemory();
         m_verifier.ask({number, m_files.flush(), live}, asked, m_budget, m_control.spareBytes.load());
@@ -344,10 +344,13 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
     }
     m_shadow.stop();
     measure();
-    const bool hasSamples = kind == Kind::RunDebugBuild || kind == Kind::CompareBuilds;
-    const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast                     ? 0
-                                 : kind <= Kind::Finish || kind == Kind::Checkpoint || hasSamples ? 2
-                                                                                                  : 3;
+    const bool hasSamples = asked.is<debug_build::Request, debug_build::CompareRequest>();
+    std::uint64_t probes = 3;
+    if (asked.is<seek::AddressRequest>()) {
+        probes = 0;
+    } else if (hasSamples || asked.is<seek::StepRequest, seek::CheckpointRequest>()) {
+        probes = 2;
+    }
     const std::uint64_t bytes = probes * m_budget.rankBytes();
     seek::Answer refusal;
     refusal.error = makeRoom(bytes, 1);
@@ -358,12 +361,12 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
     }
     m_control.searchBytes =
         m_budget.hasAmpleProcesses() ? (m_budget.roomBytes() - bytes) / 2 / m_localRanks : 0;
-    asked.stream = hasSamples ? m_debugBuild->samplesDescriptor() : asked.stream;
+    const int samples = hasSamples ? m_debugBuild->samplesDescriptor() : 0;
     const pid_t past = m_past && m_pastBuild == asked.mark.build ? m_past->process().pid() : 0;
     if (asked.mark.build != 0) {
-        m_debugBuild->ask({number, m_files.flush(), 0, past}, asked);
+        m_debugBuild->ask({number, m_files.flush(), 0, past, samples}, asked);
     } else {
-        m_seeker.ask({number, m_files.flush(), live, past}, wire::encode(std::move(asked)));
+        m_seeker.ask({number, m_files.flush(), live, past, samples}, wire::encode(std::move(asked)));
     }
 }
 
@@ -385,9 +388,8 @@ std::string RewindService::whyNoDebugBuild() const {
 
 /// Starts the build of a query, if it is new.
 std::string RewindService::selectDebugBuild(const seek::Query& query) {
-    using Kind = seek::Query::Kind;
     const int number = query.mark.build;
-    if (number == 0 && query.kind != Kind::CompareBuilds && query.kind != Kind::RunDebugBuild) {
+    if (number == 0 && !query.is<debug_build::Request, debug_build::CompareRequest>()) {
         return {};
     }
     if (std::string why = whyNoDebugBuild(); !why.empty()) {
@@ -396,8 +398,8 @@ std::string RewindService::selectDebugBuild(const seek::Query& query) {
     if (m_debugBuild && !m_debugBuild->hasFailed() && (number == 0 || m_debugBuild->number() == number)) {
         return {};
     }
-    const auto request = wire::decode<debug_build::Request>(query.text);
-    if (query.kind != Kind::RunDebugBuild || !request) {
+    const auto request = query.as<debug_build::Request>();
+    if (!request) {
         return "no longer has that debug build";
     }
     const std::vector<pid_t> pids = m_checkpoints.pids();

@@ -28,8 +28,7 @@ void DigestTaker::update(Connection& window, pid_t rank) {
         return;
     }
     if (!busy()) {
-        seek::Query query{seek::Query::Kind::Digest};
-        query.text = m_order;
+        const seek::Query query = wire::decode<verify::DigestOrder>(m_order).value_or(verify::DigestOrder());
         m_seeker.ask({1, {}, rank}, wire::encode(query));
     }
     for (const std::string& received : m_seeker.receive()) {

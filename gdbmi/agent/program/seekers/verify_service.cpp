@@ -29,7 +29,7 @@ void VerifyService::refuse(std::uint64_t number, const std::string& why) {
 void VerifyService::ask(const seek::QueryContext& context, const seek::Query& query,
                         const RewindBudget& budget, std::uint64_t spareBytes) {
     cancel();
-    const auto request = wire::decode<verify::Request>(query.text);
+    const auto request = query.as<verify::Request>();
     // One replay runs at a time, and the bytes that differ take up to an eighth of its size.
     const std::uint64_t bytes = budget.rankBytes() + budget.rankBytes() / 8;
     const std::string problem =

@@ -1,7 +1,7 @@
 #include "replay/seeker/condition/stub.h"
 #include "replay/seeker/condition/x86_64/displaced_code.h"
-#include "replay/seeker/condition/x86_64/term_writer.h"
 #include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/translation/x86_64/term_writer.h"
 
 namespace stopline::condition {
 
@@ -16,15 +16,15 @@ seek::FilterStub writeFilterStub(const Site& site, const seek::FilterRequest& re
     const MemoryOperand frame = flags.plus(16);
     const expression::Term stops = request.term.truth().forMachineCode();
     const Address origin = request.origin;
-    if (stops.isMissing() ||
-        frame.displacement + StubFrame::kTemporaries + TermWriter::temporaryBytes(stops) >
-            std::int64_t{FilterSlot::kBytes}) {
+    if (stops.isMissing() || frame.displacement + translation::StubFrame::kTemporaries +
+                                     translation::TermWriter::temporaryBytes(stops) >
+                                 std::int64_t{FilterSlot::kBytes}) {
         throw expression::Unsupported("the expression is too long");
     }
     const DisplacedCode displaced(site);
-    const bool vectors = TermWriter::usesVectors(stops);
+    const bool vectors = translation::TermWriter::usesVectors(stops);
     Assembler out(origin);
-    TermWriter writer(out, frame, 0);
+    translation::TermWriter writer(out, frame, 0);
     const auto leave = [&] {
         out.load(Rax, flags);
         out.emit({0x04, 0x7f, 0x9e}); // add al, 127 restores the overflow flag; sahf

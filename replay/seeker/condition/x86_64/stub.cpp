@@ -2,7 +2,7 @@
 
 #include "gdbmi/base/processor/processor.h"
 #include "replay/seeker/condition/x86_64/displaced_code.h"
-#include "replay/seeker/condition/x86_64/term_writer.h"
+#include "replay/seeker/translation/x86_64/term_writer.h"
 
 namespace stopline::condition {
 
@@ -15,8 +15,9 @@ class StubWriter {
   public:
     StubWriter(const Site& site, const expression::Term& condition, Address origin)
         : m_site(site.address), m_displaced(site), m_condition(condition.truth()), m_out(origin),
-          m_frame(StubFrame::kTemporaries + TermWriter::temporaryBytes(m_condition)),
-          m_saved(TermWriter::usesVectors(m_condition) ? Saved::Vectors : Saved::General) {}
+          m_frame(translation::StubFrame::kTemporaries +
+                  translation::TermWriter::temporaryBytes(m_condition)),
+          m_saved(translation::TermWriter::usesVectors(m_condition) ? Saved::Vectors : Saved::General) {}
 
     Stub write(Address counter) {
         using translation::Assembler;
@@ -105,7 +106,7 @@ class StubWriter {
     translation::Assembler m_out;
     std::int64_t m_frame;
     Saved m_saved;
-    TermWriter m_writer{m_out, {Rsp}, stackBytes()};
+    translation::TermWriter m_writer{m_out, {Rsp}, stackBytes()};
     Stub m_stub;
 };
 

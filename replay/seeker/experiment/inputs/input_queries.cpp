@@ -31,21 +31,18 @@ std::string answerAboutFiles(const experiment::Setup& setup, const Request& requ
 
 } // namespace
 
-std::string answerRequest(const experiment::Setup& setup) {
-    const auto request = wire::decode<Request>(setup.request.change.value);
-    if (!request) {
-        throw seek::SearchError("got a request that it cannot read");
-    }
-    switch (request->kind) {
+std::string answerRequest(const experiment::Setup& setup, const Request& request) {
+
+    switch (request.kind) {
     case Request::Kind::Stored:
     case Request::Kind::Held: {
         Source found;
-        experiment::runWithin(setup.inquiry, kLongestSearch, [&] { found = findSource(setup, *request); });
+        experiment::runWithin(setup.inquiry, kLongestSearch, [&] { found = findSource(setup, request); });
         return wire::encode(found);
     }
     case Request::Kind::Locate:
     case Request::Kind::Contents:
-        return answerAboutFiles(setup, *request);
+        return answerAboutFiles(setup, request);
     case Request::Kind::LastRead:
         return wire::encode(findLastRead(setup));
     case Request::Kind::Allocation:

@@ -78,10 +78,10 @@ BlockFacts describeHeap(Inquiry& inquiry, const HistorySearch& search, const Mar
 
 } // namespace
 
-void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const Query& query,
+void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const BlockRequest& request,
                Answer& answer) {
     ProgramImage& image = search.image();
-    const Address pointer = query.cell.address;
+    const Address pointer = request.pointer;
     auto probe = search.replays().reach(moment);
     const Stack stack = image.unwind(probe->tracee());
     const StackFrame* frame = frameHolding(stack, probe->registers().sp(), pointer);
@@ -95,7 +95,7 @@ void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment
     } else if (image.isFixed(shown, pointer)) {
         answer.data = wire::encode(BlockFacts{BlockFacts::Kind::Static});
     } else {
-        const Address slot = wire::decode<BlockRequest>(query.text).value_or(BlockRequest()).slot;
+        const Address slot = request.slot;
         const Address address = pointerInProbe(inquiry, image, *probe, pointer, slot);
         const std::uint64_t usableBytes = usableSizeOf(probe->memory(), address);
         probe.reset();

@@ -1,11 +1,11 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/block_protocol.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::seek {
 
-/// Answers a query of the kind Block; see block_protocol.h.
-void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const Query& query,
+void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const BlockRequest& request,
                Answer& answer);
 
 } // namespace stopline::seek

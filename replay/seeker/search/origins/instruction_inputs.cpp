@@ -123,7 +123,8 @@ Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uin
     return found->moment();
 }
 
-void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer) {
+void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query,
+                        Answer& answer) {
     const CallLog log(inquiry, search.replays());
     const std::uint64_t event = query.sent.event;
     const Mark moment = event != 0 ? callInstructionOf(search, log, event) : query.mark;
@@ -134,7 +135,7 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Que
         throw SearchError("has an instruction there that cannot be decoded");
     }
     const Spot spot = authorsSpot(search.image(), search.describe({{}, Position::on(moment)}, *probe));
-    Link link{Link::Kind::Accessed, spot, query.text};
+    Link link{Link::Kind::Accessed, spot, query.outcome};
     const std::vector<flow::Flow> flows = flow::flowsOf(*instruction, probe->tracee().machine());
     if (instruction->branch == flow::Instruction::Branch::Call) {
         link.kind = Link::Kind::Called;

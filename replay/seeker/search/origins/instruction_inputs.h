@@ -9,7 +9,8 @@ namespace stopline::seek {
 /// The moment at which the program's own code is about to make the call that begins with this event.
 [[nodiscard]] Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uint64_t event);
 
-/// Answers a query of the kind Instruction.
-void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer);
+/// Answers a request of the kind Instruction.
+void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query,
+                        Answer& answer);
 
 } // namespace stopline::seek

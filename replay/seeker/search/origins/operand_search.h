@@ -17,7 +17,7 @@ class OperandSearch {
         bool selects = false;
     };
 
-    /// `term` and `compares` as in Query.
+    /// `term` and `compares` as in OriginRequest.
     OperandSearch(Inquiry& inquiry, const HistorySearch& search, std::uint64_t term, bool compares = false)
         : m_inquiry(inquiry), m_search(search), m_term(term), m_compares(compares) {}
 

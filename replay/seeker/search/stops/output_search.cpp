@@ -39,7 +39,7 @@ std::string withoutNumbers(std::string_view line) {
 
 /// The line's number, from 1, among those of the live run that differ from it only in numbers. 0 if the
 /// agent's copy of the output lacks it.
-std::uint64_t numberAmongSimilar(const trace::DataControl& control, const Query& query) {
+std::uint64_t numberAmongSimilar(const trace::DataControl& control, const OutputRequest& query) {
     const trace::LiveOutput::Stream& stream = control.output.streams[query.stream == 1 ? 0 : 1];
     std::ifstream copy("/proc/" + std::to_string(control.agent) + "/fd/" + std::to_string(stream.descriptor));
     const std::string words = withoutNumbers(query.text);
@@ -56,10 +56,10 @@ std::uint64_t numberAmongSimilar(const trace::DataControl& control, const Query&
 
 class LineMatcher {
   public:
-    explicit LineMatcher(const Query& query)
+    explicit LineMatcher(const OutputRequest& query)
         : m_stream(query.stream), m_text(query.text), m_left(std::max<std::uint64_t>(query.occurrence, 1)) {}
     /// Ignores the numbers in lines.
-    LineMatcher(const Query& query, std::uint64_t amongSimilar)
+    LineMatcher(const OutputRequest& query, std::uint64_t amongSimilar)
         : m_stream(query.stream), m_text(withoutNumbers(query.text)), m_ignoresNumbers(true),
           m_left(amongSimilar) {}
 
@@ -114,7 +114,7 @@ class LineMatcher {
 
 } // namespace
 
-Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
+Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const OutputRequest& query) {
     const std::vector<Root>& roots = search.replays().roots();
     const std::uint64_t lastSegment = inquiry.context.end.calls;
     std::vector<Window> windows;

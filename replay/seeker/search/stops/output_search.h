@@ -1,11 +1,12 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/search_requests.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::seek {
 
 /// The statement that completed the line of output which the query names.
-[[nodiscard]] Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query);
+[[nodiscard]] Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const OutputRequest& query);
 
 /// The probe is at the entry of write, pwrite or writev.
 [[nodiscard]] std::string bytesToWrite(const Probe& probe);

@@ -18,7 +18,7 @@ namespace {
 /// Follows a value that is not in a variable's own memory.
 class HeldValueSearch {
   public:
-    HeldValueSearch(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer)
+    HeldValueSearch(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& query, Answer& answer)
         : m_search(search), m_answer(answer), m_origin(inquiry, search, answer, query.term),
           m_operands(inquiry, search, 0) {}
 
@@ -242,21 +242,17 @@ class HeldValueSearch {
 
 } // namespace
 
-void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer) {
-    using Task = RegisterRequest::Task;
-    const auto request = wire::decode<RegisterRequest>(query.text);
-    if (!request) {
-        throw SearchError("got a query that cannot be read");
-    }
-    if (request->task == Task::Follow || request->task == Task::FollowCopies) {
-        HeldValueSearch(inquiry, search, query, answer)
-            .run(request->value, request->task == Task::FollowCopies);
-        return;
-    }
-    const Mark stop = resolveStop(inquiry, search, query.mark);
-    answer.data = request->task == Task::Crash
+void followHeldValue(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& request,
+                     Answer& answer) {
+    HeldValueSearch(inquiry, search, request, answer)
+        .run(request.held, request.kind == OriginRequest::Kind::HeldCopies);
+}
+
+void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Mark& stop,
+                          const RegisterRequest& request, Answer& answer) {
+    answer.data = request.task == RegisterRequest::Task::Crash
                       ? wire::encode(findCrashCause(search, ThreadSearch(inquiry, search).inOwnThread(stop)))
-                      : wire::encode(findLastValues(inquiry, search, stop, *request));
+                      : wire::encode(findLastValues(inquiry, search, stop, request));
 }
 
 } // namespace stopline::seek

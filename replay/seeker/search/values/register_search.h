@@ -1,10 +1,13 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/register_protocol.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::seek {
 
-/// Answers a query of register_protocol.h.
-void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer);
+void followHeldValue(Inquiry& inquiry, const HistorySearch& search, const OriginRequest& request,
+                     Answer& answer);
+void answerAboutRegisters(Inquiry& inquiry, const HistorySearch& search, const Mark& stop,
+                          const RegisterRequest& request, Answer& answer);
 
 } // namespace stopline::seek

@@ -168,7 +168,7 @@ class CodeCache::State {
                 SourceInstruction::decode(m_decoder, std::string_view(code).substr(at - source), at));
             if (!trace.back().fallsThrough() || trace.back().next() >= end ||
                 m_entries.contains(trace.back().next()) ||
-                translation.plan.entries.contains(trace.back().next())) {
+                translation.plan.goals.contains(trace.back().next())) {
                 break;
             }
         }
@@ -339,6 +339,8 @@ Served CodeCache::serve(Registers& registers) {
         return beforeClone(registers, memory);
     case TrapSite::Kind::AfterClone:
         return {Served::Kind::AfterClone, {}, {.id = int(registers.words[RAX])}};
+    case TrapSite::Kind::Goal:
+        return {Served::Kind::Goal};
     case TrapSite::Kind::FullStream:
         return {Served::Kind::Stream};
     case TrapSite::Kind::Untranslatable:
@@ -385,6 +387,16 @@ Registers CodeCache::original(const Registers& registers) const {
             registers.threadPointer() + Address(translation.spill(Translation::Scratch).displacement));
     }
     return result;
+}
+
+std::optional<Address> CodeCache::afterFailedTerm(Address pc) const {
+    const std::map<Address, Address>& terms = m_state->translation.termBegins;
+    const auto term = terms.upper_bound(pc);
+    return term != terms.end() && term->second <= pc ? std::optional(term->first) : std::nullopt;
+}
+
+const std::vector<CountedBlock>& CodeCache::blocks() const {
+    return m_state->translation.blocks;
 }
 
 std::vector<Address> CodeCache::filledFunctions() const {

@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/flow/x86_64/flow_builder.h"
+#include "replay/seeker/translation/flag_sampling.h"
 #include "replay/seeker/translation/x86_64/trace_writer.h"
 
 namespace stopline::translation {
@@ -13,6 +14,10 @@ MemoryOperand sampleField(std::size_t offset) {
 }
 
 } // namespace
+
+Sampling::Part flagsPart() {
+    return {flow::kFlags, sizeof(std::uint32_t)};
+}
 
 SampleWriter::SampleWriter(Translation& translation, const SourceInstruction& instruction, Register scratch)
     : m_translation(translation), m_code(translation.code), m_instruction(instruction), m_scratch(scratch) {

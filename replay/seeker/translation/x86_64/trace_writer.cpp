@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/translation/x86_64/lane_writer.h"
 #include "replay/seeker/translation/x86_64/sample_writer.h"
+#include "replay/seeker/translation/x86_64/tap_writer.h"
 
 #include <algorithm>
 #include <bit>
@@ -84,6 +85,9 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         }
         m_translation.origins.push_back({m_code.here(), one.address, m_scratch});
         instrumentEntry();
+        if (checks == Checks::Samples) {
+            scanInstruction(&one == &trace.front());
+        }
         const Logging logging = checks == Checks::Threads ? logInstruction(trace) : Logging();
         checkArrays(false);
         if (isChecked() && one.lanes) {
@@ -101,12 +105,16 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
             checks == Checks::Samples ? copySampled() : copy();
             m_stream.after(logging);
             checkArrays(true);
+            writeTaps(true);
         } else {
             if (checks == Checks::Samples) {
                 copySampled();
             }
             releaseScratch();
             branch();
+            if (m_facts.isCounted && one.fallsThrough()) {
+                beginBlock(one.next(), one.address, flagsAreLive(1));
+            }
         }
         const bool setsRax = one.opcode == 0xb8 || (one.opcode == 0xc7 && one.direct == Rax);
         m_systemCall = setsRax && one.bytes.size() > 4 ? one.immediate(4) : -1;
@@ -177,10 +185,10 @@ void TraceWriter::enterDetour(const seek::DetourView::Patch& patch) {
     writeLookup(m_translation);
 }
 
-bool TraceWriter::flagsAreLive() const {
+bool TraceWriter::flagsAreLive(std::size_t skipped) const {
     using enum SourceInstruction::Flags;
-    const auto next =
-        std::ranges::find_if(m_rest, [](const SourceInstruction& one) { return one.flags != Kept; });
+    const auto next = std::ranges::find_if(m_rest.subspan(skipped),
+                                           [](const SourceInstruction& one) { return one.flags != Kept; });
     return next == m_rest.end() || next->flags == Read;
 }
 
@@ -215,34 +223,54 @@ void TraceWriter::trap(TrapSite::Kind kind) {
     m_code.emit({Assembler::kTrap});
 }
 
-void TraceWriter::record(Record::When when) {
-    const auto [first, last] = m_translation.plan.records.equal_range(current().address);
-    for (auto one = first; one != last; ++one) {
-        if (one->second.when != when) {
-            continue;
+// A thread that stops at a goal has not run the instruction, so the goal comes first.
+void TraceWriter::scanInstruction(bool beginsTrace) {
+    const Plan& plan = m_translation.plan;
+    if (const auto goal = plan.goals.find(current().address); goal != plan.goals.end() && !plan.oneThread) {
+        STOPLINE_ASSERT(beginsTrace, "a goal has one translation");
+        releaseScratch();
+        writeGoal(m_translation, goal->second);
+    }
+    if (m_facts.isCounted) {
+        if (beginsTrace) {
+            beginBlock(current().address, 0, flagsAreLive());
         }
-        m_code.store(m_translation.spill(Spill::First), Rcx);
-        m_code.store(m_translation.spill(Spill::Second), Rax);
-        m_code.set(Rax, kFreeRecords);
-        m_code.load(Rcx, {Rax});
-        const Address full = m_code.shortJump(kJumpIfRcxZero);
-        const Address hasRoom = m_code.shortJump(kShortJump);
-        m_code.aimShort(full);
-        m_translation.traps[m_code.here()] = {TrapSite::Kind::Alarm, current().address, m_scratch, {}, Rax};
-        m_code.emit({Assembler::kTrap});
-        m_code.aimShort(hasRoom);
-        m_code.address(Rcx, {Rcx, -1});
-        m_code.store({Rax}, Rcx);
-        m_code.emit({0x66}); // mov word [rax + 2 * rcx + 8], number
-        m_code.withMemory(false, {0xc7}, 0, {Rax, kRecords - kFreeRecords, Rcx, 1});
-        m_code.number(one->second.number, 2);
-        m_code.load(Rax, m_translation.spill(Spill::Second));
-        m_code.load(Rcx, m_translation.spill(Spill::First));
+        m_translation.blocks.back().end = current().next();
+    }
+    writeTaps(false);
+}
+
+void TraceWriter::writeTaps(bool isAfter) {
+    if (!m_host.tapsAt) {
+        return;
+    }
+    for (const Tap& tap : m_host.tapsAt(current().address)) {
+        if (tap.isAfter == isAfter) {
+            releaseScratch();
+            writeTap(m_translation, tap);
+        }
     }
 }
 
+void TraceWriter::beginBlock(Address begin, Address branch, bool keepsFlags) {
+    std::vector<CountedBlock>& blocks = m_translation.blocks;
+    if (blocks.size() == CountedBlock::kMost) {
+        throw std::runtime_error("it runs too much code to count");
+    }
+    const MemoryOperand counter{.displacement = std::int64_t(CountedBlock::kCounters + 8 * blocks.size()),
+                                .segment = MemoryOperand::kGs};
+    blocks.push_back({begin, begin, branch, m_code.here()});
+    if (!keepsFlags) {
+        return m_code.withMemory(true, {0xff}, 0, counter); // inc
+    }
+    m_code.store(m_translation.spill(Spill::First), Rcx);
+    m_code.load(Rcx, counter);
+    m_code.address(Rcx, {Rcx, 1});
+    m_code.store(counter, Rcx);
+    m_code.load(Rcx, m_translation.spill(Spill::First));
+}
+
 void TraceWriter::instrumentEntry() {
-    record(Record::When::Before);
     const trace::MemoryControl& control = m_translation.control;
     const Address address = current().address;
     if (address == m_translation.plan.counted) {
@@ -567,14 +595,7 @@ void TraceWriter::branch() {
     const SourceInstruction& one = current();
     switch (one.flow) {
     case Transfer::Branch:
-        if (m_translation.plan.records.contains(one.address)) {
-            const Address notTaken = m_code.jump({0x0f, 0x80 | ((one.opcode & 15) ^ 1)});
-            record(Record::When::Taken);
-            m_exits.push_back({m_code.jump(), one.target});
-            m_code.aim(notTaken, m_code.here());
-            record(Record::When::NotTaken);
-            break;
-        }
+
         m_exits.push_back({m_code.jump({0x0f, 0x80 | (one.opcode & 15)}), one.target});
         break;
     case Transfer::CountBranch:
@@ -624,7 +645,7 @@ void TraceWriter::systemCall() {
         trap(TrapSite::Kind::SignalReturn);
     }
     const bool clones = m_systemCall == SYS_clone || m_systemCall == kClone3;
-    if (clones && m_translation.plan.checks >= Checks::Threads) {
+    if (clones && m_translation.plan.checks >= Checks::Threads && !m_translation.plan.oneThread) {
         trap(TrapSite::Kind::BeforeClone);
         m_code.emit(one.bytes);
         m_code.move(Rcx, Rax);
@@ -634,7 +655,7 @@ void TraceWriter::systemCall() {
     }
     if (std::ranges::count(m_translation.control.exemptCalls, one.next()) == 0) {
         m_code.emit(one.bytes);
-        if (!m_translation.plan.records.empty() && clones) {
+        if (m_translation.plan.oneThread && clones) {
             m_code.move(Rcx, Rax);
             const Address inChild = m_code.shortJump(kJumpIfRcxZero);
             const Address inParent = m_code.shortJump(kShortJump);

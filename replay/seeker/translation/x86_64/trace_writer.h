@@ -30,6 +30,7 @@ struct TrapSite {
         BeforeClone,
         AfterClone,
         FullStream,
+        Goal,
         Untranslatable
     };
     Kind kind = Kind::Link;
@@ -58,6 +59,8 @@ struct Translation {
     std::set<Address> unfilled = {};
     /// The events of atomic instructions, by the places in their detours that log them.
     std::map<Address, std::pair<SourceInstruction, Logging>> detouredEvents = {};
+    std::vector<CountedBlock> blocks = {};
+    std::map<Address, Address> termBegins = {}; ///< by their ends, where their failures go on
 
     /// Of MemoryThread::spills.
     enum Spill : std::uint8_t { Scratch, First, Second, Third };
@@ -105,7 +108,7 @@ class TraceWriter {
         bool flagsAreLive;
     };
     [[nodiscard]] const SourceInstruction& current() const { return m_rest.front(); }
-    [[nodiscard]] bool flagsAreLive() const;
+    [[nodiscard]] bool flagsAreLive(std::size_t skipped = 0) const;
     void acquireScratch();
     void releaseScratch();
     void trap(TrapSite::Kind kind);
@@ -115,7 +118,9 @@ class TraceWriter {
     [[nodiscard]] const seek::DetourView::Patch* patchOfCurrent() const;
     void moveEvents(const seek::DetourView::Patch& patch, Logging& logging);
     void enterDetour(const seek::DetourView::Patch& patch);
-    void record(Record::When when);
+    void scanInstruction(bool beginsTrace);
+    void writeTaps(bool isAfter);
+    void beginBlock(Address begin, Address branch, bool keepsFlags);
     [[nodiscard]] Address frameSlot();
     void fillFrame();
     void fillDynamicFrame();

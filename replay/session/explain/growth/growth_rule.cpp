@@ -82,7 +82,7 @@ class GrowthRule {
         m_startsAtSymptom = false;
         const NanOperation first = nans.operations.takeFirst();
         const OriginChoice operation{
-            first.link.rank, {{}, u"real"_s, {}}, {seek::Query::Kind::Operation, {}, first.moment}};
+            first.link.rank, {{}, u"real"_s, {}}, {seek::OriginRequest::Kind::Operation, first.moment}};
         co_await timeLoopOf(m_inquest, first.link.rank);
         Trail trail;
         co_await extend(m_inquest, trail, operation);
@@ -118,13 +118,13 @@ class GrowthRule {
     static OriginChoice choiceOf(RankId rank, const growth::Element& element) {
         const numbers::Held& held = element.held;
         return {
-            rank, {{}, u"real"_s, held.cell}, {seek::Query::Kind::Operand, {}, held.moment, {}, held.cell}};
+            rank, {{}, u"real"_s, held.cell}, {seek::OriginRequest::Kind::Operand, held.moment, held.cell}};
     }
 
     Task<growth::Element> locate(const BlowUp& found, const growth::Sample& sample) {
         const growth::Request request{
             .kind = growth::Request::Kind::Element, .arrays = {found.array}, .sample = sample};
-        return m_inquest.get<growth::Element>(found.rank, request.query());
+        return m_inquest.get<growth::Element>(found.rank, request);
     }
 
     Task<BlowUp> findBehind(Trail& trail) {

@@ -33,7 +33,7 @@ seek::Query arraysQuery(const Trail& trail) {
             request.cells.push_back(one.scalar.cell);
         }
     }
-    return request.query();
+    return request;
 }
 
 /// Shrinking counts less: only a divisor does harm that way.

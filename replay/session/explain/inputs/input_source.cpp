@@ -50,7 +50,7 @@ Task<growth::Element> staticVariableOf(Inquest& inquest, const OriginChoice& cho
         .kind = growth::Request::Kind::Element,
         .arrays = {{cell.address, cell.bytes.size(), cell.bytes.size() == sizeof(float)}},
         .sample = {.change = std::abs(value), .value = value, .call = choice.query.mark.calls + 1}};
-    return inquest.get<growth::Element>(choice.rank, request.query());
+    return inquest.get<growth::Element>(choice.rank, request);
 }
 
 /// Searches breadth first from some operands to the inputs.
@@ -297,7 +297,8 @@ Task<> addGuards(Inquest& inquest, InputWalk& walk, Step step) {
     const std::vector<Guard> guards = co_await guardsOf(inquest, place, step.rank, place.stretch.event, true);
     for (std::size_t i = 0; i < std::min(guards.size(), kMostBranches); ++i) {
         const seek::Mark moment = co_await momentOf(inquest, guards[i]);
-        const OriginChoice jump{step.rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, moment}};
+        const OriginChoice jump{
+            step.rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, moment}};
         Trail branch;
         co_await extendQuietly(inquest, branch, jump);
         walk.addOperandsOf(branch, 1);

@@ -21,7 +21,7 @@ Task<T> askAboutMemory(Inquest& inquest, RankId rank, inputs::Request::Kind kind
         co_return failure(rankSentence(rank, "has left no checkpoints, so its memory was not examined"));
     }
     co_await attempt(inquest.beginQueries());
-    const seek::Query query = inputs::Request{kind}.query();
+    const seek::Query query = inputs::Request{kind};
     const seek::Answer answer = co_await inquest.searches.operation().require(rank, query);
     co_return wire::decode<T>(answer.data).value_or(T());
 }
@@ -149,11 +149,11 @@ Task<> explainFailedAllocation(Inquest& inquest, RankId rank, const inputs::Fail
         inquest.verdicts.reverse();
     }
     const OriginChoice size =
-        isRefused
-            ? OriginChoice{rank,
-                           {u"the size"_s, u"signed"_s, failed.size},
-                           {seek::Query::Kind::Operand, {}, failed.moment, {}, failed.size}}
-            : OriginChoice{rank, {{}, u"text"_s, {}}, {seek::Query::Kind::Instruction, {}, failed.moment}};
+        isRefused ? OriginChoice{rank,
+                                 {u"the size"_s, u"signed"_s, failed.size},
+                                 {seek::OriginRequest::Kind::Operand, failed.moment, failed.size}}
+                  : OriginChoice{
+                        rank, {{}, u"text"_s, {}}, {seek::OriginRequest::Kind::Instruction, failed.moment}};
     if (inquest.verdicts.size() == 1) {
         co_await followSize(inquest, verdict, size);
     }
@@ -161,7 +161,7 @@ Task<> explainFailedAllocation(Inquest& inquest, RankId rank, const inputs::Fail
 }
 
 Task<> findAllocation(Inquest& inquest, RankId rank, inputs::FailedAllocation& failed) {
-    const seek::Query query = inputs::Request{inputs::Request::Kind::Allocation}.query();
+    const seek::Query query = inputs::Request{inputs::Request::Kind::Allocation};
     failed = co_await inquest.get<inputs::FailedAllocation>(rank, query);
     co_return Unit{};
 }

@@ -54,7 +54,7 @@ Task<> examineLastRead(Inquest& inquest, const JobInputs& known) {
     using Kind = inputs::LastRead::Kind;
     static const QRegularExpression kFortranInput(uR"((^|[\d)])\s*(read|open)\s*[(*])"_s,
                                                   QRegularExpression::CaseInsensitiveOption);
-    const seek::Query query = inputs::Request{inputs::Request::Kind::LastRead}.query();
+    const seek::Query query = inputs::Request{inputs::Request::Kind::LastRead};
     const RankId rank = inquest.ending.failed.value().rank;
     inputs::LastRead read = co_await inquest.get<inputs::LastRead>(rank, query);
     if (read.kind == Kind::None) {

@@ -33,7 +33,7 @@ Task<std::vector<InputFile>> inputsOfGoodRun(Inquest& inquest, const QString& pa
     for (InputFile& one : files) {
         if (one.hasChanged) {
             const seek::Query query =
-                inputs::Request{.kind = inputs::Request::Kind::Contents, .text = toNative(one.path)}.query();
+                inputs::Request{.kind = inputs::Request::Kind::Contents, .text = toNative(one.path)};
             const Result<seek::Answer> answer = co_await attempt(inquest.askGoodRun(RankId(0), query));
             one.bytes = answer ? wire::decode<std::string>(answer.value().data).value_or("") : "";
             one.isKnown = one.bytes.size() == one.size;

@@ -1,0 +1,257 @@
+// The values of an expression at the past visits of a line.
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/questions/question.h"
+#include "app/verbs/questions/visit_statistics.h"
+#include "app/verbs/state/rank_report.h"
+#include "app/verbs/verbs.h"
+#include "replay/session/inspect/visit_values.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<VisitQuery> readVisitQuery(Context& c, bool untilTrue) {
+    const QuestionLine line = QuestionLine::parse(c.line.rest);
+    const std::optional<ValuesLine> parts = ValuesLine::parse(line.subject);
+    const bool isPlain =
+        parts && parts->expressions.size() == 1 && parts->condition.isEmpty() && !line.wantsSummary;
+    if (!parts || (untilTrue && !isPlain)) {
+        co_return failure(u"usage: "_s + c.line.command->helpText());
+    }
+    VisitQuery query{parts->expressions.first(), parts->file, parts->line, {}, untilTrue};
+    query.further = parts->expressions.mid(1);
+    query.condition = parts->condition;
+    // Scripts rely on the plain form listing every visit.
+    query.summarises = !untilTrue && !line.listsAll && (!isPlain || line.hasSteps);
+    const QString focus;
+    query.ranges = co_await rangesOf(c, line, focus);
+    query.ranks = co_await readJobRanks(c.session, line.ranks);
+    co_return query;
+}
+
+void listVisits(Context& c) {
+    const PastValues& values = c.session.pastValues().values();
+    c.reply.set(u"expression", values.query.expression);
+    QJsonArray& ranks = c.reply.list(u"visits");
+    for (const RankVisits& rank : values.ranks) {
+        QJsonArray list;
+        for (const seek::Visit& visit : rank.visits) {
+            QJsonObject row = valueJson(visit.value);
+            row[u"visit"] = qint64(visit.number);
+            row[u"event"] = qint64(visit.event);
+            row[u"thread"] = visit.thread;
+            if (!visit.further.empty()) {
+                QJsonArray further;
+                std::ranges::transform(visit.further, std::back_inserter(further), valueJson);
+                row[u"further"] = further;
+            }
+            list << row;
+        }
+        QJsonObject json{{u"rank"_s, toJson(rank.rank)}, {u"values"_s, list}};
+        if (const auto& summary = rank.summary) {
+            json[u"location"] = toJson(SourceLocation{QString::fromStdString(summary->file),
+                                                      summary->line,
+                                                      QString::fromStdString(summary->function),
+                                                      {}});
+            if (values.query.summarises) {
+                json[u"count"] = qint64(summary->matching);
+                json[u"statistics"] = statisticsJson(values.query, rank);
+            }
+        } else if (!rank.error.isEmpty()) {
+            json[u"error"] = rank.error;
+        }
+        ranks << json;
+    }
+    c.reply.set(u"notes", QJsonArray::fromStringList(visitNotes(values)));
+}
+
+void printVisitNotes(Context& c) {
+    const PastValues& values = c.session.pastValues().values();
+    const Status& result = c.session.pastValues().result();
+    const bool allFailed = !result && std::ranges::none_of(values.ranks, [](const RankVisits& rank) {
+        return rank.error.isEmpty() || !rank.visits.empty();
+    });
+    for (const QString& note : allFailed ? QStringList() : visitNotes(values)) {
+        c.print(u"note: "_s + note);
+    }
+}
+
+/// Prints the values as they arrive, rank after rank.
+class VisitPrinter : public QObject {
+  public:
+    explicit VisitPrinter(Context& c) : m_context(c) {
+        connect(c.session.events(), &SessionEvents::pastValuesChanged, this, [this] { print(false); });
+    }
+
+    /// With `all`, also the values of ranks whose search has not ended.
+    void print(bool all) {
+        constexpr std::size_t kMostInteractive = 100;
+        const PastValues& values = m_context.session.pastValues().values();
+        const std::size_t most = m_context.options().interactive ? kMostInteractive : SIZE_MAX;
+        for (; m_rank < values.ranks.size(); ++m_rank, m_next = 0) {
+            const RankVisits& rank = values.ranks[m_rank];
+            for (; m_next < std::min(rank.visits.size(), most); ++m_next) {
+                const seek::Visit& visit = rank.visits[m_next];
+                m_context.print(rank.rank,
+                                u"visit %1%2: %3"_s.arg(QString::number(visit.number), threadText(visit),
+                                                        m_context.tidy(valuesText(values.query, visit))));
+            }
+            if (!all && !rank.summary && rank.error.isEmpty()) {
+                break;
+            }
+            if (rank.visits.size() > most) {
+                m_context.print(rank.rank, u"and %1 more; `save-values FILE` writes all"_s.arg(
+                                               rank.visits.size() - most));
+            } else if (rank.summary && rank.summary->truncated && values.query.summarises) {
+                m_context.print(
+                    rank.rank, u"summary of %1 visits; add `all` to list them"_s.arg(rank.summary->matching));
+                for (const QString& text : statisticsLines(values.query, rank)) {
+                    m_context.print(rank.rank, text);
+                }
+            } else if (rank.summary && rank.visits.empty() && !values.query.condition.isEmpty()) {
+                m_context.print(rank.rank, u"the condition holds at no visit"_s);
+            } else if (rank.summary && rank.visits.empty()) {
+                m_context.print(rank.rank, u"no visit of %1"_s.arg(visitedLineText(*rank.summary)));
+            }
+        }
+        m_context.publish();
+    }
+
+    static QString threadText(const seek::Visit& visit) {
+        return visit.thread == 0 ? QString() : u" (worker %1)"_s.arg(visit.thread);
+    }
+
+  private:
+    static QString valuesText(const VisitQuery& query, const seek::Visit& visit) {
+        if (visit.further.empty()) {
+            return visitValueText(visit.value);
+        }
+        QString text = u"%1 = %2"_s.arg(query.expression, visitValueText(visit.value));
+        for (std::size_t i = 0; i < visit.further.size(); ++i) {
+            text += u", %1 = %2"_s.arg(query.further.value(qsizetype(i)), visitValueText(visit.further[i]));
+        }
+        return text;
+    }
+
+    Context& m_context;
+    std::size_t m_rank = 0;
+    std::size_t m_next = 0;
+};
+
+Task<> valuesVerb(Context& c) {
+    const VisitQuery query = co_await readVisitQuery(c, false);
+    VisitPrinter printer(c);
+    const Status begun = c.session.pastValues().scan(query);
+    co_await begun;
+    c.showPanel(u"values"_s);
+    // The values so far are also reported after a failure, a timeout or a cancel.
+    const auto report = qScopeGuard([&] {
+        if (c.session.pastValues().values().query == query) {
+            printer.print(true);
+            printVisitNotes(c);
+            listVisits(c);
+        }
+    });
+    const std::function<bool()> isOver = [&c] { return !c.session.pastValues().searching(); };
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::pastValuesChanged);
+    co_await awaitScan(c, isOver);
+    co_return c.session.pastValues().result();
+}
+
+Task<> whenVerb(Context& c) {
+    const VisitQuery query = co_await readVisitQuery(c, true);
+    const PastValues& values = c.session.pastValues().values();
+    const Status begun = c.session.pastValues().start(query);
+    co_await begun;
+    const auto report = qScopeGuard([&] {
+        if (values.query == query) {
+            printVisitNotes(c);
+            listVisits(c);
+        }
+    });
+    co_await awaitSearch(c, begun);
+    for (const RankVisits& rank : values.ranks) {
+        if (!rank.visits.empty()) {
+            const seek::Visit& visit = rank.visits.front();
+            const bool stands = values.current && values.current->first == rank.rank;
+            c.print(rank.rank, u"first holds at visit %1%2%3"_s.arg(
+                                   QString::number(visit.number), VisitPrinter::threadText(visit),
+                                   stands ? u", where the rank now stands"_s : QString()));
+        } else if (rank.summary) {
+            c.print(rank.rank, u"holds at none of %1 visits"_s.arg(rank.summary->visits));
+        }
+    }
+    listRanks(c, allRanks(c.session));
+    co_return Unit{};
+}
+
+QString whyNoPastValues(const Context& c) {
+    return c.session.pastValues().values().ranks.empty() ? u"there are no values; start with `values`"_s
+                                                         : QString();
+}
+
+Task<> gotoVisitVerb(Context& c) {
+    const PastValues& values = c.session.pastValues().values();
+    QString number = c.line.rest;
+    RankId rank = values.ranks.size() == 1 ? values.ranks.front().rank : c.session.ranks().shownRank();
+    if (const QString suffix = takeRankSuffix(number); !suffix.isEmpty()) {
+        rank = co_await readRank(c.session, suffix);
+    }
+    std::size_t index = SIZE_MAX;
+    if (const auto found = std::ranges::find(values.ranks, rank, &RankVisits::rank);
+        found != values.ranks.end()) {
+        index = std::size_t(std::ranges::find(found->visits, number.toULongLong(), &seek::Visit::number) -
+                            found->visits.begin());
+    }
+    const Status begun = c.session.pastValues().goTo(rank, index);
+    co_await awaitSearch(c, begun);
+    listRanks(c, allRanks(c.session));
+    co_return Unit{};
+}
+
+Task<> saveValuesVerb(Context& c) {
+    co_return visitCsvWriter(c.session.pastValues().values())(c.line.words.first(), [](int) { return true; });
+}
+
+} // namespace
+
+void addPastValueVerbs(Registry& registry) {
+    registry.add(
+        {.usage =
+             u"values EXPRESSION[, ...] at FILE:LINE [if CONDITION] [steps A[-B]] [summary|all] [rank RANKS]",
+         .help = u"print the values at each past visit of a line, or a summary of many; waits",
+         .example = u"values residual at solver.c:80 rank 0",
+         .arguments = {arg::words(arg::Expression), arg::clause(u"at", arg::Location),
+                       arg::clause(u"rank", arg::Ranks)},
+         .waits = true,
+         .handler = valuesVerb});
+    registry.add({.usage = u"when CONDITION at FILE:LINE [steps A[-B]] [rank RANKS]",
+                  .help = u"go to the first past visit of a line at which the condition held; waits",
+                  .example = u"when residual > 1 at solver.c:80",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"at", arg::Location),
+                                arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = whenVerb});
+    registry.add(
+        {.usage = u"goto-visit N [rank RANK]",
+         .help = u"take a rank to visit N of the last `values`, `when`, `why`, `writes` or `walk`; waits",
+         .example = u"goto-visit 12 rank 0",
+         .arguments = {arg::required(arg::Integer), arg::clause(u"rank", arg::Ranks)},
+         .waits = true,
+         .whyNot = whyNoPastValues,
+         .handler = gotoVisitVerb});
+    registry.add({.usage = u"save-values FILE",
+                  .help = u"write the result of the last `values` as CSV",
+                  .example = u"save-values residual.csv",
+                  .arguments = {arg::required(arg::File)},
+                  .whyNot = whyNoPastValues,
+                  .handler = saveValuesVerb});
+}
+
+} // namespace stopline::app

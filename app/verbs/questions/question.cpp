@@ -1,0 +1,207 @@
+#include "app/verbs/questions/question.h"
+
+#include "app/dispatch/rank_lists.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/state/source_library.h"
+#include "replay/causes/chains/seek_client.h"
+#include "replay/session/inspect/stack_tree.h"
+#include "replay/session/inspect/visit_values.h"
+#include "replay/session/steps/time_steps.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// Before the call with this index.
+seek::ScanBorder borderBefore(const Timeline& timeline, RankId rank, std::uint32_t call) {
+    if (call >= timeline.callCount(rank)) {
+        return {};
+    }
+    const std::uint64_t begin = timeline.call({rank, CallIndex{call}}).begin.value();
+    return {begin - 1, begin};
+}
+
+Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
+    TimeSteps& steps = TimeSteps::of(c.session);
+    for (const auto& one : ranges) {
+        steps.update(one.first);
+    }
+    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    c.progress(u"Finding the time steps"_s);
+    co_await c.until([&] {
+        return std::ranges::none_of(ranges, [&steps](const auto& one) { return steps.busy(one.first); });
+    });
+    c.progress({});
+    const Timeline& timeline = c.session.recording().timeline();
+    bool hasOnlyCalls = false;
+    for (auto& [rank, range] : ranges) {
+        const StepLoop* loop = steps.chosen(rank);
+        if (loop == nullptr) {
+            co_return failure(u"rank %1 has reached no time loop; `time-steps` lists its other loops"_s.arg(
+                rankText(rank)));
+        }
+        const std::uint32_t count = loop->steps->count();
+        if (line.firstStep == 0 || line.firstStep > std::min(line.lastStep, count)) {
+            co_return failure(
+                u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank)).arg(count));
+        }
+        const std::uint32_t end = loop->steps->calls(std::min(line.lastStep, count)).end;
+        range.from = borderBefore(timeline, rank, loop->steps->calls(line.firstStep).first);
+        range.to = borderBefore(timeline, rank, end);
+        if (loop->lastLine != 0) {
+            range.loop = {loop->place.file.toStdString(), loop->place.line, loop->callLines.first};
+        }
+        // A rank that has stopped between two calls may have begun the next step.
+        if (const std::uint64_t last = timeline.lastEvent(rank).value();
+            range.to.before == 0 && line.lastStep <= count && !timeline.isBegin(rank, EventIndex(last))) {
+            range.to = {last, last + 1};
+        }
+        hasOnlyCalls = hasOnlyCalls || loop->lastLine == 0;
+    }
+    if (hasOnlyCalls) {
+        c.print(
+            u"note: here a time step begins at its first MPI call; in compiled code, `time-steps search` finds the loop"_s);
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
+Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& defaultRanks) {
+    const auto named = readJobRanks(c.session, line.ranks.isEmpty() ? defaultRanks : line.ranks);
+    const QVector<RankId> ranks = co_await named;
+    if (!c.session.searches().whyNotSearch().isEmpty()) {
+        const Status reviving = c.session.searches().revive();
+        co_await awaitSearch(c, reviving);
+    }
+    RankRanges ranges;
+    for (const RankId rank : ranks) {
+        ranges[rank] = c.session.pastValues().scans().wholePast(rank, ranks);
+    }
+    if (line.hasSteps) {
+        co_await limitToSteps(c, line, ranges);
+    }
+    co_return ranges;
+}
+
+Task<> awaitScan(Context& c, std::function<bool()> isOver) {
+    const ScanApi& scans = c.session.pastValues().scans();
+    const QObject listener;
+    QObject::connect(c.session.events(), &SessionEvents::operationChanged, &listener, [&] {
+        c.progress(scans.progress().isEmpty() ? QString() : u"%1: %2"_s.arg(c.line.name, scans.progress()));
+    });
+    c.onCancel([&c] { c.session.control().cancel(); });
+    // A user sees the progress, and can cancel.
+    const Waiter::Limit limit = c.options().interactive ? c.line.within : c.limit();
+    const bool over = co_await c.untilAtMost(isOver, limit);
+    c.progress({});
+    if (!over) {
+        const QString advice =
+            c.session.pastValues().searching() ? u"`cancel` ends it"_s : u"allow more time with `within`"_s;
+        co_return timeout(u"still under way (%1: %2); %3"_s.arg(c.line.name, scans.progress(), advice));
+    }
+    co_return Unit{};
+}
+
+void Question::add(RankId rank, seek::Query query, ScanApi::End end) {
+    m_jobs.push_back({rank, std::move(query), end});
+}
+
+Task<std::map<RankId, std::string>> Question::askForData() {
+    const std::vector<ScanApi::Job> jobs = std::exchange(m_jobs, {});
+    auto scan = awaitScanTask(m_context, m_context.session.pastValues().scans().run(jobs));
+    const Result<std::vector<seek::Answer>> result = co_await scan;
+    const std::vector<seek::Answer> answers = co_await result;
+    std::map<RankId, std::string> data;
+    std::map<std::string, QVector<RankId>> remarks;
+    for (std::size_t i = 0; i < jobs.size(); ++i) {
+        if (!answers[i].error.empty()) {
+            remarks[answers[i].error] << jobs[i].rank;
+            continue;
+        }
+        data[jobs[i].rank] = answers[i].data;
+        m_hasAnswers = true;
+        for (const std::string& doubt : answers[i].doubts) {
+            remarks[doubt] << jobs[i].rank;
+        }
+    }
+    if (!m_hasAnswers) {
+        co_return failure(jobs.empty() ? u"no rank is chosen"_s
+                                       : rankSentence(jobs.front().rank, answers.front().error));
+    }
+    for (const auto& [text, ranks] : remarks) {
+        note(ranks.size() == 1
+                 ? rankSentence(ranks.first(), text)
+                 : u"each of the ranks %1 %2"_s.arg(ranksText(ranks), QString::fromStdString(text)));
+    }
+    co_return data;
+}
+
+qint64 Question::addRow(RankId rank, const seek::Spot& spot, const QString& value) {
+    const auto known = std::ranges::find(m_rows.ranks, rank, &RankVisits::rank);
+    RankVisits& own = known != m_rows.ranks.end() ? *known : m_rows.ranks.emplace_back(RankVisits{rank});
+    own.visits.push_back({own.visits.size() + 1,
+                          spot.event,
+                          spot.pc,
+                          0,
+                          spot.moment,
+                          {seek::VisitValue::Kind::Text, 0, value.toStdString()}});
+    return std::ssize(own.visits);
+}
+
+void Question::finish() {
+    m_notes.removeDuplicates();
+    for (const QString& text : std::as_const(m_notes)) {
+        m_context.print(u"note: "_s + text);
+    }
+    m_context.reply.set(u"notes", QJsonArray::fromStringList(m_notes));
+    if (!m_rows.ranks.empty()) {
+        m_context.session.pastValues().adopt(std::move(m_rows));
+    }
+}
+
+QString Question::sourceOf(const seek::Spot& spot) const {
+    return m_context.dispatcher.state<SourceLibrary>()
+        .excerpt(locationOfSpot(spot), 0)
+        .value(0)
+        .text.trimmed();
+}
+
+QString Question::textOf(const std::vector<seek::NamedValue>& values) const {
+    QStringList parts;
+    for (const seek::NamedValue& one : values) {
+        parts << u"%1 = %2"_s.arg(QString::fromStdString(one.name),
+                                  m_context.tidy(visitValueText(one.value)));
+    }
+    return parts.join(u", ");
+}
+
+SourceLocation locationOfSpot(const seek::Spot& spot) {
+    return {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}};
+}
+
+QJsonObject valueJson(const seek::VisitValue& value) {
+    if (value.kind == seek::VisitValue::Kind::Missing) {
+        return {{u"error"_s, QString::fromStdString(value.text)}};
+    }
+    return {{u"value"_s, visitValueText(value)}};
+}
+
+QJsonArray namedValuesJson(const std::vector<seek::NamedValue>& values) {
+    QJsonArray list;
+    for (const seek::NamedValue& one : values) {
+        QJsonObject json = valueJson(one.value);
+        json[u"expression"] = QString::fromStdString(one.name);
+        list << json;
+    }
+    return list;
+}
+
+QString timesText(std::uint64_t count) {
+    return count == 1 ? u"once"_s : u"%1 times"_s.arg(count);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,81 @@
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "app/verbs/questions/question_line.h"
+#include "gdbmi/agent/protocol/question_protocol.h"
+#include "replay/history/describe/words.h"
+#include "replay/job/task_group.h"
+#include "replay/session/api/past_values_api.h"
+#include "replay/session/api/scan_api.h"
+
+namespace stopline::app {
+
+using RankRanges = std::map<RankId, seek::ScanRange>;
+
+/// The ranks of a question, each with the part of its past.
+Task<RankRanges> rangesOf(Context& c, const QuestionLine& line, const QString& defaultRanks = {});
+
+/// Waits while a scan is under way, and shows its progress. Cancelling the command cancels it.
+Task<> awaitScan(Context& c, std::function<bool()> isOver);
+
+/// The same for a task of ScanApi, which ends with the command.
+template <typename T>
+Task<Result<T>> awaitScanTask(Context& c, Task<T> task) {
+    const Pending<T> result(c.waiter);
+    TaskGroup scan;
+    scan.start(std::move(task), result);
+    const std::function<bool()> isOver = [&result] { return result.ready(); };
+    co_await awaitScan(c, isOver);
+    co_return Result<Result<T>>(result.result());
+}
+
+/// Asks the ranks, and collects the notes and rows of the reply.
+class Question {
+  public:
+    explicit Question(Context& c) : m_context(c) {}
+
+    void add(RankId rank, seek::Query query, replay::ScanApi::End end = replay::ScanApi::End::Present);
+    /// The answers to the added queries. The error of a rank becomes a note, unless no rank answers.
+    template <typename Data>
+    Task<std::map<RankId, Data>> ask() {
+        const std::map<RankId, std::string> encoded = co_await askForData();
+        std::map<RankId, Data> answers;
+        for (const auto& [rank, bytes] : encoded) {
+            std::optional<Data> data = wire::decode<Data>(bytes);
+            if (!data) {
+                co_return failure(QStringLiteral("a rank sent an answer that cannot be read"));
+            }
+            answers[rank] = *std::move(data);
+        }
+        co_return std::move(answers);
+    }
+
+    /// A place for `goto-visit`. Returns its number.
+    qint64 addRow(RankId rank, const seek::Spot& spot, const QString& value = {});
+    void note(const QString& text) { m_notes << text; }
+    /// Prints the notes, and hands the rows to the session.
+    void finish();
+
+    /// Without its indentation; empty if the file cannot be read.
+    [[nodiscard]] QString sourceOf(const seek::Spot& spot) const;
+    /// "n = 3, x = 0.5"
+    [[nodiscard]] QString textOf(const std::vector<seek::NamedValue>& values) const;
+
+  private:
+    Task<std::map<RankId, std::string>> askForData();
+
+    Context& m_context;
+    std::vector<replay::ScanApi::Job> m_jobs;
+    bool m_hasAnswers = false;
+    QStringList m_notes;
+    replay::PastValues m_rows;
+};
+
+[[nodiscard]] replay::SourceLocation locationOfSpot(const seek::Spot& spot);
+/// With the member "value" or "error".
+[[nodiscard]] QJsonObject valueJson(const seek::VisitValue& value);
+[[nodiscard]] QJsonArray namedValuesJson(const std::vector<seek::NamedValue>& values);
+/// "once", "3 times"
+[[nodiscard]] QString timesText(std::uint64_t count);
+
+} // namespace stopline::app

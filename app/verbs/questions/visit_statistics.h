@@ -1,0 +1,13 @@
+#pragma once
+
+#include "replay/session/api/past_values_api.h"
+
+#include <QJsonArray>
+
+namespace stopline::app {
+
+/// One entry for each expression of a summary. Both are empty for other answers.
+[[nodiscard]] QStringList statisticsLines(const replay::VisitQuery& query, const replay::RankVisits& rank);
+[[nodiscard]] QJsonArray statisticsJson(const replay::VisitQuery& query, const replay::RankVisits& rank);
+
+} // namespace stopline::app

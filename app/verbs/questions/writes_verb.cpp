@@ -1,0 +1,181 @@
+#include "app/dispatch/rank_lists.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/questions/question.h"
+#include "app/verbs/verbs.h"
+#include "replay/session/steps/time_steps.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+struct Beginning {
+    QString id;
+    QString text;
+};
+
+Beginning beginningOf(const seek::WriteList& list) {
+    using enum seek::WriteList::Begin;
+    const SourceLocation birth = locationOfSpot(list.birth);
+    switch (list.begin) {
+    case Program:
+        return {u"program"_s, u"since the start of the program"_s};
+    case Range:
+        return {u"range"_s, u"in that part of the run"_s};
+    case Call:
+        return {u"call"_s, u"in this call of %1"_s.arg(birth.function)};
+    case Allocation:
+        return {u"allocation"_s,
+                u"since its allocation at %1"_s.arg(birth.known() ? lineText(birth) : birth.function)};
+    case Lost:
+        return {u"lost"_s, u"since the earliest checkpoint in which its memory is found"_s};
+    case Limit:
+        break;
+    }
+    return {u"limit"_s, u"after more than can be listed; use `steps`, or `values` at the writing line"_s};
+}
+
+class WritesReport {
+  public:
+    WritesReport(Context& c, QuestionLine line) : m_context(c), m_line(std::move(line)), m_question(c) {}
+
+    Task<> run() {
+        const RankId shown = m_context.session.ranks().shownRank();
+        const QString own = rankText(shown);
+        const RankRanges ranges = co_await rangesOf(m_context, m_line, own);
+        co_await listFor(ranges);
+        if (!m_hasWrites && m_line.ranks.isEmpty()) {
+            constexpr std::size_t kMostOthers = 3;
+            const QString all = u"all"_s;
+            RankRanges others = co_await rangesOf(m_context, m_line, all);
+            others.erase(shown);
+            others.erase(std::next(others.begin(), std::ptrdiff_t(std::min(others.size(), kMostOthers))),
+                         others.end());
+            co_await listFor(others);
+        }
+        m_question.finish();
+        co_return Unit{};
+    }
+
+  private:
+    Task<> listFor(const RankRanges& ranges) {
+        using Kind = seek::OriginRequest::Kind;
+        QString problem;
+        for (const auto& one : ranges) {
+            auto locating = awaitScanTask(
+                m_context, m_context.session.pastValues().scans().locate(one.first, m_line.subject));
+            const Result<OriginChoice> found = co_await locating;
+            if (!found || found.value().query.kind == Kind::Held) {
+                problem = found ? u"%1 is not in memory; use `origin`, or a debug build"_s.arg(m_line.subject)
+                                : found.error().text;
+                m_question.note(u"rank %1 is left out: %2"_s.arg(rankText(one.first), problem));
+                continue;
+            }
+            const seek::OriginRequest& start = found.value().query;
+            seek::WriteRequest request{one.second, start.cell, start.kind == Kind::Operand};
+            request.range.exited = false;
+            m_scalars[one.first] = found.value().scalar;
+            m_question.add(one.first, {request, start.mark}, ScanApi::End::MarkOfQuery);
+        }
+        if (m_scalars.empty()) {
+            co_return failure(problem);
+        }
+        const std::map<RankId, seek::WriteList> lists = co_await m_question.ask<seek::WriteList>();
+        TimeSteps& steps = TimeSteps::of(m_context.session);
+        m_context.waiter.wakeOn(&steps, &TimeSteps::changed);
+        for (const auto& one : lists) {
+            steps.update(one.first);
+            co_await m_context.until([&] { return !steps.busy(one.first); });
+            print(one.first, one.second);
+        }
+        co_return Unit{};
+    }
+
+    /// 0 outside the time loop.
+    [[nodiscard]] std::uint32_t stepOf(RankId rank, const seek::Write& write) const {
+        const TimeSteps& steps = TimeSteps::of(m_context.session);
+        const StepLoop* loop = steps.chosen(rank);
+        QVector<SourceLocation> stack;
+        for (const seek::SourceFrame& frame : write.stack) {
+            stack.append({QString::fromStdString(frame.file), frame.line, {}, {}});
+        }
+        const auto isInLoop = [loop](const SourceLocation& frame) {
+            return loop->holds(frame.file, frame.line);
+        };
+        if (loop == nullptr || loop->lastLine == 0 || std::ranges::none_of(stack, isInLoop)) {
+            return 0;
+        }
+        return steps.stepAt(rank, EventIndex(write.spot.event), stack);
+    }
+
+    void print(RankId rank, const seek::WriteList& list) {
+        constexpr std::size_t kAtEachEnd = 15;
+        const std::size_t count = list.writes.size();
+        const Beginning beginning = beginningOf(list);
+        m_hasWrites = m_hasWrites || count != 0;
+        const QString written = count == 0 ? u"not written"_s : u"written %1"_s.arg(timesText(count));
+        m_context.print(rank, u"%1 was %2 %3"_s.arg(m_line.subject, written, beginning.text));
+        QJsonArray rows;
+        for (std::size_t i = 0; i < count; ++i) {
+            const seek::Write& write = list.writes[i];
+            const QString value = m_scalars.at(rank).format(write.bytes);
+            const qint64 row = m_question.addRow(rank, write.spot, value);
+            if (!m_line.listsAll && i >= kAtEachEnd && i + kAtEachEnd < count) {
+                if (i == kAtEachEnd) {
+                    m_context.print(u"  and %1 more; add `all` to list them"_s.arg(count - 2 * kAtEachEnd));
+                }
+                continue;
+            }
+            const SourceLocation location = locationOfSpot(write.spot);
+            const QString by = QString::fromStdString(write.by);
+            const std::uint32_t step = stepOf(rank, write);
+            QString text =
+                u"  visit %1: %2 at %3"_s.arg(QString::number(row), m_context.tidy(value),
+                                              location.known() ? lineText(location) : location.function);
+            text += by.isEmpty() ? QString() : u" by %1"_s.arg(by);
+            text += step == 0 ? QString() : u", time step %1"_s.arg(step);
+            m_context.print(text);
+            rows << QJsonObject{{u"visit"_s, row},
+                                {u"event"_s, qint64(write.spot.event)},
+                                {u"step"_s, step == 0 ? QJsonValue() : qint64(step)},
+                                {u"location"_s, toJson(location)},
+                                {u"value"_s, value},
+                                {u"by"_s, by}};
+        }
+        m_context.reply.list(u"writes") << QJsonObject{{u"rank"_s, toJson(rank)},
+                                                       {u"count"_s, qint64(count)},
+                                                       {u"since"_s, beginning.id},
+                                                       {u"rows"_s, rows}};
+    }
+
+    Context& m_context;
+    QuestionLine m_line;
+    Question m_question;
+    std::map<RankId, Scalar> m_scalars;
+    bool m_hasWrites = false;
+};
+
+Task<> writesVerb(Context& c) {
+    const QuestionLine line = QuestionLine::parse(c.line.rest);
+    if (line.subject.isEmpty()) {
+        co_return failure(u"usage: "_s + c.line.command->helpText());
+    }
+    WritesReport report(c, line);
+    co_return co_await report.run();
+}
+
+} // namespace
+
+void addWritesVerb(Registry& registry) {
+    registry.add({.usage = u"writes EXPRESSION [steps A[-B]] [all] [rank RANKS]",
+                  .help = u"list the writes to a variable or element before the shown place, with their "
+                          u"lines and values; waits",
+                  .example = u"writes u[3]",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = writesVerb});
+}
+
+} // namespace stopline::app

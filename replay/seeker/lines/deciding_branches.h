@@ -1,0 +1,51 @@
+#pragma once
+
+#include "replay/seeker/expression/flow_graph.h"
+#include "replay/seeker/lines/line_questions.h"
+#include "replay/seeker/lines/source_values.h"
+#include "replay/seeker/search/code_map.h"
+
+namespace stopline::seek {
+
+/// Finds the nearest branches that have run, among those on which some instructions depend. From a function
+/// that was never entered, it goes on at the calls.
+class DecidingBranches {
+  public:
+    /// One way out of a branch.
+    struct Way {
+        Address jump = 0;
+        std::optional<bool> isTaken; ///< nothing: any target of a jump table
+        bool leadsToLine = false;
+        friend auto operator<=>(const Way&, const Way&) = default;
+
+        [[nodiscard]] std::uint64_t countIn(const scan::CodeCounts& counts) const {
+            return isTaken ? counts.ofWay(jump, *isTaken) : counts.at(jump);
+        }
+    };
+
+    DecidingBranches(const LineInquiry& asked, const scan::CodeCounts& counts, StatementValues& statements)
+        : m_asked(asked), m_image(asked.search.image()), m_memory(asked.checkpoint()), m_counts(counts),
+          m_statements(statements) {}
+
+    void add(Address instruction);
+    [[nodiscard]] const std::set<Way>& ways() const { return m_ways; }
+    [[nodiscard]] const std::vector<const Function*>& uncalled() const { return m_uncalled; }
+
+  private:
+    void addBranches(const expression::FlowGraph& graph, Address instruction);
+    void addCallsOf(const Function& callee);
+    /// The next conditional jump that control comes to; 0 if it is far.
+    [[nodiscard]] Address nextBranchFrom(Address code, Address avoided);
+    [[nodiscard]] std::string codeOf(const Function& function) const;
+
+    const LineInquiry& m_asked;
+    ProgramImage& m_image;
+    ProcessMemory m_memory;
+    const scan::CodeCounts& m_counts;
+    StatementValues& m_statements;
+    CodeMap m_code;
+    std::set<Way> m_ways;
+    std::vector<const Function*> m_uncalled;
+};
+
+} // namespace stopline::seek

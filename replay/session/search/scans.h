@@ -1,0 +1,38 @@
+#pragma once
+
+#include "replay/session/api/scan_api.h"
+#include "replay/session/search/search_operation.h"
+#include "replay/session/search/value_locator.h"
+
+namespace stopline::replay {
+
+class Scans final : public ScanApi {
+  public:
+    Scans(Core& core, StopSystem& stops, const SearchOperation& search);
+
+    [[nodiscard]] seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const override;
+    Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) override;
+    Task<OriginChoice> locate(RankId rank, QString expression) override;
+    [[nodiscard]] QString progress() const override { return m_progress; }
+
+    /// Runs work that asks the seekers, as the one scan that is under way.
+    Task<> supervise(Task<> work);
+
+  private:
+    Task<> ask(Job job, seek::Answer& answer) const;
+    void setProgress(const QString& text);
+    void cancelQueries() const;
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    RankTargets& m_targets;
+    const SearchOperation& m_search;
+    ValueLocator m_locator;
+    QString m_progress;
+};
+
+/// As ScanApi::wholePast(), for any part of the past.
+[[nodiscard]] seek::ScanRange rangeOnHost(seek::ScanRange range, const RankTable& table, RankId rank,
+                                          const QVector<RankId>& ranks);
+
+} // namespace stopline::replay
