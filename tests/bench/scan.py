@@ -21,7 +21,7 @@ def one_round(stopline: Path, job: tuple[object, ...]) -> dict[str, float]:
     plain = run(*job).wall
     first, again, other = times_of(stopline, job, ["counts stencil.f90", "counts stencil.f90", "counts sweep"])
     steps, *values = times_of(stopline, job, ["time-steps search", *(
-        f"values u(i,j,k) at stencil.f90:{INNER} steps {step}" for step in (57, 38, 19))], "focus 0")
+        f"values u(3,j,k) at stencil.f90:{INNER} steps {step}" for step in (57, 38, 19))], "focus 0")
     two_cores, = times_of(stopline, job, ["counts sweep rank 0"])
     # The job is as before, and only then do its processes lose a core.
     one_core, = times_of(stopline, job, ["counts sweep rank 0"],

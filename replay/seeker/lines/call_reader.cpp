@@ -2,6 +2,7 @@
 
 #include "replay/seeker/expression/syntax.h"
 #include "replay/seeker/expression/types.h"
+#include "replay/seeker/lines/do_loop_exits.h"
 
 #include <dwarf.h>
 #include <filesystem>
@@ -103,10 +104,12 @@ void CallReader::addFunction(const Function& function) {
         add(Role::Entry, function.begin);
         add(Role::Arguments, function.body, scope ? argumentsIn(*scope) : std::vector<SourceValue>());
     }
+    DoLoopExits loopExits(m_memory.pid());
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
     for (const flow::Instruction* one : m_code.instructionsOf(m_memory, function)) {
-        if (function.rowAt(one->address).address == one->address && one->address >= function.body) {
+        if (function.rowAt(one->address).address == one->address && one->address >= function.body &&
+            !loopExits.contains(function, one->address)) {
             add(Role::Row, one->address);
         }
         const Function* callee = m_image.functionAt(one->target());

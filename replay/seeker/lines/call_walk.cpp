@@ -17,7 +17,7 @@ class CallWalk {
   public:
     CallWalk(const LineInquiry& asked, const WalkRequest& request)
         : m_asked(asked), m_request(request), m_image(asked.search.image()),
-          m_index(m_image, asked.inquiry.tick), m_reader(m_image, asked.checkpoint()) {}
+          m_index(m_image, asked.checkpoint(), asked.inquiry.tick), m_reader(m_image, asked.checkpoint()) {}
 
     WalkedCall ofShownPlace() {
         const HistorySearch& search = m_asked.search;

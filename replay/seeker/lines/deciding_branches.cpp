@@ -24,10 +24,35 @@ void DecidingBranches::add(Address instruction) {
         const std::map<Address, std::string> code{{function->begin, codeOf(*function)},
                                                   {part->begin, codeOf(*part)}};
         const expression::FlowGraph graph = graphWithEnds(m_memory.pid(), code, function->begin);
-        addBranches(graph, graph.instructionAt(instruction));
+        if (graph.instructionAt(instruction) != instruction) {
+            return addJumpsTo(*part, instruction);
+        }
+        addBranches(graph, instruction);
+        addWaysPast(graph, instruction);
     } else if (std::ranges::count(m_uncalled, function) == 0 && m_uncalled.size() < kMostUncalled) {
         m_uncalled.push_back(function);
         addCallsOf(*function);
+    }
+}
+
+void DecidingBranches::addJumpsTo(const Function& function, Address nop) {
+    for (const flow::Instruction* jump : m_code.instructionsOf(m_memory, function)) {
+        if (jump->target() != nop) {
+            continue;
+        }
+        if (m_counts.at(jump->address) == 0 || !jump->fallsThrough) {
+            add(jump->address);
+            continue;
+        }
+        const flow::Instruction* next = m_code.at(m_memory, nextBranchFrom(jump->next, nop));
+        const bool goesOn =
+            next != nullptr && next->address > jump->address &&
+            m_statements.firstLineOf(next->address) == m_statements.firstLineOf(jump->address);
+        for (const Way way : {Way{jump->address, true, true}, Way{jump->address, false, false}}) {
+            if ((way.leadsToLine || !goesOn) && way.countIn(m_counts) != 0) {
+                m_ways.insert(way);
+            }
+        }
     }
 }
 
@@ -73,6 +98,39 @@ Address DecidingBranches::nextBranchFrom(Address code, Address avoided) {
     return 0;
 }
 
+bool DecidingBranches::isLoopTest(const expression::FlowGraph& graph, const flow::Instruction& jump) {
+    const expression::FlowGraph::Loop* loop = graph.loopAround(jump.address);
+    return loop != nullptr && std::ranges::count(loop->exits, jump.address) != 0 &&
+           (jump.target() == loop->header ||
+            m_statements.firstLineOf(jump.address) == m_statements.firstLineOf(loop->header));
+}
+
+void DecidingBranches::addWaysPast(const expression::FlowGraph& graph, Address instruction) {
+    const expression::FlowGraph::Loop* loop = graph.loopAround(instruction);
+    const Address header = loop != nullptr ? loop->header : 0;
+    const std::set<Address> before = graph.leadingTo(instruction, {header});
+    for (const Address code : before) {
+        const flow::Instruction* jump =
+            code != instruction && m_counts.at(code) != 0 ? m_code.at(m_memory, code) : nullptr;
+        if (jump == nullptr || jump->branch != flow::Instruction::Branch::Jump || !jump->fallsThrough ||
+            (graph.loopAround(code) == loop && isLoopTest(graph, *jump))) {
+            continue;
+        }
+        for (const bool isTaken : {true, false}) {
+            Address next = isTaken ? jump->target() : jump->next;
+            for (const flow::Instruction* one = m_code.at(m_memory, next);
+                 one != nullptr && one->name == "nop" && graph.instructionAt(next) != next;
+                 one = m_code.at(m_memory, next)) {
+                next = one->next;
+            }
+            const Way way{code, isTaken, false};
+            if ((next == header || !before.contains(next)) && way.countIn(m_counts) != 0) {
+                m_ways.insert(way);
+            }
+        }
+    }
+}
+
 void DecidingBranches::addBranches(const expression::FlowGraph& graph, Address instruction) {
     for (const Address jump : graph.jumpsControlling(instruction)) {
         const flow::Instruction* table = m_code.at(m_memory, jump);
@@ -110,7 +168,11 @@ void DecidingBranches::addBranches(const expression::FlowGraph& graph, Address i
             const bool goesOn =
                 next > jump && branches.contains(next) && m_statements.firstLineOf(next) == statement;
             const Way way{jump, isTaken, distances[isTaken ? 0 : 1] < distances[isTaken ? 1 : 0]};
-            if (!goesOn && way.countIn(m_counts) != 0) {
+            // Another iteration of a loop before the line decides nothing yet.
+            const bool repeats = !way.leadsToLine && m_counts.at(instruction) != 0 &&
+                                 isLoopTest(graph, *branch) &&
+                                 !graph.loopAround(jump)->body.contains(instruction);
+            if (!goesOn && !repeats && way.countIn(m_counts) != 0) {
                 m_ways.insert(way);
             }
         }

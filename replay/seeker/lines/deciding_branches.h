@@ -7,8 +7,8 @@
 
 namespace stopline::seek {
 
-/// Finds the nearest branches that have run, among those on which some instructions depend. From a function
-/// that was never entered, it goes on at the calls.
+/// Finds the ways of branches that have led to some instructions, or past them. From a function that was
+/// never entered, it goes on at the calls.
 class DecidingBranches {
   public:
     /// One way out of a branch.
@@ -33,6 +33,12 @@ class DecidingBranches {
 
   private:
     void addBranches(const expression::FlowGraph& graph, Address instruction);
+    /// The ways after which the instruction can no longer run in this iteration of its loop, or in this call.
+    void addWaysPast(const expression::FlowGraph& graph, Address instruction);
+    /// The jump is the test of its loop.
+    [[nodiscard]] bool isLoopTest(const expression::FlowGraph& graph, const flow::Instruction& jump);
+    /// For a lone `nop`, as of `continue` or `cycle`, which the graph takes for padding.
+    void addJumpsTo(const Function& function, Address nop);
     void addCallsOf(const Function& callee);
     /// The next conditional jump that control comes to; 0 if it is far.
     [[nodiscard]] Address nextBranchFrom(Address code, Address avoided);

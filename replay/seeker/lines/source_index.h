@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "replay/seeker/expression/scope.h"
+#include "replay/seeker/lines/do_loop_exits.h"
 #include "replay/seeker/probe/program_image.h"
 #include "replay/seeker/scan/code_counts.h"
 
@@ -20,7 +21,7 @@ class SourceIndex {
         std::set<Address> entries = {}; ///< none if it is always inlined
     };
 
-    SourceIndex(ProgramImage& image, const std::function<void()>& tick);
+    SourceIndex(ProgramImage& image, int checkpoint, const std::function<void()>& tick);
 
     /// Those whose paths end with the name; all for an empty one.
     [[nodiscard]] std::vector<std::string> filesNamed(const std::string& name) const;
@@ -54,6 +55,7 @@ class SourceIndex {
 
     ProgramImage& m_image;
     const std::function<void()>& m_tick;
+    mutable DoLoopExits m_loopExits;
     std::vector<Unit> m_units;
     std::map<std::string, std::map<int, std::vector<Code>>> m_files;
 };

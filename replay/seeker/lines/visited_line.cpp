@@ -1,5 +1,6 @@
 #include "replay/seeker/lines/visited_line.h"
 
+#include "replay/seeker/lines/do_loop_exits.h"
 #include "replay/seeker/probe/detour_view.h"
 #include "replay/seeker/translation/tap.h"
 
@@ -11,9 +12,10 @@ VisitedLine::VisitedLine(const HistorySearch& search, const VisitRequest& reques
         texts.push_back(request.condition);
     }
     const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
-    const auto skipPrologue = [&search](Address at) -> Address {
+    DoLoopExits exits(memory.pid());
+    const auto skipPrologue = [&](Address at) -> Address {
         const Function* function = search.image().functionAt(at);
-        if (function == nullptr) {
+        if (function == nullptr || exits.contains(*function, at)) {
             return 0;
         }
         return at == function->begin ? function->body : at;

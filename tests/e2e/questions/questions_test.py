@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
-from checkpoint_case import NO_RERUN, Case, job  # noqa: E402
+from checkpoint_case import BUILD, NO_RERUN, Case, job  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 EXITED = "run; wait exited; "
@@ -114,10 +114,23 @@ class Tests(Case):
         self.assertEqual(some["text"][2::3], ["    led there once, with rank = 0 (visit 1)",
                                               "    led away once, with rank = 1 (visit 1)"])
 
+    def test_why_after_an_inner_loop(self):
+        source = "binning.f90"
+        self.build(source=source)
+        kept, dropped, lines, why = self.ask(
+            EXITED + f"why {at('KEEP', source)}; values point at {at('DROP', source)}; counts binning; "
+            f"why {at('DROP', source)}",
+            *job("./app", ranks=1))
+        self.assertEqual([(one["location"]["line"], one["count"]) for one in kept["data"]["reasons"][0]["branches"]
+                          if not one["towards"]], [(number("OUTSIDE", source), 3)])
+        self.assertEqual([one["count"] for one in why["data"]["reasons"][0]["branches"]], [3, 16])
+        self.assertEqual(rows(dropped), {1: "1", 2: "9", 3: "10"})
+        self.assertEqual([counts(lines)[number(one, source)] for one in ("DROP", "KEEP")], [3, 7])
+
     def test_why_the_ranks_parted(self):
         source = "unsent_flag.f90"
         self.build(source=source)
-        why, flag = self.ask("run; focus 1; wait; focus all; -pause; wait; why; goto-visit 1 rank 0; goto-visit 1 rank 1; "
+        why, flag = self.ask("run; wait; why; goto-visit 1 rank 0; goto-visit 1 rank 1; "
                              "writes has_sites", *job("./app"))
         self.assertEqual([(one["line"], branch["location"]["line"], branch["towards"], branch["operands"][0]["value"])
                           for one in why["data"]["reasons"] for branch in one["branches"]],
@@ -167,7 +180,8 @@ class Tests(Case):
             "[0] visit 50000: u[i] = 51999, i = 49999", "[0] summary of 50000 visits; add `all` to list them",
             "[0] u[i]: min 2000 (visit 1), max 51999 (visit 50000), mean 26999.5",
             "[0] i: min 0 (visit 1), max 49999 (visit 50000), mean 24999.5"])
-        self.assertEqual(some["text"][-1], "[0] u[i] / 2: min 501.5 (visit 50004), max 26996.5 (visit 249994), mean 13749")
+        self.assertEqual(some["text"][-1],
+                         "[0] u[i] / 2: min 501.5 (visit 50004), max 26996.5 (visit 249994), mean 13749")
         self.assertEqual(rows(every), {50000 * k + i + 1: str(i) for k in range(5) for i in range(2000)})
         self.assertEqual(invalid["data"]["visits"][0]["statistics"][0]["numbers"], 12500)
         self.assertGreaterEqual(self.translations(), 4)
@@ -218,6 +232,12 @@ class Tests(Case):
             *job("./app", 100, 2000000, ranks=1))
         self.assertEqual([one["error"]["code"] for one in (first, second)], ["timeout"] * 2)
         self.assertEqual(rows(quick), {1: "1008"})
+
+    def test_cross_examination(self):
+        self.build()
+        report = self.tool(sys.executable, SOURCES.parents[2] / "suite/cross_examine.py", "--stopline",
+                           BUILD / "bin/stopline", "--source", "cells.c", "./app", 4, 50)
+        self.assertEqual(report, "5 places: 35 right\n")
 
     def test_mistakes(self):
         self.build()
