@@ -146,12 +146,17 @@ class Tests(Case):
     def test_recordings(self) -> None:
         self.check("recordings.md", demo("tally"))
 
+    def test_questions(self) -> None:
+        self.check("questions.md",
+                   "$ cp $E2E/questions/programs/unsent_flag.f90 flag.f90; $ mpif90 -g flag.f90 -o flag; "
+                   "$ stopline --cli -n 2 ./flag; > run; > wait",
+                   f"{demo('tally')}; $ stopline --cli -n 2 ./tally; {FINISHED}")
+
     def test_reverse(self) -> None:
         self.check("reverse.md",
                    "$ cp $DEMO/nan_through_halo.c halo.c; $ mpicc -g halo.c -o halo; $ stopline --cli -n 4 ./halo; "
                    "> break halo.c:22; > run; > wait",
                    "$ stopline --cli -n 1 $BUILT/registers/crashes_O3 null; > run; > wait",
-                   f"{demo('tally')}; $ stopline --cli -n 2 ./tally; {FINISHED}",
                    f"$ stopline --cli -n 3 $BUILT/reverse/openmpi/routes_c; {FINISHED}")
 
     def test_variables(self) -> None:
