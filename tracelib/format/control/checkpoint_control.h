@@ -72,6 +72,8 @@ struct CheckpointSlot {
     static constexpr std::uint32_t kFromVerifier = 1U << 29;
     /// The descriptor is that of the rank's mapping, and the fork stands in for the live rank.
     static constexpr std::uint32_t kAsLive = 1U << 28;
+    /// From the live rank. The rest is no descriptor, but the first of some hot blocks to copy.
+    static constexpr std::uint32_t kCopiesBlocks = 1U << 27;
     enum class State : std::uint32_t { Free, Claimed, Ready };
     std::atomic<State> state; // L claims and fills a slot, A frees it
     std::atomic<std::int32_t> pid;
@@ -142,12 +144,26 @@ struct ReplayControl {
     CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };
 
+/// The other threads of a new probe wait here until the seeker follows one of them.
+struct ThreadGate {
+    std::uint32_t isUsed;              // seeker
+    std::atomic<std::uint32_t> isOpen; // seeker: futex word
+};
+
 /// A past process has its own header for run control, and records no events.
 struct PastControl {
     MappingHeader header;
     alignas(kHeaderBytes) ReplayControl replay;
     RestControl rest;
     TrustControl trust;
+    ThreadGate threadGate;
+};
+
+/// See resources/docs/internals/copies.md.
+struct CopyControl {
+    std::atomic<std::uint32_t> allowsCompanions; // A
+    std::atomic<std::uint32_t> allowsInterim;    // A
+    std::atomic<std::int32_t> superseded;        // L: pid of an interim checkpoint. A resets it
 };
 
 struct DataControl {
@@ -194,6 +210,7 @@ struct DataControl {
     ThreadRing threads[kThreadSlots];
     std::atomic<TimeNs> lastCallTime; // L: execution time
     LargeChunks largeChunks;
+    CopyControl copies;
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

@@ -33,7 +33,8 @@ bool handlesCheckpointSignal(pid_t thread) {
 } // namespace
 
 void CheckpointSet::update(const RetentionLimits& limits) {
-    for (std::size_t i = 0; i < m_infos.size(); ++i) { // see trace::kBeforeTasks
+    const pid_t superseded = m_control.copies.superseded.exchange(0); // its successor is ready by now
+    for (std::size_t i = 0; i < m_infos.size(); ++i) {                // see trace::kBeforeTasks
         m_infos[i].inexact = m_control.slots[m_processes[i].slot].info.inexact;
     }
     std::vector<std::size_t> added;
@@ -58,8 +59,18 @@ void CheckpointSet::update(const RetentionLimits& limits) {
             slot.state = CheckpointSlot::State::Free;
         }
     }
+    if (const auto interim = std::ranges::find(m_processes, superseded, &Process::pid);
+        interim != m_processes.end() && !interim->isRetained) {
+        remove(static_cast<std::size_t>(interim - m_processes.begin()));
+    }
     while (const auto victim = chooseVictim(m_infos, limits)) {
         remove(*victim);
+    }
+}
+
+void CheckpointSet::retainAll() {
+    for (Process& process : m_processes) {
+        process.isRetained = true;
     }
 }
 

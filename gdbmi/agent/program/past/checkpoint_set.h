@@ -15,6 +15,8 @@ class CheckpointSet {
 
     /// Adopts new checkpoints and ends those that exceed the limits.
     void update(const RetentionLimits& limits);
+    /// Places that the debugger knows may depend on the present checkpoints, so no interim one is replaced.
+    void retainAll();
     void reaped(pid_t pid);
     void clear();
     /// Reaps the checkpoints that were ended, so that none outlives the agent.
@@ -38,6 +40,7 @@ class CheckpointSet {
     struct Process {
         std::size_t slot;
         pid_t pid;
+        bool isRetained = false;
     };
     bool start(ReplayProcess& process, std::size_t index);
     void remove(std::size_t index);

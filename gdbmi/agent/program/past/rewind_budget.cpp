@@ -123,6 +123,12 @@ std::uint64_t RewindBudget::backgroundProcesses() const {
     return m_taskShare / 3;
 }
 
+bool RewindBudget::allowsCompanions() const {
+    constexpr std::uint64_t kNewReplays = 4; // until the next measurement
+    return hasAmpleProcesses() &&
+           m_slurmAvailable / m_localRanks >= replayBytes() + 2 * kNewReplays * m_rankBytes + reserve();
+}
+
 std::uint64_t RewindBudget::available() const {
     return std::min(m_host.available, m_slurmAvailable);
 }

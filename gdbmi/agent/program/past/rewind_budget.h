@@ -36,6 +36,8 @@ class RewindBudget {
     [[nodiscard]] std::uint64_t backgroundProcesses() const;
     /// False: no process is started just to save time later.
     [[nodiscard]] bool hasAmpleProcesses() const { return backgroundProcesses() >= 16; }
+    /// A companion shares the memory of its replay, but Slurm counts that twice.
+    [[nodiscard]] bool allowsCompanions() const;
     /// What the host can still give to the user's moves, whatever the budget is.
     [[nodiscard]] std::uint64_t roomBytes() const;
     /// The job itself is about to run out of memory.

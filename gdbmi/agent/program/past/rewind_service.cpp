@@ -234,6 +234,13 @@ void RewindService::shareMemory() {
     m_control.spareBytes = m_use != DataUse::Recent && m_budget.hasAmpleProcesses()
                                ? left - std::min(left, checkpointBytes())
                                : 0;
+    constexpr std::uint64_t kCopiesForInterim = 6; // with fewer, it would displace the history
+    m_control.copies.allowsInterim = m_use == DataUse::Rewind && m_budget.hasAmpleProcesses() &&
+                                     m_limits.memoryBytes >= kCopiesForInterim * rank;
+    m_control.copies.allowsCompanions = m_budget.allowsCompanions();
+    if (m_seeker.busy() || m_past) {
+        m_checkpoints.retainAll();
+    }
 }
 
 /// The job comes before the view of its past.
@@ -329,6 +336,7 @@ std::string RewindService::makeRoom(std::uint64_t bytes, std::uint64_t ranks) {
 }
 
 void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
+    m_checkpoints.retainAll();
     using Kind = seek::Query::Kind;
     seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
     const Kind kind = asked.kind;

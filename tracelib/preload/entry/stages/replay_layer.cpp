@@ -640,6 +640,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     }
     if (kind != CheckpointKind::AtStop) {
         m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
+        m_checkpointer.complete(*m_control, m_schedule);
     }
 }
 

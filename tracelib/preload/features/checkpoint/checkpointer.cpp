@@ -4,6 +4,8 @@
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
+#include "tracelib/preload/features/checkpoint/copy_ahead.h"
+#include "tracelib/preload/features/checkpoint/hot_blocks.h"
 #include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
@@ -13,6 +15,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdlib>
+#include <ctime>
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -24,6 +27,8 @@ using trace::CheckpointSlot;
 using trace::DataLimit;
 
 namespace {
+
+constinit HotBlocks hotBlocks;
 
 void dieWithAgent(long agent) {
     kernel(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
@@ -72,6 +77,28 @@ DataLimit exceededLimit(const trace::DataControl& control, const trace::Checkpoi
     return std::max(bytes, info.bytes) > control.memoryBytes.load()           ? DataLimit::Budget
            : std::max<std::uint64_t>(processes, 1) > control.processes.load() ? DataLimit::Fork
                                                                               : DataLimit::None;
+}
+
+/// Of the calling thread and another process.
+TimeNs processorTimeWith(std::int32_t pid) {
+    clockid_t clock = 0;
+    return kernelTime(CLOCK_THREAD_CPUTIME_ID) +
+           (clock_getcpuclockid(pid, &clock) == 0 ? kernelTime(clock) : 0);
+}
+
+/// Its successor can then reuse its pages, which are much cheaper than new ones in some virtual machines.
+bool endInterim(trace::DataControl& control, std::int32_t pid) {
+    constexpr TimeNs kPatience = 30'000'000;
+    constexpr timespec kPause{0, 250'000};
+    control.copies.superseded = pid;
+    kernel(SYS_kill, control.agent, SIGCHLD);
+    for (const TimeNs deadline = kernelTime() + kPatience; kernel(SYS_kill, pid, 0) == 0;) {
+        if (kernelTime() >= deadline) {
+            return false;
+        }
+        kernel(SYS_nanosleep, &kPause, 0);
+    }
+    return true;
 }
 
 } // namespace
@@ -144,6 +171,10 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
         slot->lineage = m_lineage;
         m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
         noteDescriptorOffsets();
+        const bool isPeriodic = info.kind == trace::CheckpointKind::BeforeCall && !admitted;
+        if (isPeriodic && info.replayed == 0) {
+            hotBlocks.choose(info.bytes);
+        }
         const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
         const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
@@ -155,6 +186,12 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
         }
         m_windows.discard();
         rank.mappedFiles.discardCopies();
+        if (child > 0 && isPeriodic && info.replayed == 0) {
+            m_incomplete = slot;
+        } else if (child > 0 && isPeriodic && control.alone == 0 && control.copies.allowsCompanions != 0) {
+            prepareCopyAhead(info.bytes);
+            startCopyAhead(control.agent);
+        }
         refusal = child < 0 ? DataLimit::Fork : DataLimit::None;
     }
     if (slot != nullptr && refusal != DataLimit::None) {
@@ -164,6 +201,26 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     rank.programThreads.release();
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof all);
     return {};
+}
+
+void Checkpointer::complete(trace::DataControl& control, CheckpointSchedule& schedule) {
+    CheckpointSlot* slot = std::exchange(m_incomplete, nullptr);
+    if (slot == nullptr) {
+        return;
+    }
+    CheckpointSchedule::Copy copy;
+    if (!hotBlocks.empty() || m_interim != 0 || schedule.wasInterim()) {
+        awaitOwnDescriptors();
+        if (slot->state.load() != CheckpointSlot::State::Ready) {
+            return;
+        }
+        const std::int32_t last = std::exchange(m_interim, schedule.wasInterim() ? slot->pid.load() : 0);
+        copy.reusedPages = last != 0 && slot->info.inexact == 0 && endInterim(control, last);
+        const TimeNs before = processorTimeWith(slot->pid.load());
+        copy.pages = hotBlocks.handOver(*slot);
+        copy.cost = processorTimeWith(slot->pid.load()) - before;
+    }
+    schedule.copied(copy);
 }
 
 ForkBlocks Checkpointer::freeze(trace::DataControl& control, CheckpointSlot& slot) {
@@ -188,11 +245,20 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
     slot.pid.store(static_cast<std::int32_t>(kernel(SYS_getpid)));
     slot.state.store(CheckpointSlot::State::Ready, std::memory_order_release);
     kernel(SYS_kill, agent, SIGCHLD);
-    while (true) {
+    for (bool hasForked = false;;) {
         futexWait(slot.request, 0, TimeNs{3600} * 1'000'000'000);
         const std::uint32_t descriptor = slot.request.load();
         if (descriptor == 0) {
             continue;
+        }
+        if ((descriptor & CheckpointSlot::kCopiesBlocks) != 0) {
+            hotBlocks.copyBatch(descriptor - CheckpointSlot::kCopiesBlocks);
+            slot.request.store(0);
+            futexWake(slot.request);
+            continue;
+        }
+        if (!std::exchange(hasForked, true)) {
+            prepareCopyAhead(privateBytes());
         }
         const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0     ? control.seeker
                            : (descriptor & CheckpointSlot::kFromVerifier) != 0 ? control.verifier
@@ -211,7 +277,12 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
             if (!rank.mappedFiles.restoreLibraries() || !dropSharedMemory(&control, block)) {
                 kernel(SYS_exit_group, 1);
             }
-            return {header, asLive ? &control.replay : &static_cast<trace::PastControl*>(block)->replay};
+            auto* replay = asLive ? &control.replay : &static_cast<trace::PastControl*>(block)->replay;
+            if (!asLive && replay->image.wanted == 0 && control.copies.allowsCompanions != 0) {
+                startCopyAhead(agent);
+            }
+            m_seekersGate = asLive ? nullptr : &static_cast<trace::PastControl*>(block)->threadGate;
+            return {header, replay};
         }
         if (block != nullptr) {
             header->pid.store(static_cast<std::int32_t>(child));
@@ -226,6 +297,9 @@ const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate) {
     files::enterPast();
     if (!confineProcess(m_forkedNs)) {
         return "cannot be kept from changing files, because seccomp filters are unavailable";
+    }
+    if (m_seekersGate != nullptr && m_seekersGate->isUsed != 0) {
+        threadGate = &m_seekersGate->isOpen;
     }
     if (!rank.programThreads.recreate(threadGate)) {
         return "cannot start its threads again";

@@ -2,6 +2,7 @@
 // request.
 #pragma once
 
+#include "tracelib/preload/features/checkpoint/schedule.h"
 #include "tracelib/preload/features/checkpoint/window_copies.h"
 #include "tracelib/preload/rank/process/threads.h"
 
@@ -20,6 +21,9 @@ class Checkpointer {
     /// outside the budget.
     ForkBlocks take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
                     trace::CheckpointSlot* ownSlot = nullptr);
+    /// Follows take() and CheckpointSchedule::taken(). If that was a periodic checkpoint of the live rank, it
+    /// replaces the last interim one and copies the hot blocks. Threads and signal handlers run meanwhile.
+    void complete(trace::DataControl& control, CheckpointSchedule& schedule);
     /// Returns null, or why the past process cannot run.
     const char* resume(std::atomic<std::uint32_t>* threadGate);
 
@@ -32,6 +36,9 @@ class Checkpointer {
     ForkBlocks serve(trace::DataControl& control, trace::CheckpointSlot& slot);
 
     WindowCopies m_windows;
+    trace::CheckpointSlot* m_incomplete = nullptr;
+    trace::ThreadGate* m_seekersGate = nullptr;
+    std::int32_t m_interim = 0; ///< its pid
     std::uint64_t m_signalMask = 0;
     std::uint32_t m_lineage = 0; ///< see CheckpointSlot
     std::int64_t m_forkedNs = 0; ///< the time of day at which this process left the live rank

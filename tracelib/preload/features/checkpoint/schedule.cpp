@@ -2,6 +2,8 @@
 
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
+#include "tracelib/preload/features/checkpoint/page_blocks.h"
+#include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
 #include <bit>
@@ -18,6 +20,9 @@ constexpr TimeNs kPageCopyCost = 3'000;
 constexpr TimeNs kRunPerCost = 50;
 /// Checkpoints are the only exact places of a rank whose replays differ, so it takes them more often.
 constexpr TimeNs kUnrepeatableFactor = 4;
+/// A bulk copy into reused pages costs about a quarter as much as the faults.
+constexpr TimeNs kMostPerLasting = 4;
+constexpr TimeNs kShortestInterim = 750'000'000;
 constexpr TimeNs kMostWaitPerFork = 3;
 constexpr TimeNs kShortestReplayInterval = 15'000'000;
 
@@ -34,7 +39,8 @@ bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs no
     const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::kPageBytes);
     const TimeNs wait =
         control.holdsFailure.load() == 0 ? m_recurringWait : 0; // a flight recorder has no gdb
-    const TimeNs cost = m_cost + wait + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
+    m_writtenPages = std::min(pageFaults() - m_faults + m_copiedPages, pages);
+    const TimeNs cost = m_cost + wait + m_writtenPages * kPageCopyCost;
     // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
     const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
     const TimeNs factor = control.unrepeatable.load() != 0 ? kUnrepeatableFactor : 1;
@@ -46,13 +52,32 @@ bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs no
     const TimeNs timeOfDay = kernelTime(CLOCK_REALTIME);
     const TimeNs before = std::exchange(m_ticks, timeOfDay / tick);
     m_next = now + tick - timeOfDay % tick;
-    if (3 * worked < needed || 2 * (now - m_time) < tick) {
+    if (3 * kMostPerLasting * worked < needed || 2 * (now - m_time) < tick) {
         return false;
     }
     const TimeNs neededTicks = (now - m_time) * (1024 * needed / (worked + 1)) / 1024 / tick;
     const auto stride =
         static_cast<TimeNs>(std::bit_ceil(static_cast<std::uint64_t>(2 * neededTicks / 3 + 1)));
-    return m_ticks / stride != before / stride;
+    const auto hasPassed = [&](TimeNs ticks) { return m_ticks / ticks != before / ticks; };
+    if (3 * worked >= needed && hasPassed(stride)) {
+        return true;
+    }
+    const TimeNs shorter = interimStride(stride, tick);
+    const TimeNs workedSinceAny = m_processorTime + worked - m_interimWork;
+    m_isInterimDue = control.copies.allowsInterim != 0 && !rank.replays() && shorter < stride &&
+                     needed >= kMostPerLasting * kShortestInterim && workedSinceAny >= kShortestInterim &&
+                     hasPassed(shorter);
+    return m_isInterimDue;
+}
+
+TimeNs CheckpointSchedule::interimStride(TimeNs stride, TimeNs tick) const {
+    constexpr TimeNs kRunPerCopy = 12;
+    if (m_copiesLittle || !PageBlocks::areSupported()) {
+        return stride;
+    }
+    const auto affordable =
+        static_cast<TimeNs>(std::bit_ceil(static_cast<std::uint64_t>(kRunPerCopy * m_copyCost / tick + 1)));
+    return std::min(std::max(stride / kMostPerLasting, affordable), stride);
 }
 
 bool CheckpointSchedule::isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const {
@@ -72,17 +97,34 @@ bool CheckpointSchedule::hasRunLong(TimeNs now) const {
 }
 
 void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost) {
-    m_event = info.event;
-    m_logBytes = info.position.totalBytes();
-    m_time = m_next = now;
+    m_wasInterim = std::exchange(m_isInterimDue, false) && !rank.replays();
+    m_interimWork = kernelTime(CLOCK_THREAD_CPUTIME_ID);
+    if (!m_wasInterim) {
+        m_event = info.event;
+        m_logBytes = info.position.totalBytes();
+        m_time = now;
+        m_processorTime = m_interimWork;
+    }
+    m_next = now;
     // gdb holds the rank at each fork. A wait that does not recur, or that far exceeds the fork itself, comes
     // from a busy host instead.
     const TimeNs wait = std::clamp<TimeNs>(now - info.time - cost, 0, kMostWaitPerFork * cost);
     m_cost = cost;
     m_recurringWait = std::min(wait, m_lastWait);
     m_lastWait = wait;
-    m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     m_faults = pageFaults();
+    m_copiedPages = 0;
+}
+
+void CheckpointSchedule::copied(const Copy& copy) {
+    m_copiedPages = copy.pages;
+    const bool isLarge = m_writtenPages >= std::int64_t{2 * PageBlocks::kFewest * PageBlock::kPages};
+    m_copiesLittle = isLarge && 3 * copy.pages < 2 * m_writtenPages;
+    // One slow copy must not end the interim checkpoints for good.
+    m_copyCost = copy.reusedPages ? std::max<TimeNs>(copy.cost, 0) : m_copyCost - m_copyCost / 8;
+    if (copy.pages != 0) {
+        m_faults = pageFaults();
+    }
 }
 
 } // namespace stopline::preload

@@ -7,9 +7,17 @@ namespace stopline::preload {
 
 class CheckpointSchedule {
   public:
+    /// What a checkpoint has copied in bulk.
+    struct Copy {
+        std::int64_t pages = 0;
+        TimeNs cost = 0;
+        bool reusedPages = false; ///< those of an interim checkpoint
+    };
+
     /// For the live rank: as often as the interval allows, but only at a small share of the run time. The
     /// recent past must also stay reachable when old log is discarded.
     bool isDue(const trace::DataControl& control, std::uint64_t event, std::uint64_t logBytes, TimeNs now) {
+        m_isInterimDue = false;
         if (logBytes >= m_logBytes + control.logStep) {
             return true;
         }
@@ -32,13 +40,18 @@ class CheckpointSchedule {
     [[nodiscard]] bool hasRunLong(TimeNs now) const;
     /// `cost` is the processor time of the fork, which lasted from `info.time` to `now`.
     void taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost);
+    void copied(const Copy& copy);
+    /// An interim checkpoint shortens the way to the recent past, and the next periodic one replaces it.
+    [[nodiscard]] bool wasInterim() const { return m_wasInterim; }
 
   private:
     bool hasPaidOff(const trace::DataControl& control, TimeNs now);
+    /// In ticks. `stride` is that of the lasting checkpoints, which it equals if there are no interim ones.
+    [[nodiscard]] TimeNs interimStride(TimeNs stride, TimeNs tick) const;
 
     std::uint64_t m_event = 0;
     std::uint64_t m_logBytes = 0;
-    TimeNs m_time = 0;
+    TimeNs m_time = 0; ///< of the last lasting checkpoint, as m_processorTime
     TimeNs m_next = 0;
     TimeNs m_ticks = 0; ///< of the time of day, at the last decision
     TimeNs m_cost = 0;
@@ -46,6 +59,13 @@ class CheckpointSchedule {
     TimeNs m_recurringWait = 0;
     TimeNs m_processorTime = 0;
     std::int64_t m_faults = 0;
+    std::int64_t m_writtenPages = 0; ///< at the last decision
+    std::int64_t m_copiedPages = 0;
+    TimeNs m_copyCost = 0;    ///< into reused pages; 0: unknown
+    TimeNs m_interimWork = 0; ///< the processor time at the last checkpoint of any kind
+    bool m_copiesLittle = false;
+    bool m_isInterimDue = false;
+    bool m_wasInterim = false;
     bool m_isOwed = false;
 };
 

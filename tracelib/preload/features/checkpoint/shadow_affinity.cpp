@@ -26,16 +26,23 @@ long parentOfProcess(long pid) {
 
 } // namespace
 
-void leaveRanksProcessors(long agent) {
+bool allowLaunchersProcessors(long pid, long agent) {
+    cpu_set_t own{};
     cpu_set_t wider{};
-    if (processorMaskBytes != 0 || kernel(SYS_sched_getaffinity, 0, sizeof wider, &ranksProcessors) < 0 ||
+    if (kernel(SYS_sched_getaffinity, pid, sizeof own, &own) < 0 ||
         kernel(SYS_sched_getaffinity, parentOfProcess(agent), sizeof wider, &wider) < 0) {
-        return;
+        return false;
     }
-    CPU_OR(&wider, &wider, &ranksProcessors);
-    if (kernel(SYS_sched_setaffinity, 0, sizeof wider, &wider) == 0) {
+    CPU_OR(&wider, &wider, &own);
+    return kernel(SYS_sched_setaffinity, pid, sizeof wider, &wider) == 0;
+}
+
+void leaveRanksProcessors(long agent) {
+    if (processorMaskBytes == 0 &&
+        kernel(SYS_sched_getaffinity, 0, sizeof(cpu_set_t), &ranksProcessors) >= 0 &&
+        allowLaunchersProcessors(0, agent)) {
         processorMaskBytes =
-            kernel(SYS_sched_getaffinity, 0, sizeof wider, &shadowsProcessors); // within the cpuset
+            kernel(SYS_sched_getaffinity, 0, sizeof(cpu_set_t), &shadowsProcessors); // within the cpuset
     }
 }
 

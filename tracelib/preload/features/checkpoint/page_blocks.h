@@ -1,0 +1,62 @@
+// After a fork, the first write to each page costs a fault and a copy. The kernel copies an aligned block of
+// 2 MiB several times faster. That changes no contents and no mapping, so threads may run meanwhile.
+#pragma once
+
+#include "tracelib/machine/machine.h"
+
+#include <span>
+
+namespace stopline::preload {
+
+struct PageBlock {
+    static constexpr std::uint64_t kBytes = 2 << 20;
+    static constexpr unsigned kPages = kBytes / machine::kPageBytes;
+
+    std::uint32_t number = 0;
+
+    [[nodiscard]] std::uint64_t address() const { return number * kBytes; }
+    /// Takes the write faults of all its pages at once.
+    void makeWritable() const;
+};
+
+/// Reads /proc/self/pagemap, and calls nothing in libc.
+class PageOwnership {
+  public:
+    struct Count {
+        unsigned present = 0;
+        unsigned own = 0; ///< that no other process maps
+    };
+
+    PageOwnership();
+    ~PageOwnership();
+    PageOwnership(const PageOwnership&) = delete;
+    PageOwnership& operator=(const PageOwnership&) = delete;
+
+    [[nodiscard]] Count of(PageBlock block, unsigned firstPage = 0, unsigned pages = PageBlock::kPages) const;
+
+  private:
+    long m_file;
+};
+
+/// The blocks of the process's private, anonymous memory that are in use.
+class PageBlocks {
+  public:
+    static constexpr std::size_t kFewest = 8;
+    static constexpr std::size_t kMost = 1 << 14;
+
+    /// False before Linux 5.14.
+    [[nodiscard]] static bool areSupported();
+    /// Finds none without that support, or in a process with fewer than kFewest.
+    void list(std::uint64_t privateBytes);
+    /// Ascending.
+    [[nodiscard]] std::span<const PageBlock> all() const { return {m_blocks, m_count}; }
+    /// Gives the process its own copy, in a huge page if possible. It calls nothing in libc.
+    void copy(PageBlock block);
+
+  private:
+    PageBlock m_blocks[kMost] = {};
+    std::size_t m_count = 0;
+    bool m_usesHugePages = false;
+};
+
+} // namespace stopline::preload
