@@ -6,6 +6,7 @@
 #include "replay/seeker/probe/probe_area.h"
 
 #include <algorithm>
+#include <sys/uio.h>
 
 namespace stopline::seek {
 
@@ -91,9 +92,15 @@ std::optional<HitLog::Run> HitLog::run(const LoggedTriggers& logged, std::uint64
     const std::uint64_t count = kRoom - tracee.memory().word(m_log + offsetof(LogHeader, room));
     STOPLINE_ASSERT(count <= kRoom, "the copy stops when its log is full");
     m_hits.resize(count);
-    tracee.memory()
-        .read(m_log + sizeof header, count * sizeof(LoggedHit))
-        .copy(reinterpret_cast<char*>(m_hits.data()), count * sizeof(LoggedHit));
+    const std::size_t bytes = count * sizeof(LoggedHit);
+    const iovec here{m_hits.data(), bytes};
+    const iovec there{reinterpret_cast<void*>(m_log + sizeof header), bytes};
+    // It saves three copies, but some containers forbid it.
+    if (::process_vm_readv(thread, &here, 1, &there, 1, 0) != ssize_t(bytes)) {
+        tracee.memory()
+            .read(m_log + sizeof header, bytes)
+            .copy(reinterpret_cast<char*>(m_hits.data()), bytes);
+    }
     m_probe.inquiry().passes += count;
     m_gain += std::int64_t(count) - kCostOfRun;
     // An instruction with a trigger logs it or has no copy, so no loop comes back to one unseen.

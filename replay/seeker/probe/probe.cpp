@@ -14,7 +14,7 @@ namespace stopline::seek {
 
 using trace::CheckpointSlot;
 
-Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
+Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint, bool holdsThreads)
     : m_inquiry(inquiry),
       m_block(std::make_shared<agent::SharedBlock<trace::PastControl>>("stopline-probe")) {
     if (!m_block->valid()) {
@@ -28,6 +28,7 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
     replay().probe.enabled = 1;
     replay().probe.afterCalls = UINT64_MAX;
     replay().verify.order = inquiry.order;
+    (*m_block)->threadGate.isUsed = holdsThreads ? 1 : 0;
     const auto request =
         static_cast<std::uint32_t>(m_block->descriptor()) |
         (inquiry.order.verifier != 0 ? CheckpointSlot::kFromVerifier : CheckpointSlot::kFromSeeker);
@@ -206,6 +207,26 @@ void Probe::returnTo(Registers interrupted) {
             fail();
         }
     } while (registers().pc() != interrupted.pc() || registers().sp() != interrupted.sp());
+}
+
+void Probe::returnToWorker(const Registers& interrupted) {
+    replay().probe.beforeCall = replay().calls + 1; // the main thread must stay in the segment
+    // Until that thread has left the signal handler, the worker's hits would seem to be those of a call.
+    Resumption how{{}, true};
+    how.staysInThread = true;
+    while (replay().inCall.load() != 0) {
+        if (const Trap::Kind kind = run(how).kind;
+            kind != Trap::Kind::CallEntry && kind != Trap::Kind::CallExit) {
+            fail();
+        }
+    }
+    how.systemCalls = false;
+    how.follow = interrupted.threadPointer();
+    if (run(how).kind != Trap::Kind::Followed) {
+        fail();
+    }
+    agent::storeAndWake((*m_block)->threadGate.isOpen, 1);
+    returnTo(interrupted);
 }
 
 bool Probe::takeCheckpoint(const std::function<bool()>& ready) {

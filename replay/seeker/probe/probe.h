@@ -12,8 +12,9 @@ namespace stopline::seek {
 /// A past process that the seeker traces and then discards.
 class Probe {
   public:
-    /// Forks it from a checkpoint. It stops inside the library.
-    Probe(Inquiry& inquiry, trace::CheckpointSlot& checkpoint);
+    /// Forks it from a checkpoint. It stops inside the library. With `holdsThreads`, the other threads wait
+    /// for returnToWorker().
+    Probe(Inquiry& inquiry, trace::CheckpointSlot& checkpoint, bool holdsThreads = false);
     ~Probe();
     Probe(const Probe&) = delete;
     Probe& operator=(const Probe&) = delete;
@@ -43,6 +44,10 @@ class Probe {
     bool bringMainThreadToCall(std::uint64_t call);
     /// Runs until the handler of the checkpoint signal has returned to the code with these registers.
     void returnTo(Registers interrupted);
+    /// The same for a worker, which is then followed.
+    void returnToWorker(const Registers& interrupted);
+    /// A thread is in a logged sleep.
+    [[nodiscard]] bool hasSleeper() const { return hasDueSleeper(UINT64_MAX - 1); }
     /// Takes a checkpoint for the agent, under a stop number.
     void publishCheckpoint(std::uint64_t stop);
     /// Takes a checkpoint that lives as long as the result. Null if that fails. It works once for each probe.

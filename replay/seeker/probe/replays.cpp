@@ -5,31 +5,58 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/probe/history_advice.h"
+#include "replay/seeker/probe/resting_threads.h"
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace stopline::seek {
 
 namespace {
 
-/// The moments at which a snapshot would serve further steps back, and the destination.
-std::vector<Mark> stagesTo(const Mark& moment) {
-    constexpr std::uint64_t kPassesBefore = 24;
-    std::vector<Mark> stages;
-    for (const std::uint64_t callsBefore : {512U, 64U, 8U, 0U}) {
-        stages.push_back({moment.calls - std::min(moment.calls, callsBefore)});
+/// A moment at which a snapshot would serve further steps back.
+struct Stage {
+    enum class Use : std::uint8_t {
+        Likely,
+        Distant,
+        /// Only if the segment before it has done most of the work. It then serves the calls up to the
+        /// destination too.
+        AfterWork,
+    };
+    Mark moment;
+    Use use = Use::Likely;
+};
+
+/// The last one is the destination.
+std::vector<Stage> stagesTo(const Mark& moment, bool isLarge) {
+    constexpr std::uint64_t kLastCalls = 5;
+    const auto before = [&moment](std::uint64_t calls) {
+        return Mark{moment.calls - std::min(moment.calls, calls)};
+    };
+    std::vector<Stage> stages{
+        {before(512), Stage::Use::Distant}, {before(64), Stage::Use::Distant}, {before(8)}};
+    for (std::uint64_t calls = kLastCalls; isLarge && calls > 0; --calls) {
+        stages.push_back({before(calls), Stage::Use::AfterWork});
     }
     Mark passed{moment.calls};
+    stages.push_back({passed});
     for (const Hop& hop : moment.hops) {
         passed = passed.then(hop.trigger, hop.count);
-        if (hop.count > 4 * kPassesBefore) {
-            stages.push_back(passed.back(kPassesBefore));
+        for (const std::uint64_t passesBefore : {8192U, 24U}) {
+            if (hop.count > 4 * passesBefore) {
+                stages.push_back({passed.back(passesBefore)});
+            }
         }
     }
-    stages.push_back(moment.back(1));
-    stages.push_back(moment);
+    stages.push_back({moment.back(1)});
+    stages.push_back({moment});
     return stages;
+}
+
+/// For telling whether threads spin, after a way that has taken so long.
+std::chrono::nanoseconds patienceAfter(std::chrono::nanoseconds way) {
+    return std::min<std::chrono::nanoseconds>(way / 2, std::chrono::milliseconds(40));
 }
 
 bool holdsStop(const trace::CheckpointSlot& slot, std::uint64_t stop) {
@@ -59,6 +86,17 @@ std::vector<Root> withoutLastResorts(const std::vector<Root>& all, bool alone) {
 }
 
 } // namespace
+
+Replays::OneThread::OneThread(Replays& replays) : m_replays(replays) {
+    STOPLINE_ASSERT(!replays.m_followsOneThread, "such searches are not nested");
+    replays.m_followsOneThread = true;
+}
+
+Replays::OneThread::~OneThread() {
+    m_replays.m_followsOneThread = false;
+    m_replays.m_idle.reset();
+    m_replays.m_snapshots.remove_if([](const Snapshot& one) { return one.isForOneThread; });
+}
 
 void Replays::refresh() {
     m_roots.clear();
@@ -137,9 +175,7 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
     for (const auto& [stop, one] : m_assignments) {
         if (one.moment.leadsTo(moment) && start.leadsTo(one.moment)) {
             start = one.moment;
-            auto probe = std::make_unique<Probe>(m_inquiry, *one.slot);
-            probe->returnTo(one.registers);
-            return probe;
+            return startAt(one);
         }
     }
     if (auto probe = takeShortcut(root, moment, start)) {
@@ -147,26 +183,33 @@ std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
     }
     if (best != m_snapshots.end()) {
         touch(best);
-        auto probe = std::make_unique<Probe>(m_inquiry, *best->slot);
-        probe->returnTo(best->registers);
-        return probe;
+        return startAt(*best);
     }
     return startAt(root);
 }
 
-/// Other threads would run on.
+std::unique_ptr<Probe> Replays::startAt(const Snapshot& snapshot) {
+    auto probe = std::make_unique<Probe>(m_inquiry, *snapshot.slot, snapshot.inWorker);
+    snapshot.inWorker ? probe->returnToWorker(snapshot.registers) : probe->returnTo(snapshot.registers);
+    return probe;
+}
+
 void Replays::park(std::unique_ptr<Probe> probe, const Mark& moment) {
-    if (m_reuses && m_assignments.empty() && !m_inquiry.sawThreads && !probe->tracee().hasThreads() &&
-        (moment.hops.empty() || moment.hops.back().trigger.kind <= Trigger::Kind::Write)) {
+    if (m_reuses && m_assignments.empty() &&
+        (moment.hops.empty() || moment.hops.back().trigger.kind <= Trigger::Kind::Write) &&
+        companyOf(*probe, moment, {}) != Company::Works) {
+        m_inquiry.sawThreads = m_inquiry.sawThreads || probe->tracee().hasThreads();
         m_idle = std::move(probe);
         m_idleAt = moment;
     }
 }
 
 std::set<std::uint64_t> Replays::quickWritesBefore(const Mark& moment) const {
+    constexpr std::chrono::milliseconds kLongWay(30);
     std::set<std::uint64_t> distances;
     for (const Snapshot& one : m_snapshots) {
-        if (one.moment.calls == moment.calls && one.moment.endsWith(Trigger::Kind::Write) &&
+        if (one.moment.calls == moment.calls &&
+            (one.moment.endsWith(Trigger::Kind::Write) || one.cost > kLongWay) &&
             one.moment.leadsTo(moment)) {
             distances.insert(moment.length() - one.moment.length());
         }
@@ -195,18 +238,18 @@ std::set<std::uint64_t> Replays::quickSegments(const Root& root) const {
     std::set<std::uint64_t> segments(shortcuts.begin(), shortcuts.end());
     for (const Snapshot& one : m_snapshots) {
         if (one.moment.hops.empty() && one.lineage == root.lineage && one.moment.calls > root.firstSegment &&
-            !m_inquiry.sawThreads && &rootOf(one.moment.calls) == &root) {
+            &rootOf(one.moment.calls) == &root) {
             segments.insert(one.moment.calls);
         }
     }
     return segments;
 }
 
-/// Threads can stand at other places in a shadow, and the verifier must replay everything itself.
+/// The verifier must replay everything itself.
 std::vector<std::uint64_t> Replays::shortcutsFrom(const Root& root) const {
     std::vector<std::uint64_t> segments;
     for (const Root& one : m_shortcuts) {
-        if (!m_inquiry.sawThreads && m_inquiry.order.verifier == 0 && one.lineage == root.slot->lineage &&
+        if (m_inquiry.order.verifier == 0 && one.lineage == root.slot->lineage &&
             one.info.assignments == root.info.assignments && one.firstSegment > root.firstSegment &&
             &rootOf(one.firstSegment) == &root) {
             segments.push_back(one.firstSegment);
@@ -231,8 +274,8 @@ std::unique_ptr<Probe> Replays::takeShortcut(const Root& root, const Mark& momen
                    !agent::hasEnded(slot.pid.load());
         };
         try {
-            if (auto probe = isIntact() ? startAt(*shortcut) : nullptr;
-                probe && !probe->tracee().hasThreads()) {
+            // In a shadow, threads that work beside the calls can have got further than in a probe.
+            if (auto probe = isIntact() ? startAt(*shortcut) : nullptr; probe && beginsAlone(*probe)) {
                 start = {segment};
                 return probe;
             }
@@ -282,26 +325,40 @@ bool Replays::canAfford(Probe& probe) const {
                std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
-bool Replays::keep(Probe& probe, const Mark& moment, Clock::time_point since) {
-    if (!probe.tracee().hasThreads()) {
-        probe.tracee().adoptThreads(); // a new one may not have had its first stop
+Replays::Company Replays::companyOf(Probe& probe, const Mark& moment, Clock::duration patience) const {
+    Tracee& tracee = probe.tracee();
+    if (!tracee.hasThreads()) {
+        tracee.adoptThreads(); // a new one may not have had its first stop
     }
-    // Threads that work would stand at other places in a snapshot than in the probes that have counted their
-    // hits.
-    const bool othersRest =
-        !probe.tracee().hasThreads() ||
-        (moment.hops.empty() && probe.callsBesideThreads() == 0 && !probe.tracee().followsWorker());
-    if (!othersRest || !canAfford(probe) || moment.endsWith(Trigger::Kind::End) ||
+    if (!tracee.hasThreads() || (moment.hops.empty() && beginsAlone(probe))) {
+        return Company::Rests;
+    }
+    if (m_threadsRefuse || countsInAllThreads(moment) || moment.endsWith(Trigger::Kind::Thread)) {
+        return Company::Works;
+    }
+    if (m_followsOneThread && !moment.hops.empty()) {
+        // The library of an image may lack the gate that holds a worker.
+        const bool canReturn = !tracee.followsWorker() || m_inquiry.control.fromImages == 0;
+        return canReturn && canCaptureThreads(probe) ? Company::IsIgnored : Company::Works;
+    }
+    const bool rests = patience == Clock::duration() ? othersSleep(probe) : othersRest(probe, patience);
+    return rests ? Company::Rests : Company::Works;
+}
+
+bool Replays::keep(Probe& probe, const Mark& moment, Clock::time_point since, Company company) {
+    if (company == Company::Works || !canAfford(probe) || moment.endsWith(Trigger::Kind::End) ||
         moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
         return false;
     }
     const auto slot = probe.snapshot();
     if (slot) {
         STOPLINE_LOG("snapshot at ", moment.text());
-        m_snapshots.push_front(
-            {moment, rootOf(moment.calls).lineage, probe.registers(), slot, false, Clock::now() - since});
+        m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot, false,
+                                Clock::now() - since, company == Company::IsIgnored,
+                                probe.tracee().followsWorker()});
         trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
     }
+    m_threadsRefuse = m_threadsRefuse || (!slot && probe.tracee().hasThreads());
     return slot != nullptr;
 }
 
@@ -323,18 +380,37 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     if (onlyForks) {
         m_forkTime = Clock::now() - begin;
     }
+    // After a snapshot, the probe copies its pages again.
+    constexpr std::uint64_t kLargeRank = 32 << 20;
+    constexpr std::chrono::nanoseconds kDistantWayPerByte(8);
+    const auto bytes = [&probe] { return agent::ProcessUse::of(probe->tracee().pid()).privateBytes; };
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
+    const bool isLarge =
+        at.calls < moment.calls && std::max(bytes(), m_roots.back().info.bytes) >= kLargeRank;
+    bool hasPassedWork = false;
     begin = Clock::now();
-    for (const Mark& stage : stagesTo(moment)) {
+    for (const auto& [stage, use] : stagesTo(moment, isLarge)) {
         if (at == stage || !at.leadsTo(stage)) {
             continue;
         }
-        Walk(*probe, Position::on(at), stage).next();
+        const auto stageBegin = Clock::now();
+        if (m_escort) {
+            m_escort(*probe, at, stage);
+        } else {
+            Walk(*probe, Position::on(at), stage).next();
+        }
         if (probe->replay().ended.load() == trace::PastEnd::Gap) {
             probe->fail();
         }
-        at = stage;
-        if (Clock::now() - begin > worthKeeping && keep(*probe, at, begin)) {
+        const bool isOneSegment = std::exchange(at, stage).calls + 1 == stage.calls;
+        const auto way = Clock::now() - begin;
+        bool pays = way > worthKeeping;
+        if (pays && use == Stage::Use::Distant) {
+            pays = way > kDistantWayPerByte * std::int64_t(bytes());
+        } else if (pays && use == Stage::Use::AfterWork) {
+            pays = isOneSegment && 4 * (stageBegin - begin) < way && !std::exchange(hasPassedWork, true);
+        }
+        if (pays && keep(*probe, at, begin, companyOf(*probe, at, patienceAfter(way)))) {
             probe = startBefore(moment, at);
             begin = Clock::now();
         }
@@ -347,8 +423,8 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
 std::unique_ptr<Probe> Replays::reachPrepared(std::uint64_t segment,
                                               const std::function<void(Probe&)>& prepare) {
     const Root& root = rootOf(segment);
-    const auto usesSnapshots = [this] { return !m_inquiry.sawThreads && m_assignments.empty(); };
-    if (usesSnapshots() && segment != root.firstSegment &&
+    const bool usesSnapshots = m_assignments.empty();
+    if (usesSnapshots && segment != root.firstSegment &&
         m_inquiry.control.spareBytes.load() >= root.info.bytes) {
         reach({segment}); // it leaves them for the next replays too
     }
@@ -356,16 +432,19 @@ std::unique_ptr<Probe> Replays::reachPrepared(std::uint64_t segment,
     Mark start{root.firstSegment};
     const Snapshot* best = nullptr;
     for (const Snapshot& one : m_snapshots) {
-        if (usesSnapshots() && one.lineage == root.lineage && one.moment.hops.empty() &&
+        if (usesSnapshots && one.lineage == root.lineage && one.moment.hops.empty() &&
             start.calls < one.moment.calls && one.moment.calls <= segment) {
             start = one.moment;
             best = &one;
         }
     }
-    auto probe = best != nullptr ? std::make_unique<Probe>(m_inquiry, *best->slot) : startAt(root, prepare);
-    if (best != nullptr) {
+    auto probe = best != nullptr ? std::make_unique<Probe>(m_inquiry, *best->slot) : nullptr;
+    if (probe && beginsAlone(*probe)) {
         prepare(*probe);
         probe->returnTo(best->registers);
+    } else {
+        start = {root.firstSegment};
+        probe = startAt(root, prepare);
     }
     Walk(*probe, Position::on(start), {segment}).next();
     return probe;
@@ -373,24 +452,38 @@ std::unique_ptr<Probe> Replays::reachPrepared(std::uint64_t segment,
 
 bool Replays::isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const {
     return Clock::now() - m_reached >= forksApart * m_forkTime && !hit.skimmed && !hit.inCall &&
-           !probe.tracee().hasThreads() && m_inquiry.control.interval != 0 &&
+           hit.threadPc == 0 && m_inquiry.control.interval != 0 &&
            m_inquiry.control.refusal.load() <= trace::DataLimit::Budget && canAfford(probe);
+}
+
+bool Replays::keepAtHit(Probe& probe, const Hit& hit, Clock::duration patience, bool onTheWay) {
+    const Company company = companyOf(probe, hit.position.at, patience);
+    // A thread that works may just have hit one of the patches.
+    if (company == Company::Works ||
+        (company == Company::IsIgnored && probe.tracee().patches().has(hit.trigger.address))) {
+        m_reached = Clock::now(); // the next hits need not ask again
+        return false;
+    }
+    probe.tracee().patches().removeAll();
+    if (onTheWay) {
+        m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
+    }
+    if (keep(probe, hit.position.at, m_reached, company)) {
+        m_snapshots.front().onTheWay = onTheWay;
+    }
+    return true;
 }
 
 bool Replays::keepForLater(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 4;
-    if (!isWorthKeeping(probe, hit, kForksApart)) {
-        return false;
-    }
-    probe.tracee().patches().removeAll();
-    keep(probe, hit.position.at, m_reached);
-    return true;
+    return isWorthKeeping(probe, hit, kForksApart) &&
+           keepAtHit(probe, hit, patienceAfter(Clock::now() - m_reached), false);
 }
 
 std::vector<Mark> Replays::waypoints(const Mark& from, const Mark& to) const {
     constexpr std::uint64_t kLastPart = 8;
     const std::uint64_t calls = to.calls - from.calls;
-    if (calls < kLastPart || m_inquiry.sawThreads) {
+    if (calls < kLastPart) {
         return {to};
     }
     return {{to.calls - calls / 2}, {to.calls - calls / kLastPart}, to};
@@ -398,24 +491,18 @@ std::vector<Mark> Replays::waypoints(const Mark& from, const Mark& to) const {
 
 std::unique_ptr<Probe> Replays::passWaypoint(std::unique_ptr<Probe> probe, const Mark& moment) {
     constexpr int kForksApart = 60;
-    if (m_assignments.empty() && isWorthKeeping(*probe, {}, kForksApart) && keep(*probe, moment, m_reached)) {
+    if (m_assignments.empty() && isWorthKeeping(*probe, {}, kForksApart) && beginsAlone(*probe) &&
+        keep(*probe, moment, m_reached, companyOf(*probe, moment, {}))) {
         probe.reset();
-        return reach(moment);
+        probe = reach(moment);
+        probe->tracee().awaitRestoredThreads();
     }
     return probe;
 }
 
 bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 20;
-    if (!isWorthKeeping(probe, hit, kForksApart)) {
-        return false;
-    }
-    probe.tracee().patches().removeAll();
-    m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
-    if (keep(probe, hit.position.at, m_reached)) {
-        m_snapshots.front().onTheWay = true;
-    }
-    return true;
+    return isWorthKeeping(probe, hit, kForksApart) && keepAtHit(probe, hit, {}, true);
 }
 
 } // namespace stopline::seek

@@ -34,6 +34,21 @@ class Replays {
         Replays& m_replays;
     };
 
+    /// While it exists, the search looks only at the followed thread. Snapshots are then also taken beside
+    /// threads that work, and those end with it.
+    class OneThread {
+      public:
+        explicit OneThread(Replays& replays);
+        ~OneThread();
+        OneThread(const OneThread&) = delete;
+        OneThread& operator=(const OneThread&) = delete;
+
+      private:
+        Replays& m_replays;
+    };
+    /// Walks a probe from one moment to another, and may observe it on the way.
+    using Escort = std::function<void(Probe&, const Mark& from, const Mark& to)>;
+
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
     /// For another thread. It knows the same checkpoints, and has no snapshots.
     Replays(Inquiry& inquiry, const Replays& other)
@@ -52,6 +67,8 @@ class Replays {
     /// The later segments of this root at whose starts a snapshot or a shadow's checkpoint stands.
     [[nodiscard]] std::set<std::uint64_t> quickSegments(const Root& root) const;
     std::unique_ptr<Probe> reach(const Mark& moment);
+    /// For each stage of reach(). Empty: none.
+    void setEscort(Escort escort) { m_escort = std::move(escort); }
     /// A probe at the start of a segment. `prepare` gets it right after its fork, and no snapshot inherits
     /// that.
     std::unique_ptr<Probe> reachPrepared(std::uint64_t segment, const std::function<void(Probe&)>& prepare);
@@ -89,7 +106,16 @@ class Replays {
         std::shared_ptr<trace::CheckpointSlot> slot;
         bool onTheWay = false;
         Clock::duration cost{}; ///< of the way from the snapshot or checkpoint before it
+        bool isForOneThread = false;
+        bool inWorker = false;
     };
+    /// Whether the other threads allow a snapshot.
+    enum class Company : std::uint8_t { Rests, IsIgnored, Works };
+
+    [[nodiscard]] Company companyOf(Probe& probe, const Mark& moment, Clock::duration patience) const;
+    std::unique_ptr<Probe> startAt(const Snapshot& snapshot);
+    /// False if the walk can go on with this probe.
+    bool keepAtHit(Probe& probe, const Hit& hit, Clock::duration patience, bool onTheWay);
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
     void touch(std::list<Snapshot>::iterator used);
@@ -102,7 +128,7 @@ class Replays {
     [[nodiscard]] bool canAfford(Probe& probe) const;
     [[nodiscard]] bool isWorthKeeping(Probe& probe, const Hit& hit, int forksApart) const;
     void park(std::unique_ptr<Probe> probe, const Mark& moment);
-    bool keep(Probe& probe, const Mark& moment, Clock::time_point since);
+    bool keep(Probe& probe, const Mark& moment, Clock::time_point since, Company company);
 
     Inquiry& m_inquiry;
     Clock::duration m_forkTime{};
@@ -111,6 +137,9 @@ class Replays {
     std::vector<Root> m_shortcuts;   ///< of shadows, latest first; their lineage is that of their slots
     std::list<Snapshot> m_snapshots; ///< most recently used first
     std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
+    Escort m_escort;
+    bool m_followsOneThread = false;
+    bool m_threadsRefuse = false; ///< a snapshot has failed, which takes long
     bool m_reuses = false;
     std::unique_ptr<Probe> m_idle;
     Mark m_idleAt;

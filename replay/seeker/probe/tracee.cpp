@@ -147,8 +147,8 @@ void Tracee::serveOtherThreads() {
         m_threadStops.emplace_back(thread, status);
     }
     for (const auto& [thread, stop] : std::exchange(m_threadStops, {})) {
-        if (thread != m_followed) {
-            onThreadStop(thread, stop);
+        if (thread != m_followed && onThreadStop(thread, stop)) {
+            ++m_unreportedTraps;
         }
     }
 }

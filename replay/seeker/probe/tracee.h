@@ -118,6 +118,8 @@ class Tracee {
     [[nodiscard]] bool hasCrashed(Address pointer) const;
     /// Lets the other threads go on from the stops that they have come to.
     void serveOtherThreads();
+    /// The hits that those threads have passed in this way.
+    [[nodiscard]] std::uint64_t unreportedTraps() const { return m_unreportedTraps; }
     /// The thread stays stopped until it is served. Nothing if it has ended.
     std::optional<Registers> stopOther(int thread);
     /// After stopOther().
@@ -166,6 +168,7 @@ class Tracee {
     FloatTraps m_floatTraps;
     std::uint32_t m_othersExceptions = 0;
     std::set<int> m_raising; ///< threads that stand at an exception
+    std::uint64_t m_unreportedTraps = 0;
     bool m_running = true;
     bool m_exiting = false;
     bool m_gone = false;

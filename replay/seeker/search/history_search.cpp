@@ -1,9 +1,11 @@
 #include "replay/seeker/search/history_search.h"
 
+#include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/seeker/probe/history_advice.h"
 #include "replay/seeker/probe/relocation.h"
+#include "replay/seeker/probe/resting_threads.h"
 
 #include <algorithm>
 #include <ranges>
@@ -159,6 +161,8 @@ std::optional<Found> HistorySearch::firstIn(Window window, const Wanted& wanted)
 /// starts again from the last hit that was seen. Its address is the rarest, as that of an outer loop, and is
 /// then counted to the end. A loop nest costs the sum of its lengths, not their product.
 std::optional<Found> HistorySearch::narrow(Window window, const Wanted& wanted) const {
+    using Clock = std::chrono::steady_clock;
+    constexpr std::chrono::milliseconds kLongWork(30);
     constexpr int kHitsPerAddress = 4;
     std::optional<Found> best;
     std::set<Address, std::greater<>> shared; // after the exit of a loop, its head need not be counted
@@ -174,7 +178,11 @@ std::optional<Found> HistorySearch::narrow(Window window, const Wanted& wanted) 
                  : Trigger::code(wanted.observed.code.size() == 1 ? wanted.observed.code[0] : 0);
         std::map<Address, int> seen;
         complete = true;
-        while (auto hit = hits.next()) {
+        for (auto since = Clock::now(); auto hit = hits.next(); since = Clock::now()) {
+            // The later marks then count from the end of that work, and their probes start there.
+            const bool followsWork = wanted.observed.others.empty() && hit->trigger != counted &&
+                                     hit->position.at.calls == window.to.calls &&
+                                     Clock::now() - since > kLongWork;
             if (hit->trigger.kind == Trigger::Kind::Code && hit->trigger != counted &&
                 ++seen[hit->trigger.address] == kHitsPerAddress) {
                 hits.walk.ignore(hit->trigger);
@@ -185,12 +193,13 @@ std::optional<Found> HistorySearch::narrow(Window window, const Wanted& wanted) 
             }
             // The stack of a rare write saves a replay to it.
             const bool isRareWrite = hit->trigger.kind == Trigger::Kind::Write && !hit->skimmed &&
-                                     !hit->inCall && !m_replays.sawThreads() &&
-                                     !probe->tracee().hasThreads() && wanted.observed.code.size() <= 1 &&
-                                     ++seen[hit->trigger.address] <= 2 * kHitsPerAddress;
+                                     !hit->inCall && hit->threadPc == 0 && wanted.observed.code.size() <= 1 &&
+                                     ++seen[hit->trigger.address] <= 2 * kHitsPerAddress &&
+                                     othersSleep(*probe);
             best = isRareWrite ? describe(*hit, *probe) : Found{*hit, {}};
-            if (hit->trigger == counted && hit->position.at != start &&
-                m_replays.keepOnTheWay(*probe, *hit)) {
+            if (hit->position.at != start &&
+                ((followsWork && m_replays.keepForLater(*probe, *hit)) ||
+                 (hit->trigger == counted && m_replays.keepOnTheWay(*probe, *hit)))) {
                 complete = false;
                 break;
             }
@@ -299,6 +308,7 @@ Mark HistorySearch::throughWriteBeside(const Mark& write, Address distance) cons
 
 /// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
 /// counting the iterations up to it. In a large array, one in an earlier row does the same for outer loops.
+/// A local variable of a large rank often gets the result of long loops. The way then leads through its line.
 Mark HistorySearch::throughNeighbour(const Found& write) const {
     constexpr Address kNear = 192; // a multiple of common element sizes, and wider than a vector store
     constexpr Address kFar = 128 * kNear;
@@ -308,17 +318,31 @@ Mark HistorySearch::throughNeighbour(const Found& write) const {
         return moment;
     }
     if (m_lastDetour.first != moment) {
-        const auto isLargeAround =
-            [at = moment.hops.back().trigger.address](const ProcessMemory::Region& one) {
-                return one.kind != ProcessMemory::Region::Kind::Stack && one.end - one.begin >= kLargeArray &&
-                       one.begin < at && at < one.end;
-            };
-        const bool isLarge = !m_replays.sawThreads() && write.stack.front().function != nullptr &&
-                             m_replays.look(moment.back(1), [&](const Probe& probe) {
-                                 return std::ranges::any_of(probe.memory().regions(), isLargeAround);
-                             });
-        m_lastDetour = {moment,
-                        throughWriteBeside(isLarge ? throughWriteBeside(moment, kFar) : moment, kNear)};
+        const StackFrame& frame = write.stack.front();
+        const auto largeRegions = [](Probe& probe) {
+            std::vector<ProcessMemory::Region> regions;
+            if (agent::ProcessUse::of(probe.tracee().pid()).privateBytes >= kLargeArray) {
+                regions = probe.memory().regions();
+            }
+            std::erase_if(regions, [](const ProcessMemory::Region& one) {
+                return one.kind == ProcessMemory::Region::Kind::Stack || one.end - one.begin < kLargeArray;
+            });
+            return regions;
+        };
+        const auto regions = frame.function != nullptr ? m_replays.look(moment.back(1), largeRegions)
+                                                       : std::vector<ProcessMemory::Region>();
+        const Hop& last = moment.hops.back();
+        const bool isLarge = std::ranges::any_of(
+            regions, [at = last.trigger.address](const auto& one) { return one.begin < at && at < one.end; });
+        std::optional<Found> row;
+        if (!regions.empty() && last.count == 1 &&
+            frameHolding(write.stack, frame.cfa - kFar, last.trigger.address) != nullptr) {
+            const auto all = [](const Row&) { return true; };
+            row = lastIn({Position::on(moment.back(1)), moment},
+                         inFrame(frame, frame.function->addresses(all)));
+        }
+        const Mark near = isLarge ? throughWriteBeside(moment, kFar) : moment;
+        m_lastDetour = {moment, row ? row->hit.position.onTo(moment) : throughWriteBeside(near, kNear)};
     }
     return m_lastDetour.second;
 }

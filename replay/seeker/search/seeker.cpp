@@ -163,8 +163,12 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::SentOrigin:
     case Kind::SentValue: {
         OriginSearch origin(m_inquiry, m_search, result, query.term, query.compares);
-        query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
-                                   : origin.startAt(query.sent, query.cell.bytes);
+        if (query.kind == Kind::Origin) {
+            origin.expect(query.cell);
+            origin.startAt(stop(), query.cell);
+        } else {
+            origin.startAt(query.sent, query.cell.bytes);
+        }
         if (query.kind != Kind::SentValue) {
             origin.follow();
         }

@@ -3,6 +3,7 @@
 #include "replay/seeker/flow/arithmetic.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 
 namespace stopline::seek {
@@ -17,6 +18,11 @@ std::uint64_t wordIn(const std::string& bytes) {
     std::uint64_t word = 0;
     bytes.copy(reinterpret_cast<char*>(&word), sizeof word);
     return word;
+}
+
+/// It runs twice for each term.
+double realIn(std::uint64_t word, std::uint64_t size) {
+    return size == sizeof(double) ? std::bit_cast<double>(word) : flow::realOf(bytesIn(word, size));
 }
 
 /// They reach back to the start of the segment, and grow slowly enough for a search that stops at each hit.
@@ -195,9 +201,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
                 terms.restart();
             }
             place.input = site.input;
-            place.update = {old, result,
-                            weightOf(site.operation, flow::realOf(bytesIn(old, size)),
-                                     flow::realOf(bytesIn(result, size)))};
+            place.update = {old, result, weightOf(site.operation, realIn(old, size), realIn(result, size))};
             site.inCycle ? terms.add(place) : terms.addIfItContinues(place);
         };
         observed.onLogged = [&](std::span<const LoggedHit> hits) {
@@ -234,7 +238,7 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
     const std::uint64_t size = cell.bytes.size();
     const auto valueOf = [real, size](std::uint64_t word) {
-        return real ? flow::realOf(bytesIn(word, size)) : flow::integerOf(bytesIn(word, size));
+        return real ? realIn(word, size) : flow::integerOf(bytesIn(word, size));
     };
     auto probe = m_search.replays().reach(write);
     const Function* function = m_search.image().functionAt(probe->registers().pc());

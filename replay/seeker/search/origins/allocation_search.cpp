@@ -75,6 +75,19 @@ void AllocationSearch::accompany(const Window& window, const Trigger& watched, W
     }
 }
 
+bool AllocationSearch::allocatesDuring(const Probe& probe, const Trigger& watched,
+                                       const std::function<void()>& walk) const {
+    if (m_watch == 0 || watched.lineage == 0) {
+        walk();
+        return false;
+    }
+    Scan begun = beginScan({}, watched, probe);
+    walk();
+    endScan(begun, watched, probe);
+    std::ignore = beginScan({}, {}, probe); // the probe goes on without the watch
+    return begun.record.count != 0;
+}
+
 Wanted AllocationSearch::callOf(const Window& window, Address begin, std::uint64_t bytes) const {
     const std::uint64_t key = BlockWatch::keyOf(begin, bytes);
     const Address slot = BlockWatch::slotOf(key);

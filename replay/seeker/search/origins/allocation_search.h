@@ -22,6 +22,8 @@ class AllocationSearch {
     /// Lets the search for a write to the watched bytes also look for their allocation. If there is none,
     /// the next lastIn() needs no replay.
     void accompany(const Window& window, const Trigger& watched, Wanted& write);
+    /// Calls `walk`, which moves the probe. True if the watched bytes were allocated on that way.
+    bool allocatesDuring(const Probe& probe, const Trigger& watched, const std::function<void()>& walk) const;
     /// The last allocation in the window that covers the watched bytes. It must follow `write`, if there is
     /// one.
     [[nodiscard]] std::optional<Allocation> lastIn(const Window& window, const Trigger& watched,

@@ -109,6 +109,10 @@ std::optional<Mark> OperandSearch::lastSpill(const Slice::Open& open) const {
 
 Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool real, std::set<Input> ends) {
     const int mostTraces = m_compares ? 40 : 24;
+    // The indices of a term are not listed, and the bases of its arrays were loaded long before it.
+    const auto isNeeded = [isTerm = !ends.empty() && !m_compares](const Slice::Want& one) {
+        return !isTerm || isValue(one.leaf.operand);
+    };
     Slice slice = m_search.replays().look(end, [&](Probe& probe) {
         return Slice(m_search.image(), probe.memory(), m_search.image().unwind(probe.tracee()),
                      std::move(ends), m_compares);
@@ -120,7 +124,7 @@ Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool 
     std::deque<std::pair<Slice::Open, InstructionTrace>> pending;
     for (int traces = 1; !wants.empty(); ++traces) {
         for (Slice::Open& open : slice.follow(trace, std::exchange(wants, {}))) {
-            if (!open.wants.empty()) {
+            if (std::ranges::any_of(open.wants, isNeeded)) {
                 pending.emplace_back(std::move(open), InstructionTrace{trace.begin, trace.stack});
             }
         }
@@ -305,7 +309,16 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
     if (const auto slice = parallel ? sliceRepeatedStatement(write, cell) : std::nullopt) {
         return explainSlice(*slice, write);
     }
-    const Mark end = parallel ? ThreadSearch(m_inquiry, m_search).inOwnThread(write) : write;
+    Mark end = parallel ? ThreadSearch(m_inquiry, m_search).inOwnThread(write) : write;
+    std::optional<Replays::OneThread> ownThread;
+    if (parallel) {
+        constexpr std::chrono::milliseconds kLongWay(25);
+        ownThread.emplace(m_search.replays());
+        const auto begin = std::chrono::steady_clock::now();
+        if (const Found store = m_search.at(end); std::chrono::steady_clock::now() - begin > kLongWay) {
+            end = m_search.throughNeighbour(store);
+        }
+    }
     const Slice slice = sliceBefore(end, {cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false);
     const Leaf* old = previousValue(slice, cell.address);
     if (old == nullptr || parallel || m_term == kLastUpdate) {

@@ -29,6 +29,13 @@ bool isReversed(const std::string& bytes, const std::string& value) {
 
 } // namespace
 
+void OriginSearch::expect(const Cell& cell) {
+    if (!m_journal || m_journal->address() != cell.address) {
+        m_journal.reset();
+        m_journal = std::make_unique<WriteJournal>(m_inquiry, m_search, cell.address, cell.bytes.size());
+    }
+}
+
 void OriginSearch::startAt(const Mark& moment, const Cell& cell) {
     const auto probe = m_search.replays().reach(moment);
     const auto address = addressInProbe(m_inquiry, m_search.image(), *probe, cell.address, cell.bytes.size());
@@ -182,6 +189,8 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
     if (m_value.empty()) {
         throw SearchError("cannot read that memory in a replay");
     }
+    expect({m_address, m_value});
+    std::unique_ptr<WriteJournal> journal = std::move(m_journal);
     Wanted wanted;
     bool isPrivate = false;
     const Trigger write = m_search.replays().look(m_moment, [&](Probe& probe) {
@@ -194,6 +203,9 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         return m_search.watch(probe, m_address, m_value.size()).front();
     });
     wanted.observed.others = {write};
+    if (!wanted.observed.code.empty()) {
+        journal.reset();
+    }
     // The way to a store follows the main thread, for which each write of a worker is a stop.
     if (isPrivate && m_moment.endsWith(Trigger::Kind::Store) &&
         m_moment.hops.back().trigger.address != wanted.observed.others.front().address) {
@@ -212,13 +224,19 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         // in the next.
         const bool overlaps =
             m_inquiry.sawThreads && !window.to.hops.empty() && m_search.replays().assignments().empty();
+        const Window searched{window.from, overlaps ? m_moment : window.to};
+        if (auto entry = journal ? journal->find(searched, watched) : std::nullopt) {
+            if (entry->lastWrite) {
+                return std::move(entry->lastWrite);
+            }
+            continue;
+        }
         const bool isOnHeap = watched.lineage != 0 && wanted.observed.code.empty();
         Wanted own = wanted;
-        if (isOnHeap && !overlaps) {
+        if (isOnHeap) {
             allocations.accompany(window, watched, own);
         }
-        auto found = ThreadSearch(m_inquiry, m_search)
-                         .lastIn({window.from, overlaps ? m_moment : window.to}, own, isPrivate);
+        auto found = ThreadSearch(m_inquiry, m_search).lastIn(searched, own, isPrivate);
         if (isOnHeap) {
             allocation = allocations.lastIn(window, watched, found);
         }

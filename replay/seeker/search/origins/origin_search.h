@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/seeker/search/origins/allocation_search.h"
 #include "replay/seeker/search/origins/operand_search.h"
+#include "replay/seeker/search/origins/write_journal.h"
 #include "replay/seeker/search/replayed_call.h"
 #include "replay/seeker/search/stops/python_search.h"
 
@@ -15,6 +15,8 @@ class OriginSearch {
         : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
           m_operands(inquiry, search, term, compares), m_compares(compares) {}
 
+    /// Call it before the probes that look for the moment of startAt(), which then watch the cell already.
+    void expect(const Cell& cell);
     /// Starts at memory of the process that the user sees.
     void startAt(const Mark& moment, const Cell& cell);
     /// Starts in a send buffer, with a link for the send.
@@ -72,6 +74,7 @@ class OriginSearch {
     Answer& m_answer;
     OperandSearch m_operands;
     bool m_compares;
+    std::unique_ptr<WriteJournal> m_journal; ///< for the next lastWrite()
     PythonSearch m_python{m_search};
     // The value, and where it is in the replays of the moment.
     Mark m_moment;
