@@ -37,7 +37,7 @@ def own_usage() -> tuple[float, int]:
     for process in descendants():
         with contextlib.suppress(OSError):
             name, _, fields = Path(f"/proc/{process}/stat").read_text().partition("(")[2].rpartition(")")
-            if name.startswith(("stopline", "gdb")):
+            if name.startswith(("stopline", "gdb")) and name != "stopline-copier":  # it has its replay's memory
                 ticks += sum(map(int, fields.split()[11:15]))
                 sizes = re.findall(r"^Pss: +(\d+)", Path(f"/proc/{process}/smaps_rollup").read_text(), re.M)
                 kilobytes += sum(map(int, sizes))

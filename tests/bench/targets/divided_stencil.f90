@@ -12,6 +12,7 @@ contains
   subroutine sweep(change)
     real(8), intent(out) :: change
     integer :: i, j, k
+    !$omp parallel do
     do k = 1, planes
       do j = 1, n
         do i = 1, n

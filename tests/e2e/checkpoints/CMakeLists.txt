@@ -32,6 +32,7 @@ checkpoint_tests(alone openmpi ${MPIRUN_OPENMPI} "output|debug|added_log|damaged
 checkpoint_tests(cuts openmpi ${MPIRUN_OPENMPI} "one_program")
 checkpoint_tests(windows openmpi ${MPIRUN_OPENMPI} "alone|checkpoint_of_a_shared_window|origin|polling|fortran")
 checkpoint_tests(budgets openmpi ${MPIRUN_OPENMPI} "rank_larger_than_its_budget|move_without_room|full_log.*|process_limit")
+checkpoint_tests(bulk_copies openmpi ${MPIRUN_OPENMPI} "rank_keeps_its_pages|first_pass_finds_the_write|snapshots_beside_a_sleeping_thread")
 checkpoint_tests(busy_log openmpi ${MPIRUN_OPENMPI} "large_chunks")
 checkpoint_tests(rdma openmpi ${MPIRUN_OPENMPI} "no_copy_on_fork|memory_excluded_from_forks|doctor")
 # Shadows run only on idle processors, and plan by the time that the run took.

@@ -193,7 +193,7 @@ class Tests(ExplainCase):
     def test_links_in_a_large_array(self):
         """The ways to these stores lead through earlier rows."""
         program = self.build("../../../bench/targets/stencil.f90", options="-O2 -cpp -DCELLS=110")
-        output = self.script("break app.f90:45; run; wait; focus 0; origin u(50,60,2); operand 1; operand 5; operand 1",
+        output = self.script("break app.f90:46; run; wait; focus 0; origin u(50,60,2); operand 1; operand 5; operand 1",
                              *job(program, 2))
         self.assertEqual(re.findall(r"(\S+)  assigned to (\S+):", output),
                          [(str(1 / 6 / 6), "u(50,60,2)"), (str(1 / 6 / 6), "v(50,60,2)"),
