@@ -54,6 +54,14 @@ std::vector<Stage> stagesTo(const Mark& moment, bool isLarge) {
     return stages;
 }
 
+/// After a snapshot, the probe copies its pages again. That pays after a very long way, or near its end.
+bool paysAtDistance(std::chrono::nanoseconds way, std::uint64_t bytes, std::uint64_t passedCalls,
+                    std::uint64_t callsLeft) {
+    constexpr std::chrono::nanoseconds kCopyPerByte(1);
+    const int copies = passedCalls >= 3 * callsLeft ? 1 : 8;
+    return way > copies * std::int64_t(bytes) * kCopyPerByte;
+}
+
 /// For telling whether threads spin, after a way that has taken so long.
 std::chrono::nanoseconds patienceAfter(std::chrono::nanoseconds way) {
     return std::min<std::chrono::nanoseconds>(way / 2, std::chrono::milliseconds(40));
@@ -380,14 +388,13 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     if (onlyForks) {
         m_forkTime = Clock::now() - begin;
     }
-    // After a snapshot, the probe copies its pages again.
     constexpr std::uint64_t kLargeRank = 32 << 20;
-    constexpr std::chrono::nanoseconds kDistantWayPerByte(8);
     const auto bytes = [&probe] { return agent::ProcessUse::of(probe->tracee().pid()).privateBytes; };
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     const bool isLarge =
         at.calls < moment.calls && std::max(bytes(), m_roots.back().info.bytes) >= kLargeRank;
     bool hasPassedWork = false;
+    std::uint64_t firstSegment = at.calls;
     begin = Clock::now();
     for (const auto& [stage, use] : stagesTo(moment, isLarge)) {
         if (at == stage || !at.leadsTo(stage)) {
@@ -406,12 +413,13 @@ std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
         const auto way = Clock::now() - begin;
         bool pays = way > worthKeeping;
         if (pays && use == Stage::Use::Distant) {
-            pays = way > kDistantWayPerByte * std::int64_t(bytes());
+            pays = paysAtDistance(way, bytes(), at.calls - firstSegment, moment.calls - at.calls);
         } else if (pays && use == Stage::Use::AfterWork) {
             pays = isOneSegment && 4 * (stageBegin - begin) < way && !std::exchange(hasPassedWork, true);
         }
         if (pays && keep(*probe, at, begin, companyOf(*probe, at, patienceAfter(way)))) {
             probe = startBefore(moment, at);
+            firstSegment = at.calls;
             begin = Clock::now();
         }
     }
