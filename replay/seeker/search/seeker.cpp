@@ -151,6 +151,7 @@ void Seeker::followValue(const OriginRequest& request, Answer& result) {
     case Kind::SentValue: {
         OriginSearch origin = search();
         if (request.kind == Kind::Origin) {
+            origin.expect(request.cell);
             origin.startAt(resolveStop(m_inquiry, m_search, request.mark), request.cell);
         } else {
             origin.startAt(request.sent, request.cell.bytes);
