@@ -6,6 +6,7 @@
 #include "replay/seeker/probe/history_advice.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/trust/operators.h"
+#include "replay/seeker/search/trust/unset_values.h"
 #include "replay/seeker/search/values/python_visits.h"
 #include "replay/seeker/search/values/visit_replay.h"
 
@@ -220,6 +221,7 @@ class ParallelVisits {
                     m_inquiry.context, {},
                     m_inquiry.gdb,     m_inquiry.writeFilter};
         own.checkEnd = m_inquiry.checkEnd;
+        own.order = m_inquiry.order;
         while ((index = m_next++) < m_limit) {
             std::string error;
             try {
@@ -308,9 +310,23 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
                      : query.mark.calls > logged ? Mark{logged}
                                                  : resolveStop(inquiry, search, query.mark);
     VisitSummary summary{code->file, code->line, code->function, 0, 0, {}};
+    std::optional<UnsetValues> unset;
+    if (!python && !ofSection && code->whyGdb.empty() && searchedBuild == 0) {
+        unset.emplace(inquiry);
+    }
     ParallelVisits(inquiry, search.replays(), *code, request, intervalsBefore(search, end),
                    python ? &*python : nullptr)
         .run(summary);
+    if (unset && summary.visits != 0) {
+        const auto repeat = [&](Inquiry& again, std::uint64_t mostVisits) {
+            VisitRequest shorter = request;
+            shorter.mostVisits = std::min(request.mostVisits, mostVisits);
+            VisitSummary ignored;
+            ParallelVisits(again, search.replays(), *code, shorter, intervalsBefore(search, end), nullptr)
+                .run(ignored);
+        };
+        unset->check(repeat, code->evaluators.begin()->first);
+    }
     if (python) {
         python->describe(summary);
     }

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
 #include "tracelib/preload/features/threads/open_call.h"
+#include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <csignal>
@@ -51,8 +52,11 @@ void Verification::enterPast(trace::VerifyControl& control, const trace::Checkpo
     }
     control.origin = m_origin;
     control.untouched = info.replayed == 0 && !runs ? 1 : 0;
-    if (control.order.verifier == 0) {
+    if (control.order.verifier == 0 && control.order.fill == 0) {
         return;
+    }
+    if (SerialTeam::isEnabled()) { // its races need no search
+        rank.header->alsoNoted |= trace::kSerialThreads;
     }
     control.tables = tables();
     unsetFill.start(control.order.fill, control.order.fillsHeap);

@@ -76,6 +76,11 @@ void checkLastBuffers(const LoggedCall& call) {
     }
 }
 
+/// The others change the program's memory, so their differences say nothing about the live rank.
+bool isPlainReplay(const trace::ReplayControl& control) {
+    return control.verify.order.verifier == 0 && control.verify.order.fill == 0 && !memoryCheck.isOn();
+}
+
 bool hasOtherThreads() {
     NumberedEntries tasks("/proc/self/task");
     return tasks.next() >= 0 && tasks.next() >= 0;
@@ -167,7 +172,7 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
-    } else if (how == PastEnd::Failed && m_control->verify.order.verifier == 0 && !memoryCheck.isOn()) {
+    } else if (how == PastEnd::Failed && isPlainReplay(*m_control)) {
         m_data->unrepeatable.store(1);
     }
     m_control->ended.store(how, std::memory_order_release);
@@ -241,8 +246,7 @@ void CallReplayer::raiseDoubt(trace::Doubt doubt, Word site, const char* format,
         return;
     }
     m_ownTrust.site = std::uint64_t(site);
-    if (differs() && m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0 &&
-        !memoryCheck.isOn()) {
+    if (differs() && m_control->nearAssignment.load() == 0 && isPlainReplay(*m_control)) {
         m_data->unrepeatable.store(1);
     }
     m_difference.event = m_state->event;
