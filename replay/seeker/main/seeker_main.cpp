@@ -24,6 +24,7 @@
 #include "replay/seeker/experiment/queries.h"
 #include "replay/seeker/expression/line_code.h"
 #include "replay/seeker/memory/memory_search.h"
+#include "replay/seeker/memory/race_audit.h"
 #include "replay/seeker/path/path_search.h"
 #include "replay/seeker/peek/peek.h"
 #include "replay/seeker/process_state/memory_digest.h"
@@ -156,6 +157,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     }
     inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
     debug_build::BuildRun run(inquiry, seeker.search().replays(), seeker.search().image());
+    memory::RaceAudit races(inquiry, seeker.search());
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);
@@ -175,7 +177,8 @@ void serve(trace::DataControl& control, const char* gdb) {
             setProgressTimer(true);
             inquiry.trust = {};
             inquiry.checkEnd = {};
-            const std::string answer = wire::encode(answerQuery(inquiry, seeker, run, *query));
+            const std::string answer =
+                wire::encode(races.audited([&] { return answerQuery(inquiry, seeker, run, *query); }));
             if (inquiry.trust.hasReplayed() && seek::searchedBuild == 0) {
                 sendToAgent({DataHeader::Kind::Trust, inquiry.context.number}, wire::encode(inquiry.trust));
             }
