@@ -15,6 +15,7 @@
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/overdue_gdb.h"
+#include "replay/job/verdicts.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -67,6 +68,13 @@ const char* nameOfPhase(RankPhase phase) {
     return kPhaseNames[std::size_t(phase) % std::size(kPhaseNames)];
 }
 
+/// Empty if verification has found only unset bytes behind it.
+QString seriousDifference(const QString& difference, const RankView& view) {
+    const bool isHarmless =
+        view.verdict && view.verdict->state <= Verdict::State::Pending && view.verdict->reason == difference.toStdString();
+    return isHarmless ? QString() : difference;
+}
+
 } // namespace
 
 RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankConfig& config, QObject* parent)
@@ -84,6 +92,11 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     }
     connect(link->gdb(), &mi::MiTransport::received, this, [this] { setSilent(false); });
     connect(link, &agent::AgentLink::statusChanged, this, &RankProcess::onStatus);
+    connect(this, &RankProcess::phaseChanged, this, [this] { // before all others, and also after a new verdict
+        if (m_view.past && m_link != nullptr) {
+            m_view.difference = seriousDifference(m_link->status().replay.difference, m_view);
+        }
+    });
     connect(link, &agent::AgentLink::fault, this, [this](const QString& code, const QString& text, const QString& remedy) {
         if (!agent::isBackgroundNotice(code.toStdString())) {
             emit fault(text, remedy);
@@ -558,9 +571,8 @@ void RankProcess::watchStopFunction(std::function<void()> done) {
 void RankProcess::onStatus(const agent::RankStatus& before, const agent::RankStatus& now) {
     m_view.pid = now.pid;
     m_view.gdbPid = now.gdbPid;
-    if (m_view.past && now.replay.difference != m_view.difference) {
-        m_view.difference = now.replay.difference;
-        m_view.differsSince = EventIndex(now.replay.differsSince);
+    m_view.differsSince = EventIndex(now.replay.differsSince);
+    if (m_view.past && seriousDifference(now.replay.difference, m_view) != m_view.difference) {
         emit phaseChanged();
     }
     if (now.ended && !ended()) {

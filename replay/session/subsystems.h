@@ -36,7 +36,7 @@ struct Subsystems {
     JobSystem jobs{core, record, stops};
     ControlSystem control{core, record, stops, jobs};
     SearchSystem search{core, record, stops, control, [this] { return createOther(); }};
-    TrustMonitor trust{core, record, search.verifier()};
+    TrustMonitor trust{core, record, stops.breakpoints, control.operation, search.verifier()};
     AnalysisSystem analysis{core, record, stops, jobs, control, search};
     Explainer explainer{
         core,

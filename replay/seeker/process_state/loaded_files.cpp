@@ -23,8 +23,9 @@ bool isRuntimeFile(const std::string& path) {
            matchesAny(fileNameOf(path),
                       {"libstopline-*", "ld-*", "lib@(c|m|mvec|dl|rt|pthread|util|resolv|nss_*)[.-]*",
                        "lib@(stdc++|c++|c++abi|gcc_s|gfortran|quadmath|atomic|ifcore*|?(a|l|t|ub)san)[.-]*",
-                       "libclang_rt*", "lib?(scipy_)openblas*", "lib@(mkl_*|blis*|flexiblas*|tbb*)",
-                       "lib@(jemalloc|tcmalloc*|mimalloc*).*", "?(lib)python[0-9]*", "?(lib|pmix_)mca_*",
+                       "libclang_rt*", "lib@(OpenCL|pocl|LLVM|clang-cpp)[.-]*", "lib?(scipy_)openblas*",
+                       "lib@(mkl_*|blis*|flexiblas*|tbb*)", "lib@(jemalloc|tcmalloc*|mimalloc*).*",
+                       "?(lib)python[0-9]*", "?(lib|pmix_)mca_*",
                        "lib@(mpi|mpicxx|mpifort|mpi_@(mpifh|usempi*|cxx|abi)|mpich*|ompi*).*",
                        "lib@(open-pal|open-rte|prrte|pmi*|hwloc|fabric|uc[cmpst]?(_*)|ibverbs|cuda*).*"}) ||
            matchesAny(path,

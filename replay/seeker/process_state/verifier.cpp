@@ -366,7 +366,8 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     m_presentCalls = truth == nullptr && changesThread(end) ? m_present.calls : 0;
     RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
-    std::string sign = signOf(control);
+    const std::string firstSign = signOf(control);
+    std::string sign = firstSign;
     const bool hasOtherData = control.differs.load() == trace::kDifferent;
     const bool isUnordered = control.differs.load() == trace::kUnordered;
     verdict.lastEvent = truth != nullptr ? verdict.lastEvent : replayed.probe->event();
@@ -477,8 +478,8 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     verdict.state = !verdict.variables.empty() ? State::Differs
                     : verdict.reason.empty()   ? State::Verified
                                                : State::Impossible;
-    if (verdict.state == State::Verified && hasOtherData && !hasThreads) {
-        verdict.reason = "sends or writes unset bytes"; // which explains the same sign in other replays
+    if (verdict.state == State::Verified && hasOtherData) {
+        verdict.reason = firstSign; // unset bytes explain it, also in a past process
     }
     return true;
 }

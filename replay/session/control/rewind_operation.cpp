@@ -211,7 +211,17 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
         outcome.arrivals, departed,
         [this, ok = outcome.ok && !departed, text, verb = m_verb, reason = outcome.restartReason] {
             const bool offers = !reason.isEmpty() && m_guard.negotiable() && !m_launchFiles.refusesProgram();
-            offers ? offerRestart(reason) : finish(ok, text, verb);
+            if (offers) {
+                offerRestart(reason);
+            } else if (ok && m_review && m_rewind.state() == RewindControl::State::Arriving) {
+                m_review([this, text, verb] {
+                    if (m_rewind.state() == RewindControl::State::Arriving) {
+                        finish(true, text, verb);
+                    }
+                });
+            } else {
+                finish(ok, text, verb);
+            }
         });
 }
 

@@ -52,6 +52,9 @@ class RewindOperation : public QObject {
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
     /// The last rewind has failed and left no trace, also not in the history of commands.
     [[nodiscard]] bool refused() const { return m_refused; }
+    /// Runs when the ranks have arrived, and calls its argument to let the move end.
+    using Review = std::function<void(const std::function<void()>&)>;
+    void setReview(Review review) { m_review = std::move(review); }
     void cancel();
     /// Drops the rewind without a result, because the job is being replaced.
     void abandon();
@@ -100,6 +103,7 @@ class RewindOperation : public QObject {
     QString m_series;
     QString m_note; ///< why the first attempt was repeated
     std::function<void(bool)> m_done;
+    Review m_review;
 };
 
 } // namespace stopline::replay

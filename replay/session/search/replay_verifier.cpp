@@ -133,10 +133,15 @@ void ReplayVerifier::refresh(RankId rank) {
     }
     Verdict verdict =
         past->stopped() ? obviousVerdict(past).value_or(mergedVerdict(found.verdicts)) : Verdict();
-    const bool isExplained = !std::ranges::all_of(found.verdicts, &std::string::empty, &Verdict::reason);
-    if (verdict.state == Verdict::State::Verified && !past->view().difference.isEmpty() && !isExplained) {
+    const std::string difference = past->link()->status().replay.difference.toStdString();
+    const bool isExplained = std::ranges::any_of(found.verdicts, [&difference](const Verdict& one) {
+        return one.state == Verdict::State::Verified && one.reason == difference;
+    });
+    if (verdict.state <= Verdict::State::Pending && isExplained) {
+        verdict.reason = difference; // which takes it off the rank's view
+    } else if (verdict.state == Verdict::State::Verified && !difference.empty()) {
         verdict.state = Verdict::State::Impossible;
-        verdict.reason = past->view().difference.toStdString(); // another replay than this one was equal
+        verdict.reason = difference; // another replay than this one was equal
     }
     if (const auto shown = past->view().verdict; !shown || wire::encode(*shown) != wire::encode(verdict)) {
         past->setVerdict(std::make_shared<const Verdict>(std::move(verdict)));

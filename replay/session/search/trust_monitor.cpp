@@ -2,15 +2,88 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/history/symbols/source_lines.h"
+#include "replay/job/countdown.h"
+#include "replay/session/api/breakpoint_api.h"
+#include "replay/session/control/rewind_operation.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/search/replay_verifier.h"
 
 namespace stopline::replay {
 
-TrustMonitor::TrustMonitor(Core& core, const RecordSystem& record, ReplayVerifier& verifier)
-    : TrustLedger(core.events), m_core(core), m_record(record), m_verifier(verifier), m_ranks(core.job) {
+TrustMonitor::TrustMonitor(Core& core, const RecordSystem& record, const BreakpointApi& breakpoints,
+                           RewindOperation& moves, ReplayVerifier& verifier)
+    : TrustLedger(core.events), m_core(core), m_record(record), m_breakpoints(breakpoints),
+      m_verifier(verifier), m_ranks(core.job), m_reviewIsSlow(core.job) {
     connect(&core.events, &SessionEvents::rankChanged, this, &TrustMonitor::listenTo);
+    connect(&core.events, &SessionEvents::breakpointsChanged, this, [this] {
+        for (const auto& [rank, state] : *m_ranks) {
+            warnOfOperators(rank);
+        }
+    });
+    moves.setReview(std::bind_front(&TrustMonitor::reviewMove, this));
+}
+
+void TrustMonitor::warnOfOperators(RankId rank) {
+    auto& operators = (*m_ranks)[rank].operators;
+    if (operators.empty() || m_core.pasts.process(rank) == nullptr ||
+        m_record.sources.linesOf(rank) == nullptr) {
+        return;
+    }
+    for (const UserBreakpoint& breakpoint : m_breakpoints.list()) {
+        if (!breakpoint.enabled || !breakpoint.appliesTo(rank)) {
+            continue;
+        }
+        for (auto& [entry, function] : operators) {
+            if (!function) {
+                function.emplace(*m_record.sources.linesOf(rank), entry);
+            }
+            const QString text = tr("Breakpoint %1 cannot stop a rank in the past: it lies in the reduction "
+                                    "operator %2, which a replay does not run.")
+                                     .arg(breakpoint.id)
+                                     .arg(function->name());
+            if (function->has(breakpoint) && m_core.notices.firstTime(text)) {
+                m_core.notices.say(Severity::Warning, text,
+                                   tr("It works in the present, and with `--rewind rerun`."));
+            }
+        }
+    }
+}
+
+void TrustMonitor::reviewMove(const std::function<void()>& done) {
+    constexpr int kMostWaitMs = 5000;
+    std::vector<RankId> doubted;
+    for (const auto& [rank, state] : *m_ranks) {
+        const RankProcess* past = m_core.pasts.process(rank);
+        if (past != nullptr && !past->view().difference.isEmpty() &&
+            state.past.doubt.sign == trust::Sign::OtherData && state.past.doubt.site != 0) {
+            doubted.push_back(rank);
+        }
+    }
+    if (doubted.empty() || *m_reviewIsSlow) {
+        done();
+        return;
+    }
+    const QPointer timer = new QTimer(this);
+    timer->setSingleShot(true);
+    connect(timer, &QTimer::timeout, this, [this, timer, done, job = m_core.job.serial()] {
+        timer->deleteLater();
+        if (job == m_core.job.serial()) {
+            *m_reviewIsSlow = timer->interval() != 0;
+            done();
+        }
+    });
+    timer->start(kMostWaitMs);
+    const Countdown verified([timer] {
+        if (timer && timer->isActive()) {
+            timer->start(0);
+        }
+    });
+    for (const RankId rank : doubted) {
+        verified.begin();
+        m_verifier.verify(rank, false, [verified](const std::vector<Verdict>&) { verified(); });
+    }
+    verified();
 }
 
 void TrustMonitor::followGoodRun(const TrustLedger& other) {
@@ -39,7 +112,10 @@ void TrustMonitor::listenTo(RankId rank) {
 
 void TrustMonitor::take(RankId rank, const trust::Report& report) {
     RankState& state = (*m_ranks)[rank];
-    if (report.source == trust::Report::Source::PastProcess) {
+    if (report.source == trust::Report::Source::PastProcess && report.doubt.sign == trust::Sign::Operator) {
+        state.operators.try_emplace(report.doubt.site - 1);
+        warnOfOperators(rank);
+    } else if (report.source == trust::Report::Source::PastProcess) {
         state.past = report;
     } else if (report.source == trust::Report::Source::Search) {
         const bool isSettled = report.state() == trust::State::Different;

@@ -2,6 +2,7 @@
 
 #include "replay/session/api/trust.h"
 #include "replay/session/core/job_scope.h"
+#include "replay/session/search/reduction_operator.h"
 
 #include <QPointer>
 
@@ -9,14 +10,17 @@
 
 namespace stopline::replay {
 
+class BreakpointApi;
 struct Core;
 class RecordSystem;
 class ReplayVerifier;
+class RewindOperation;
 
 /// Joins the agents' reports with the verifier's verdicts.
 class TrustMonitor final : public TrustLedger {
   public:
-    TrustMonitor(Core& core, const RecordSystem& record, ReplayVerifier& verifier);
+    TrustMonitor(Core& core, const RecordSystem& record, const BreakpointApi& breakpoints,
+                 RewindOperation& moves, ReplayVerifier& verifier);
 
     [[nodiscard]] Trust ofPast(RankId rank) const override;
     [[nodiscard]] Trust ofVerdict(RankId rank, const verify::Verdict& verdict) const override;
@@ -28,16 +32,22 @@ class TrustMonitor final : public TrustLedger {
         QPointer<QObject> link;
         trust::Report past;                              ///< of the latest past process with a difference
         std::map<std::uint64_t, trust::Report> verified; ///< by first segment; only those with a doubt
+        std::map<std::uint64_t, std::optional<ReductionOperator>> operators; ///< by entry; read when needed
     };
 
+    void warnOfOperators(RankId rank);
+    /// Gives the verifier a few seconds to explain other data of the past processes by unset bytes.
+    void reviewMove(const std::function<void()>& done);
     void listenTo(RankId rank);
     void take(RankId rank, const trust::Report& report);
     [[nodiscard]] Trust describe(RankId rank, const trust::Report& report) const;
 
     Core& m_core;
     const RecordSystem& m_record;
+    const BreakpointApi& m_breakpoints;
     ReplayVerifier& m_verifier;
     PerJob<std::map<RankId, RankState>> m_ranks;
+    PerJob<bool> m_reviewIsSlow;
 };
 
 } // namespace stopline::replay

@@ -13,6 +13,16 @@ namespace {
 
 constexpr const char* kLostGdb = "lost the gdb of its past process";
 
+void sendOperators(Connection& window, const trace::TrustControl& control) {
+    for (const std::uint64_t function : control.operators) {
+        if (function != 0) {
+            const trust::Report report{trust::Report::Source::PastProcess,
+                                       {trust::Sign::Operator, {}, 0, function + 1}};
+            window.send(Channel::Data, encodeData({DataHeader::Kind::Trust, 0}, wire::encode(report)));
+        }
+    }
+}
+
 } // namespace
 
 PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
@@ -151,6 +161,9 @@ void PastSession::update(const OutputCopy& liveOutput) {
             m_window.send(Channel::Data,
                           encodeData({DataHeader::Kind::Trust, 0}, wire::encode(m_process->trustReport())));
         }
+    }
+    if (state != m_lastState || output.find("*stopped") != std::string::npos) {
+        sendOperators(m_window, m_process->trustControl());
     }
     std::string progress = encodeFields({{"event", text(header.eventCount)},
                                          {"poll", text(header.pollOpen)},

@@ -40,6 +40,7 @@ class ReplayProcess {
     void noteDifference(const char* cause);
     /// The process must have a difference().
     [[nodiscard]] trust::Report trustReport() const;
+    [[nodiscard]] const trace::TrustControl& trustControl() const { return m_control->trust; }
     /// Set if the process may differ from the live run.
     [[nodiscard]] std::optional<trace::Difference> difference() const;
 

@@ -6,9 +6,8 @@ namespace stopline::seek {
 
 bool UnsetMessages::explain(const trust::Report& report, std::chrono::nanoseconds time) {
     constexpr std::uint8_t kFill = 0xa5;
-    // With threads, another replay says nothing about those of the report.
     if (report.doubt.sign != trust::Sign::OtherData || report.doubt.site == 0 ||
-        report.has(trust::Sign::Omission) || report.hasThreads || m_inquiry.control.alone != 0) {
+        report.has(trust::Sign::Omission) || m_inquiry.control.alone != 0) {
         return false;
     }
     bool hasUnsetBytes = false;
