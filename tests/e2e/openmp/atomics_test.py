@@ -13,11 +13,16 @@ from checkpoint_case import MPI, NO_RERUN, Case, job, values  # noqa: E402
 SOURCES = Path(__file__).resolve().parent / "programs"
 RECORD = ("record", "--data=all", "-o", "run.stopline")
 FIXED = ("-fno-pie", "-no-pie")
+BUSY = "has an atomic operation that ran too often for its order to be logged"
 OFTEN = ("--checkpoint-interval", "6events")
 
 
 def line(marker):
     return Path(checkpoint_case.line(f"{marker} ", str(SOURCES / "atomics.c"))).name
+
+
+def differences(output):
+    return [BUSY if BUSY in text else text for text in output.splitlines() if "differ" in text]
 
 
 class Tests(Case):
@@ -28,22 +33,16 @@ class Tests(Case):
                         "-o", self.folder / output], env=os.environ | compilers, check=True, timeout=120)
         return job(self.folder / output, ranks=1)
 
-    def expect_no_difference(self, output, command):
-        """Only the modes with a busy instruction may warn of it."""
-        is_busy = "hot" in command
-        self.assertEqual([text for text in output.splitlines()
-                          if "differ" in text and not (is_busy and "ran too often for its order" in text)], [])
-
     def debug(self, verbs, *command):
         output = self.script(verbs, *NO_RERUN, *command)
-        self.expect_no_difference(output, command)
+        self.assertNotIn("differ", output)
         return output
 
-    def expect_same_alone(self, *command):
+    def expect_same_alone(self, *command, warnings=()):
         digest = re.search(r"^digest .*\n", self.stopline(*RECORD, *command), re.M)[0]
         alone = self.stopline("replay", "run.stopline", "--rank", 0)
         self.assertIn(digest, alone)
-        self.expect_no_difference(alone, command)
+        self.assertEqual(differences(alone), list(warnings), alone)
         return alone
 
     def expect_exact(self, *command):
@@ -97,7 +96,13 @@ class Tests(Case):
     def test_hot_site(self):
         """Only the busy place is given up. All of its steps would take 61 MiB."""
         command = (*self.build("atomics.c", "-O2"), "hot")
-        self.assertIn("busy 2000000,", self.expect_exact(*command))
+        self.assertIn("busy 2000000,", self.expect_same_alone(*command, warnings=[BUSY]))
+        # The order of a floating-point sum can change its result, so only the time before it has no warning.
+        early, late = self.script("run; wait exited; point 0 3 before; go nearest; ranks; present; rollback; "
+                                  "verify all 0", *NO_RERUN, *command).split("> present")
+        self.assertEqual((differences(early), differences(late)), ([], [BUSY, BUSY]), early + late)
+        self.assertIn(f"{BUSY} ({line('HOT')})", late)
+        self.assertIn("[0] is verified between event 0 and the exit\n", late)
         self.assertRegex(self.debug("run; wait exited; checkpoints 0", *command), r"; log \d(\.\d+)? MiB")
 
     def test_busy_sites_get_their_instructions_back(self):
@@ -108,7 +113,7 @@ class Tests(Case):
 
     def test_mutexes_keep_their_order_without_that_of_atomics(self):
         command = self.build("atomics.cpp", "-O2")
-        self.expect_same_alone(*command, "hot")
+        self.expect_same_alone(*command, "hot", warnings=[BUSY])
         self.expect_same_alone(*command, "astray")
 
     def test_effects_and_switch(self):

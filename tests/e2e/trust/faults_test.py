@@ -19,30 +19,24 @@ class Tests(TrustCase):
         (self.folder / "random.c").write_text(program.text)
         self.build(self.folder / "random.c", program.level, "-fopenmp")
         end = f"break {self.at('AFTER')}; run; wait" if program.ending == "normal" else "run; wait stopped 0; -pause"
+        more = "" if program.is_faulty else "; -verify all 0"
         got = self.replies(f"{end}; focus 0; ranks; -values used at {self.at('TELL')} rank 0; -reverse-next; "
-                           "-verify all 0")
-        values, step, verify = got["values"], got["reverse-next"], got["verify"]
-        is_true = visits(values) == list(array.array("i", (self.folder / "truth").read_bytes()))
+                           f"-goto-visit 2 rank 0; -print used{more}")
+        values, step = got["values"], got["reverse-next"]
+        truth = list(array.array("i", (self.folder / "truth").read_bytes()))
+        is_true = visits(values) == truth and got["print"]["text"] == [f"[0] used = {truth[1]}"]
         if not program.is_faulty:
-            self.expect_no_doubt(values, step, verify)
-            self.assertTrue(is_true and step["ok"] and verify["ok"], self.output)
+            self.expect_no_doubt(values, step, got["print"], got["verify"])
+            self.assertTrue(is_true and step["ok"] and got["verify"]["ok"], self.output)
             self.assertNotRegex(self.output, "may differ|may not be exact")
-        # Only the comparison of the variables, which follows an answer, shows these two.
-        shows_later = program.kind in ("threads", "unset") and not verify["ok"]
-        # That comparison has a replay of its own, in which a race can end as it did live.
-        has_note = program.kind == "threads" and "whose races a replay does not repeat" in str(values["text"])
-        self.assertTrue(is_true or is_doubted(values) or shows_later or has_note, self.output)
+        self.assertTrue(is_true or is_doubted(values), f"{truth}\n{self.output}")
         if step["ok"] and program.ending != "normal" and program.level == "-O0":
             live, past = (reply["data"]["ranks"][0]["location"]["line"] for reply in (got["ranks"], step))
             self.assertIn(past, (live, self.line("if (sum &")), self.output)
-        if is_true:
-            return "true"
-        if is_doubted(values):
-            return "doubted"
-        return "doubted by verify" if shows_later else "only the note on threads"
+        return "true" if is_true else "doubted"
 
     def test_seeds(self):
-        first, last = map(int, os.environ.get("FAULT_SEEDS", "1-16").split("-"))
+        first, last = map(int, os.environ.get("FAULT_SEEDS", "1-20").split("-"))
         for seed in range(first, last + 1):
             program = FaultyProgram(seed)
             with self.subTest(seed=seed, kind=program.kind, faulty=program.is_faulty, ending=program.ending):

@@ -14,14 +14,25 @@ FRAME = """#include <assert.h>
 enum {{ N = {size}, AT = {index} }};
 int rank, out[N];
 volatile int used, sum;
+int tickets;
 __attribute__((noinline)) void tell(int file) {{
     int value = used; /* TELL */
     syscall(SYS_write, file, &value, sizeof value);
 }}
 __attribute__((noinline)) int local(int step, int sets) {{
-    volatile int values[64];
-    if (sets) values[AT % 64] = step;
-    return values[AT % 64];
+    volatile int values[{frame}];
+    unsigned mixed = 0;
+    for (int i = {slot}; i < {frame}; i++) {{
+        if (sets) values[i] = step;
+        mixed += values[i];
+    }}
+    return mixed;
+}}
+__attribute__((noinline)) int padded(int step, int sets) {{
+    struct {{ char kind; long value; }} items[40];
+    for (int i = 0; i < 40; i++) items[i].kind = 'a', items[i].value = i;
+    MPI_Bcast(items, sizeof items, MPI_BYTE, 0, MPI_COMM_WORLD);
+    return items[step].value + local(step, sets);
 }}
 int main(int argc, char **argv) {{
     int level, unit, *cells;
@@ -54,7 +65,7 @@ int main(int argc, char **argv) {{
 ENDINGS = {"normal": "sum++", "assert": "assert(argc == 0)", "abort": "MPI_Abort(all, __LINE__)",
            "exit": "exit(__LINE__)", "crash": "*(volatile int *)argv[argc] = __LINE__",
            "error": "MPI_Send(out, 1, MPI_INT, __LINE__, 0, all)"}
-KINDS = ("receive", "persistent", "strided", "collective", "get", "window", "threads", "unset")
+KINDS = ("receive", "persistent", "strided", "collective", "get", "window", "threads", "unset", "padding", "atomics")
 WAIT, BARRIER = "MPI_Wait(&request, MPI_STATUS_IGNORE);", "MPI_Barrier(all);"
 
 
@@ -68,7 +79,9 @@ class FaultyProgram:
         self.setup = self.cleanup = ""
         size = self.random.choice([1, 7, 300, 20000])
         body = "\n        ".join(getattr(self, self.kind)())
+        frame = self.random.choice([4, 64, 200])
         self.text = FRAME.format(
+            frame=frame, slot=self.random.randrange(frame),
             size=size, index=self.random.randrange(size), steps=self.random.randint(2, 12), body=body,
             buffer=self.random.choice(["static int in[2 * N]", "int in[2 * N] = {0}", "int *in = calloc(2 * N, 4)"]),
             fill=self.random.choice(["out[AT]", "for (int i = 0; i < N; i++) out[i]"]),
@@ -117,3 +130,13 @@ class FaultyProgram:
 
     def unset(self):
         return [BARRIER, f"used = local(step, {'step % 2' if self.is_faulty else 1});"]
+
+    def padding(self):
+        return [BARRIER, f"used = padded(step, {0 if self.is_faulty else 1});"]
+
+    def atomics(self):
+        """The order of the tickets is logged. That of the busy counter has no effect."""
+        return ["used = 0;", "#pragma omp parallel for num_threads(2) if (rank == 0)", "for (int i = 0; i < 6; i++) {",
+                "int mine; syscall(SYS_sched_yield);", "" if self.is_faulty else "#pragma omp atomic capture",
+                "mine = tickets++;", "for (int k = 0; k < 8000; k++)", "#pragma omp atomic", "used += mine * i; }",
+                BARRIER]

@@ -1,4 +1,5 @@
 """Timing bugs, omissions of the data log, and the field `trust`."""
+import re
 import subprocess
 import unittest
 
@@ -97,6 +98,41 @@ class Tests(TrustCase):
         self.assertIn("reduction operator add", "\n".join(got["origin"]["text"]))
         self.assertNotIn("operator add", str(got["when"]))
 
+    def test_breakpoint_in_an_operator(self):
+        self.build("operator_never_runs.c")
+        inside, outside = f"break {self.at('merges++')}", f"break {self.at('MPI_Allreduce')}"
+        for verbs in f"{inside}; rollback; rollback; {outside}", f"rollback; rollback; {inside}; {outside}":
+            self.replies(f"{self.to_end()}; {verbs}; continue; wait")
+            self.assertEqual(re.findall(r"Breakpoint (.) cannot stop .* operator (\w+)", self.output), [("2", "add")])
+
+    def test_data_race(self):
+        self.build("quiet_race.c", "-fopenmp")
+        verbs = f"{self.to_end()}; values count at {self.at('MPI_Barrier')}; -verify all"
+        got = self.replies(verbs, ranks=1)
+        for verb in "values", "verify":
+            self.expect_doubt(got[verb], "incomplete", "has a data race on `count`", "count++")
+        self.assertNotIn("data race", self.script(verbs, "--serial-threads", *job("./app", ranks=1)))
+
+    def test_unset_variable(self):
+        self.build("unset_local.c")
+        place = self.at("return used")
+        got = self.replies(f"{self.to_end()}; values used at {place}; when step == 3 at {place}", ranks=1)
+        self.expect_doubt(got["values"], "incomplete", "visit 3, which depends on an unset stack", "return used")
+        self.expect_no_doubt(got["when"])
+
+    def test_opencl(self):
+        try:
+            self.build("opencl_ring.c", "-lOpenCL")
+        except subprocess.CalledProcessError:
+            self.skipTest("OpenCL is not installed")
+        self.environment["POCL_CACHE_DIR"] = str(self.folder / "kernels")
+        subprocess.run(list(map(str, job("./app"))), cwd=self.folder, env=self.environment, check=True, timeout=300)
+        got = self.replies(f"break {self.at('printf(')} if step == 150; run; wait; origin u[0] rank 0; operand auto; "
+                           "verify all")
+        self.assertIn("written by _pocl_kernel_grow", str(got["operand"]["text"]))
+        self.assertNotRegex(self.output, "has failed|not be exact")
+        self.assertEqual(got["verify"]["data"]["trust"], {"state": "verified"})
+
     def test_extension_ends_the_log(self):
         try:
             self.build("unknown_mpi_function.c")
@@ -173,10 +209,11 @@ class Tests(TrustCase):
         self.record("./app", "padding", ranks=1)
         self.assertIn("sends other data", self.stopline("replay", "run.stopline", "--rank", 0, code=None))
         self.assertEqual(self.stopline("verify", "run.stopline"), "[0] is verified at MPI_Finalize\n")
-        got = self.replies(f"{self.to_end()}; values argc at {self.at('AFTER')}; verify all; rollback; verify",
+        got = self.replies(f"{self.to_end()}; values argc at {self.at('AFTER')}; rollback; ranks; verify all",
                            "padding", ranks=1)
-        self.expect_no_doubt(got["values"], got["verify"])
+        self.expect_no_doubt(got["values"], got["rollback"], got["verify"])
         self.assertEqual(got["values"]["data"]["notes"], [])
+        self.assertNotIn("differ", self.output)
 
     def test_python_recording(self):
         self.record(self.python(), SOURCES / "sends.py", ranks=1)
