@@ -205,7 +205,8 @@ Task<QJsonObject> Variables::describe(Context& c, RankFrame frame, mi::ValueTree
         object[u"variablesReference"] = add({.frame = frame, .node = node, .length = length});
         if (length > 0) {
             object[u"indexedVariables"] = length;
-            object[u"value"] = u"[%1]"_s.arg(length);
+            const bool hasSummary = whole && !frame.id.interpreted() && value.value.contains(u" {");
+            object[u"value"] = hasSummary ? value.value : u"[%1]"_s.arg(length);
         } else if (value.value == kNoPreview && !frame.id.interpreted()) {
             const QString preview = co_await previewOf(c, frame.rank, value.handle);
             object[u"value"] = preview;

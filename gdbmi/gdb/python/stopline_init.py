@@ -13,7 +13,7 @@ os.environ.pop("LD_PRELOAD", None)  # libstopline-gdb.so is not for the programs
 _CALLED = {
     "commands": "expressions.commands", "rewriting": "stops.rewriting", "scopes": "expressions.scopes",
     "statement_order": "frames.statement_order", "line_values": "searches.line_values",
-    "bad_operands": "searches.bad_operands", "scalars": "values.scalars",
+    "bad_operands": "searches.bad_operands", "scalars": "values.scalars", "summaries": "values.summaries",
     "arrays": "values.arrays", "breakpoints": "stops.breakpoints", "calls": "searches.calls", "copies": "stops.copies",
     "edits": "values.edits", "evaluation": "expressions.evaluation", "fortran": "values.fortran",
     "history": "values.history", "optimised": "values.optimised", "origin": "searches.origin",
@@ -22,7 +22,7 @@ _CALLED = {
 # The functions and modules that only read, with a factor for their time limit. Some search all symbols.
 _READING = {"fortran": 8, "evaluation": 8, "arrays": 8, "scopes": 8, "statement_order": 8, "optimised": 1,
             "line_values": 1, "bad_operands": 1, ("fortran", "variables"): 1, ("evaluation", "corrected_variables"): 1,
-            "scalars": 1}
+            "scalars": 1, "summaries": 1}
 _LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 

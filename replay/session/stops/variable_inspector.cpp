@@ -11,6 +11,7 @@
 #include "replay/session/language/value_doubt.h"
 #include "replay/session/stops/assignment_log.h"
 #include "replay/session/stops/kept_value_doubts.h"
+#include "replay/session/stops/part_summaries.h"
 #include "replay/session/stops/peeker.h"
 #include "replay/session/stops/unknown_names.h"
 
@@ -35,6 +36,15 @@ std::function<void(QVector<T>)> withHandlesOf(const RankProcess& process, const 
             one.handle = keeper + u'/' + one.handle;
         }
         handler(values);
+    };
+}
+
+template <typename T, typename Step>
+std::function<void(QVector<T>)> withSummaries(const RankProcess& process, Step step,
+                                              const ResultHandler<QVector<T>>& handler) {
+    return [summaries = QPointer(&PartSummaries::of(*process.gdb())), step,
+            done = withHandlesOf<T>(process, handler)](const QVector<T>& values) {
+        summaries ? (*summaries.*step)(values, done) : done(values);
     };
 }
 
@@ -73,7 +83,7 @@ void collectChanges(RankProcess* process, QVector<const Language*> left,
                     const ResultHandler<QVector<mi::ValueChange>>& handler) {
     if (left.isEmpty()) {
         KeptValueDoubts::of(*process->gdb())
-            .markChanges(found, withHandlesOf<mi::ValueChange>(*process, handler));
+            .markChanges(found, withSummaries(*process, &PartSummaries::update, handler));
         return;
     }
     const Language* language = left.takeFirst();
@@ -331,7 +341,8 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
     }
     const auto listed = [process, handler, whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
         answer ? KeptValueDoubts::of(*process->gdb())
-                     .markParts(whole, answer.value(), withHandlesOf<mi::ValueTree>(*process, handler))
+                     .markParts(whole, answer.value(),
+                                withSummaries(*process, &PartSummaries::describe, handler))
                : handler(answer);
     };
     languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
@@ -352,6 +363,7 @@ void VariableInspector::closeValue(RankId rank, const QString& handle) {
             process != nullptr && !process->ended() ? gdbNameOf(*process, handle) : std::nullopt) {
         languageOfHandle(*name).close({*process->gdb(), {}}, *name);
         KeptValueDoubts::of(*process->gdb()).close(*name);
+        PartSummaries::of(*process->gdb()).close(*name);
     }
 }
 

@@ -1,0 +1,111 @@
+"""Short texts for the members and elements that gdb's variable objects show as {...} or [5].
+
+Python has no access to a variable object, but gdb passes each new value of one to its visualizer.
+"""
+import contextlib
+import itertools
+import re
+from typing import Any, Callable, Dict, Iterable, Iterator
+
+import gdb  # type: ignore
+
+_MOST_PARTS = 4
+_MOST_LEVELS = 2
+_LONGEST_SCALAR = 40
+_ELLIPSIS = "..."
+
+_values: Dict[str, Any] = {}
+
+
+def observer(handle: str) -> Callable[[Any], Any]:
+    def visualizer(value: Any) -> Any:
+        _values[handle] = value
+        return gdb.default_visualizer(value)
+    return visualizer
+
+
+def _braced(parts: Iterable[str], level: int) -> str:
+    if level >= _MOST_LEVELS:
+        return "{...}"
+    first = list(itertools.islice(parts, _MOST_PARTS + 1))
+    return "{" + ", ".join(first[:_MOST_PARTS] + [_ELLIPSIS] * (len(first) > _MOST_PARTS)) + "}"
+
+
+def _is_array(value: Any) -> bool:
+    return bool(value.type.strip_typedefs().code == gdb.TYPE_CODE_ARRAY)
+
+
+def _elements(array: Any) -> Iterator[Any]:
+    low, high = array.type.strip_typedefs().range()
+    for index in range(low, high + 1):
+        element = array[index]
+        yield from _elements(element) if _is_array(element) else [element]
+
+
+def _of_array(value: Any, level: int) -> str:
+    kind, ranges = value.type.strip_typedefs(), []
+    name = str(kind)
+    if re.search(r"\(:[,:]*\)$", name):  # it is not allocated or associated
+        return str(value)
+    while kind.code == gdb.TYPE_CODE_ARRAY:
+        ranges.append(kind.range())
+        kind = kind.target().strip_typedefs()
+    if name.endswith(")") and "[" not in name:
+        bounds = "(" + ",".join(f"{low}:{high}" for low, high in reversed(ranges)) + ")"
+    elif kind.name == "char" and len(ranges) == 1:
+        return str(value.format_string(max_elements=_LONGEST_SCALAR))
+    else:
+        bounds = "".join(f"[{high + 1}]" for _, high in ranges)
+    return f"{bounds} {_braced((summary(one, level + 1) for one in _elements(value)), level)}"
+
+
+def _of_container(printer: Any, level: int) -> str:
+    title = printer.to_string() if hasattr(printer, "to_string") else None
+    size = re.search(r"(?:of length|with) (-?\d+)", title) if isinstance(title, str) else None
+    parts: Iterator[str] = (summary(part, level + 1) for _, part in printer.children())
+    if hasattr(printer, "display_hint") and printer.display_hint() == "map":
+        parts = (f"{key}: {part}" for key, part in zip(parts, parts))
+    return (f"[{size[1]}] " if size else "") + _braced(parts, level)
+
+
+def _members(value: Any, level: int) -> Iterator[str]:
+    for field in value.type.strip_typedefs().fields():
+        if field.artificial or not hasattr(field, "bitpos"):
+            continue
+        if field.is_base_class:
+            yield from _members(value.cast(field.type), level)
+        else:
+            yield (f"{field.name} = " if field.name else "") + summary(value[field], level + 1)
+
+
+def summary(value: Any, level: int = 0) -> str:
+    if not isinstance(value, gdb.Value):
+        return str(value)
+    kind = value.type.strip_typedefs()
+    if kind.code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
+        return summary(value.referenced_value(), level)
+    printer = gdb.default_visualizer(value)
+    if hasattr(printer, "children"):
+        return _of_container(printer, level)
+    if printer is None and _is_array(value):
+        return _of_array(value, level)
+    if printer is None and kind.code in (gdb.TYPE_CODE_STRUCT, gdb.TYPE_CODE_UNION):
+        names = [field.name for field in kind.fields()]
+        if names == ["_M_elems"]:  # std::array
+            return summary(value["_M_elems"], level)
+        if names == ["_data", "_vptr"]:  # a polymorphic object of gfortran
+            data = value["_data"]
+            is_pointer = data.type.code == gdb.TYPE_CODE_PTR and int(data) != 0
+            return summary(data.dereference() if is_pointer else data, level)
+        return _braced(_members(value, level), level)
+    return str(value.format_string(max_elements=_LONGEST_SCALAR))
+
+
+def take(*handles: str) -> Dict[str, str]:
+    """The texts of those handles that have got a value since the last call, and can be read."""
+    found = {}
+    for handle in handles:
+        if handle in _values:
+            with contextlib.suppress(Exception):  # a printer can raise anything for an object that is not set
+                found[handle] = summary(_values.pop(handle))
+    return found
