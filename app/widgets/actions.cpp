@@ -229,7 +229,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
         m_commands->start(m_session.ranks().jobExists() ? QStringLiteral("continue") : QStringLiteral("run"));
     });
     bind(pause, "pause", Verb::Pause);
-    bind(stepOver, "step over", Verb::StepOver);
+    bind(stepOver, "step frame", Verb::StepOver);
     bind(stepInto, "step into", Verb::StepInto);
     bind(stepOut, "step out", Verb::StepOut);
     bind(kill, "kill", Verb::Kill);

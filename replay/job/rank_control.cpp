@@ -180,7 +180,7 @@ void RankProcess::finishToUser(Plan then) {
         if (ended()) {
             return;
         }
-        const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
+        const mi::Frame* frame = frames ? StatementFrames::of(*this).takeStepFrame(frames.value()) : nullptr;
         if (frame != nullptr && frame->interpreted) {
             stepInPython(*this, then == Plan::FinishThenNext ? Verb::StepOver : Verb::StepInto, 0, m_stepDepth);
             return;

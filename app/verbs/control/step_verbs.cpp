@@ -66,10 +66,14 @@ void reportReturnedValues(Context& c) {
 Task<> stepVerb(Context& c) {
     const Verb kind = stepKind(c);
     const bool counted = lacksDirection(c.line);
-    if (!counted && kind == Verb::StepOver && c.line.words.first() != u"over") {
+    const bool inFrame = c.line.words.value(0) == u"frame";
+    if (!counted && !inFrame && kind == Verb::StepOver && c.line.words.first() != u"over") {
         co_return failure(u"step over, into or out, not `%1`"_s.arg(c.line.words.first()));
     }
     const int count = co_await readStepCount(c.line.words.mid(counted ? 0 : 1));
+    if (!inFrame) {
+        c.session.inspector().selectFrame(c.session.ranks().shownRank(), std::nullopt);
+    }
     const auto step = [&c, kind] {
         kind == Verb::StepInto  ? c.session.control().stepInto()
         : kind == Verb::StepOut ? c.session.control().stepOut()
@@ -160,7 +164,10 @@ Task<> leaveLoop(Context& c) {
         c.session.ranks().setShownRank(shown);
     };
     const auto restoration = qScopeGuard(restore);
-    const auto step = [&c] { c.session.control().stepOver(); };
+    const auto step = [&c] {
+        c.session.inspector().selectFrame(c.session.ranks().shownRank(), std::nullopt);
+        c.session.control().stepOver();
+    };
     for (int steps = 1;; ++steps) {
         co_await repeatStep(c, 1, step);
         if (!stepWasComplete(c)) {
@@ -188,12 +195,12 @@ Task<> untilVerb(Context& c) {
 } // namespace
 
 void addStepVerbs(Registry& registry) {
-    registry.add({.usage = u"step [over|into|out] [N]",
-                  .help = u"one source line, or N; waits",
+    registry.add({.usage = u"step [over|into|out|frame] [N]",
+                  .help = u"one source line, or N; `frame` goes over the line of the selected frame; waits",
                   .example = u"step into",
                   .unlikeGdb = {u"`step` goes over calls. `s` and `step into` enter them.", lacksDirection},
                   .aliases = {{u"n", u"over"}, {u"next", u"over"}, {u"s", u"into"}, {u"finish", u"out"}},
-                  .arguments = {arg::optional(arg::Word, u"over|into|out"), arg::optional(arg::Word)},
+                  .arguments = {arg::optional(arg::Word, u"over|into|out|frame"), arg::optional(arg::Word)},
                   .spelling = Spelling::Keywords,
                   .waits = true,
                   .repeatable = alwaysRepeatable,

@@ -142,6 +142,22 @@ void StatementFrames::beginStep(std::optional<mi::Resume> how, int line) {
     m_repeats = m_repeatsInside = 0;
 }
 
+const mi::Frame* StatementFrames::takeStepFrame(const QVector<mi::Frame>& frames) {
+    const std::optional<mi::Frame> caller = std::exchange(m_caller, {});
+    const mi::Frame* found = nullptr;
+    for (const mi::Frame& frame : frames) {
+        const bool isSame =
+            caller && frame.function == caller->function && frame.fullName == caller->fullName;
+        // Another rank can have it at another level.
+        if (isSame && frame.line > 0 && !frame.interpreted && !isLibraryFrame(frame) &&
+            (found == nullptr || frame.level <= caller->level)) {
+            found = &frame;
+            m_stepLine = frame.line;
+        }
+    }
+    return found != nullptr ? found : innermostUserFrame(frames);
+}
+
 StatementFrames::Onward StatementFrames::afterStep(const mi::Frame& top) {
     constexpr int kMostRepeats = 200; // a loop on one line would take minutes
     m_expected = {};

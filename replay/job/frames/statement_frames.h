@@ -41,6 +41,10 @@ class StatementFrames : public QObject {
 
     /// `how` is Next or Step, or nothing for a command that is never repeated.
     void beginStep(std::optional<mi::Resume> how, int line);
+    /// The next Step Over belongs to this caller, if the stack has it.
+    void stepIn(const std::optional<mi::Frame>& caller) { m_caller = caller; }
+    /// The frame in which a step begins. It points into `frames`, or is null.
+    [[nodiscard]] const mi::Frame* takeStepFrame(const QVector<mi::Frame>& frames);
     [[nodiscard]] std::optional<mi::Resume> step() const { return m_step; }
     [[nodiscard]] Onward afterStep(const mi::Frame& top);
     /// After an InlinedStep to the first instruction of an inlined call, shows that call. False elsewhere.
@@ -63,6 +67,7 @@ class StatementFrames : public QObject {
     std::map<int, int> m_breakpointLines; ///< by gdb's number
     std::pair<quint64, int> m_expected;
     std::optional<mi::Resume> m_step;
+    std::optional<mi::Frame> m_caller;
     int m_stepLine = 0;
     int m_repeats = 0;
     int m_repeatsInside = 0; ///< the latest ones that ended in passed frames

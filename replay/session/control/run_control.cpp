@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/python_frames.h"
+#include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/rewind_control.h"
@@ -32,7 +33,8 @@ RunControl::RunControl(Core& core, StopSystem& stops, const VerbRules& rules, Re
                        PastRunner& past)
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
       m_focus(core.focus), m_targets(stops.targets), m_tracker(stops.tracker), m_runToLine(stops.runToLine),
-      m_starter(stops.starter), m_rules(rules), m_operation(operation), m_past(past) {}
+      m_starter(stops.starter), m_rules(rules), m_operation(operation), m_past(past),
+      m_inspector(stops.inspector) {}
 
 void RunControl::continueRun() {
     resumeCommand(Verb::Continue, [](RankProcess* rank) { rank->letGo(); });
@@ -52,7 +54,12 @@ void RunControl::pause() {
 }
 
 void RunControl::stepOver() {
-    resumeCommand(Verb::StepOver, [](RankProcess* rank) { rank->step(Verb::StepOver); });
+    resumeCommand(Verb::StepOver, [caller = m_inspector.selectedFrame(m_focus.shown())](RankProcess* rank) {
+        if (rank->stopped()) {
+            StatementFrames::of(*rank).stepIn(caller);
+            rank->step(Verb::StepOver);
+        }
+    });
 }
 
 void RunControl::stepInto() {

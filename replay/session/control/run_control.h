@@ -13,6 +13,7 @@ namespace stopline::replay {
 
 class CommandTracker;
 struct Core;
+class InspectorApi;
 class Notices;
 class PastRunner;
 class RankFocus;
@@ -63,6 +64,7 @@ class RunControl : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     PastRunner& m_past;
+    const InspectorApi& m_inspector;
 };
 
 } // namespace stopline::replay

@@ -40,7 +40,7 @@ class PaletteTest : public WindowFixture {
         QTest::addColumn<QString>("text");
         QTest::addColumn<QString>("first");
         QTest::newRow("verb") << "step"
-                              << "step [over|into|out] [N]";
+                              << "step [over|into|out|frame] [N]";
         QTest::newRow("alias") << "n"
                                << "n";
         QTest::newRow("menu item") << "reset"
