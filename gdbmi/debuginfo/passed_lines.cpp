@@ -4,7 +4,10 @@
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/statements.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <dwarf.h>
+#include <sstream>
 
 namespace stopline::debuginfo {
 
@@ -17,12 +20,26 @@ bool isRegionBody(Dwarf_Die function) {
     return (symbol != nullptr ? symbol : nameOf(function)).find(".omp_outlined") != std::string_view::npos;
 }
 
+/// Each with a slash at both ends.
+std::vector<std::string> libraryFoldersOfUser() {
+    const char* setting = std::getenv("STOPLINE_LIBRARY_CODE");
+    std::istringstream list(setting != nullptr ? setting : "");
+    std::vector<std::string> folders;
+    for (std::string one; std::getline(list, one, ':');) {
+        if (const std::size_t first = one.find_first_not_of('/'); first != std::string::npos) {
+            folders.push_back('/' + one.substr(first, one.find_last_not_of('/') + 1 - first) + '/');
+        }
+    }
+    return folders;
+}
+
 } // namespace
 
 bool isLibrarySource(std::string_view path) {
+    static const std::vector<std::string> marked = libraryFoldersOfUser();
     const auto has = [path](std::string_view part) { return path.find(part) != std::string_view::npos; };
     return path.starts_with("/usr/include/") || path.starts_with("/usr/lib/") || has("/include/c++/") ||
-           has("/lib/gcc/") || has("/lib/clang/") || has("/Eigen/src/");
+           has("/lib/gcc/") || has("/lib/clang/") || has("/Eigen/src/") || std::ranges::any_of(marked, has);
 }
 
 std::string definingFile(Dwarf_Die function, Dwarf_Die* root) {
