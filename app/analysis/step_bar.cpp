@@ -65,7 +65,10 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
             }
         });
     }
-    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] { moveTo(0); });
+    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
+        m_loopPlace.clear();
+        moveTo(0);
+    });
     refresh();
 }
 
@@ -83,7 +86,29 @@ void StepBar::refresh() {
         return;
     }
     TimeSteps::of(m_session).update(m_look->rank());
+    // The banner and the chains show the steps of other ranks.
+    constexpr int kMostRanks = 8;
+    for (int rank = 0; m_session.ranks().rankCount() <= kMostRanks && rank < m_session.ranks().rankCount();
+         ++rank) {
+        if (m_session.ranks().rank(m_look->rank()).past) {
+            TimeSteps::of(m_session).update(RankId(rank));
+        }
+    }
     present();
+}
+
+void StepBar::announceLoop() {
+    const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
+    if (loop == nullptr || loop->lastLine == 0) {
+        return;
+    }
+    const QString before = std::exchange(m_loopPlace, lineText(loop->place));
+    if (!before.isEmpty() && before != m_loopPlace) {
+        emit m_session.events()->message(
+            Severity::Info,
+            tr("The time step now counts the loop at %1, not that at %2.").arg(m_loopPlace, before),
+            tr("Click the count beside the slider to choose."));
+    }
 }
 
 void StepBar::present() {
@@ -92,16 +117,18 @@ void StepBar::present() {
     if (m_slider->isSliderDown() || m_wanted != 0 || !m_session.control().operation().isEmpty()) {
         return;
     }
-    const int count = loop != nullptr ? int(loop->steps->count()) : 0;
+    const int count = int(steps.countOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
     const int step = int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
     const QSignalBlocker quietSlider(m_slider);
     const QSignalBlocker quietNumber(m_number);
     setEnabled(!steps.loops(m_look->rank()).empty());
     m_slider->setEnabled(loop != nullptr);
     m_number->setEnabled(loop != nullptr);
-    m_loops->setText(loop != nullptr              ? tr("of %L1").arg(count)
-                     : steps.busy(m_look->rank()) ? tr("of …")
-                                                  : tr("none"));
+    const bool counts =
+        steps.busy(m_look->rank()) && m_session.ranks().rank(m_look->rank()).phase != RankPhase::Running;
+    const QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("none");
+    m_loops->setText(counts ? tr("of …") : total);
+    announceLoop();
     m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
     const int shown = step <= count ? step : 0;
     if (m_number->maximum() != count ||

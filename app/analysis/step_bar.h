@@ -21,6 +21,7 @@ class StepBar : public QWidget {
   private:
     void refresh();
     void present();
+    void announceLoop();
     void fillMenu();
     void moveTo(int number);
 
@@ -30,7 +31,8 @@ class StepBar : public QWidget {
     QSpinBox* m_number = new QSpinBox(this);
     QToolButton* m_loops = new QToolButton(this);
     QTimer m_due{this};
-    int m_wanted = 0; ///< the step that was chosen during a move
+    QString m_loopPlace; ///< of the last loop of the source that was shown
+    int m_wanted = 0;    ///< the step that was chosen during a move
 };
 
 } // namespace stopline::app

@@ -73,6 +73,27 @@ QString debugBuildText(PastBanner::Access session, QVector<RankId> ranks) {
                : text + PastBanner::tr(" Also in a debug build: %1.").arg(replay::rankListText(ranks));
 }
 
+/// Empty if all ranks in the past may be in the step of the shown one.
+QString otherStepsText(PastBanner::Access session, RankId shown, std::uint32_t step) {
+    constexpr std::size_t kMostSteps = 2;
+    std::map<QString, QVector<RankId>> others;
+    for (int number = 0; number < session.ranks().rankCount(); ++number) {
+        const replay::RankView view = session.ranks().rank(RankId(number));
+        const QString own =
+            replay::TimeSteps::of(session).numberText(view.rank, view.place.event, view.location);
+        if (view.past && view.rank != shown && !own.split(u'–').contains(QString::number(step))) {
+            others[own] << view.rank;
+        }
+    }
+    QString text = others.empty() ? QString() : PastBanner::tr(" on rank %1").arg(rankText(shown));
+    for (const auto& [own, ranks] : others) {
+        if (!own.isEmpty() && others.size() <= kMostSteps) {
+            text += PastBanner::tr(", %1 on %2").arg(own, replay::rankListText(ranks));
+        }
+    }
+    return text;
+}
+
 } // namespace
 
 PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidget* parent)
@@ -123,8 +144,11 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
 QString PastBanner::momentText() const {
     const replay::RankView view = m_session.ranks().rank(m_look->rank());
     const replay::TimeSteps& steps = replay::TimeSteps::of(m_session);
-    const QString step = steps.text(view.rank, steps.stepOf(view, m_look->frames()));
-    QString text = step.isEmpty() || !view.past ? QString() : tr(", %1").arg(step);
+    const QString step = steps.textOf(view, m_look->frames());
+    QString text = step.isEmpty() || !view.past
+                       ? QString()
+                       : tr(", %1").arg(step) +
+                             otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->frames()));
     for (const replay::UserBookmark& one : m_session.saving().bookmarks()) {
         if (one.shown == view.rank && one.where == replay::lineText(view.location) &&
             one.targets.at(std::size_t(view.rank.value())).place == view.place) {

@@ -1,5 +1,7 @@
 #include "app/panels/output/future_output.h"
 
+#include "replay/session/steps/time_steps.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -69,8 +71,23 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
         co_return m_arrivals[std::size_t(index)] <= view.place.event;
     }
     const seek::Spot& spot = known->second;
+    // Between two calls, the end of a time step comes before the beginning of the next one.
+    const QString file = QString::fromStdString(spot.file);
+    const StepLoop* loop = TimeSteps::of(m_session).chosen(line.rank);
+    const auto orderOf = [&](int number) {
+        return std::pair(loop != nullptr && loop->holds(file, spot.line) && loop->holds(file, number) &&
+                             number <= loop->callLines.first,
+                         number);
+    };
+    const auto nameOf = [](const QString& function) {
+        return function.section(u'(', 0, 0).section(u':', -1);
+    };
+    const bool inOneFunction =
+        file == view.location.file &&
+        (nameOf(QString::fromStdString(spot.function)) == nameOf(view.location.function) ||
+         (loop != nullptr && loop->holds(file, spot.line) && loop->holds(file, view.location.line)));
     const bool comesNext =
-        QString::fromStdString(spot.file) == view.location.file && spot.line > view.location.line;
+        view.why == StopWhy::Stopline || (inOneFunction && orderOf(spot.line) > orderOf(view.location.line));
     co_return spot.event < view.place.event.value() || (spot.event == view.place.event.value() && !comesNext);
 }
 

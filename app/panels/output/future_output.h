@@ -15,7 +15,8 @@ namespace stopline::app {
 /// line was printed. In a long one they would hold up the user's searches, so the line's arrival counts.
 class FutureOutput {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::RecordingApi, replay::SearchApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::RecordingApi, replay::SearchApi,
+                                replay::CheckpointApi>;
 
     FutureOutput(Access session, const OutputLog& log, std::function<void()> changed)
         : m_session(session), m_log(log), m_changed(std::move(changed)) {}

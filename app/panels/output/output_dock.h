@@ -22,7 +22,7 @@ class OutputDock : public QDockWidget {
     Q_OBJECT
   public:
     using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::JobApi, replay::SearchApi,
-                                replay::ControlApi, replay::RecordingApi>;
+                                replay::ControlApi, replay::RecordingApi, replay::CheckpointApi>;
 
     OutputDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] OutputLog* log() const { return m_log; }

@@ -47,11 +47,6 @@ Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
     co_return frames;
 }
 
-Task<std::uint32_t> currentStep(Context& c, RankId rank) {
-    const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
-    co_return TimeSteps::of(c.session).stepOf(c.session.ranks().rank(rank), frames);
-}
-
 /// By its number, or the innermost one around FILE:LINE.
 Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString& name) {
     if (const std::size_t number = name.toUInt(); number >= 1 && number <= loops.size()) {
@@ -91,10 +86,11 @@ Task<> timeStepsVerb(Context& c) {
                             {u"line"_s, loop.place.line},
                             {u"chosen"_s, chosen}};
     }
-    const std::uint32_t step = co_await currentStep(c, rank);
-    if (const QString text = steps->text(rank, step); !text.isEmpty()) {
+    const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
+    const RankView view = c.session.ranks().rank(rank);
+    if (const QString text = steps->textOf(view, frames); !text.isEmpty()) {
         c.print(rank, u"in "_s + text);
-        c.reply.set(u"step", qint64(step));
+        c.reply.set(u"step", qint64(steps->stepOf(view, frames)));
     }
     co_return Unit{};
 }

@@ -35,6 +35,11 @@ Counts countsOfIncrement(QString code, const QString& head) {
     const QString counter = match.captured(1);
     const QString stride = match.captured(2);
     if (!namesSteps(counter)) {
+        constexpr int kLeastBlock = 8;
+        if (stride.toInt() >= kLeastBlock && head.contains(counter) &&
+            countsOfHead(head) == Counts::Unknown) {
+            return Counts::Blocks;
+        }
         return stride == u"dt" ? Counts::Steps : Counts::Unknown;
     }
     return stride.isEmpty() || stride == u"1"                      ? Counts::Steps

@@ -55,13 +55,14 @@ void addHiddenIterations(NestedLoop& outer, const NestedLoop& inner) {
 /// The outer loop runs a fixed number of time steps at a time, as between two outputs.
 bool runsInBlocks(const NestedLoop& outer, const NestedLoop& inner) {
     constexpr std::size_t kMostStages = 7; // of an integrator, whose counter may be called a step too
-    if (outer.counts != SourceLoop::Counts::Unknown) {
-        return outer.counts == SourceLoop::Counts::Blocks && inner.counts == SourceLoop::Counts::Steps;
+    const bool hasStride = outer.counts == SourceLoop::Counts::Blocks;
+    const bool namesSteps = inner.counts == SourceLoop::Counts::Steps;
+    if (outer.counts == SourceLoop::Counts::Steps || hasStride == namesSteps) {
+        return hasStride;
     }
     const std::size_t length = inner.entries.size() > 1 ? inner.entries[1] : inner.starts.size();
     const auto isUneven = [length](std::size_t first, std::size_t next) { return next - first != length; };
-    return inner.counts == SourceLoop::Counts::Steps && length > kMostStages &&
-           std::ranges::adjacent_find(inner.entries, isUneven) == inner.entries.end();
+    return length > kMostStages && std::ranges::adjacent_find(inner.entries, isUneven) == inner.entries.end();
 }
 
 } // namespace
@@ -83,6 +84,12 @@ std::vector<std::size_t> LoopNest::loopsAround(const seek::SourceStack& stack) {
             if (isNew) {
                 m_loops.push_back(
                     {head.back(), loop.last, {frame.line, frame.line}, around.size(), loop.counts});
+                m_loops.back().opening.assign(stack.begin() + std::ssize(head) - 1, stack.end());
+                if (!around.empty() && m_loops[around.back()].calls == 0) {
+                    seek::SourceStack& outer = m_loops[around.back()].opening;
+                    outer.resize(outer.size() - (stack.size() - head.size()));
+                    outer.back().line = loop.first - 1;
+                }
             }
             SourceLoop& lines = m_loops[known->second].callLines;
             lines = {std::min(lines.first, frame.line), std::max(lines.last, frame.line)};

@@ -30,6 +30,9 @@ struct NestedLoop {
     std::size_t parent = 0;                ///< unless its depth is 0
     std::vector<std::size_t> entries = {}; ///< the iterations with which it was entered
     std::vector<std::uint64_t> peers = {}; ///< of each iteration's first call
+    /// The frames from the loop's own to the first call of its first iteration, or to the line before the
+    /// inner loop with that call.
+    seek::SourceStack opening = {};
 };
 
 class LoopNest {

@@ -186,6 +186,7 @@ std::vector<StepLoop> StepSearch::loopsOfSource() const {
                                   {}};
         loops.push_back({std::make_shared<Iterations>(timeline(), m_rank, loop.starts, end), head,
                          loop.lastLine, loop.hasInner, loop.callLines});
+        loops.back().opening = loop.opening;
         loops.back().isSetup = !isOver() && loop.counts == SourceLoop::Counts::Unknown &&
                                isOneWay(timeline(), *loops.back().steps);
     }

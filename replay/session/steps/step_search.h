@@ -17,8 +17,9 @@ struct StepLoop {
     SourceLocation place; ///< its head, or else its first call
     int lastLine = 0;     ///< 0: only its calls are known
     bool hasInner = false;
-    SourceLoop callLines = {}; ///< as in NestedLoop
-    bool isSetup = false;      ///< it seems to deal out data before the time loop, so it is no default
+    SourceLoop callLines = {};      ///< as in NestedLoop
+    bool isSetup = false;           ///< it seems to deal out data before the time loop, so it is no default
+    seek::SourceStack opening = {}; ///< as in NestedLoop
 
     [[nodiscard]] bool holds(const QString& file, int line) const;
     /// "12 steps of the loop at heat.c:55 in main"

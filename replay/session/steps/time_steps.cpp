@@ -7,6 +7,31 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
+namespace {
+
+/// The stack lies in the loop's body, before the first call of an iteration. A rank whose innermost line
+/// leads to that call must be at the start of the line.
+bool precedesFirstCall(const StepLoop& loop, const QVector<mi::Frame>& frames) {
+    auto frame = std::find_if(frames.rbegin(), frames.rend(), [&loop](const mi::Frame& one) {
+        return one.line > loop.place.line && loop.holds(one.file, one.line);
+    });
+    for (const seek::SourceFrame& opening : loop.opening) {
+        if (frame == frames.rend() ||
+            frame->file.section(u'/', -1) != QString::fromStdString(opening.file).section(u'/', -1)) {
+            return false;
+        }
+        if (frame->line != opening.line) {
+            return frame->line < opening.line;
+        }
+        if (++frame == frames.rend()) {
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace
+
 TimeSteps& TimeSteps::of(StepSearch::Access session) {
     auto* steps = session.events()->findChild<TimeSteps*>();
     return steps != nullptr ? *steps : *new TimeSteps(session);
@@ -123,8 +148,6 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<Sou
         return step;
     }
     const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
-    const bool isAfterLastCall =
-        begun == (step == 0 ? loop->steps->calls(1).first : loop->steps->calls(step).end);
     const bool isAtTop = std::ranges::any_of(stack, [loop](const SourceLocation& frame) {
         return loop->holds(frame.file, frame.line) && frame.line <= loop->callLines.first &&
                frame.line < loop->callLines.last;
@@ -132,7 +155,7 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<Sou
     // The last step may be unfinished, and a rank at its first call is still in it.
     const bool isUnfinished = begun == m_timeline->callCount(rank) &&
                               std::ranges::count(stack, loop->callLines.first, &SourceLocation::line) != 0;
-    return isAfterLastCall && isAtTop && !isUnfinished && !m_timeline->isBegin(rank, event) ? step + 1 : step;
+    return isBetweenSteps(rank, event) && isAtTop && !isUnfinished ? step + 1 : step;
 }
 
 std::uint32_t TimeSteps::stepOf(const RankView& view, const QVector<mi::Frame>& frames) const {
@@ -140,7 +163,52 @@ std::uint32_t TimeSteps::stepOf(const RankView& view, const QVector<mi::Frame>& 
     for (const mi::Frame& frame : frames) {
         stack.append({frame.file, frame.line, {}, {}});
     }
+    if (isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*chosen(view.rank), frames)) {
+        return stepAt(view.rank, view.place.event) + 1;
+    }
     return stepAt(view.rank, view.place.event, stack);
+}
+
+bool TimeSteps::isBetweenSteps(RankId rank, EventIndex event) const {
+    const std::uint32_t step = stepAt(rank, event);
+    const StepLoop* loop = chosen(rank);
+    if (loop == nullptr || step > loop->steps->count() || event.value() == 0 ||
+        event > m_timeline->lastEvent(rank)) {
+        return false;
+    }
+    const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
+    return begun == (step == 0 ? loop->steps->calls(1).first : loop->steps->calls(step).end) &&
+           !m_timeline->isBegin(rank, event);
+}
+
+std::uint32_t TimeSteps::countOf(const RankView& view, const QVector<mi::Frame>& frames) const {
+    const StepLoop* loop = chosen(view.rank);
+    if (loop == nullptr) {
+        return 0;
+    }
+    const bool begins = isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*loop, frames);
+    return std::max(loop->steps->count(), begins ? stepOf(view, frames) : 0);
+}
+
+QString TimeSteps::textOf(const RankView& view, const QVector<mi::Frame>& frames) const {
+    const std::uint32_t step = stepOf(view, frames);
+    const std::uint32_t count = countOf(view, frames);
+    return step == 0 || step > count ? QString() : u"time step %1 of %2"_s.arg(step).arg(count);
+}
+
+QString TimeSteps::numberText(RankId rank, EventIndex event, const SourceLocation& place) const {
+    const std::uint32_t step = stepAt(rank, event, {place});
+    if (text(rank, step).isEmpty()) {
+        return {};
+    }
+    const StepLoop& loop = *chosen(rank);
+    const bool isAtEnd =
+        loop.holds(place.file, place.line) && place.line > loop.callLines.last && loop.lastLine != 0;
+    const bool isOpen =
+        isBetweenSteps(rank, event) && step == stepAt(rank, event) && !isAtEnd &&
+        lineText(place) !=
+            lineText(m_session.recording().sourceOf({rank, CallIndex{loop.steps->calls(step).end - 1}}));
+    return isOpen ? u"%1–%2"_s.arg(step).arg(step + 1) : QString::number(step);
 }
 
 QString TimeSteps::text(RankId rank, std::uint32_t step) const {

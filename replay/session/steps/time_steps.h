@@ -45,6 +45,11 @@ class TimeSteps : public QObject {
     [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event,
                                        const QVector<SourceLocation>& stack) const;
     [[nodiscard]] std::uint32_t stepOf(const RankView& view, const QVector<mi::Frame>& frames) const;
+    /// Includes a step that the rank has begun, but in which it has made no call yet.
+    [[nodiscard]] std::uint32_t countOf(const RankView& view, const QVector<mi::Frame>& frames) const;
+    [[nodiscard]] QString textOf(const RankView& view, const QVector<mi::Frame>& frames) const;
+    /// "5", or "5–6" for a place between the calls of two steps that only its stack could tell apart.
+    [[nodiscard]] QString numberText(RankId rank, EventIndex event, const SourceLocation& place) const;
     /// "time step 5 of 12"; empty outside the loop.
     [[nodiscard]] QString text(RankId rank, std::uint32_t step) const;
 
@@ -70,6 +75,8 @@ class TimeSteps : public QObject {
 
     explicit TimeSteps(StepSearch::Access session);
     [[nodiscard]] const OfRank* find(RankId rank) const;
+    /// The rank has ended the last call of a step, or that before the first step.
+    [[nodiscard]] bool isBetweenSteps(RankId rank, EventIndex event) const;
 
     StepSearch::Access m_session;
     const Timeline* m_timeline = nullptr; ///< that `m_ranks` refers to
