@@ -8,7 +8,6 @@
 #include <QHelpEvent>
 #include <QPointer>
 #include <QTimer>
-#include <QToolTip>
 
 namespace stopline::app {
 
@@ -68,22 +67,22 @@ void ValueHover::read(const QString& expression, const ResultHandler<QString>& h
 void ValueHover::showValue(QStringList expressions, const QPoint& globalPoint) {
     expressions.removeAll(QString());
     if (expressions.isEmpty() || !showsSelectedFrame()) {
-        QToolTip::hideText();
         return;
     }
     const QString expression = expressions.takeFirst();
     read(expression, [=, this, moves = m_moves](const Result<QString>& value) {
-        constexpr qsizetype kLongest = 400;
-        if (m_moves != moves) {
+        if (m_moves != moves || !showsSelectedFrame()) {
             return;
         }
         if (!value) {
             showValue(expressions, globalPoint);
             return;
         }
-        const QString text = expression + u" = "_s + value.value().left(kLongest) +
-                             (value.value().size() > kLongest ? u"…"_s : QString());
-        QToolTip::showText(globalPoint, u"<code>%1</code>"_s.arg(text.toHtmlEscaped()), m_editor->viewport());
+        if (m_popup) {
+            m_popup->dismiss();
+        }
+        m_popup = new ValuePopup(m_session, m_look, expression, value.value(), m_editor->window());
+        m_popup->showAt(globalPoint);
     });
 }
 

@@ -1,8 +1,11 @@
 #pragma once
 
 #include "app/source/source_editor.h"
+#include "app/source/value_popup.h"
 #include "app/widgets/look.h"
 #include "replay/session/api/uses.h"
+
+#include <QPointer>
 
 namespace stopline::app {
 
@@ -29,6 +32,7 @@ class ValueHover : public QObject {
     Access m_session;
     Look* m_look;
     SourceEditor* m_editor;
+    QPointer<ValuePopup> m_popup;
     quint64 m_moves = 0; ///< an answer that arrives after the pointer has moved is dropped
 };
 

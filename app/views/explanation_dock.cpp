@@ -115,7 +115,7 @@ ExplanationDock::ExplanationDock(Access session, Look* look, QWidget* parent)
     connect(m_view, &QTextBrowser::anchorClicked, this, &ExplanationDock::follow);
     for (const auto signal : {&SessionEvents::explanationChanged, &SessionEvents::findingsChanged,
                               &SessionEvents::comparisonChanged, &SessionEvents::originChanged,
-                              &SessionEvents::timelineReplaced}) {
+                              &SessionEvents::timelineReplaced, &SessionEvents::verbsChanged}) {
         connect(session.events(), signal, this, &ExplanationDock::reload);
     }
     connect(session.events(), &SessionEvents::explanationChanged, this, [this] {
@@ -173,6 +173,9 @@ void ExplanationDock::reload() {
     QString html = result != nullptr              ? briefText(*result, m_showsAllFacts) + u"<hr>"_s
                    : explainer.facts() != nullptr ? richText(*explainer.facts(), explain::Part::Facts)
                                                   : QString();
+    if (result != nullptr && result->kind == explain::Symptom::Unfinished && m_session.ranks().retired()) {
+        html.prepend(tr("<p><i>The program has exited since this was found.</i></p>"));
+    }
     html += explainer.explaining() ? tr("<p><i>Searching the past for the cause…</i></p>") : overview();
     if (std::exchange(m_html, html) == html) {
         return;

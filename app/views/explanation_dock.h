@@ -17,7 +17,7 @@ class ExplanationDock : public QDockWidget {
     Q_OBJECT
   public:
     using Access = replay::Uses<replay::ControlApi, replay::ExplainApi, replay::FindingApi,
-                                replay::ComparisonApi, replay::OriginApi, replay::SavingApi>;
+                                replay::ComparisonApi, replay::OriginApi, replay::SavingApi, replay::RankApi>;
 
     ExplanationDock(Access session, Look* look, QWidget* parent);
 

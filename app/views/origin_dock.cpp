@@ -2,8 +2,10 @@
 
 #include "app/script/source_finder.h"
 #include "app/widgets/short_numbers.h"
+#include "app/widgets/short_places.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/api/saving_api.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
@@ -18,13 +20,21 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+constexpr int kStepColumn = 5;
+}
+
 OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Origin"), parent), m_session(session), m_look(look) {
     setObjectName(u"origin"_s);
     m_entry->setPlaceholderText(tr("Variable or element to follow"));
     m_follow->setToolTip(tr("Follow the bold operand again and again, until there is none"));
     m_links->setObjectName(u"originLinks"_s);
-    m_links->setHeaderLabels({tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened")});
+    m_links->setHeaderLabels(
+        {tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened"), tr("Step")});
+    m_links->header()->moveSection(kStepColumn, 2);
+    m_links->setItemDelegateForColumn(2, new PlaceDelegate(this));
+    connect(&TimeSteps::of(session), &TimeSteps::changed, this, &OriginDock::showSteps);
     m_operands->setObjectName(u"originOperands"_s);
     m_operands->setHeaderLabels({tr("Follow next"), tr("Value"), QString()});
     m_nans->setObjectName(u"nanOperations"_s);
@@ -161,6 +171,7 @@ void OriginDock::reload() {
         auto* item =
             new QTreeWidgetItem(m_links, {QString::number(m_links->topLevelItemCount() + 1),
                                           rankText(link.rank), link.placeText(), shown(link.value), what});
+        item->setToolTip(2, u"<p>%1</p>"_s.arg(link.placeText().toHtmlEscaped()));
         item->setToolTip(3, link.value);
         item->setToolTip(4, u"<p>%1</p>"_s.arg(what.toHtmlEscaped()));
     }
@@ -213,6 +224,19 @@ void OriginDock::reload() {
         QTimer::singleShot(0, this, [this] { m_links->scrollToItem(m_links->currentItem()); });
     }
     reloadNans();
+    showSteps();
+}
+
+void OriginDock::showSteps() {
+    const auto& links = m_session.origin().chain().links;
+    bool hasSteps = false;
+    for (int row = 0; row < std::min(int(links.size()), m_links->topLevelItemCount()); ++row) {
+        const QString step =
+            TimeSteps::of(m_session).numberText(links[row].rank, links[row].event, links[row].location);
+        m_links->topLevelItem(row)->setText(kStepColumn, step);
+        hasSteps = hasSteps || !step.isEmpty();
+    }
+    m_links->setColumnHidden(kStepColumn, !hasSteps);
 }
 
 } // namespace stopline::app

@@ -16,7 +16,8 @@ namespace stopline::app {
 /// one on an operand follows it.
 class OriginDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::SearchApi, replay::OriginApi, replay::SavingApi>;
+    using Access = replay::Uses<replay::SearchApi, replay::OriginApi, replay::SavingApi, replay::RankApi,
+                                replay::RecordingApi, replay::CheckpointApi>;
 
     OriginDock(Access session, Look* look, QWidget* parent);
     /// On the shown rank. `name` is shown in place of an expression that is only an address.
@@ -25,6 +26,7 @@ class OriginDock : public QDockWidget {
   private:
     void reload();
     void reloadNans();
+    void showSteps();
     /// The one whose operands are listed.
     [[nodiscard]] qsizetype selectedLink() const;
     void follow(int operand);

@@ -1,6 +1,7 @@
 #include "app/views/stacks_dock.h"
 
 #include "app/views/moment_notice.h"
+#include "app/widgets/short_places.h"
 #include "replay/history/symbols/function_label.h"
 #include "replay/session/inspect/rank_queries.h"
 
@@ -26,6 +27,7 @@ StacksDock::StacksDock(Access session, Look* look, QWidget* parent)
     new MomentNotice(session, look, this);
     m_rows.setHorizontalHeaderLabels({tr("Function"), tr("Line"), tr("Count"), tr("Ranks")});
     m_view->setModel(&m_rows);
+    m_view->setItemDelegateForColumn(1, new PlaceDelegate(this));
     m_view->setRootIsDecorated(true);
     m_view->setIndentation(fontMetrics().height());
     m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
@@ -52,7 +54,7 @@ void StacksDock::reload() {
             for (int column = 0; column < 3; ++column) {
                 m_view->resizeColumnToContents(column);
                 m_view->setColumnWidth(
-                    column, std::min(m_view->columnWidth(column) + fontMetrics().height(), width() / 2));
+                    column, std::min(m_view->columnWidth(column) + fontMetrics().height(), width() * 2 / 5));
             }
         }));
 }

@@ -32,30 +32,32 @@ FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops, bo
     const int wanted = metrics.horizontalAdvance(u"0000  X  MPI_Sendrecv_r"_s);
     const int slim = metrics.horizontalAdvance(u"000 X "_s) + 8;
     const int labels = width >= 4 * wanted ? wanted : width >= 3 * slim ? slim : 0;
+    const bool isLow = height < 17 * line; // the lanes need the room
     int y = 0;
     if (height >= 10 * line) {
-        const int overview = std::clamp(height / 14, 24, 48);
+        const int overview = isLow ? line : std::clamp(height / 14, 24, 48);
         frame.overview = QRect(labels, y, width - labels, overview);
         y += overview;
     }
     if (height >= 4 * line) {
-        frame.ruler = QRect(labels, y, width - labels, line + 6);
+        frame.ruler = QRect(labels, y, width - labels, line + (isLow ? 2 : 6));
         y += frame.ruler.height();
         if (iterations) {
-            frame.iterations = QRect(labels, y, width - labels, line + 3);
+            frame.iterations = QRect(labels, y, width - labels, line + (isLow ? 1 : 3));
             y += frame.iterations.height();
         }
-        if (stops) {
+        if (stops && !isLow) {
             frame.stopNumbers = QRect(labels, y, width - labels, line + 1);
             y += frame.stopNumbers.height();
         }
     }
     int bottom = height;
     if (height >= 7 * line) {
-        bottom -= line + 6;
+        const int footer = line + (isLow ? 2 : 6);
+        bottom -= footer;
         const int button = metrics.horizontalAdvance(u"Legend"_s) + 16;
-        frame.corner = QRect(0, bottom, width, line + 6);
-        frame.legendButton = QRect(width - button, bottom, button, line + 6);
+        frame.corner = QRect(0, bottom, width, footer);
+        frame.legendButton = QRect(width - button, bottom, button, footer);
     }
     frame.plot = QRect(labels, y, std::max(1, width - labels), std::max(1, bottom - y));
     frame.labels = QRect(0, y, labels, frame.plot.height());
@@ -200,7 +202,7 @@ void FramePainter::paintRuler(QPainter& painter, const FrameLayout& frame, const
         painter.fillRect(x, frame.ruler.bottom() - 4, 1, 5, m_palette.weakText);
         painter.setPen(m_palette.weakText);
         if (x + 4 + metrics.horizontalAdvance(tick.label) <= frame.ruler.right()) { // never half a number
-            painter.drawText(QPointF(x + 4, frame.ruler.top() + 3 + metrics.ascent()), tick.label);
+            painter.drawText(QPointF(x + 4, frame.ruler.top() + (frame.ruler.height() - metrics.height()) / 2 + metrics.ascent()), tick.label);
         }
     }
     painter.restore();

@@ -131,7 +131,7 @@ void DiagramWidget::Impl::makeActions() {
 
 std::vector<std::pair<QString, QString>> DiagramWidget::Impl::helpLines() const {
     std::vector<std::pair<QString, QString>> lines{
-        {u"wheel"_s, u"scroll the ranks"_s},
+        {u"wheel"_s, u"scroll the ranks, or zoom"_s},
         {u"Ctrl+wheel, W, S"_s, u"zoom at the pointer"_s},
         {u"Shift+wheel, A, D"_s, u"move along the axis"_s},
         {u"middle drag, Space+drag"_s, u"move"_s},

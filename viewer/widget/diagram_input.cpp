@@ -58,7 +58,8 @@ void DiagramWidget::wheelEvent(QWheelEvent* event) {
     // Alt turns the wheel sideways on some platforms.
     const int delta = event->angleDelta().y() != 0 ? event->angleDelta().y() : event->angleDelta().x();
     const bool sideways = event->angleDelta().y() == 0 && event->angleDelta().x() != 0 && !alt;
-    if (d.frame.overview.contains(event->position().toPoint()) ||
+    const bool hasNothingToScroll = event->modifiers() == Qt::NoModifier && !sideways && d.layout.maxScroll() == 0;
+    if (d.frame.overview.contains(event->position().toPoint()) || hasNothingToScroll ||
         (event->modifiers() & Qt::ControlModifier) != 0) {
         d.zoomAt(std::pow(kZoomStep, delta / 120.0), event->position());
     } else if (alt) {

@@ -6,6 +6,7 @@
 #include "app/widgets/note_view.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/selected_frame.h"
+#include "app/widgets/short_places.h"
 
 #include <QRegularExpression>
 #include <QAction>
@@ -28,6 +29,7 @@ BreakpointsDock::BreakpointsDock(Access session, QWidget* parent)
         tr("Click the source margin, toggle a breakpoint at the cursor%1, or type a location below.")
             .arg(keyNote(QStringLiteral("toggleBreakpoint"))));
     m_view->header()->resizeSection(BreakpointsModel::Location, 190);
+    m_view->setItemDelegateForColumn(BreakpointsModel::Location, new PlaceDelegate(this));
     m_entry->setPlaceholderText(tr("solver.c:118, or a function; then: if n > 3"));
     auto* body = new QWidget(this);
     auto* layout = new QVBoxLayout(body);

@@ -1,6 +1,7 @@
 #include "app/panels/diagram/diagram_pane.h"
 
 #include "app/panels/diagram/difference_overlay.h"
+#include "app/panels/diagram/move_follower.h"
 #include "app/panels/diagram/origin_overlay.h"
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
@@ -104,11 +105,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     connect(m_session.events(), &SessionEvents::findingsChanged, this, &DiagramPane::scheduleRows);
     connect(m_session.events(), &SessionEvents::checkpointsChanged, this, &DiagramPane::scheduleRows);
     connect(m_session.events(), &SessionEvents::stopped, this, &DiagramPane::updateStops);
-    connect(m_session.events(), &SessionEvents::stopped, this, [this] {
-        if (m_session.ranks().jobExists() && !m_diagram->viewChosen()) {
-            m_diagram->fitRecent();
-        }
-    });
+    followMovesOn(m_diagram, m_session, look);
     connect(m_session.events(), &SessionEvents::jobEnded, this, [this] {
         if (!m_diagram->viewChosen()) {
             m_diagram->fitWork();
@@ -162,13 +159,15 @@ void DiagramPane::buildToolBar() {
     auto* gap = new QWidget(this);
     gap->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
     m_bar->addWidget(gap);
+    add(m_actions->zoomOut, tr("Zoom out"));
+    add(m_actions->zoomIn, tr("Zoom in"));
     auto* view = new QToolButton(this);
     view->setDefaultAction(m_actions->fitAll);
     view->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     view->setMenu(new QMenu(view));
     view->setPopupMode(QToolButton::MenuButtonPopup);
     for (const QList<QAction*>& group :
-         {QList{m_actions->recentCalls, m_actions->lastStop, m_actions->zoomIn, m_actions->zoomOut},
+         {QList{m_actions->recentCalls, m_actions->lastStop},
           QList{m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents},
           QList{m_actions->refresh, m_actions->follow, m_actions->analysisBar}}) {
         view->menu()->addActions(group);
@@ -201,8 +200,8 @@ void DiagramPane::buildToolBar() {
     connect(m_actions->recentCalls, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitRecent);
     connect(m_actions->fitAll, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitAll);
     connect(m_actions->lastStop, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitLastStop);
-    connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(1.25); });
-    connect(m_actions->zoomOut, &QAction::triggered, this, [this] { m_diagram->zoomBy(0.8); });
+    connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(2); });
+    connect(m_actions->zoomOut, &QAction::triggered, this, [this] { m_diagram->zoomBy(0.5); });
     m_actions->pastFrontier->setChecked(true);
 }
 

@@ -2,6 +2,7 @@
 
 #include "app/script/diagram_marks.h"
 #include "app/widgets/short_numbers.h"
+#include "app/widgets/short_places.h"
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 #include "viewer/widget/diagram_widget.h"
@@ -44,7 +45,8 @@ class DiagramBadges : public QObject {
     void addSteps(const QVector<explain::Step>& steps) {
         for (qsizetype number = steps.size(); number > 0; --number) {
             if (const explain::Step& step = steps[number - 1]; step.isReachable()) {
-                m_links.push_back({step.rank, step.event, number == 1 ? lineText(step.location) : QString(),
+                m_links.push_back({step.rank, step.event,
+                                   number == 1 ? withShortFile(lineText(step.location)) : QString(),
                                    QString::number(number), step.role == explain::Step::Role::Input});
                 m_commands << QStringList{u"goto-step"_s, QString::number(number)};
             }
@@ -69,7 +71,7 @@ class DiagramBadges : public QObject {
         } else {
             m_links = diagramChain(m_session);
             for (viewer::ChainLink& link : m_links) {
-                link.label = withShortNumbers(link.label);
+                link.label = withShortFile(withShortNumbers(link.label));
                 m_commands << QStringList{u"visit"_s, QString::number(m_commands.size() + 1)};
             }
         }

@@ -5,6 +5,7 @@
 #include "app/widgets/note_view.h"
 #include "app/panels/frames/stack_model.h"
 #include "app/script/text.h"
+#include "app/widgets/short_places.h"
 #include "replay/history/describe/words.h"
 
 #include <QAction>
@@ -41,11 +42,12 @@ StackDock::StackDock(Access session, Look* look, QWidget* parent)
     setWidget(m_view);
     m_view->setModel(m_model);
     m_view->setItemDelegateForColumn(StackModel::Function, new FunctionDelegate(this));
+    m_view->setItemDelegateForColumn(StackModel::Location, new PlaceDelegate(this));
     m_view->header()->setSectionResizeMode(StackModel::Level, QHeaderView::ResizeToContents);
     m_view->header()->setStretchLastSection(false);
     m_view->header()->setSectionResizeMode(StackModel::Function, QHeaderView::Stretch);
     m_view->header()->setSectionResizeMode(StackModel::Location, QHeaderView::Stretch);
-    m_view->setTextElideMode(Qt::ElideMiddle); // keeps the line number
+    m_view->setTextElideMode(Qt::ElideMiddle);
     m_showInternal->setCheckable(true);
     m_showInternal->setChecked(QSettings().value(QStringLiteral("stack/showInternal"), false).toBool());
     m_model->setShowInternal(m_showInternal->isChecked());

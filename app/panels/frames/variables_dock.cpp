@@ -16,6 +16,8 @@
 
 #include <QAction>
 #include <QBoxLayout>
+#include <QClipboard>
+#include <QGuiApplication>
 #include <QItemSelectionModel>
 #include <QLineEdit>
 #include <QPointer>
@@ -104,6 +106,10 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
         auto* menu = new QMenu(this);
         menu->setAttribute(Qt::WA_DeleteOnClose);
         addValueActions(*menu, m_session, *m_look, m_model->expression(m_view->indexAt(point)));
+        if (!menu->isEmpty()) {
+            const QString value = m_view->indexAt(point).siblingAtColumn(VariablesModel::Value).data(Qt::EditRole).toString();
+            menu->addAction(tr("Copy value"), this, [value] { QGuiApplication::clipboard()->setText(value); });
+        }
         if (menu->isEmpty() || m_model->isWatch(m_view->indexAt(point))) {
             menu->addAction(remove);
         }

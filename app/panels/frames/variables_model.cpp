@@ -1,6 +1,6 @@
 #include "app/panels/frames/variables_model.h"
 
-#include "app/widgets/short_numbers.h"
+#include "app/widgets/short_values.h"
 #include "app/widgets/theme.h"
 #include "replay/session/language/value_doubt.h"
 #include "replay/session/api/last_value_api.h"
@@ -358,7 +358,7 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
         return index.column() == Name     ? node.name
-               : index.column() == Value  ? withShortNumbers(withoutReference(node.value))
+               : index.column() == Value  ? shortValue(withoutReference(node.value))
                : node.kind == Kind::Watch ? (m_watchCallers.value(node.name).isEmpty()
                                                  ? tr("watched")
                                                  : tr("in %1").arg(m_watchCallers.value(node.name)))

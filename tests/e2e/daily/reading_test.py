@@ -1,4 +1,5 @@
 """Values appear as the programmer wrote them."""
+import re
 import sys
 import unittest
 from pathlib import Path
@@ -36,6 +37,32 @@ class Tests(ExplainCase):
         output = self.in_slabs("whole-array self%t", (BOUNDS, "s%first:min(12, s%last + 1)"), ("call s%trade()", ""))
         self.expect_all_cells(output)
         self.assertIn("do not tell which rank owns", output)
+
+    def test_summaries(self):
+        self.assertIn("t = (1:6,1:5) {33, 36, 39, 42, ...}", self.in_slabs("focus 0; parts self"))
+        output = self.script("break MPI_Finalize; run; wait; parts world",
+                             *job(self.build(PROGRAMS / "containers.cpp"), ranks=1))
+        for text in ("shape = [2] {3, 4}", "cells = [12] {7, 7, 7, 7, ...}", 'names = [1] {1: "one"}',
+                     "corner = {x = 1, y = 2}", "rows = [2] {[1] {5}, [0] {}}"):
+            self.assertIn(text, output)
+
+    def test_step_of_a_rank_before_its_first_call(self):
+        self.assertIn("[0] in time step 4 of 4", self.in_slabs("time-steps"))
+        output = self.script("break app.c:9 if n == 10; run; wait; time-steps; continue; wait; time-steps",
+                             *job(self.build(PROGRAMS / "strides.c")))
+        self.assertEqual(re.findall(r"in time step (.*)", output), ["10 of 10", "30 of 30"])
+
+    def test_step_in_the_selected_frame(self):
+        output = self.in_slabs("delete; goto-time-step 2; step frame; expect where 0 app.f90:61; "
+                               "expect where 2 app.f90:61; goto-time-step 3; step over; expect where 0 app.f90:34; "
+                               "reverse-next; time-steps")
+        self.assertIn("in time step 3 of", output.split("> time-steps")[1])
+
+    def test_library_folder(self):
+        self.environment["STOPLINE_LIBRARY_CODE"] = "other:programs/wrapper"
+        source = ("#include <mpi.h>", f'#include "{PROGRAMS}/wrapper/wrapper.h"')
+        self.script("run; wait exited; point 0 3 before; go nearest; focus 0; expect where 0 app.c:4; reverse-step; "
+                    "expect where 0 app.c:4", *job(self.build(PROGRAMS / "strides.c", source)))
 
     def test_template_operator(self):
         output = self.script("break app.cpp:18; run; wait; expect print grid(1, 2) = 7; -print grid(1.5, 2); "

@@ -1,6 +1,8 @@
 // Time steps, edits and good runs in a window of a laptop's size. STOPLINE_SCREENSHOTS names a directory for
 // pictures.
 #include "app/panels/status/message_bar.h"
+#include "app/widgets/short_places.h"
+#include "app/widgets/short_values.h"
 #include "app/window/main_window.h"
 
 #include "app/panels/diagram/diagram_pane.h"
@@ -19,10 +21,12 @@
 #include "replay/session/api/explain_api.h"
 #include "replay/session/api/saving_api.h"
 #include "replay/session/session.h"
+#include "viewer/geometry/geometry.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QAbstractButton>
 #include <QApplication>
+#include <QClipboard>
 #include <QFile>
 #include <QHelpEvent>
 #include <QIODevice>
@@ -33,6 +37,7 @@
 #include <QPlainTextEdit>
 #include <QPoint>
 #include <QProcess>
+#include <QRandomGenerator>
 #include <QRect>
 #include <QRegularExpression>
 #include <QSettings>
@@ -42,7 +47,6 @@
 #include <QTest>
 #include <QTextBrowser>
 #include <QTimer>
-#include <QToolTip>
 #include <QTreeWidget>
 
 #include <QStatusBar>
@@ -139,10 +143,16 @@ class DailyWindowTest : public QObject {
         return {int(editor()->SendScintilla(SourceEditor::SCI_POINTXFROMPOSITION, 0UL, position)) + 3,
                 int(editor()->SendScintilla(SourceEditor::SCI_POINTYFROMPOSITION, 0UL, position)) + 3};
     }
+    QTreeWidgetItem* hovered() {
+        return named(u"valuePopup"_s) != nullptr ? in<QTreeWidget>(u"valuePopup"_s)->topLevelItem(0)
+                                                 : nullptr;
+    }
+    /// In `start`, `<` stands for the end of the value.
     void expectHover(const QPoint& point, const QString& start) {
         QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
         QCoreApplication::sendEvent(editor()->viewport(), &hover);
-        SOON(QToolTip::text().startsWith(u"<code>"_s + start));
+        SOON(hovered() != nullptr &&
+             (hovered()->text(0) + u" = "_s + hovered()->text(1) + u'<').startsWith(start));
     }
     void addWatchByMenu(const QPoint& point) {
         QTimer user;
@@ -161,7 +171,8 @@ class DailyWindowTest : public QObject {
         SOON(!user.isActive());
     }
     void shoot(const QString& name) {
-        if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS"); !folder.isEmpty()) {
+        if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS");
+            m_window && !folder.isEmpty()) {
             settleWindow(m_window.get());
             m_window->grab().save(
                 u"%1/%2%3.png"_s.arg(folder, name, QString::fromLatin1(QTest::currentDataTag())));
@@ -269,6 +280,81 @@ class DailyWindowTest : public QObject {
         QCOMPARE(m_window->findChild<VariablesDock*>()->model()->watches().join(u';'),
                  u"s%t(i, order(1));tally"_s);
         expectHover(pointOf(kLine, u"calls"_s), u"calls = 0<"_s);
+    }
+
+    void theHoverOpens() {
+        constexpr int kLine = 22;
+        run(u"elements.f90"_s, u"mpif90"_s);
+        SOON(api().ranks().allStopped() && idle() && editor() != nullptr && currentLine().contains(u"abort"));
+        expectHover(pointOf(kLine, u"t(i"_s), u"s%t(i, order(1)) = 6<"_s);
+        click(u"Copy"_s);
+        QCOMPARE(QApplication::clipboard()->text(), u"6"_s);
+        QVERIFY(hovered() == nullptr);
+        expectHover(pointOf(kLine, u"s%t"_s), u"s = "_s);
+        SOON(hovered()->childIndicatorPolicy() == QTreeWidgetItem::ShowIndicator);
+        hovered()->setExpanded(true);
+        SOON(hovered()->childCount() > 0);
+        QCOMPARE(hovered()->child(0)->text(1).left(3), u"(1:"_s);
+        click(u"Watch"_s);
+        QCOMPARE(m_window->findChild<VariablesDock*>()->model()->watches(), QStringList{u"s"_s});
+    }
+
+    void textsKeepTheirContent() {
+        QCOMPARE(withShortFile(u"module_of_the_heat_solver.f90:295: 1.5"_s), u"modul…eat_solver:295: 1.5"_s);
+        QCOMPARE(withShortFile(u"heat.c:7"_s), u"heat.c:7"_s);
+        QCOMPARE(shortValue(u"{a = std::vector of length 2, capacity 4 = {1, 2}, b = {_M_elems = {3, 4}}}"_s),
+                 u"{a = [2] {1, 2}, b = {3, 4}}"_s);
+        QCOMPARE(shortValue(u"std::unique_ptr<int> = {get() = 0x10}"_s), u"{0x10}"_s);
+        QCOMPARE(shortValue(uR"("std::map with 2 elements")"_s), uR"("std::map with 2 elements")"_s);
+    }
+
+    void panelsFollowAMove() {
+        runToStep(2);
+        auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
+        const auto here = [this] {
+            return api().recording().timeline().callAt(RankId(0), api().ranks().rank(RankId(0)).place.event);
+        };
+        QVERIFY(diagram->plotRect().height() >= 110);
+        click(u"Zoom in"_s);
+        m_window->look()->selectCall(here());
+        const viewer::AxisView before = diagram->geometry().view;
+        named<QSlider>(u"timeStep"_s)->setValue(11);
+        SOON(isInStep(11) && m_window->look()->call() == here());
+        QVERIFY(diagram->geometry().view.begin > before.begin);
+        QCOMPARE(diagram->geometry().view.span(), before.span());
+    }
+
+    void printedOutputIsNotDimmed() {
+        run(u"slabs.f90"_s, u"mpif90"_s);
+        SOON(api().ranks().retired() && button(u"of 10"_s) != nullptr);
+        start(u"when step == 4 at slabs.f90:22 rank 0"_s);
+        const auto* output = in<QPlainTextEdit>(u"output"_s);
+        SOON(isInStep(4) &&
+             output->extraSelections().value(0).cursor.selectedText().simplified().startsWith(u"[0] 4 "));
+    }
+
+    /// The user waits for nothing, so most keys meet a move that is under way.
+    void survivesRandomKeys() {
+        runToStep(6);
+        const std::array keys{Qt::ALT | Qt::Key_PageUp,     Qt::ALT | Qt::Key_PageDown,
+                              Qt::ALT | Qt::Key_Left,       Qt::ALT | Qt::Key_Right,
+                              Qt::ALT | Qt::Key_End,        Qt::SHIFT | Qt::Key_Escape,
+                              Qt::CTRL | Qt::Key_PageDown,  Qt::CTRL | Qt::SHIFT | Qt::Key_F10,
+                              QKeyCombination(Qt::Key_F10), QKeyCombination(Qt::Key_F11),
+                              QKeyCombination(Qt::Key_F6)};
+        QRandomGenerator random(1);
+        for (int i = 0; i < 80; ++i) {
+            const QKeyCombination key = keys.at(random.bounded(quint32(keys.size())));
+            press(key.key(), key.keyboardModifiers());
+            QTest::qWait(random.bounded(300));
+            const QPoint point(random.bounded(100, 400), random.bounded(300));
+            QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
+            QCoreApplication::sendEvent(editor()->viewport(), &hover);
+        }
+        press(Qt::Key_Escape, Qt::ShiftModifier);
+        SOON(m_window->actions()->commands()->whyNot(u"goto-time-step 3"_s).isEmpty());
+        start(u"goto-time-step 3"_s);
+        SOON(isInStep(3));
     }
 
     void keysAddUp() {

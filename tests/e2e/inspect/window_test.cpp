@@ -31,7 +31,6 @@
 #include <QTableView>
 #include <QTemporaryDir>
 #include <QTest>
-#include <QToolTip>
 #include <QTreeView>
 #include <QTreeWidget>
 
@@ -172,7 +171,10 @@ class InspectWindowTest : public QObject {
             int(editor->SendScintilla(SourceEditor::SCI_POINTYFROMPOSITION, 0UL, position)) + 3);
         QHelpEvent hover(QEvent::ToolTip, point, editor->mapToGlobal(point));
         QCoreApplication::sendEvent(editor->viewport(), &hover);
-        SOON(QToolTip::text() == u"<code>cell.mass = 8.5</code>");
+        SOON(m_window->findChild<QWidget*>(u"valuePopup"_s) != nullptr);
+        const auto* value =
+            m_window->findChild<QWidget*>(u"valuePopup"_s)->findChild<QTreeWidget*>()->topLevelItem(0);
+        QCOMPARE(value->text(0) + u'=' + value->text(1), u"cell.mass=8.5"_s);
 
         const QString edited = QString::number(m_session->shownRank().value());
         enter(choose(u"across"_s), u"energy"_s);

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
+
+#include <QFrame>
+#include <QTreeWidget>
+
+namespace stopline::app {
+
+/// The value under the pointer, as a tree with buttons. It deletes itself when the pointer goes elsewhere, a
+/// key is pressed, or the frame changes.
+class ValuePopup : public QFrame {
+  public:
+    using Access = replay::Uses<replay::InspectorApi>;
+
+    /// The expression belongs to the selected frame, and is known to call no function.
+    ValuePopup(Access session, Look* look, const QString& expression, const QString& value, QWidget* parent);
+
+    void showAt(const QPoint& globalPoint);
+    void dismiss();
+
+  protected:
+    bool eventFilter(QObject* watched, QEvent* event) override;
+
+  private:
+    void addButtons(const QString& expression);
+    void open(const QString& expression);
+    void listParts(QTreeWidgetItem* item);
+    void fitContents();
+
+    Access m_session;
+    Look* m_look;
+    RankId m_rank;
+    QTreeWidget* m_tree = new QTreeWidget(this);
+    QString m_handle;
+    QPoint m_anchor;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,30 @@
+#include "app/widgets/short_values.h"
+
+#include "app/widgets/short_numbers.h"
+
+#include <QRegularExpression>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+QString shortValue(const QString& value) {
+    static const QString kNoString = uR"("(?:[^"\\]|\\.)*"(*SKIP)(*FAIL)|)"_s;
+    static const QRegularExpression kSize(
+        kNoString +
+        uR"(std::\w+(?:<bool>)? (?|of length (-?\d+), capacity -?\d+|with (\d+) elements?)(?: =)?)"_s);
+    static const QRegularExpression kTitle(
+        kNoString +
+        uR"(std::(?:tuple containing|(?:__cxx11::)?list|(?:unique|shared|weak)_ptr<[^={}]*) = (?=\{)|(?<=\{)get\(\) = )"_s);
+    static const QRegularExpression kArray(kNoString + uR"(\{_M_elems = (\{[^{}]*\})\})"_s);
+    static const QRegularExpression kClass(kNoString +
+                                           uR"(\( _data = (0x\w+)[^,]*, _vptr = \w+ <\w*__vtab_(\w+)> \))"_s);
+    QString text = value;
+    text.replace(kSize, uR"([\1])"_s)
+        .remove(kTitle)
+        .replace(kArray, uR"(\1)"_s)
+        .replace(kClass, uR"(\2 at \1)"_s);
+    return withShortNumbers(text);
+}
+
+} // namespace stopline::app
