@@ -57,6 +57,9 @@ void ReplayJudge::blameRace() {
         return !one.steps.isEmpty() && one.steps.first().access;
     });
     if (found != verdicts.end() && !m_racingAccess) {
+        if (!std::exchange(found->reachesSymptom, true)) { // the missed failure is that tie
+            found->claim.remove(u" No chain or experiment ties this to the symptom."_s);
+        }
         found->evidence = evidence;
         verdicts.splice(verdicts.begin(), verdicts, found);
         return;
