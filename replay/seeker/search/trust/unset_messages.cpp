@@ -25,8 +25,10 @@ bool UnsetMessages::explain(const trust::Report& report, std::chrono::nanosecond
             filled->replay.verify.order.fill = kFill;
             const auto differs = [&filled] { return filled->replay.differs.load() != trace::kNoDoubt; };
             time -= filled.run(roots[i], time, differs);
-            interval = {lastEvent, filled->trust.excusedUnset != 0,
-                        differs() || filled->replay.ended.load() != trace::PastEnd::Present};
+            // After its last call, it can crash as the live rank did.
+            const bool isComplete = filled->replay.ended.load() == trace::PastEnd::Present ||
+                                    filled->replay.calls.load() >= m_inquiry.context.end.calls;
+            interval = {lastEvent, filled->trust.excusedUnset != 0, differs() || !isComplete};
         }
         if (interval.isUnexplained) {
             return false;

@@ -3,6 +3,10 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 
+#include <algorithm>
+#include <cstdlib>
+#include <thread>
+
 namespace stopline::seek {
 
 namespace {
@@ -19,6 +23,14 @@ void keepVisits(const Answer& part, std::vector<Visit>& kept) {
 
 bool areEqualVisits(const Visit& one, const Visit& other) {
     return one.number == other.number && one.event == other.event && one.value.bits == other.value.bits;
+}
+
+/// The factor by which other work slows a replay down.
+int slowdownOfHost() {
+    constexpr int kMost = 10;
+    double load = 0;
+    ::getloadavg(&load, 1);
+    return std::clamp(int(load / std::max(std::thread::hardware_concurrency(), 1U)), 1, kMost);
 }
 
 } // namespace
@@ -39,7 +51,8 @@ void UnsetValues::check(const Search& search, Address code) {
         std::ranges::any_of(m_visits, [](const Visit& one) { return one.thread != 0; })) {
         return;
     }
-    const auto time = std::max(kLeastTime, (std::chrono::steady_clock::now() - m_began) / kSearchPerCheck);
+    const auto time = std::max(kLeastTime * slowdownOfHost(),
+                               (std::chrono::steady_clock::now() - m_began) / kSearchPerCheck);
     const std::optional<std::uint64_t> visit = firstChange(search, kFill, time);
     if (!visit) {
         return;
