@@ -150,10 +150,13 @@ Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
 
 /// Of an array or a std::vector, and otherwise 0. gdb does not count the parts that a printer shows.
 Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<VariableNode> node, int parts) {
-    static const QRegularExpression kArray(uR"(^\[\d+\]$)"_s);
+    static const QRegularExpression kArray(uR"(^\[\d+\]$|^\([-\d:,]+\) \{)"_s);
     const QString base = harmlessExpression(*node, frame.id);
     if (!isVector(node->type) || base.isEmpty()) { // in Python, [64] is a list of one number
-        co_return !frame.id.interpreted() && node->value.contains(kArray) ? parts : 0;
+        // A container has one part until it is listed, so its summary names another number.
+        const bool isArray = node->value.contains(kArray) || node->value.startsWith(u"[%1]"_s.arg(parts)) ||
+                             (node->value.startsWith(u'"') && node->type.endsWith(u']'));
+        co_return !frame.id.interpreted() && isArray ? parts : 0;
     }
     const Pending<QString> length(c.waiter);
     m_inspector.evaluate(frame.rank, frame.id, u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base),

@@ -3,7 +3,7 @@
 import argparse
 from statistics import median
 
-from runs import script, spread
+from runs import median_interval, script
 
 
 def main() -> None:
@@ -13,12 +13,15 @@ def main() -> None:
     parser.add_argument("new")
     parser.add_argument("job", nargs=argparse.REMAINDER, help="such as: mpirun -n 2 cg.A.x")
     options = parser.parse_args()
-    ratios = []
+    ratios, processor = [], []
     for pair in range(options.pairs):
         builds = (options.old, options.new) if pair % 2 == 0 else (options.new, options.old)
-        times = {build: script(build, "run; wait exited; output", *options.job).own_time() for build in builds}
-        ratios.append(times[options.new] / times[options.old])
-    print(f"new / old: {median(ratios):.3f}; {spread(ratios)}")
+        runs = {build: script(build, "run; wait exited; output", *options.job) for build in builds}
+        ratios.append(runs[options.new].own_time() / runs[options.old].own_time())
+        processor.append(runs[options.new].cpu / runs[options.old].cpu)
+    for name, values in ("the job's own time", ratios), ("processor time", processor):
+        lower, upper = median_interval(values)
+        print(f"{name}, new / old: {median(values):.3f}; {len(values)} pairs, interval {lower:.3f} to {upper:.3f}")
 
 
 if __name__ == "__main__":

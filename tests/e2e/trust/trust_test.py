@@ -129,7 +129,7 @@ class Tests(TrustCase):
         subprocess.run(list(map(str, job("./app"))), cwd=self.folder, env=self.environment, check=True, timeout=300)
         got = self.replies(f"break {self.at('printf(')} if step == 150; run; wait; origin u[0] rank 0; operand auto; "
                            "verify all")
-        self.assertIn("written by _pocl_kernel_grow", str(got["operand"]["text"]))
+        self.assertRegex(got["operand"]["text"][0], r"\.cl:3  18752.23\d+  assigned to u.*\[4095\]")
         self.assertNotRegex(self.output, "has failed|not be exact")
         self.assertEqual(got["verify"]["data"]["trust"], {"state": "verified"})
 
