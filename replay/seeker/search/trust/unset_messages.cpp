@@ -6,9 +6,8 @@ namespace stopline::seek {
 
 bool UnsetMessages::explain(const trust::Report& report, std::chrono::nanoseconds time) {
     constexpr std::uint8_t kFill = 0xa5;
-    // With threads, another replay says nothing about those of the report.
     if (report.doubt.sign != trust::Sign::OtherData || report.doubt.site == 0 ||
-        report.has(trust::Sign::Omission) || report.hasThreads || m_inquiry.control.alone != 0) {
+        report.has(trust::Sign::Omission) || m_inquiry.control.alone != 0) {
         return false;
     }
     bool hasUnsetBytes = false;
@@ -26,8 +25,10 @@ bool UnsetMessages::explain(const trust::Report& report, std::chrono::nanosecond
             filled->replay.verify.order.fill = kFill;
             const auto differs = [&filled] { return filled->replay.differs.load() != trace::kNoDoubt; };
             time -= filled.run(roots[i], time, differs);
-            interval = {lastEvent, filled->trust.excusedUnset != 0,
-                        differs() || filled->replay.ended.load() != trace::PastEnd::Present};
+            // After its last call, it can crash as the live rank did.
+            const bool isComplete = filled->replay.ended.load() == trace::PastEnd::Present ||
+                                    filled->replay.calls.load() >= m_inquiry.context.end.calls;
+            interval = {lastEvent, filled->trust.excusedUnset != 0, differs() || !isComplete};
         }
         if (interval.isUnexplained) {
             return false;
