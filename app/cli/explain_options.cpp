@@ -42,7 +42,8 @@ QList<QCommandLineOption> ExplainOptions::ofSearch() {
          u"Explain the printed number at or after the end of this text, also in a log file, or an element such as out.nc:temp[3,10,7]."_s,
          u"text"_s},
         {u"timeout"_s, u"Stop the job after this time, and explain why it still runs."_s, u"seconds"_s},
-        {u"budget"_s, u"Time limit of the searches (default 120)."_s, u"seconds"_s},
+        {u"budget"_s, u"Time limit of the searches (default 40 times the job's time, at least 120)."_s,
+         u"seconds"_s},
         {u"json"_s, u"Print one JSON object. The job's output goes to standard error."_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
     };
@@ -62,6 +63,7 @@ QString ExplainOptions::read(const QCommandLineParser& parser, CommandLine& line
     line.debugLog = parser.value(debugLogOption());
     line.json = parser.isSet(u"json"_s);
     line.check.html = parser.value(u"html"_s);
+    line.explain.budget = {}; // the default depends on the run
     line.explain.output = parser.value(u"number"_s);
     line.explain.values = parser.value(u"section"_s);
     line.secondJobs = !parser.isSet(noSecondJobsOption());

@@ -9,6 +9,7 @@
 #include "replay/causes/explanation/presentation.h"
 #include "replay/history/output/output_file.h"
 #include "replay/session/api/explain_api.h"
+#include "replay/session/api/explain_budget.h"
 
 #include <QJsonDocument>
 
@@ -96,7 +97,11 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
                          }
                      });
     explain::GradualText text;
-    const auto found = explainJob(session.explainer(), run, line.explain, line.json ? nullptr : &text);
+    replay::ExplainRequest request = line.explain;
+    if (request.budget.count() == 0) {
+        request.budget = replay::defaultExplainBudget(session.recording().timeline());
+    }
+    const auto found = explainJob(session.explainer(), run, request, line.json ? nullptr : &text);
     if (!found || (found.value().verdicts.empty() && !session.recording().hasEvents())) {
         say(u"The run cannot be explained, because it has left no history. If no cause is given above, `stopline doctor` examines the job."_s);
         return kScriptWrong;

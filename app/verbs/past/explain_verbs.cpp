@@ -5,6 +5,7 @@
 #include "replay/causes/explanation/presentation.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/api/explain_api.h"
+#include "replay/session/api/explain_budget.h"
 
 #include <QRegularExpression>
 
@@ -22,7 +23,9 @@ Result<ExplainRequest> readExplainRequest(const Context& c) {
     if (!match.hasMatch()) {
         return failure(u"usage: "_s + c.line.command->helpText());
     }
-    ExplainRequest request{.output = match.captured(2), .values = match.captured(3)};
+    ExplainRequest request{.budget = replay::defaultExplainBudget(c.session.recording().timeline()),
+                           .output = match.captured(2),
+                           .values = match.captured(3)};
     if (!request.values.isEmpty() && c.session.comparison().options().reference.isEmpty()) {
         return failure(u"name the recording of a good run with `diff reference FILE` or --reference"_s);
     }
