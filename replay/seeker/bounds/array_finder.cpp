@@ -103,6 +103,10 @@ class ArrayFinder::Collector {
         if (isRecord(type)) {
             return addMembers(object, object.name + (around.fortran ? "%" : "."), type, around);
         }
+        if (debuginfo::tagOf(type) == DW_TAG_string_type && m_words != nullptr &&
+            m_words->contains(debuginfo::nameOf(object.declaration))) {
+            strings.push_back({object.range.begin, object.range.begin + debuginfo::sizeOf(type).value_or(0)});
+        }
         if (debuginfo::tagOf(type) != DW_TAG_array_type || verify::isDescriptor(type)) {
             return;
         }
@@ -157,7 +161,8 @@ class ArrayFinder::Collector {
     }
 
     std::vector<Array> arrays;
-    std::vector<Range> locals; ///< also the records
+    std::vector<Range> locals;  ///< also the records
+    std::vector<Range> strings; ///< the Fortran strings that the statement names
 
   private:
     Address m_address;
@@ -205,7 +210,8 @@ void ArrayFinder::addLocals(const Registers& registers, Address code, Collector&
             const auto type = debuginfo::plainTypeOf(one.first);
             return type && debuginfo::tagOf(one.first) == DW_TAG_variable &&
                    !debuginfo::nameOf(one.first).empty() &&
-                   (debuginfo::tagOf(*type) == DW_TAG_array_type || names::isClass(*type));
+                   (debuginfo::tagOf(*type) == DW_TAG_array_type ||
+                    debuginfo::tagOf(*type) == DW_TAG_string_type || names::isClass(*type));
         });
     }
     const verify::Surroundings around{
@@ -268,7 +274,12 @@ std::vector<Array> ArrayFinder::near(const Site& site, const Registers& register
         // C allocates records with more room for their last array.
         std::erase_if(collector.arrays, [](const Array& one) { return one.isLast; });
     }
-    return std::move(collector.arrays);
+    // A substring is indexed like an element, and its constant can lie just before the string.
+    const bool isSubstring = std::ranges::any_of(collector.strings, [&](Range one) {
+        constexpr Address kFoldedBytes = 16;
+        return one.holds(address) && Range{one.begin - kFoldedBytes, one.end}.holds(anchor);
+    });
+    return isSubstring ? std::vector<Array>() : std::move(collector.arrays);
 }
 
 std::optional<Array> ArrayFinder::holding(const Registers& registers, Address address) {
