@@ -4,6 +4,8 @@
 #include "replay/seeker/flow/arithmetic.h"
 #include "replay/seeker/search/call_log.h"
 #include "replay/seeker/search/code_map.h"
+#include "replay/seeker/search/stops/output_search.h"
+#include "replay/seeker/search/stops/python_search.h"
 
 #include <cmath>
 #include <regex>
@@ -28,6 +30,49 @@ bool printsAs(double value, const std::string& text) {
 
 constexpr const char* kPythonFormatter = "PyOS_double_to_string";
 
+// NumPy's scalars format themselves. These names of their types stand for the functions, which have no
+// symbols.
+constexpr std::string_view kNumpyDouble = "numpy.float64";
+constexpr std::string_view kNumpyFloat = "numpy.float32";
+
+bool isNumpyFormatter(const std::string& name) {
+    return name == kNumpyDouble || name == kNumpyFloat;
+}
+
+bool isPythonFormatter(const std::string& name) {
+    return name == kPythonFormatter || isNumpyFormatter(name);
+}
+
+/// Finds the type objects in NumPy's data.
+std::map<seek::Address, std::string> numpyFormatters(const seek::HistorySearch& search) {
+    // In words from tp_name.
+    constexpr std::size_t kSize = 1;
+    constexpr std::size_t kRepr = 8;
+    constexpr std::size_t kStr = 14;
+    constexpr std::uint64_t kScalarBytes = 24;
+    const seek::ProcessMemory memory(search.replays().roots().back().slot->pid.load());
+    std::map<seek::Address, std::string> entries;
+    for (const seek::ProcessMemory::Region& region : memory.regions()) {
+        if (region.kind != seek::ProcessMemory::Region::Kind::Static ||
+            std::string(search.image().files().fileAt(region.begin)).find("_multiarray_umath") ==
+                std::string::npos) {
+            continue;
+        }
+        const std::string bytes = memory.read(region.begin, region.end - region.begin);
+        std::vector<seek::Address> words(bytes.size() / sizeof(seek::Address));
+        bytes.copy(reinterpret_cast<char*>(words.data()), words.size() * sizeof(seek::Address));
+        for (std::size_t i = 0; i + kStr < words.size(); ++i) {
+            const std::string name =
+                words[i + kSize] == kScalarBytes ? memory.read(words[i], kNumpyDouble.size()) : "";
+            if (isNumpyFormatter(name)) {
+                entries[words[i + kRepr]] = entries[words[i + kStr]] = name;
+            }
+        }
+    }
+    entries.erase(0);
+    return entries;
+}
+
 /// The places in which a function of this name can get a number. Unknown ones are taken to be like printf.
 std::vector<seek::Operand> numberArguments(const std::string& name, const flow::Machine& machine) {
     constexpr unsigned kRealRegisters = 8;
@@ -51,6 +96,10 @@ std::vector<seek::Operand> numberArguments(const std::string& name, const flow::
         }
     } else if (name == kPythonFormatter) {
         add(flow::vectorRegister(0), sizeof(double), true);
+    } else if (isNumpyFormatter(name)) {
+        constexpr flow::Location kObjectHeader = 16;
+        add(machine.number(argument(0)) + kObjectHeader,
+            name == kNumpyDouble ? sizeof(double) : sizeof(float), true);
     } else if (has("_ZNSo")) { // std::ostream
         if (has("lsEd") || has("insertId") || has("lsEf")) {
             add(flow::vectorRegister(0), has("lsEf") ? sizeof(float) : sizeof(double), true);
@@ -145,8 +194,9 @@ std::optional<seek::Operand> lastPassed(const seek::HistorySearch& search, const
 }
 
 /// The functions of the runtime libraries that turn numbers into text, by their entries.
-std::map<seek::Address, std::string> formattersOf(seek::ProgramImage& image) {
-    std::map<seek::Address, std::string> entries;
+std::map<seek::Address, std::string> formattersOf(const seek::HistorySearch& search) {
+    seek::ProgramImage& image = search.image();
+    std::map<seek::Address, std::string> entries = numpyFormatters(search);
     for (const std::string& file : image.files().files()) {
         const auto is = [&file](const char* library) { return file.find(library) != std::string::npos; };
         if (!is("/libc.so") && !is("/libc-") && !is("/libstdc++") && !is("/libgfortran") &&
@@ -184,8 +234,10 @@ std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const 
         const std::string& name = entries.at(hit.trigger.address);
         // At the entry, the arguments on the stack have moved.
         if (const auto one = valueLike(text, numberArguments(name, probe.tracee().machine()), mayBeRounded);
-            one && (flow::isRegister(one->cell.address) || name.starts_with("_gfortran")) &&
-            (name == kPythonFormatter || search.image().functionAt(caller - 1) != nullptr)) {
+            one &&
+            (flow::isRegister(one->cell.address) || name.starts_with("_gfortran") ||
+             isNumpyFormatter(name)) &&
+            (isPythonFormatter(name) || search.image().functionAt(caller - 1) != nullptr)) {
             found = one;
             found->moment = hit.position.at;
             call = seek::CodeMap().callBefore(probe.memory(), caller);
@@ -200,6 +252,20 @@ std::optional<Formatted> findFormatted(const seek::HistorySearch& search, const 
     return Formatted{*found, *calling};
 }
 
+/// Python's print() writes each argument before it formats the next one.
+seek::Mark writeOfLine(const seek::HistorySearch& search, const seek::Mark& statement,
+                       const seek::Trigger& output, std::uint64_t lastSegment) {
+    seek::Mark end = statement.then(output);
+    if (seek::PythonSearch(search).present()) {
+        search.forEach({seek::Position::on(statement), seek::Mark::endOf(lastSegment)}, {{{}, {output}}},
+                       [&end](const seek::Hit& hit, seek::Probe& probe) {
+                           end = hit.position.at;
+                           return !seek::bytesToWrite(probe).ends_with('\n');
+                       });
+    }
+    return end;
+}
+
 } // namespace
 
 seek::Operand findPrintedValue(const Setup& setup) {
@@ -207,7 +273,8 @@ seek::Operand findPrintedValue(const Setup& setup) {
     const seek::HistorySearch& search = setup.search;
     const std::string& text = setup.request.change.value;
     const seek::Mark end =
-        setup.request.witness.moment.then({seek::Trigger::Kind::Output, setup.request.until});
+        writeOfLine(search, setup.request.witness.moment, {seek::Trigger::Kind::Output, setup.request.until},
+                    setup.inquiry.context.end.calls);
     const std::uint64_t first = std::max(end.calls - std::min(end.calls, kNearSegments),
                                          search.replays().rootOf(end.calls).firstSegment);
     const seek::Window window{seek::Position::on({first}), end};
@@ -234,9 +301,9 @@ seek::Operand findPrintedValue(const Setup& setup) {
         }
     }
     // A program can format a number into a string anywhere, and print that later.
-    auto entries = formattersOf(search.image());
+    auto entries = formattersOf(search);
     std::erase_if(entries, [](const auto& one) {
-        return one.second != kPythonFormatter && one.second.find("sprintf") == std::string::npos &&
+        return !isPythonFormatter(one.second) && one.second.find("sprintf") == std::string::npos &&
                one.second.find("snprintf") == std::string::npos;
     });
     for (const bool mayBeRounded : {false, true}) {
@@ -245,7 +312,7 @@ seek::Operand findPrintedValue(const Setup& setup) {
         }
     }
     // A helper or an operator<< can have returned before the line is flushed.
-    if (const auto formatted = findFormatted(search, window, formattersOf(search.image()), text, false)) {
+    if (const auto formatted = findFormatted(search, window, formattersOf(search), text, false)) {
         return formatted->argument;
     }
     throw seek::SearchError("passes no such number to printf, a C++ stream or a Fortran unit there");
@@ -258,7 +325,7 @@ void findFormattedNumber(const Setup& setup, seek::Answer& answer) {
         seek::CallLog(setup.inquiry, search.replays()).callOfEvent(setup.request.change.event);
     if (const auto found =
             end > begin.calls ? findFormatted(search, {seek::Position::on(begin), seek::Mark::endOf(end - 1)},
-                                              formattersOf(search.image()), setup.request.change.value, true)
+                                              formattersOf(search), setup.request.change.value, true)
                               : std::nullopt) {
         answer.computation.operands = {found->argument};
         answer.spot = seek::authorsSpot(search.image(), found->call);

@@ -609,10 +609,18 @@ class DifferenceRule {
             }
             co_return Unit{};
         }
+        const auto isPrinting = [this](const OriginLink& one) {
+            return m_printedAt.known() && one.location.line == m_printedAt.line &&
+                   one.location.file == m_printedAt.file;
+        };
         if (!m_inquest.result.hasSymptom()) {
             setSymptom(text);
         } else if (wrong.root.reachesWanted) {
             m_inquest.note(u"The first differing result descends from this computation: "_s + text);
+        } else if (std::ranges::all_of(links, isPrinting)) { // it only formats the differing result
+            m_inquest.verdicts.clear();
+            m_inquest.result.notes = notes;
+            co_return Unit{};
         } else {
             m_inquest.verdicts.back().reachesSymptom = m_inquest.verdicts.back().blame != Blame::None;
             m_inquest.note(
@@ -730,6 +738,7 @@ class DifferenceRule {
         const PrintedValue good =
             co_await locatePrinted(m_inquest, m_symptom->rank, theirs, one.goodNumber, true);
         m_inquest.symptomValues = {bad.choice};
+        m_printedAt = bad.step.location;
         co_return Pair{bad.choice, good.choice};
     }
 
@@ -811,6 +820,7 @@ class DifferenceRule {
     NumberComparison m_numbers{m_inquest};
     std::optional<ResultComparison> m_results;
     std::optional<DifferingResult> m_symptom;
+    SourceLocation m_printedAt;       ///< of the symptom, once it is located
     std::map<QString, int> m_excuses; ///< by site
     bool m_skipsGather = false;
     bool m_hasOpenDifference = false;
