@@ -11,6 +11,8 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
+#include <set>
 
 namespace stopline::explain {
 
@@ -23,7 +25,23 @@ constexpr qsizetype kQuotedReach = 60; // a whole array can stand in one line
 /// Gets whole lines, and leaves the file's name empty.
 using TextFinder = std::function<std::optional<WrittenNumber>(const QByteArray& bytes)>;
 
-std::optional<WrittenNumber> firstNanIn(bool takesWords, bool& hasWord, const QByteArray& bytes) {
+/// A report of timers divides 0 by 0 for one that never ran. `before` is the text up to the NaN.
+bool isUnusedTimer(QByteArrayView before, const QVector<PrintedNumber>& row) {
+    constexpr qsizetype kHeadingReach = 300;
+    static const QRegularExpression kHeading(
+        uR"(\b((cpu|wall)([ _-]?clock)?[ _-]?times|timers?|timings)\b)"_s,
+        QRegularExpression::CaseInsensitiveOption);
+    const auto zeros = std::ranges::count(row, 0.0, &PrintedNumber::value);
+    return zeros >= 2 && zeros == std::ranges::count_if(row, &PrintedNumber::isFinite) &&
+           QString::fromLatin1(before.last(std::min(before.size(), kHeadingReach))).contains(kHeading);
+}
+
+/// How likely the text is a wrong result.
+enum class NanWeight : std::uint8_t { Word, Timer, Number };
+
+/// `skipped` gets the weights below `least` that occur.
+std::optional<WrittenNumber> firstNanIn(NanWeight least, std::set<NanWeight>& skipped,
+                                        const QByteArray& bytes) {
     const QByteArray lower = bytes.toLower();
     for (qsizetype at = lower.indexOf("nan"); at >= 0; at = lower.indexOf("nan", at + 1)) {
         const qsizetype from = std::max<qsizetype>(at - kQuotedReach, 0);
@@ -35,11 +53,24 @@ std::optional<WrittenNumber> firstNanIn(bool takesWords, bool& hasWord, const QB
         const auto nan = std::ranges::find_if(numbers, [column](const PrintedNumber& one) {
             return one.begin <= column && column < one.end && !one.isFinite();
         });
-        if (nan != numbers.end() && !takesWords && readsAsWord(text, *nan)) {
-            hasWord = true;
-        } else if (nan != numbers.end()) {
-            return WrittenNumber{{}, u"nan"_s, {}, bytes.first(at).count('\n') + 1, text.simplified()};
+        if (nan == numbers.end()) {
+            continue;
         }
+        NanWeight weight = NanWeight::Number;
+        if (readsAsWord(text, *nan)) {
+            weight = NanWeight::Word;
+        } else if (isUnusedTimer(QByteArrayView(bytes).first(at), numbers)) {
+            weight = NanWeight::Timer;
+        }
+        if (weight >= least) {
+            return WrittenNumber{{},
+                                 u"nan"_s,
+                                 {},
+                                 bytes.first(at).count('\n') + 1,
+                                 text.simplified(),
+                                 weight == NanWeight::Timer};
+        }
+        skipped.insert(weight);
     }
     return std::nullopt;
 }
@@ -92,10 +123,11 @@ void searchBinary(FileSearch& found, const data_files::Request& request, QDeadli
     }
 }
 
-FileSearch searchNan(bool takesWords, bool& hasWord, const QString& path, QDeadlineTimer deadline) {
+FileSearch searchNan(NanWeight least, std::set<NanWeight>& skipped, const QString& path,
+                     QDeadlineTimer deadline) {
     FileSearch found;
     if (isTextFile(path)) {
-        searchText(found, path, std::bind_front(firstNanIn, takesWords, std::ref(hasWord)), deadline);
+        searchText(found, path, std::bind_front(firstNanIn, least, std::ref(skipped)), deadline);
     } else {
         searchBinary(found, {data_files::Request::Kind::FindNan, toNative(path)}, deadline);
     }
@@ -146,20 +178,21 @@ QString WrittenNumber::sentence() const {
 
 FileSearch findWrittenNan(const QStringList& paths, QDeadlineTimer deadline) {
     FileSearch found;
-    QStringList withWords; // a mere word must not hide a later number
-    bool hasWord = false;
+    std::map<NanWeight, QString> firstFiles; // a word or a timer must not hide a later number
+    std::set<NanWeight> skipped;
     for (const QString& path : oldestFirst(paths)) {
-        searchUnpacked(found, path, deadline, std::bind_front(searchNan, false, std::ref(hasWord)));
+        searchUnpacked(found, path, deadline,
+                       std::bind_front(searchNan, NanWeight::Number, std::ref(skipped)));
         if (found.first) {
             return found;
         }
-        if (std::exchange(hasWord, false)) {
-            withWords << path;
+        for (const NanWeight weight : skipped) {
+            firstFiles.try_emplace(weight, path);
         }
     }
-    if (!withWords.isEmpty()) {
-        searchUnpacked(found, withWords.first(), deadline,
-                       std::bind_front(searchNan, true, std::ref(hasWord)));
+    if (!firstFiles.empty()) {
+        const auto& [weight, path] = *firstFiles.rbegin();
+        searchUnpacked(found, path, deadline, std::bind_front(searchNan, weight, std::ref(skipped)));
     }
     return found;
 }

@@ -14,6 +14,7 @@ struct WrittenNumber {
     data_files::Element element = {}; ///< without a type in a text file
     qsizetype line = 0;               ///< from 1
     QString text = {};                ///< of the line
+    bool isInTimerTable = false;      ///< a NaN beside zeros, below a heading about processor or wall time
 
     [[nodiscard]] bool isText() const { return element.type == data_files::Element::Type::None; }
     [[nodiscard]] QString sentence() const;

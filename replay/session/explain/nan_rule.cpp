@@ -216,18 +216,18 @@ class SuspectedNan {
     void accept() { m_inquest.setSymptom(explain::Symptom::Nan, m_symptom); }
     /// `line` has the text, which no replay has seen formatted. It counts only if it is no word of the
     /// program or of its input, and if the run may have computed a NaN.
-    Task<> settle(QString line, QString whyNotFollowed, bool isOnlySign = false) {
+    Task<> settle(QString line, QString whyNotFollowed, bool mayBeTimer = false) {
         m_isRefuted = co_await isLiteralNan(m_inquest, line);
         if (!m_isRefuted) {
             const Status made = co_await attempt(showFirstNan(m_inquest));
             m_isRefuted = !made && makesNoNan(m_inquest.session.origin.nans());
         }
-        if (!m_isRefuted && isOnlySign) { // timers of length 0 give such NaNs too
+        if (!m_isRefuted && mayBeTimer) {
             m_isRefuted = true;
             m_inquest.verdicts.clear();
             m_inquest.leaveUndecided(
-                u"%1 Neither the output nor a message has a NaN, and this one was not followed: %2"_s.arg(
-                    m_symptom, whyNotFollowed));
+                u"%1 That can be a timer that never ran. No other result has a NaN, and this one was not followed: %2"_s
+                    .arg(m_symptom, whyNotFollowed));
             co_return Unit{};
         }
         m_inquest.note(
@@ -319,10 +319,11 @@ Task<> explainWrittenNan(Inquest& inquest) {
     const Result<PrintedValue> printed = co_await attempt(locateWritten(inquest, written));
     if (!printed) {
         const QString why = printed.error().text;
-        const bool isOnlySign =
-            inquest.ending.kind == explain::Symptom::None && inquest.prepareSearch() &&
+        const bool mayBeTimer =
+            written.isInTimerTable && inquest.ending.kind == explain::Symptom::None &&
+            inquest.prepareSearch() &&
             std::ranges::count(inquest.findings, FindingKind::NotANumber, &Finding::kind) == 0;
-        co_return co_await suspected.settle(written.text, why, isOnlySign);
+        co_return co_await suspected.settle(written.text, why, mayBeTimer);
     }
     suspected.accept();
     co_return co_await followNan(inquest, printed.value());
