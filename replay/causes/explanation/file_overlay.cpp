@@ -1,6 +1,7 @@
 #include "replay/causes/explanation/file_overlay.h"
 
 #include "replay/causes/explanation/output_files.h"
+#include "replay/causes/explanation/write_order.h"
 
 #include <QFileInfo>
 #include <QtEndian>
@@ -72,6 +73,7 @@ Overlay overlayParts(QFile& whole, const QStringList& parts, const QString& simi
         size = std::max(size, QFileInfo(part).size());
     }
     Overlay overlay;
+    WriteOrder order(parts);
     for (qint64 at = 0; at < size; at += kPieceBytes) {
         const qint64 bytes = std::min(kPieceBytes, size - at);
         std::optional<FileWords> words = readFileWords(similar, at, bytes);
@@ -79,11 +81,13 @@ Overlay overlayParts(QFile& whole, const QStringList& parts, const QString& simi
             return {words ? kNoTimeForFile : "it cannot be read"_L1};
         }
         std::vector<JointWord> joint(words->size());
-        for (const QString& part : parts) {
-            const std::optional<FileWords> own = readFileWords(part, at, bytes);
+        order.choose(at, bytes);
+        for (qsizetype part = 0; part < parts.size(); ++part) {
+            std::optional<FileWords> own = readFileWords(parts[part], at, bytes);
             if (!own) {
                 return {noRoom};
             }
+            order.dropOverwritten(part, {reinterpret_cast<char*>(own->data()), std::size_t(bytes)});
             for (std::size_t i = 0; i < joint.size(); ++i) {
                 joint[i].add((*own)[i], (*words)[i], isNetcdf);
             }

@@ -12,6 +12,7 @@
 #include <QElapsedTimer>
 #include <QScopeGuard>
 
+#include <array>
 #include <sys/wait.h>
 
 namespace stopline::replay {
@@ -203,12 +204,21 @@ Task<> GoodResults::load(RankId rank, QDeadlineTimer deadline) {
 Task<> GoodResults::vary(RankId rank, QDeadlineTimer deadline) {
     constexpr qint64 kLeastPatienceMs = 5000; // a change can lead into an endless loop
     const unsigned number = m_ranks.at(rank).variants + 1;
-    deadline = std::min(deadline, QDeadlineTimer(kLeastPatienceMs + 4 * m_longestMs));
-    const Status ended = co_await attempt(replay(rank, number, deadline));
-    if (!m_unpacked) {
-        co_return ended;
+    const std::array attempts{number, number + varied::kWithLoggedMessages};
+    for (const unsigned each : attempts) {
+        const QDeadlineTimer patience =
+            std::min(deadline, QDeadlineTimer(kLeastPatienceMs + 4 * m_longestMs));
+        const Status ended = co_await attempt(replay(rank, each, patience));
+        if (!m_unpacked) {
+            co_return ended;
+        }
+        co_await collect(rank, each, bool(ended));
+        m_ranks.at(rank).variants = number;
+        if (ended || patience.hasExpired()) {
+            break;
+        }
     }
-    co_return co_await collect(rank, number, bool(ended));
+    co_return Unit{};
 }
 
 } // namespace stopline::replay

@@ -2,9 +2,26 @@
 // directory takes the place of a copy that lacks a write.
 #pragma once
 
+#include <cstdint>
+
 namespace stopline::trace::varied {
 
 /// A symbolic link beside the copy. MPI_File_open keeps the old contents, which are zeros in the copy.
 inline constexpr const char* kOverlaySuffix = ".overlay";
+/// A file beside the copy, with the rank's writes before its first MPI_File_open.
+inline constexpr const char* kEarlierSuffix = ".earlier";
+/// Another one, with a FileStep for each call.
+inline constexpr const char* kStepsSuffix = ".steps";
+
+struct FileStep {
+    enum class Kind : std::int64_t {
+        Write,
+        Epoch, ///< a collective open or sync, which orders the writes of different ranks
+        OpenAlone,
+    };
+    Kind kind = Kind::Write;
+    std::int64_t offset = 0;
+    std::int64_t bytes = 0;
+};
 
 } // namespace stopline::trace::varied

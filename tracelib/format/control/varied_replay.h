@@ -20,6 +20,10 @@ constexpr Variation variationOf(unsigned number) {
     return number == 0 ? Variation::None : static_cast<Variation>(1 + (number - 1) % kVariations);
 }
 
+/// Added to a number, it gives the same variation with the logged data in all messages. Ranks that agree on
+/// their next step by their timings then stay on the logged path.
+inline constexpr unsigned kWithLoggedMessages = 10 * kVariations;
+
 /// Larger messages pass no change on.
 inline constexpr std::uint64_t kMostMessageBytes = 16 << 10;
 

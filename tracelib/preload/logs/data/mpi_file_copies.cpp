@@ -4,6 +4,7 @@
 #include "tracelib/format/control/varied_replay.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/logs/data/copy_names.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -12,6 +13,36 @@
 namespace stopline::preload {
 
 constinit MpiFileCopies mpiFileCopies{};
+
+namespace {
+
+using trace::varied::FileStep;
+
+long openBesideCopy(std::uint64_t copy, const char* suffix, int flags) {
+    stopline::files::Path path = copies::pathOf(copy);
+    return kernel(SYS_openat, AT_FDCWD, (path << suffix).c_str(), flags, 0600);
+}
+
+long openFileSteps(std::uint64_t copy) {
+    return openBesideCopy(copy, trace::varied::kStepsSuffix, O_WRONLY | O_CREAT | O_APPEND);
+}
+
+void noteFileStep(std::uint64_t copy, const FileStep& step) {
+    const long steps = openFileSteps(copy);
+    kernel(SYS_write, steps, &step, sizeof step);
+    kernel(SYS_close, steps);
+}
+
+void keepEarlierWrites(std::uint64_t copy) {
+    const long from = openBesideCopy(copy, "", O_RDONLY);
+    const long to = openBesideCopy(copy, trace::varied::kEarlierSuffix, O_WRONLY | O_CREAT | O_EXCL);
+    while (kernel(SYS_sendfile, to, from, 0, INT32_MAX) > 0) {
+    }
+    kernel(SYS_close, from);
+    kernel(SYS_close, to);
+}
+
+} // namespace
 
 MpiFileCopies::File* MpiFileCopies::find(Word handle) {
     File* const end = m_files.data() + m_count;
@@ -35,6 +66,9 @@ void MpiFileCopies::open(const LoggedCall& call) {
         copies::addLink(copies::pathOf(copy), trace::varied::kWholeSuffix, ".");
     }
     kernel(SYS_close, kernel(SYS_openat, AT_FDCWD, copies::pathOf(copy).c_str(), O_WRONLY | O_CREAT, 0600));
+    keepEarlierWrites(copy);
+    const bool isAlone = fromWord<MPI_Comm>(call.words[0]) == mpi.predefined.self;
+    noteFileStep(copy, {isAlone ? FileStep::Kind::OpenAlone : FileStep::Kind::Epoch});
 }
 
 bool MpiFileCopies::write(const File& file, std::int64_t position, Word buffer, ReplayedTypes::Id type,
@@ -43,6 +77,7 @@ bool MpiFileCopies::write(const File& file, std::int64_t position, Word buffer, 
         return false;
     }
     const long copy = kernel(SYS_openat, AT_FDCWD, copies::pathOf(file.copy).c_str(), O_WRONLY);
+    const long steps = openFileSteps(file.copy);
     bool isWritten = true;
     for (std::int64_t done = 0; isWritten && done < bytes;) {
         const ReplayedTypes::Stretch from = m_types.locate(type, done);
@@ -50,8 +85,11 @@ bool MpiFileCopies::write(const File& file, std::int64_t position, Word buffer, 
         const std::int64_t part = std::min({from.bytes, to.bytes, bytes - done});
         isWritten = writeFully(copy, fromWord<const void*>(buffer + from.offset), std::size_t(part),
                                std::uint64_t(file.displacement + to.offset)) == 0;
+        const FileStep step{FileStep::Kind::Write, file.displacement + to.offset, part};
+        isWritten = isWritten && kernel(SYS_write, steps, &step, sizeof step) == sizeof step;
         done += part;
     }
+    kernel(SYS_close, steps);
     kernel(SYS_close, copy);
     return isWritten;
 }
@@ -89,6 +127,8 @@ void MpiFileCopies::use(File& file, std::string_view name, const LoggedCall& cal
                                   : words[2] == MPI_SEEK_CUR ? file.position
                                                              : -1;
         file.position = from < 0 ? from : from + words[1] * file.unit;
+    } else if (name == "sync") {
+        noteFileStep(file.copy, {FileStep::Kind::Epoch});
     } else if (name == "set_size") {
         kernel(SYS_truncate, copies::pathOf(file.copy).c_str(), words[1]);
         if (words[1] == 0) {

@@ -45,6 +45,7 @@ void VariedReplay::start() {
     m_folder = folder;
     m_variation = varied::variationOf(number);
     m_isOdd = number % 2 != 0;
+    m_keepsMessages = number > varied::kWithLoggedMessages;
     m_draws = std::uint64_t{number} << 48U | std::uint64_t(name[-1]) << 40U;
     m_dateShiftNs = (1 + number % 7) * kOtherDateSeconds * 1'000'000'000;
 }
@@ -60,7 +61,7 @@ std::int64_t VariedReplay::advanceClocks() {
         return 0;
     }
     constexpr std::int64_t kMostDelayNs = std::int64_t{1} << 55;
-    const bool isLong = leaps() && m_delayNs < kMostDelayNs;
+    const bool isLong = leaps() && !m_keepsMessages && m_delayNs < kMostDelayNs;
     const double part = draw();
     return m_delayNs += std::int64_t((isLong ? 1e11 : 2e7) * (0.02 + part * part * part));
 }
@@ -78,7 +79,11 @@ std::int64_t VariedReplay::reading(trace::ValueKind kind, std::int64_t logged, s
     }
     const bool isDate = kind == Time || kind == Day || kind == kindOfClock(CLOCK_REALTIME) ||
                         kind == kindOfClock(CLOCK_REALTIME_COARSE);
-    const std::int64_t ns = advanceClocks() + (isDate ? m_dateShiftNs : 0);
+    // Leaps of all clocks have led this rank off its log, so only the clock of whole seconds leaps now.
+    constexpr std::int64_t kLeapsPerStep = 2500;
+    const std::int64_t pace = leaps() && m_keepsMessages && kind == Time ? kLeapsPerStep : 1;
+    const std::int64_t ns =
+        std::min(advanceClocks(), INT64_MAX / 2 / pace) * pace + (isDate ? m_dateShiftNs : 0);
     if (kind == Wtime) {
         return std::bit_cast<std::int64_t>(std::bit_cast<double>(logged) + 1e-9 * double(ns));
     }
@@ -240,7 +245,7 @@ const std::byte* VariedReplay::delivery(const LoggedCall& call, const Effect& ef
             }
         }
     }
-    return m_buffers->delivered;
+    return m_keepsMessages ? logged : m_buffers->delivered;
 }
 
 } // namespace stopline::preload

@@ -56,6 +56,7 @@ class VariedReplay {
     const char* m_folder = nullptr;
     trace::varied::Variation m_variation = trace::varied::Variation::None;
     bool m_isOdd = false;
+    bool m_keepsMessages = false;
     Buffers* m_buffers = nullptr;
     std::atomic<std::uint64_t> m_draws{0};
     std::atomic<std::int64_t> m_delayNs{0};
