@@ -1,6 +1,7 @@
 #include "replay/causes/chains/origin_chain.h"
 
 #include "replay/causes/chains/payload.h"
+#include "replay/causes/chains/python_operands.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/function_label.h"
@@ -37,7 +38,8 @@ QString linkText(RankId rank, const seek::Link& link) {
     case Kind::Computed:
         return by.isEmpty() ? u"computed"_s : by;
     case Kind::Unset:
-        return u"uninitialised since %1 was entered"_s.arg(functionLabel(link.spot.function));
+        return by.isEmpty() ? u"uninitialised since %1 was entered"_s.arg(functionLabel(link.spot.function))
+                            : u"uninitialised, as "_s + by;
     case Kind::Allocated:
         return u"allocated by %1, and never set"_s.arg(by);
     case Kind::Initial:
@@ -64,6 +66,9 @@ Scalar Scalar::fromJson(const QJsonValue& json) {
 }
 
 QString Scalar::format(const std::string& bytes) const {
+    if (kind == kPythonObject) {
+        return textOfObject(cell);
+    }
     if (kind == u"text") {
         return bytes.empty() ? u"-"_s : QString::fromStdString(bytes);
     }
@@ -86,7 +91,7 @@ QString Scalar::format(const std::string& bytes) const {
 }
 
 bool Scalar::isFinite() const {
-    return isFiniteText(text());
+    return kind == kPythonObject || isFiniteText(text());
 }
 
 QString OriginChoice::comment() const {
@@ -146,6 +151,9 @@ std::optional<qsizetype> OriginChain::likelyChoice() const {
     };
     const QString value = links.isEmpty() ? QString() : links.last().value;
     QVector<qsizetype> likely;
+    if (kind == kPythonObject) {
+        return std::nullopt;
+    }
     if (compared) {
         likely.insert(0, differing ? 1 : 0, differing.value_or(0));
     } else if (!isFiniteText(value)) { // without such an operand, this is where it began

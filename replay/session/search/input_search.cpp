@@ -1,5 +1,6 @@
 #include "replay/session/search/input_search.h"
 
+#include "replay/causes/chains/python_operands.h"
 #include "replay/causes/explanation/explanation.h"
 #include "replay/session/search/search_operation.h"
 
@@ -11,8 +12,8 @@ bool mayBeRead(const OriginChain& chain) {
     using seek::Operand;
     const std::vector<Operand>& operands = chain.answer.computation.operands;
     const seek::Link::Kind kind = chain.links.last().kind;
-    if (chain.kind == u"pointer" || chain.kind == u"text" || kind < seek::Link::Kind::Assigned ||
-        kind > seek::Link::Kind::Computed) {
+    if (chain.kind == u"pointer" || chain.kind == u"text" || chain.kind == kPythonObject ||
+        kind < seek::Link::Kind::Assigned || kind > seek::Link::Kind::Computed) {
         return false;
     }
     const std::string& function = chain.answer.links.back().by;

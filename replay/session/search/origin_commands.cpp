@@ -4,6 +4,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/causes/chains/good_operands.h"
 #include "replay/causes/chains/operand_choices.h"
+#include "replay/causes/chains/python_operands.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
@@ -469,10 +470,12 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
     if (!rivals.isEmpty()) {
         arguments << rivals << link.value << (answer.computation.statements.front().pc == 0);
     }
+    const bool isObject = m_chain.kind == kPythonObject;
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     Future<Result<QJsonValue>> explanation;
-    m_inspector.callHelper(link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(), "origin.explain",
-                           arguments, explanation.handler());
+    m_inspector.callHelper(link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(),
+                           isObject ? "origin.explain_object" : "origin.explain", arguments,
+                           explanation.handler());
     const Result<QJsonValue> found = co_await explanation;
     const QJsonValue reply = found ? found.value() : QJsonValue();
     if (!found) {
@@ -492,6 +495,9 @@ Task<> OriginCommands::nameOperands(const seek::Answer& answer) {
         named.computation.statements.clear();
     }
     addOperands(m_chain, named, reply[u"names"].toArray(), m_chain.kind);
+    if (isObject) {
+        addPythonReads(m_chain, reply[u"reads"].toArray());
+    }
     co_return Unit{};
 }
 

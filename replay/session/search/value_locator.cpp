@@ -1,6 +1,7 @@
 #include "replay/session/search/value_locator.h"
 
 #include "gdbmi/agent/protocol/wire.h"
+#include "replay/causes/chains/python_operands.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
@@ -23,9 +24,7 @@ Result<ValueLocator::Start> startAtResult(RankId rank, const CallEvaluator::Valu
     if (!value.scalar) {
         return value.scalar.error();
     }
-    const Scalar& scalar = value.scalar.value();
-    return ValueLocator::Start{
-        {rank, scalar, {seek::Query::Kind::Operand, {}, value.moment, {}, scalar.cell}}};
+    return ValueLocator::Start{choiceInReplay(rank, value.scalar.value(), value.moment)};
 }
 
 Result<ValueLocator::Start> startAtLastValue(RankId rank, const LastValueFinder::Found& found) {
@@ -81,7 +80,7 @@ Task<ValueLocator::Start> ValueLocator::inReplay(RankId rank, const QJsonArray& 
                                                  const Scalar& live) {
     const Error noPast = failure(rankSentence(rank, "has no past here"));
     const CallEvaluator::Value value = co_await m_calls.evaluateInReplay(rank, arguments, noPast);
-    if (value.scalar && value.scalar.value().cell.bytes != live.cell.bytes) {
+    if (value.scalar && value.scalar.value().text() != live.text()) {
         co_return failure(
             QObject::tr("%1 has another value in a replay. It is uninitialised, or comes from a "
                         "receive that has not returned.")

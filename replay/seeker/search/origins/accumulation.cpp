@@ -1,6 +1,7 @@
 #include "replay/seeker/search/origins/accumulation.h"
 
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/probe/python_memory.h"
 
 #include <algorithm>
 #include <cmath>
@@ -224,8 +225,14 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
         // Terms have passed unseen at a patch that was removed for another thread.
         return probe->tracee().sharedCode().empty() ? std::optional(stops) : std::nullopt;
     };
-    return collect(growingWindows(head.before.then(Trigger::code(head.next))),
-                   !isFiniteReal(flow::resultOf(head.flow)), size, wanted, scan);
+    Accumulation sum = collect(growingWindows(head.before.then(Trigger::code(head.next))),
+                               !isFiniteReal(flow::resultOf(head.flow)), size, wanted, scan);
+    // NumPy adds in several loops, each of which begins with the result of the others.
+    if (runsPython(unpatched) && m_search.image().functionAt(head.input.pc) == nullptr &&
+        !sum.terms.empty() && flow::realOf(bytesIn(sum.terms.front().update.old, size)) != 0) {
+        sum.isWhole = false;
+    }
+    return sum;
 }
 
 Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, bool real,

@@ -210,6 +210,10 @@ void Slice::passCall(const Step& step, std::vector<Open>& open) {
                                     isIndex);
     }
     if (step.kind == Step::Kind::LoggedCall) {
+        // The hook that runs a Python frame returns the address of an object, which is no operand.
+        if (step.name.ends_with("::evaluateFrame")) {
+            results.wants.clear();
+        }
         for (Want& want : results.wants) {
             want.leaf.operand.role = Operand::Role::Result;
             want.leaf.operand.name = "result of " + step.name;

@@ -43,12 +43,13 @@ bool stepStopsAt(const Found& entry, const Found& before) {
 } // namespace
 
 Found ReverseStepper::lastOrFail(const Mark& before, const Wanted& wanted) const {
-    if (!m_search.image().hasLines()) {
+    if (auto found = m_search.image().hasLines() ? m_search.last(before, wanted) : std::nullopt) {
+        return *std::move(found);
+    }
+    // Only a library that has not run may have lines.
+    if (!m_search.image().hasLines() || programFrame(m_search.at(before).stack) == nullptr) {
         throw SearchError(
             "has no line information; compile the program with -g, and do not replace it while it runs");
-    }
-    if (auto found = m_search.last(before, wanted)) {
-        return *std::move(found);
     }
     throw m_search.nothingFound("earlier line");
 }

@@ -135,6 +135,10 @@ def ask(function: str, *arguments: Any, more: bytes = b"") -> Any:
     return _run(_rank_script("rank") + more + call.encode())
 
 
+def ask_reference(level: int, text: str) -> Any:
+    return ask("reference", level, text, more=_rank_script("references"))
+
+
 def assign(level: int, text: str) -> str:
     """Runs python/assign.py in the rank itself."""
     if get("atLine") != thread_pointer():

@@ -2,6 +2,7 @@
 
 A `frame` is an index among the frames that are shown.
 """
+import contextlib
 import functools
 import itertools
 import os
@@ -15,6 +16,7 @@ from stopline_gdb.python import control
 from stopline_gdb.python import extension
 
 _MOST_FRAMES = 256
+_MOST_READS = 24
 _INSTALLED = re.compile(r"^/usr/lib/|/(site|dist)-packages/|/lib(64)?/python3")
 _HIDDEN = re.compile(r"^<|/mpi4py/(run|__main__)\.py$")
 
@@ -260,7 +262,13 @@ def _viewed_element(address: int) -> str:
 def cell(frame: int, text: str) -> Dict[str, Any]:
     """As origin.cell_of(), and whether the number is in an array."""
     _require_control()
-    address, data, kind, in_array = control.ask("element", _level(frame), text)
+    number = control.ask("element", _level(frame), text)
+    if number is None:
+        address, data, shown = control.ask_reference(_level(frame), text)
+        _check_memory(text, address, data)
+        return {"text": text, "address": address, "bytes": (data + shown.encode()).hex(), "kind": "object",
+                "inArray": False}
+    address, data, kind, in_array = number
     _check_memory(text, address, data)
     return {"text": text, "address": address, "bytes": data.hex(), "kind": kind, "inArray": in_array}
 
@@ -310,6 +318,17 @@ def explain(_frame: int, path: str, line: int, cells: List[Optional[List[int]]])
     return {"statement": _statement(path, line), "names": names}
 
 
+def explain_object(frame: int, path: str, line: int, _cells: Any) -> Dict[str, Any]:
+    """The statement that has stored a reference, and the cells of the variables that it reads."""
+    found: Dict[str, Any] = {}
+    for texts in control.ask_source("reads", path, line)[:_MOST_READS]:
+        for text in texts:  # a method or a slice stands for its object
+            with contextlib.suppress(ValueError):
+                found[text] = found.get(text) or cell(frame, text)
+                break
+    return {"statement": _statement(path, line), "reads": list(found.values())}
+
+
 def _listing(finder: str, path: str, line: int, name: str, current: int = 0) -> str:
     try:
         lines = control.ask_source(finder, path, line, name)
@@ -339,7 +358,8 @@ def console(frame: int, command: str) -> Optional[str]:
 def counterpart(frame: int, helper: str, arguments: List[Any]) -> Any:
     """Does the work of a helper for compiled code."""
     known: Dict[str, Any] = {"arrays.describe": describe, "breakpoints.locate": watched_memory,
-                             "console.answer": console, "origin.explain": explain, "origin.locate": locate}
+                             "console.answer": console, "origin.explain": explain, "origin.locate": locate,
+                             "origin.explain_object": explain_object}
     if helper not in known:
         raise ValueError("This does not work in a Python frame.")
     return known[helper](frame, *arguments)

@@ -387,7 +387,7 @@ def array(level: int, text: str) -> "Any":
 
 
 def element(level: int, text: str) -> "Any":
-    """The address, bytes and kind of a number, and whether it is in an array."""
+    """The address, bytes and kind of a number, and whether it is in an array. None for other objects."""
     tree = _parse(text)
     value = _evaluate(level, tree)
     node = tree.body
@@ -401,7 +401,9 @@ def element(level: int, text: str) -> "Any":
     if _is_numpy(value, "ndarray") and value.size == 1:
         cell = _stored(lambda: _evaluate(level, tree), text)
         return _address(cell), cell.tobytes(), _element_kind(cell.dtype), True
-    if not _is_a(value, float) or _evaluate(level, tree) is not value:
+    if not _is_a(value, float):
+        return None
+    if _evaluate(level, tree) is not value:
         raise _Refusal(f"{text} is neither an element of a NumPy array nor a stored float.")
     bits = memoryview(bytearray(8)).cast("d")  # as text, a NaN would lose its sign and payload
     bits[0] = value

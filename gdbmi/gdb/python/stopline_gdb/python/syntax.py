@@ -103,5 +103,44 @@ def statement(path: str, line: int) -> str:
     return " ".join(b" ".join(part).decode(errors="replace").split())
 
 
+def _inner(node: "Any") -> "Iterator[Any]":
+    for field in node._fields:
+        part = getattr(node, field, None)
+        yield from (one for one in (part if isinstance(part, list) else [part]) if hasattr(one, "_fields"))
+
+
+def _calls(node: "Any") -> bool:
+    return type(node).__name__ in ("Call", "NamedExpr") or any(map(_calls, _inner(node)))
+
+
+def _read_paths(node: "Any", is_updated: bool = False) -> "Iterator[List[Any]]":
+    """Each name, attribute or element that is read, followed by the objects that hold it."""
+    kind = type(node).__name__
+    if kind in ("Name", "Attribute", "Subscript") and not _calls(node):
+        path = [node]
+        while type(path[-1]).__name__ in ("Attribute", "Subscript"):
+            path.append(path[-1].value)
+        if is_updated or type(node.ctx).__name__ == "Load":
+            yield path
+        for part in path:
+            yield from _read_paths(part.slice) if hasattr(part, "slice") else ()
+        return
+    own = {name.id for loop in getattr(node, "generators", ()) for name in [loop.target, *_inner(loop.target)]
+           if hasattr(name, "id")}
+    for inner in _inner(node):
+        if type(inner).__mro__[1].__name__ != "stmt" and kind != "Lambda":
+            paths = _read_paths(inner, kind == "AugAssign" and inner is node.target)
+            yield from (path for path in paths if getattr(path[-1], "id", "") not in own)
+
+
+def reads(path: str, line: int) -> "List[List[str]]":
+    """The paths of the innermost statement at the line, as text."""
+    lines = _source(path).splitlines()
+    around = [one for one in _nodes(_tree(path), "stmt") if one.lineno <= line <= one.end_lineno]
+    return [[lines[one.lineno - 1][one.col_offset:one.end_col_offset].decode(errors="replace")
+             for one in found if one.lineno == one.end_lineno]
+            for node in around if node is around[-1] or node.lineno == line for found in _read_paths(node)]
+
+
 def check_expression(text: str) -> None:
     compile(text.strip() or "0", "<condition>", "eval", _SYNTAX_TREE)

@@ -68,15 +68,27 @@ def _gives(formula: str, operands: List[Operand], value: float, scalar: Callable
     return False
 
 
+def _is_other_constant(left: str, formula: str, value: float) -> bool:
+    """A plain assignment of a literal that is not the value."""
+    is_literal = re.fullmatch(r"[-+ ]*\d[\d.]*([de][-+]?\d+)?(f|_\w+)?[ ;}]*", formula)
+    return bool(is_literal and re.search(r"[\w)\]] *$", left)) and not _gives(formula, [], value, lambda _: None)
+
+
 def taken_branch(codes: Dict[int, str], target: Operand, operands: List[Operand],
                  scalar: Callable[[str], Optional[float]], likely: int = 0) -> int:
     """The line of the only statement that fits, or else `likely`. `scalar` reads a variable that is no operand."""
     sides = {line: code.rpartition("=") for line, code in codes.items()}
     formulas = {line: right for line, (left, _, right) in sides.items()
                 if _variable(target.name) in re.findall(r"\w+", left)} or {line: sides[line][2] for line in sides}
+    # The operands of a chosen constant are those of the conditions, so only its value tells.
+    possible = [line for line in formulas if not _is_other_constant(sides[line][0], formulas[line], target.value)]
+    if len(possible) == 1 and _gives(formulas[possible[0]], [], target.value, lambda _: None):
+        return possible[0]
     wanted = {word for one in operands for word in re.findall(r"[A-Za-z_]\w*", one.name)}
     named = {line: wanted & set(re.findall(r"\w+", formula)) for line, formula in formulas.items()}
     fitting = [line for line in formulas if named[line] == set().union(*named.values())]
     if len(fitting) > 1 or likely:
         fitting = [line for line in fitting if _gives(formulas[line], operands, target.value, scalar)]
-    return fitting[0] if len(fitting) == 1 else likely
+    if len(fitting) == 1:
+        return fitting[0]
+    return 0 if likely in formulas and possible and likely not in possible else likely
