@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/path_protocol.h"
 #include "replay/seeker/flow/arithmetic.h"
+#include "replay/seeker/search/origins/carried_values.h"
 #include "replay/seeker/search/origins/crash_cause.h"
 #include "replay/seeker/search/stops/thread_search.h"
 
@@ -118,6 +119,7 @@ Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool 
     std::vector<Slice::Want> wants{flow::isRegister(value.at) ? whole : storedPart(trace, whole)};
     // Registers are searched from the trace that has left them open.
     std::deque<std::pair<Slice::Open, InstructionTrace>> pending;
+    CarriedValues carried(m_search);
     for (int traces = 1; !wants.empty(); ++traces) {
         for (Slice::Open& open : slice.follow(trace, std::exchange(wants, {}))) {
             if (!open.wants.empty()) {
@@ -125,6 +127,9 @@ Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool 
             }
         }
         for (; wants.empty() && !pending.empty(); pending.pop_front()) {
+            if (!m_compares && traces < mostTraces) {
+                carried.skipIterations(pending.front().first, pending.front().second);
+            }
             const auto& [open, later] = pending.front();
             std::vector<flow::Part> parts;
             std::ranges::transform(open.wants, std::back_inserter(parts), &Slice::Want::part);

@@ -6,6 +6,8 @@
 #include "replay/seeker/search/origins/math_call.h"
 #include "replay/seeker/search/origins/merged_stores.h"
 #include "replay/seeker/search/origins/nan_search.h"
+#include "replay/seeker/search/origins/python_reference.h"
+#include "replay/seeker/search/origins/reused_slot.h"
 #include "replay/seeker/search/origins/window_search.h"
 #include "replay/seeker/search/stops/stop_resolver.h"
 #include "replay/seeker/search/stops/thread_search.h"
@@ -58,6 +60,11 @@ void OriginSearch::startAt(const SentElement& element, const std::string& receiv
 }
 
 void OriginSearch::followOperand(const Mark& moment, const Cell& cell) {
+    if (isPythonReference(m_search, moment, cell)) {
+        m_answer.links.push_back(findPythonBinding(
+            m_search, m_operands, std::bind_front(&OriginSearch::sourceOfMemoryCopy, this), moment, cell));
+        return;
+    }
     m_moment = moment;
     m_address = cell.address;
     m_value = cell.bytes;
@@ -259,6 +266,10 @@ bool OriginSearch::followOnce() {
     }
     if (write->hit.trigger.kind == Trigger::Kind::Code) {
         add(Link::Kind::Unset, spotOf(*write));
+        return false;
+    }
+    if (auto unset = unsetInReusedSlot(m_search, m_moment, {m_address, m_value}, *write)) {
+        add(unset->kind, std::move(unset->spot), std::move(unset->by));
         return false;
     }
     if (write->moment().endsWith(Trigger::Kind::Store)) {
