@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/last_value_report.h"
+#include "app/verbs/state/lost_operands.h"
 #include "app/verbs/state/rank_questions.h"
 #include "app/verbs/state/stack_report.h"
 #include "app/verbs/trace/communicators.h"
@@ -170,6 +171,16 @@ Task<> printVerb(Context& c) {
             const QString hint =
                 answer.error().text.contains(macro) ? u" If it is a macro, compile with -g3."_s : QString();
             status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text + hint));
+            // gdb's methods for containers hide the reason.
+            if (answer.error().text.contains(u"optimized out") ||
+                answer.error().text.contains(u"executing Python")) {
+                const QString lost =
+                    co_await reportLostOperands(c, ranks[i], frameOf(c.session, ranks[i]), expression);
+                if (!lost.isEmpty()) {
+                    status = failure(
+                        u"rank %1: value has been optimized out: %2"_s.arg(ranks[i].value()).arg(lost));
+                }
+            }
         }
     }
     if (c.options().interactive) {

@@ -1,0 +1,56 @@
+#include "app/verbs/state/lost_operands.h"
+
+#include "app/verbs/state/last_value_report.h"
+
+#include <QRegularExpression>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// It matches no member.
+QRegularExpression variablePattern(const QString& name) {
+    return QRegularExpression(uR"((?<![\w.$%])(?<!->|::))"_s + name + uR"((?![\w.%(\[]|->))"_s);
+}
+
+} // namespace
+
+Task<QString> reportLostOperands(Context& c, RankId rank, FrameId frame, QString expression) {
+    // An assignment or a call in C must not be repeated with other values.
+    static const QRegularExpression kEffect(uR"([="']|\+\+|--)"_s);
+    static const QRegularExpression kCall(uR"([\w\])>]\s*\()"_s);
+    static const QRegularExpression kInteger(uR"(^-?\d+$)"_s);
+    QStringList names;
+    for (const QRegularExpressionMatch& match :
+         variablePattern(uR"([A-Za-z_]\w*)"_s).globalMatch(expression)) {
+        names << match.captured();
+    }
+    names.removeDuplicates();
+    names.removeOne(expression.trimmed());
+    const QVector<RankId> ranks{rank};
+    QStringList lost;
+    bool isKnown = !expression.contains(kEffect) && !expression.contains(kCall);
+    for (const QString& name : std::as_const(names)) {
+        OptimisedByRank found = co_await askAboutPrinted(c, ranks, name);
+        for (const LastValue& last : found[rank].lastOf(name)) {
+            lost << u"%1 is optimised out (%2)"_s.arg(last.name, c.tidy(last.text()));
+            isKnown = isKnown && last.name == name && last.value.contains(kInteger);
+            expression.replace(variablePattern(name),
+                               last.value.startsWith(u'-') ? u"(%1)"_s.arg(last.value) : last.value);
+        }
+    }
+    if (isKnown && !lost.isEmpty()) {
+        const Pending<QString> answer(c.waiter);
+        c.session.inspector().evaluate(rank, frame, expression, answer);
+        co_await c.until([&answer] { return answer.ready(); }, noAnswerFromGdb());
+        if (const Result<QString>& value = answer.result()) {
+            c.print(rank, u"with the last values, %1 = %2"_s.arg(expression, c.tidy(value.value())));
+        }
+    }
+    co_return lost.join(u"; ");
+}
+
+} // namespace stopline::app

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "app/dispatch/context.h"
+
+namespace stopline::app {
+
+/// For an expression that gdb cannot evaluate. If integers in it are optimised out, this prints its value
+/// with their last values, and returns the reason for the failure. Otherwise the text is empty.
+Task<QString> reportLostOperands(Context& c, RankId rank, replay::FrameId frame, QString expression);
+
+} // namespace stopline::app
