@@ -613,7 +613,15 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
     }
     if (made.first.pending) {
         shown.pending = shown.pending || first;
-        if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {
+        const bool isNew = m_notices.firstTime(QStringLiteral("pending ") + shown.location);
+        if (isNew && languageOfFile(shown.location.section(u':', 0, 0)) == LanguageId::Python &&
+            !runsPython(*rank->gdb())) {
+            m_notices.say(
+                Severity::Warning,
+                QStringLiteral("The breakpoint at %1 will not stop this program.").arg(shown.location),
+                QStringLiteral("Python breakpoints need a script that python3 runs. An embedded interpreter "
+                               "is not supported."));
+        } else if (isNew) {
             m_notices.say(
                 Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
                 languageOfFile(shown.location.section(u':', 0, 0)) == LanguageId::Python
