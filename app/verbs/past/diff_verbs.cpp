@@ -1,5 +1,6 @@
 // The comparison with a recording of a good run.
 #include "app/verbs/operations.h"
+#include "app/verbs/past/good_verb.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
@@ -228,6 +229,7 @@ void addDiffVerbs(Registry& registry) {
                   .arguments = {arg::required(arg::Integer)},
                   .waits = true,
                   .handler = diffElementVerb});
+    addGoodVerb(registry);
 }
 
 } // namespace stopline::app

@@ -175,12 +175,21 @@ Task<> payloadVerb(Context& c) {
 Task<> gotoOutputVerb(Context& c) {
     QString text = c.line.rest;
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(text, u"all"_s));
-    const QStringList words = splitWords(text);
+    QStringList words = splitWords(text);
+    std::optional<QString> file;
+    if (words.size() > 2 && words[words.size() - 2] == u"in") {
+        file = words.takeLast();
+        words.removeLast();
+    }
     const int nth = words.value(1, u"1"_s).toInt();
     if (words.size() > 2 || nth < 1) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
     SearchApi& searches = c.session.searches();
+    if (file) {
+        const Status begun = searches.goToWritten(ranks, *file, words.first(), nth);
+        co_return co_await searchAndListRanks(c, begun);
+    }
     const QVector<qint64> lines = searches.findOutput(ranks, words.value(0));
     if (nth > lines.size()) {
         co_return failure(u"the output has %1 such lines"_s.arg(lines.size()));
@@ -272,13 +281,14 @@ void addReverseVerbs(Registry& registry) {
                        arg::optional(arg::Word), arg::optional(arg::Word)},
          .waits = true,
          .handler = payloadVerb});
-    registry.add(
-        {.usage = u"goto-output \"TEXT\" [N] [rank RANKS]",
-         .help = u"take a rank to where it printed the first, or Nth, line that contains TEXT; waits",
-         .example = u"goto-output \"residual nan\" rank 0",
-         .arguments = {arg::required(arg::Word), arg::optional(arg::Word), arg::clause(u"rank", arg::Ranks)},
-         .waits = true,
-         .handler = gotoOutputVerb});
+    registry.add({.usage = u"goto-output \"TEXT\" [N] [in FILE] [rank RANKS]",
+                  .help = u"take a rank to where it printed the first, or Nth, line that contains TEXT, or "
+                          u"wrote it to FILE; waits",
+                  .example = u"goto-output \"residual nan\" rank 0",
+                  .arguments = {arg::required(arg::Word), arg::optional(arg::Word),
+                                arg::clause(u"in", arg::File), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = gotoOutputVerb});
 }
 
 } // namespace stopline::app

@@ -43,6 +43,8 @@ struct Request {
         ToStore,    ///< that gives the witness's cell its bytes
         ToNextCall, ///< that communicates
         ToEnd,
+        Spot, ///< of the witness's moment, which can be a stop
+        Line, ///< the change's `value` is a WrittenLine; see written_line.h
         /// Pairs of links: a branch before the witness, and the store to the change's cell that it has
         /// skipped.
         SkippedStores,

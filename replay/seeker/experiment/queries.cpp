@@ -5,10 +5,30 @@
 #include "replay/seeker/experiment/program_state.h"
 #include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/search/call_log.h"
+#include "replay/seeker/search/stops/python_search.h"
+#include "replay/seeker/search/stops/stop_resolver.h"
 
 namespace stopline::experiment {
 
 namespace {
+
+/// A stop in a library stands for the line that has called it.
+seek::Spot spotOfWitness(const Setup& setup) {
+    const seek::HistorySearch& search = setup.search;
+    const seek::Mark moment = seek::resolveStop(setup.inquiry, search, setup.request.witness.moment);
+    const seek::Found found = search.at(moment);
+    const seek::PythonSearch python(search);
+    if (seek::Spot spot = seek::spotOf(found); python.isLine(spot.pc)) {
+        seek::PythonSearch::addPlace(*search.replays().reach(moment), spot);
+        return spot;
+    }
+    if (python.covers(found.stack)) {
+        return python.next(moment);
+    }
+    const seek::StackFrame* frame = seek::programFrame(found.stack);
+    return seek::spotOf(frame != nullptr && frame != found.stack.data() ? search.lastRow(moment, *frame)
+                                                                        : found);
+}
 
 void readMemory(const Setup& setup, seek::Answer& answer) {
     const Witness& at = setup.request.witness;
@@ -35,6 +55,12 @@ void answerQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, cons
     case Request::Kind::ToNextCall:
     case Request::Kind::ToEnd:
         answer.data = wire::encode(runTrial(setup));
+        break;
+    case Request::Kind::Spot:
+        answer.spot = spotOfWitness(setup);
+        break;
+    case Request::Kind::Line:
+        findWrittenLine(setup, answer);
         break;
     case Request::Kind::SkippedStores:
         answer.links = findSkippedStores(setup);

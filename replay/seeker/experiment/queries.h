@@ -22,6 +22,7 @@ struct Setup {
 [[nodiscard]] seek::Link findFirstBadStore(const Setup& setup);
 [[nodiscard]] Loop examineLoop(const Setup& setup);
 [[nodiscard]] seek::Operand findPrintedValue(const Setup& setup);
+void findWrittenLine(const Setup& setup, seek::Answer& answer);
 void findWrittenElement(const Setup& setup, seek::Answer& answer);
 void findFormattedNumber(const Setup& setup, seek::Answer& answer);
 

@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+class GoodRunApi;
 class SectionApi;
 
 /// Compares the execution on show with the recording of a good run. SessionEvents::comparisonChanged()
@@ -40,6 +41,7 @@ class ComparisonApi : public Interface {
     [[nodiscard]] virtual bool followedValue() const = 0;
 
     [[nodiscard]] virtual SectionApi& sections() = 0;
+    [[nodiscard]] virtual GoodRunApi& goodRun() = 0;
 };
 
 } // namespace stopline::replay

@@ -28,6 +28,11 @@ class SearchApi : public Interface {
                                                      const QString& text) const = 0;
     /// Takes a rank to the statement that printed the line.
     virtual Status goToOutput(qint64 line) = 0;
+    /// The same for the `nth` line with this text in a file that one of the ranks has written.
+    virtual Status goToWritten(const QVector<RankId>& ranks, const QString& file, const QString& text,
+                               int nth) = 0;
+    /// Takes a rank to a result of its seeker.
+    virtual Status goToSpot(RankId rank, const seek::Spot& spot) = 0;
 
     /// Why no replay can be compared with the live run now; empty if one can.
     [[nodiscard]] virtual QString whyNotVerify() const = 0;

@@ -82,6 +82,14 @@ void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource)
         return textAsBuilt(*path, builtAt);
     };
     m_links = std::make_unique<parting::LinkComparison>(ask, read, good);
+    m_runs = std::make_unique<parting::RunPair>(ask, read, good.sameCalls);
+}
+
+Future<OriginChain> ChainComparison::examine(const std::function<void(parting::RunPair&)>& work) {
+    return run([this, work] {
+        work(*m_runs);
+        return OriginChain();
+    });
 }
 
 Future<OriginChain> ChainComparison::compare(const OriginChain& bad, const OriginChain& good) {

@@ -7,7 +7,8 @@
 
 namespace stopline::parting {
 class LinkComparison;
-}
+class RunPair;
+} // namespace stopline::parting
 
 namespace stopline::replay {
 
@@ -28,6 +29,8 @@ class ChainComparison : public QObject {
     /// See parting::LinkComparison::compareStop().
     Future<OriginChain> compareStop(const OriginChain& bad, const seek::Mark& stop, EventIndex call,
                                     EventIndex goodCall);
+    /// Runs other work on both runs. The resulting chain is empty.
+    Future<OriginChain> examine(const std::function<void(parting::RunPair&)>& work);
     /// The result does not come.
     void cancel();
 
@@ -37,6 +40,7 @@ class ChainComparison : public QObject {
     const RankTable& m_ranks;
     GoodChain& m_good;
     std::unique_ptr<parting::LinkComparison> m_links;
+    std::unique_ptr<parting::RunPair> m_runs;
     std::shared_ptr<MainThreadCalls> m_calls; ///< of the worker
     std::thread m_worker;
 };

@@ -36,6 +36,7 @@ class GoodChain : public QObject {
     /// Once it is ready.
     [[nodiscard]] const RecordingApi& recording() const { return m_session->recording; }
     [[nodiscard]] const OriginChain& chain() const { return m_session->origin.chain(); }
+    [[nodiscard]] const std::shared_ptr<const Implementations>& session() const { return m_session; }
     [[nodiscard]] RankId rank() const { return m_rank; }
     /// It has been started, and not stopped.
     [[nodiscard]] bool active() const { return m_stage != Stage::Stopped; }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/session/search/search_operation.h"
+#include "replay/session/search/written_lines.h"
 
 #include <deque>
 
@@ -26,6 +27,9 @@ class OutputMoments : public QObject {
     [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
     /// If it succeeds, the search operation has begun.
     Status goTo(qint64 number);
+    Status goToWritten(const QVector<RankId>& ranks, const LineOfFile& line) {
+        return m_search.begin(Verb::GoToOutput, findWriterOfLine(m_search, m_notices, m_ranks, ranks, line));
+    }
     /// The lines that are still kept.
     [[nodiscard]] const std::deque<Printed>& lines() const { return m_lines; }
     [[nodiscard]] qint64 droppedLines() const { return m_dropped; }

@@ -19,7 +19,8 @@ using trace::ValueType;
 ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search,
                                          OriginCommands& origin, GoodChain::SessionFactory sessions)
     : m_signals(core.events), m_ranks(core.ranks), m_focus(core.focus), m_record(record), m_search(search),
-      m_origin(origin), m_sections(core, record, search, origin, m_options, std::move(sessions)) {
+      m_origin(origin), m_goodPlaces(core.ranks, search, *this, sessions),
+      m_sections(core, record, search, origin, m_options, std::move(sessions)) {
     connect(&core.events, &SessionEvents::timelineReplaced, this,
             [this] { finish({}, m_percent ? tr("the run has been replaced") : QString()); });
     connect(&search, &SearchOperation::finished, this, [this](bool ok) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/session/api/comparison_api.h"
+#include "replay/session/search/good_places.h"
 #include "replay/session/search/section_search.h"
 
 namespace stopline::replay {
@@ -27,6 +28,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     [[nodiscard]] std::optional<RankId> pausedRank() const override;
     [[nodiscard]] bool followedValue() const override { return m_followedValue; }
     [[nodiscard]] SectionApi& sections() override { return m_sections; }
+    [[nodiscard]] GoodRunApi& goodRun() override { return m_goodPlaces; }
 
   private:
     void launch();
@@ -53,6 +55,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     QString m_error;
     bool m_followedValue = false;
     std::function<void()> m_afterSearch;
+    GoodPlaces m_goodPlaces;
     SectionSearch m_sections;
     // Of the comparison under way.
     std::optional<int> m_percent;

@@ -199,6 +199,10 @@ Task<Mark> SearchOperation::currentMark(RankId rank) const {
     co_return mark;
 }
 
+Target SearchOperation::stopOf(RankId rank) const {
+    return m_targets.all().at(std::size_t(rank.value()));
+}
+
 Future<> SearchOperation::refreshTrace() const {
     Future<> refreshed;
     m_follower.refresh(refreshed.handler());

@@ -63,6 +63,7 @@ class SearchOperation : public QObject {
     Future<seek::Answer> ask(RankId rank, const seek::Query& query, const SeekClient::Handler& partial) const;
     /// As ask(), but the answer's error ends the task.
     Task<seek::Answer> require(RankId rank, const seek::Query& query) const;
+    [[nodiscard]] Target stopOf(RankId rank) const;
     /// Brings the timeline up to date.
     Future<> refreshTrace() const;
     /// The last lines of ranks that have exited, where gdb can look at them.

@@ -6,6 +6,7 @@
 #include "replay/session/search/replay_verifier.h"
 #include "replay/session/search/reverse_commands.h"
 #include "replay/session/search/search_operation.h"
+#include "replay/session/search/written_lines.h"
 
 namespace stopline::replay {
 
@@ -25,6 +26,14 @@ class SearchService final : public SearchApi {
         return m_output.find(ranks, text);
     }
     Status goToOutput(qint64 line) override { return m_output.goTo(line); }
+    Status goToWritten(const QVector<RankId>& ranks, const QString& file, const QString& text,
+                       int nth) override {
+        return m_output.goToWritten(ranks, {file, text, nth});
+    }
+    Status goToSpot(RankId rank, const seek::Spot& spot) override {
+        const Destinations there{{rank, m_search.targetOf(spot, StopWhy::Step)}};
+        return m_search.begin(Verb::Go, finishedTask(there));
+    }
     QString whyNotVerify() const override { return m_verifier.whyNot(); }
     void verify(RankId rank, bool wholeHistory, const ReplayVerifier::Handler& done) override {
         m_verifier.verify(rank, wholeHistory, done);

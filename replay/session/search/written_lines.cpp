@@ -1,0 +1,107 @@
+#include "replay/session/search/written_lines.h"
+
+#include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "gdbmi/agent/protocol/written_line.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/core/core.h"
+#include "replay/session/search/comparison_worker.h"
+
+#include <QDir>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, MainThreadCalls& calls) {
+    constexpr qint64 kContext = experiment::WrittenLine::kContextBytes;
+    QFile file(wanted.file);
+    if (!QFileInfo(file).isFile() || !file.open(QIODevice::ReadOnly)) {
+        return failure(u"%1 cannot be read; name a text file that the job has written"_s.arg(wanted.file));
+    }
+    const QByteArray text = wanted.text.toUtf8();
+    int count = 0;
+    for (QByteArray line = file.readLine(); !line.isEmpty(); line = file.readLine()) {
+        calls.throwIfCancelled();
+        if (line.contains(text) && ++count == wanted.nth) {
+            const qint64 begin = file.pos() - line.size();
+            const QByteArray after = file.read(kContext);
+            file.seek(begin - std::min(begin, kContext));
+            return experiment::WrittenLine{file.read(std::min(begin, kContext)).toStdString(),
+                                           line.toStdString(), after.toStdString()};
+        }
+    }
+    return failure(u"%1 has %2 such lines"_s.arg(QFileInfo(file).fileName(), QString::number(count)));
+}
+
+Task<experiment::WrittenLine> readLineInBackground(LineOfFile wanted) {
+    QObject context;
+    ComparisonWorker worker(context);
+    Future<Result<experiment::WrittenLine>> read;
+    const auto done = read.handler();
+    worker.renew();
+    worker.run(
+        [wanted, done, calls = worker.calls()](const ComparisonWorker::Post& post) {
+            post([done, line = readLineOfFile(wanted, *calls)] { done(line); });
+        },
+        [done](const QString& why) { done(failure(why)); });
+    const Result<experiment::WrittenLine> line = co_await read;
+    co_await nextTurn(); // the context has called back
+    co_return line;
+}
+
+} // namespace
+
+Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
+                                    QVector<RankId> ranks, LineOfFile line) {
+    ranks.removeIf([&table](RankId one) { return table.live(one) == nullptr; });
+    if (ranks.isEmpty()) {
+        co_return failure(u"none of these ranks has a process; replay the whole job"_s);
+    }
+    line.file = QDir(table.live(ranks.first())->link()->hello().directory).filePath(line.file);
+    const experiment::WrittenLine wanted = co_await readLineInBackground(line);
+    const seek::Query query =
+        experiment::Request{experiment::Request::Kind::Line, {.value = wire::encode(wanted)}}.query();
+    std::vector<Task<seek::Answer>> searches;
+    for (const RankId rank : std::as_const(ranks)) {
+        searches.push_back(search.require(rank, query));
+    }
+    const std::vector<Result<seek::Answer>> answers = co_await allOf(searches);
+    QVector<RankId> writers;
+    experiment::LineWrites best;
+    seek::Answer chosen;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        const seek::Answer answer = co_await answers[std::size_t(i)];
+        const auto writes =
+            wire::decode<experiment::LineWrites>(answer.data).value_or(experiment::LineWrites());
+        if (writes.count != 0 && (writes.hasContext || !best.hasContext)) {
+            writers.resize(writes.hasContext == best.hasContext ? writers.size() : 0, RankId(0));
+            writers << ranks[i];
+            best = writes;
+            chosen = answer;
+        }
+    }
+    if (writers.isEmpty()) {
+        co_return failure(
+            u"no rank writes that line in its main thread before its exit; it may come from MPI-IO, from another run, or from a lost part of the history"_s);
+    }
+    if (writers.size() > 1) {
+        co_return failure(u"%1 each write such a line; choose one with `rank`"_s.arg(rankListText(writers)));
+    }
+    if (!best.hasContext) {
+        chosen.doubts.emplace_back("writes other text around that line, so it may be that of another file");
+    }
+    if (best.count > 1) {
+        chosen.doubts.push_back("writes such a line " + std::to_string(best.count) +
+                                " times, and this is the last time");
+    }
+    std::erase(chosen.doubts, seek::kSeveralThreads);
+    for (const std::string& doubt : chosen.doubts) {
+        notices.say(Severity::Warning,
+                    u"The place may not be exact: %1."_s.arg(rankSentence(writers.first(), doubt)));
+    }
+    co_return Destinations{{writers.first(), search.targetOf(chosen.spot, StopWhy::Step)}};
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,19 @@
+// From a line of a text file to the statement that has written it.
+#pragma once
+
+#include "replay/session/search/search_operation.h"
+
+namespace stopline::replay {
+
+class Notices;
+
+struct LineOfFile {
+    QString file; ///< relative to the job's directory
+    QString text;
+    int nth = 1; ///< among the lines that contain the text
+};
+
+Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
+                                    QVector<RankId> ranks, LineOfFile line);
+
+} // namespace stopline::replay
