@@ -34,6 +34,42 @@ class Tests(ExplainCase):
         self.explain(*job(self.case("clean_summary_words.c", (SUMMARY, lines))))
         self.assertEqual(self.reply["symptom"], 'Rank 0 prints "mean -nan K".')
 
+    def test_unfollowed_nan_in_a_file(self):
+        def writing(*rows):
+            lines = "".join(rf'fprintf(log, "{row} %g\n", 0.0 / fatal);' for row in rows)
+            return job(self.case("clean_summary_words.c", (SUMMARY, f'FILE* log = fopen("log", "w"); {lines}'),
+                                 options="-g0"), ranks=1)
+        timer = r"CPU times:\nComm: 0.000 0.000"
+        self.assertEqual(self.explain(*writing("u = 0 0"))["symptom"], 'Line 1 of log has "u = 0 0 -nan".')
+        self.assertIn("a timer that never ran", self.expect_undecided(*writing(timer)))
+        self.assertEqual(self.explain(*writing(timer, "mass ="))["symptom"], 'Line 3 of log has "mass = -nan".')
+
+    def test_shorter_run_is_no_cure(self):
+        program = self.case("shorter_run_hides_crash.c")
+        for text in "cfl = 0.9\ndx = 0.1\nrate = 2\nstep_min = 10\n", "cfl = 5\ndx = 0.1\nrate = 2\n":
+            (self.folder / "run.in").write_text(text)
+            self.assertEqual(self.explain(*job(program, "run.in"))["result"], "lead")
+            self.assertIn("average", str(self.reply["verdicts"][0]["steps"][0]))
+            self.assertNotRegex(str([one["claim"] for one in self.reply["verdicts"]]), "step_m|cfl|Courant")
+
+    def test_rewritten_header(self):
+        program = self.case("rewritten_header.c")
+        self.record(program)
+        self.expect_no_symptom(*REFERENCE, *job(program))
+        self.assertIn("line 2 of state.txt has 3.5 instead of 4.5",
+                      self.explain("--no-second-jobs", *REFERENCE, *job(program, "stale"))["symptom"])
+
+    def test_steered_by_timings(self):
+        program = self.case("steered_by_timings.c")
+        self.record(program)
+        self.expect_no_symptom(*REFERENCE, *job(program))
+
+    def test_substring_is_no_overrun(self):
+        source = "substring_beside_array.f90"
+        self.stopline("check", "--memory", *job(self.case(source), ranks=1))
+        wrong = self.case(source, ("logo(ix, iy) + 1", "iand(logo(ix + 1, iy), 1) + 1"))
+        self.assertIn("logo(39,11)", self.stopline("check", "--memory", *job(wrong, ranks=1), code=1))
+
     def test_intended_infinity(self):
         program = self.case("inviscid_reynolds_banner.c")
         self.expect_no_symptom(*job(program))
