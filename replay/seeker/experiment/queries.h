@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "gdbmi/agent/protocol/written_line.h"
 #include "replay/seeker/search/history_search.h"
 
 namespace stopline::experiment {
@@ -22,6 +23,7 @@ struct Setup {
 [[nodiscard]] seek::Link findFirstBadStore(const Setup& setup);
 [[nodiscard]] Loop examineLoop(const Setup& setup);
 [[nodiscard]] seek::Operand findPrintedValue(const Setup& setup);
+void findWrittenLine(const Setup& setup, const WrittenLine& line, seek::Answer& answer);
 void findWrittenElement(const Setup& setup, seek::Answer& answer);
 void findFormattedNumber(const Setup& setup, seek::Answer& answer);
 

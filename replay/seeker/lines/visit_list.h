@@ -30,6 +30,7 @@ class VisitList {
   public:
     explicit VisitList(const VisitRequest& request);
 
+    [[nodiscard]] const VisitRequest& request() const { return m_request; }
     /// Numbers the visit. True if its condition holds.
     bool add(ThreadVisit& found);
     /// Must get the last visit that add() has accepted.

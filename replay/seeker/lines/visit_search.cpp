@@ -9,6 +9,7 @@
 #include "replay/seeker/scan/scheduler.h"
 #include "replay/seeker/scan/translated_replay.h"
 #include "replay/seeker/search/trust/operators.h"
+#include "replay/seeker/search/trust/unset_values.h"
 
 #include <deque>
 #include <filesystem>
@@ -99,13 +100,39 @@ class VisitSearch {
         std::erase_if(intervals, [this](const Window& one) {
             return m_section && !m_section->wantsSegments(one.from.at.calls, one.to.calls);
         });
-        std::deque<VisitList> lists;
-        while (lists.size() < intervals.size()) {
-            lists.emplace_back(m_request);
+        std::optional<UnsetValues> unset;
+        if (!m_python && !m_section && !m_line.needsGdb() && searchedBuild == 0) {
+            unset.emplace(m_inquiry);
         }
         VisitList all(m_request);
         VisitPublisher publisher(m_inquiry);
-        scan::Scheduler scheduler(m_inquiry, m_search.replays(), intervals, m_request.range.ranksOnHost);
+        collect(m_inquiry, m_search.replays(), intervals, all, publisher);
+        if (unset && all.summary().visits != 0) {
+            unset->check(std::bind_front(&VisitSearch::repeat, this, std::cref(intervals)),
+                         m_line.addresses().front());
+        }
+        publisher.publish(all.notable(), 0);
+        return described(all.summary());
+    }
+
+  private:
+    void repeat(const std::vector<Window>& intervals, Inquiry& again, std::uint64_t mostVisits) {
+        VisitRequest shorter = m_request;
+        shorter.mostVisits = std::min(m_request.mostVisits, mostVisits);
+        shorter.summarises = false;
+        Replays replays(again, m_search.replays());
+        VisitList all(shorter);
+        VisitPublisher publisher(again);
+        collect(again, replays, intervals, all, publisher);
+    }
+
+    void collect(Inquiry& asking, Replays& checkpoints, const std::vector<Window>& intervals, VisitList& all,
+                 VisitPublisher& publisher) {
+        std::deque<VisitList> lists;
+        while (lists.size() < intervals.size()) {
+            lists.emplace_back(all.request());
+        }
+        scan::Scheduler scheduler(asking, checkpoints, intervals, m_request.range.ranksOnHost);
         const auto work = [&](std::size_t index, Inquiry& inquiry, Replays& replays) {
             replay(inquiry, replays, intervals[index], lists[index]);
             if (lists[index].hasEnough()) {
@@ -114,18 +141,15 @@ class VisitSearch {
         };
         scheduler.run(work, [&](std::size_t index, bool isComplete) {
             std::vector<ThreadVisit> listed = lists[index].takeListed();
-            listed.resize(std::min(listed.size(), m_request.mostVisits - publisher.count()));
+            listed.resize(std::min(listed.size(), all.request().mostVisits - publisher.count()));
             publisher.publish(std::move(listed), all.summary().visits);
             if (isComplete) {
                 all.append(lists[index]);
             }
             return !all.hasEnough();
         });
-        publisher.publish(all.notable(), 0);
-        return described(all.summary());
     }
 
-  private:
     [[nodiscard]] bool canTranslate(Inquiry& inquiry, const Replays& replays) {
         try {
             std::ignore = scan::libraryFacts(inquiry, replays);

@@ -30,8 +30,8 @@
 #include "replay/seeker/growth/growth_queries.h"
 #include "replay/seeker/lines/line_questions.h"
 #include "replay/seeker/memory/memory_search.h"
-#include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/memory/race_audit.h"
+#include "replay/seeker/numbers/number_queries.h"
 #include "replay/seeker/path/path_search.h"
 #include "replay/seeker/peek/peek.h"
 #include "replay/seeker/process_state/memory_digest.h"
@@ -158,6 +158,8 @@ class HigherQuestions {
             m_paths(inquiry, search, query, answer);
         } else if (const auto trial = query.as<experiment::Request>()) {
             experiment::answerQuery(inquiry, search, *trial, answer);
+        } else if (const auto line = query.as<experiment::WrittenLine>()) {
+            experiment::findWrittenLine({inquiry, search, {}}, *line, answer);
         } else if (const auto input = query.as<inputs::Request>()) {
             answer.data = inputs::answerRequest({inquiry, search, {}}, *input);
         } else if (const auto graph = query.as<dependences::Request>()) {

@@ -69,9 +69,7 @@ class Replays {
     std::unique_ptr<Probe> reach(const Mark& moment);
     /// For each stage of reach(). Empty: none.
     void setEscort(Escort escort) { m_escort = std::move(escort); }
-    /// A probe at the start of a segment. `prepare` gets it right after its fork, and no snapshot inherits
-    /// that.
-    std::unique_ptr<Probe> reachPrepared(std::uint64_t segment, const std::function<void(Probe&)>& prepare);
+
     /// Returns `read(probe)` for a probe at the moment. It must neither move nor change the probe.
     template <typename Read>
     auto look(const Mark& moment, const Read& read) {
@@ -122,7 +120,7 @@ class Replays {
     /// Latest first.
     [[nodiscard]] std::vector<std::uint64_t> shortcutsFrom(const Root& root) const;
     /// A probe at the checkpoint's first segment.
-    std::unique_ptr<Probe> startAt(const Root& checkpoint, const std::function<void(Probe&)>& prepare = {});
+    std::unique_ptr<Probe> startAt(const Root& checkpoint);
     /// Null unless a shortcut lies after `start` and leads to `moment`. Otherwise it moves `start`.
     std::unique_ptr<Probe> takeShortcut(const Root& root, const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;

@@ -119,6 +119,7 @@ void Scheduler::runOnWorkers(const Work& work, const Deliver& deliver, std::size
 void Scheduler::serve(const Work& work) {
     std::size_t index = 0;
     seek::Inquiry own{m_inquiry.control, {}, m_inquiry.context, {}, m_inquiry.gdb, m_inquiry.writeFilter};
+    own.order = m_inquiry.order;
     own.checkEnd = m_inquiry.checkEnd;
     own.tick = [&] {
         m_event = std::max(m_event.load(), own.event);

@@ -22,7 +22,8 @@ void keepVisits(const Answer& part, std::vector<Visit>& kept) {
 }
 
 bool areEqualVisits(const Visit& one, const Visit& other) {
-    return one.number == other.number && one.event == other.event && one.value.bits == other.value.bits;
+    return one.number == other.number && one.event == other.event && one.value.bits == other.value.bits &&
+           std::ranges::equal(one.further, other.further, {}, &VisitValue::bits, &VisitValue::bits);
 }
 
 /// The factor by which other work slows a replay down.
