@@ -78,7 +78,7 @@ function(stopline_component target folder)
     if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(describe|export|output)|rewind|session))(/|$)"
         AND NOT path STREQUAL replay/session/inspect)
         string(APPEND arg_QT _light)
-    elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(agent/(containment|host|protocol)|debuginfo)|replay/seeker/(bounds|debug_build|description|experiment|flow|path|peek|probe|search))")
+    elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(agent/(containment|host|protocol)|debuginfo)|replay/seeker/[a-z]+/(bounds|debug_build|description|dispatch|experiment|flow|origins|path|peek|probe|registers|search))")
         stopline_precompile(${target} standard_light) # their time goes to ptrace, libdw and Zydis
     elseif(NOT arg_QT AND path MATCHES "^(gdbmi|replay)/")
         stopline_precompile(${target} standard)

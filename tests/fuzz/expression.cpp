@@ -1,10 +1,10 @@
-#include "replay/seeker/expression/argument_filter.h"
-#include "replay/seeker/expression/assignments.h"
-#include "replay/seeker/expression/constructs.h"
-#include "replay/seeker/expression/scope.h"
-#include "replay/seeker/expression/syntax.h"
-#include "replay/seeker/names/block_extent.h"
-#include "replay/seeker/names/scoping_units.h"
+#include "replay/seeker/mechanisms/expression/argument_filter.h"
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/names/block_extent.h"
+#include "replay/seeker/mechanisms/names/scoping_units.h"
 
 #include <cstdlib>
 

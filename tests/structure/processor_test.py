@@ -32,7 +32,7 @@ class Processor(unittest.TestCase):
         for line in ("a = registers().rip;", 'read_register("fs_base")', 'u"$rsp"', "#include <sys/user.h>",
                      "constexpr Address kRedZone = 128;", "stop.sp - 128", r"char trap = '\xcc';", "DW_OP_breg7",
                      "ptrace(PTRACE_GETREGS, t)", "_SYS_TGKILL = 234", "syscall(39)", 'name != "jmp"',
-                     '#include "replay/seeker/flow/x86_64/flow_builder.h"'):
+                     '#include "replay/seeker/mechanisms/flow/x86_64/flow_builder.h"'):
             self.assertTrue(findings(line), line)
         for line in ("registers().pc() // rip", "x = 1  # in rax", '"""Reads rdi."""', "PTRACE_GETREGSET", "strip()",
                      "syscall(SYS_gettid)", "DW_OP_reg0 + processor::kSp", "case EM_X86_64:", "sp - kRedZone"):

@@ -7,7 +7,7 @@ set_source_files_properties(search/fake_rank.cpp PROPERTIES COMPILE_OPTIONS "-O0
 set_source_files_properties(search/fake_library.cpp PROPERTIES COMPILE_OPTIONS -g0)
 set_target_properties(fake_rank PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/programs)
 target_link_options(fake_rank PRIVATE LINKER:--build-id=0x0123456789abcdef LINKER:-z,now)
-stopline_unit_tests(seeker_tests FOLDERS flow memory probe data_races search LIBRARIES stopline_memory)
+stopline_unit_tests(seeker_tests FOLDERS flow memory probe data_races search LIBRARIES stopline_memory stopline_seeker)
 target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
     FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/search/fake_rank.cpp")
 add_dependencies(seeker_tests fake_rank stopline-agent)

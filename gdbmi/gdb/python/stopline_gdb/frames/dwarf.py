@@ -1,4 +1,4 @@
-"""Debug information that gdb hides from Python. The seeker reads it; see replay/seeker/description."""
+"""Debug information that gdb hides from Python. The seeker reads it; see replay/seeker/questions/description."""
 import functools
 import json
 import re

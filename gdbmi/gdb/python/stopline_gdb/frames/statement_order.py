@@ -1,4 +1,4 @@
-"""The effects of an optimiser on the stop at a line. See replay/seeker/expression/statement_order.h."""
+"""The effects of an optimiser on the stop at a line. See replay/seeker/mechanisms/expression/statement_order.h."""
 import functools
 import re
 from typing import Any, Dict, List
@@ -22,7 +22,7 @@ def stops_for(address: int, symtab: Any, line: int) -> List[int]:
 
 
 def copies_around(address: int, symtab: Any, line: int) -> Any:
-    """See replay/seeker/expression/line_copies.h. None if the function is not optimised."""
+    """See replay/seeker/mechanisms/expression/line_copies.h. None if the function is not optimised."""
     return about_line("copies", (address, symtab.filename, 0, line), _code_file(symtab))
 
 

@@ -92,7 +92,7 @@ def map_memory(address: int, size: int, protection: int) -> None:
 
 
 class Stage(NamedTuple):
-    """See replay/seeker/condition/stub.h."""
+    """See replay/seeker/mechanisms/condition/stub.h."""
 
     begin: int
     pc: int

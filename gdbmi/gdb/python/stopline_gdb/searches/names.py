@@ -1,6 +1,6 @@
 """Names for addresses: u[3], s->atoms->f[12][0], chunk%density(4,7).
 
-The seeker proposes them; see replay/seeker/process_state/operand_names.h.
+The seeker proposes them; see replay/seeker/questions/process_state/operand_names.h.
 A name is kept only if it evaluates to its address.
 """
 import contextlib

@@ -1,8 +1,8 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "replay/causes/compare/restart/restart.h"
 #include "replay/causes/compare/sections/section_match.h"
-#include "replay/seeker/expression/section_syntax.h"
-#include "replay/seeker/expression/syntax.h"
+#include "replay/seeker/mechanisms/expression/section_syntax.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "replay/seeker/data_races/access_history.h"
+#include "replay/seeker/questions/data_races/access_history.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "replay/seeker/data_races/race_sources.h"
+#include "replay/seeker/questions/data_races/race_sources.h"
 
 #include <gtest/gtest.h>
 

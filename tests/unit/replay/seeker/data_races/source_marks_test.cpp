@@ -1,4 +1,4 @@
-#include "replay/seeker/data_races/source_marks.h"
+#include "replay/seeker/questions/data_races/source_marks.h"
 
 #include <gtest/gtest.h>
 

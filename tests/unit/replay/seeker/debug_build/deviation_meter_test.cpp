@@ -1,4 +1,4 @@
-#include "replay/seeker/debug_build/deviation_meter.h"
+#include "replay/seeker/questions/debug_build/deviation_meter.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/seeker/flow/flow.h"
+#include "replay/seeker/mechanisms/flow/flow.h"
 
 #include <functional>
 

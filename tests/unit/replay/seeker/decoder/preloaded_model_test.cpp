@@ -1,5 +1,5 @@
 // The preloaded library cannot load Zydis. This compares its small decoders with the seeker's.
-#include "replay/seeker/flow/x86_64/encoding.h"
+#include "replay/seeker/mechanisms/flow/x86_64/encoding.h"
 #include "tests/unit/replay/seeker/decoder/all_forms.h"
 #include "tracelib/machine/atomic_sites.h"
 #include "tracelib/machine/machine.h"

@@ -1,8 +1,8 @@
 // Compares the flows of all forms of vector instructions with the processor, and with its stored results.
 // STOPLINE_WRITE_SAMPLES=FILE stores new ones.
-#include "replay/seeker/flow/arithmetic.h"
-#include "replay/seeker/flow/bitwise.h"
-#include "replay/seeker/flow/x86_64/flow_builder.h"
+#include "replay/seeker/mechanisms/flow/arithmetic.h"
+#include "replay/seeker/mechanisms/flow/bitwise.h"
+#include "replay/seeker/mechanisms/flow/x86_64/flow_builder.h"
 #include "tests/unit/replay/seeker/decoder/all_forms.h"
 
 #include <QByteArray>

@@ -1,8 +1,8 @@
 // Compares the flows of instructions with what the processor does.
-#include "replay/seeker/flow/arithmetic.h"
-#include "replay/seeker/flow/x86_64/flow_builder.h"
-#include "replay/seeker/probe/hardware.h"
-#include "replay/seeker/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/flow/arithmetic.h"
+#include "replay/seeker/mechanisms/flow/x86_64/flow_builder.h"
+#include "replay/seeker/mechanisms/probe/hardware.h"
+#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
 
 #include <gtest/gtest.h>
 

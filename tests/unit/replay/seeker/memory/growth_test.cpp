@@ -2,7 +2,7 @@
 #undef emit
 #undef slots
 
-#include "replay/seeker/memory/access_search.h"
+#include "replay/seeker/questions/memory/access_search.h"
 
 #include <gtest/gtest.h>
 

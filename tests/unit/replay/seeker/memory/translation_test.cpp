@@ -2,7 +2,7 @@
 #undef emit
 #undef slots
 
-#include "replay/seeker/translation/x86_64/trace_writer.h"
+#include "replay/seeker/mechanisms/translation/x86_64/trace_writer.h"
 
 #include <gtest/gtest.h>
 

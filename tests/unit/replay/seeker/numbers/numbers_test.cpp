@@ -1,5 +1,5 @@
-#include "replay/seeker/numbers/counterpart_search.h"
-#include "replay/seeker/numbers/root_search.h"
+#include "replay/seeker/questions/numbers/counterpart_search.h"
+#include "replay/seeker/questions/numbers/root_search.h"
 
 #include <gtest/gtest.h>
 #include <random>

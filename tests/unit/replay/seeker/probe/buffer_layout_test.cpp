@@ -1,5 +1,5 @@
-#include "replay/seeker/probe/breakpoints.h"
-#include "replay/seeker/probe/buffer_layout.h"
+#include "replay/seeker/mechanisms/probe/breakpoints.h"
+#include "replay/seeker/mechanisms/probe/buffer_layout.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 #include "gdbmi/base/processor/registers.h"
-#include "replay/seeker/process_state/memory_names.h"
+#include "replay/seeker/questions/process_state/memory_names.h"
 
 #include <gtest/gtest.h>
 

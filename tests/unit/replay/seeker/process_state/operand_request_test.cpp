@@ -1,4 +1,4 @@
-#include "replay/seeker/process_state/operand_names.h"
+#include "replay/seeker/questions/process_state/operand_names.h"
 
 #include <gtest/gtest.h>
 

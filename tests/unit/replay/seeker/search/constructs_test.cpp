@@ -1,4 +1,4 @@
-#include "replay/seeker/expression/constructs.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
-#include "replay/seeker/expression/flow_graph.h"
-#include "replay/seeker/expression/number.h"
-#include "replay/seeker/expression/syntax.h"
-#include "replay/seeker/expression/thread_view.h"
+#include "replay/seeker/mechanisms/expression/flow_graph.h"
+#include "replay/seeker/mechanisms/expression/number.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/expression/thread_view.h"
 
 #include <gtest/gtest.h>
 

@@ -2,9 +2,9 @@
 #undef slots // the precompiled header has Qt, and DataControl has a member of this name
 
 #include "gdbmi/base/diagnostics/assertion.h"
-#include "replay/seeker/probe/ptrace_calls.h"
-#include "replay/seeker/search/origins/origin_search.h"
-#include "replay/seeker/search/stops/reverse_stepper.h"
+#include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "replay/seeker/mechanisms/search/stops/reverse_stepper.h"
+#include "replay/seeker/questions/origins/origin_search.h"
 #include "tests/unit/replay/seeker/search/fake_rank.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-"""The registers of a thread in the stub of a condition. See replay/seeker/condition/x86_64."""
+"""The registers of a thread in the stub of a condition. See replay/seeker/mechanisms/condition/x86_64."""
 from typing import Any, Callable
 
 from stopline_gdb.machine.processor import RED_ZONE

@@ -1,0 +1,286 @@
+#include "replay/seeker/mechanisms/expression/compiler.h"
+
+#include "replay/seeker/mechanisms/expression/gdb_arithmetic.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+
+#include <cmath>
+#include <dwarf.h>
+#include <map>
+#include <span>
+
+namespace stopline::expression {
+
+namespace {
+
+using Intrinsic = Term (*)(const Term&);
+
+Term smallInteger(std::int64_t value) {
+    return Term::constant(Number::ofInteger(value, {NumberType::Kind::Signed, 4}));
+}
+
+Term infinity() {
+    return Term::constant(Number::ofReal(INFINITY));
+}
+
+/// Functions of one number that need no call into the program.
+const std::map<std::string, Intrinsic>& intrinsics() {
+    static const std::map<std::string, Intrinsic> all{
+        {"abs", [](const Term& x) { return x.absolute(); }},
+        {"fabs", [](const Term& x) { return x.absolute(); }},
+        {"sqrt", [](const Term& x) { return x.root(); }},
+        {"isnan", [](const Term& x) { return x.apply("!=", x); }},
+        {"isinf", [](const Term& x) { return x.absolute().apply("==", infinity()); }},
+        {"isfinite", [](const Term& x) { return x.absolute().apply("<", infinity()); }}};
+    return all;
+}
+
+/// Literals are doubles, as in gdb. But Fortran's 0.1 is rounded for a comparison with a real(4).
+Term comparable(const Syntax& syntax, const Term& own, const Term& other) {
+    const bool isSigned = syntax.kind == Syntax::Kind::Unary && syntax.text != "!";
+    const Syntax& literal = isSigned ? syntax.operands[0] : syntax;
+    if (!literal.isDefaultReal || !other->type.isReal() || other->type.bytes != sizeof(float) ||
+        !std::isnormal(float(literal.real))) {
+        return own;
+    }
+    return Term::constant(Number::ofReal(double(float(syntax.text == "-" ? -literal.real : literal.real))));
+}
+
+class Compiler {
+  public:
+    /// With `extents`, it compiles the argument of a reduction, and notes the extents of its arrays there.
+    explicit Compiler(const Scope& scope, std::vector<Term>* extents = nullptr)
+        : m_scope(scope), m_extents(extents) {}
+
+    /// Arithmetic on pointers would need their element sizes, so only some places allow one.
+    [[nodiscard]] Term number(const Syntax& syntax, bool allowsPointer = false) const {
+        using Kind = Syntax::Kind;
+        if (syntax.kind == Kind::Integer || syntax.kind == Kind::Real) {
+            const NumberType type{NumberType::Kind::Signed, syntax.integer <= INT32_MAX ? 4U : 8U};
+            const Number value = syntax.kind == Kind::Real ? Number::ofReal(syntax.real)
+                                                           : Number::ofInteger(syntax.integer, type);
+            return followsGdb() ? literalTerm(value) : Term::constant(value);
+        }
+        if (syntax.kind == Kind::Name && m_scope.given.contains(syntax.text)) {
+            conform(m_scope.given.at(syntax.text).extents);
+            return m_scope.given.at(syntax.text).value;
+        }
+        if (!m_scope.fortran && (syntax.text == "true" || syntax.text == "false") && isFreeName(syntax)) {
+            return smallInteger(syntax.text == "true" ? 1 : 0);
+        }
+        if (syntax.kind == Kind::Binary) {
+            return binary(syntax.text, syntax.operands[0], syntax.operands[1]);
+        }
+        if (syntax.kind == Kind::Unary && syntax.text != "*") {
+            return unaryTerm(syntax, number(syntax.operands[0], syntax.text == "!"), isGdbsFortran());
+        }
+        if (const auto result = syntax.kind == Kind::Call ? function(syntax) : std::nullopt) {
+            return *result;
+        }
+        const Object found = elemental(object(syntax));
+        if (found.isPointer() && !allowsPointer) {
+            throw Unsupported("arithmetic on a pointer");
+        }
+        return found.value();
+    }
+
+    /// Nothing for a computed value.
+    [[nodiscard]] std::optional<Object> objectIfAny(const Syntax& syntax) const {
+        using Kind = Syntax::Kind;
+        const bool names = (syntax.kind == Kind::Name && !m_scope.given.contains(syntax.text)) ||
+                           syntax.kind == Kind::Member || syntax.kind == Kind::Index ||
+                           (syntax.kind == Kind::Unary && syntax.text == "*") ||
+                           (syntax.kind == Kind::Call && !function(syntax));
+        return names ? std::optional(object(syntax)) : std::nullopt;
+    }
+
+  private:
+    /// gdb has no reductions. It leaves them to this compiler.
+    [[nodiscard]] bool followsGdb() const { return m_scope.point.asGdb && m_extents == nullptr; }
+    [[nodiscard]] bool isGdbsFortran() const { return m_scope.fortran && followsGdb(); }
+    [[nodiscard]] bool isFreeName(const Syntax& syntax) const {
+        return syntax.kind == Syntax::Kind::Name && !m_scope.hidesIntrinsic(syntax.text);
+    }
+
+    [[nodiscard]] Term binary(const std::string& operation, const Syntax& first, const Syntax& second) const {
+        const bool allowsPointer = operation.find_first_of("=<>&|") != std::string::npos;
+        const Term left = number(first, allowsPointer);
+        const Term right = number(second, allowsPointer);
+        return binaryTerm(operation, first, second, allowsPointer ? comparable(first, left, right) : left,
+                          allowsPointer ? comparable(second, right, left) : right, isGdbsFortran());
+    }
+
+    /// Nothing if the call is no known function.
+    [[nodiscard]] std::optional<Term> function(const Syntax& call) const {
+        const Syntax& callee = call.operands[0];
+        if (!m_scope.fortran && callee.kind == Syntax::Kind::Member && callee.text == "size" &&
+            call.operands.size() == 1) {
+            const Object whole = object(callee.operands[0]);
+            return (whole.isPointer() && whole.target().dimensions() > 0 ? whole.target() : whole)
+                .length(m_scope.point);
+        }
+        const std::string name = callee.text.substr(callee.text.starts_with("std::") ? 5 : 0);
+        if (call.operands.size() == 2 && intrinsics().contains(name) && isFreeName(callee)) {
+            const Term argument = number(call.operands[1]);
+            return followsGdb() ? intrinsicTerm(name, argument, m_scope.fortran)
+                                : intrinsics().at(name)(argument);
+        }
+        return m_scope.fortran ? fortranFunction(name, call.operands) : std::nullopt;
+    }
+
+    [[nodiscard]] std::optional<Term> fortranFunction(const std::string& name,
+                                                      const std::vector<Syntax>& operands) const {
+        if (name == "mod" && operands.size() == 3 && isFreeName(operands[0])) {
+            return binary("%", operands[1], operands[2]);
+        }
+        if ((name == "lbound" || name == "ubound") && operands.size() == 3 &&
+            operands[2].kind == Syntax::Kind::Integer && isFreeName(operands[0])) {
+            const FortranArray array = Compiler(m_scope).object(operands[1]).fortranArray(m_scope.point);
+            const auto index = std::size_t(operands[2].integer - 1);
+            if (index >= array.dimensions.size()) {
+                throw Unsupported("an array has another rank");
+            }
+            return (name == "lbound" ? array.dimensions[index].lower : array.dimensions[index].upper)
+                .provided(array.exists, "not allocated");
+        }
+        if ((name == "maxval" || name == "minval" || name == "sum" || name == "any") &&
+            isFreeName(operands[0])) {
+            std::vector<Term> extents;
+            const Term element =
+                operands.size() == 2 ? Compiler(m_scope, &extents).number(operands[1]) : Term();
+            if (extents.empty()) {
+                throw Unsupported(name + "() takes one array");
+            }
+            const Term result = element.reduced(name, extents);
+            // gdb's helpers know other ways to bounds.
+            return result.alwaysFails() ? throw Unsupported(result->text) : result;
+        }
+        return std::nullopt;
+    }
+
+    /// All arrays in the argument of a reduction must have the same extents.
+    void conform(const std::vector<Term>& extents) const {
+        if (extents.empty()) {
+            return;
+        }
+        if (m_extents == nullptr || (!m_extents->empty() && m_extents->size() != extents.size())) {
+            throw Unsupported(m_extents == nullptr ? "a value is no plain number"
+                                                   : "the arrays differ in rank");
+        }
+        for (std::size_t i = 0; i < m_extents->size(); ++i) {
+            (*m_extents)[i] =
+                extents[i].provided(extents[i].apply("==", (*m_extents)[i]), "the arrays differ in shape");
+        }
+        if (m_extents->empty()) {
+            *m_extents = extents;
+        }
+    }
+
+    /// An element. For a section, that at the reduction's position.
+    [[nodiscard]] Object subscripted(const Object& whole, std::span<const Syntax> subscripts) const {
+        FortranArray array = whole.fortranArray(m_scope.point);
+        if (array.dimensions.size() != subscripts.size()) {
+            throw Unsupported("an array has another rank");
+        }
+        const auto valueOr = [this](const Syntax& syntax, const Term& omitted) {
+            return syntax.kind == Syntax::Kind::Omitted ? omitted
+                                                        : asSubscript(Compiler(m_scope).number(syntax));
+        };
+        std::vector<Term> extents;
+        StorageTerm& storage = array.first.storage;
+        Term moved = Term::word(0);
+        for (std::size_t i = 0; i < subscripts.size(); ++i) {
+            const Dimension& dimension = array.dimensions[i];
+            if (subscripts[i].kind != Syntax::Kind::Range) {
+                storage = storage.plus(dimension.offsetOf(valueOr(subscripts[i], {})));
+                continue;
+            }
+            const Term first = valueOr(subscripts[i].operands[0], dimension.lower);
+            const Term step = valueOr(subscripts[i].operands[2], Term::word(1));
+            const Term count = valueOr(subscripts[i].operands[1], dimension.upper)
+                                   .apply("-", first)
+                                   .apply("+", step)
+                                   .apply("/", step);
+            // The last element's offset is computed only to check its subscript.
+            const Term end =
+                dimension.offsetOf(count.apply("-", Term::word(1)).apply("*", step).apply("+", first));
+            storage = storage.plus(dimension.offsetOf(first).provided(end.apply("==", end), {}));
+            moved = Term::leaf(Term::Kind::Position, extents.size())
+                        .apply("*", step.apply("*", dimension.stride))
+                        .apply("+", moved);
+            extents.push_back(count.provided(array.exists, "not allocated"));
+        }
+        conform(extents);
+        return {array.first.type, storage.plus(moved)};
+    }
+
+    /// In a reduction, a whole array stands for each of its elements.
+    [[nodiscard]] Object elemental(const Object& found) const {
+        const Syntax all{Syntax::Kind::Range, {}, std::vector(3, Syntax{Syntax::Kind::Omitted})};
+        return m_extents != nullptr && found.dimensions() > 0
+                   ? subscripted(found, std::vector(found.dimensions(), all))
+                   : found;
+    }
+
+    /// The object of which `member` names a member.
+    [[nodiscard]] Object owner(const Syntax& member) const {
+        const Object whole = elemental(object(member.operands[0]));
+        return whole.isPointer() ? whole.target() : whole;
+    }
+
+    /// References and Fortran's pointers stand for their targets.
+    [[nodiscard]] Object object(const Syntax& syntax) const {
+        const std::optional<Object> found = plainObject(syntax);
+        if (!found) {
+            throw Unsupported(syntax.kind == Syntax::Kind::Call
+                                  ? "it calls a function; name the member instead"
+                                  : "`" + syntax.text + "` is unknown");
+        }
+        const int tag = tagOf(found->type);
+        return tag == DW_TAG_reference_type || tag == DW_TAG_rvalue_reference_type ||
+                       (m_scope.fortran && found->isPointer())
+                   ? found->target()
+                   : *found;
+    }
+
+    [[nodiscard]] std::optional<Object> plainObject(const Syntax& syntax) const {
+        const std::vector<Syntax>& operands = syntax.operands;
+        switch (syntax.kind) {
+        case Syntax::Kind::Name:
+            return m_scope.variable(syntax.text);
+        case Syntax::Kind::Member:
+            return owner(syntax).member(syntax.text);
+        case Syntax::Kind::Index:
+            return object(operands[0]).element(number(operands[1]), m_scope.point);
+        case Syntax::Kind::Unary:
+            return syntax.text == "*" ? std::optional(object(operands[0]).target()) : std::nullopt;
+        case Syntax::Kind::Call:
+            if (m_scope.fortran) {
+                return subscripted(object(operands[0]), std::span(operands).subspan(1));
+            }
+            if (operands.size() == 2 && operands[0].kind == Syntax::Kind::Member &&
+                operands[0].text == "at") {
+                return owner(operands[0]).element(number(operands[1]), m_scope.point);
+            }
+            return std::nullopt;
+        default:
+            return std::nullopt;
+        }
+    }
+
+    const Scope& m_scope;
+    std::vector<Term>* m_extents;
+};
+
+} // namespace
+
+Term compile(const std::string& text, const Scope& scope) {
+    const Term term = Compiler(scope).number(parse(text, scope.fortran), true);
+    return term.isMissing() ? throw Unsupported(term->text) : term;
+}
+
+std::optional<Object> compileObject(const std::string& text, const Scope& scope) {
+    return Compiler(scope).objectIfAny(parse(text, scope.fortran));
+}
+
+} // namespace stopline::expression

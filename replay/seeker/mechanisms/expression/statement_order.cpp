@@ -1,0 +1,392 @@
+#include "replay/seeker/mechanisms/expression/statement_order.h"
+
+#include "gdbmi/debuginfo/dwarf_lines.h"
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/unused_arguments.h"
+#include "replay/seeker/mechanisms/flow/flow.h"
+
+#include <algorithm>
+#include <dwarf.h>
+#include <filesystem>
+
+namespace stopline::expression {
+
+namespace {
+
+/// Calls `visit` with the begin and the end of each part of its code.
+template <typename Visitor>
+void forEachRange(Dwarf_Die entry, std::uint64_t bias, const Visitor& visit) {
+    Dwarf_Addr base = 0;
+    Dwarf_Addr begin = 0;
+    Dwarf_Addr end = 0;
+    for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&entry, next, &base, &begin, &end)) > 0;) {
+        visit(begin + bias, end + bias);
+    }
+}
+
+/// A debugger reads it from its memory. That can also be a slot that a list of locations names too early.
+bool isReadFromMemory(const AssignedName& name, const names::Meaning& meaning, const Scope& scope) {
+    if (name.indirect || meaning.kind != names::Meaning::Kind::Local || meaning.address != 0) {
+        return true;
+    }
+    const auto location = attributeOf(meaning.entry, DW_AT_location);
+    const auto type = debuginfo::plainTypeOf(meaning.entry);
+    const auto isAddress = [&scope](const LocationRange& range) {
+        return range.begin.first <= scope.point.address && scope.point.address < range.end.first &&
+               !range.computed && !range.isRegister;
+    };
+    return location &&
+           (location->form == DW_FORM_exprloc || (type && tagOf(*type) == DW_TAG_reference_type) ||
+            std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isAddress));
+}
+
+/// The variables that an expression reads.
+class ReadVariables {
+  public:
+    ReadVariables(const std::string& expression, const Scope& scope) : m_scope(scope) {
+        const std::vector<source::Token> tokens =
+            scope.fortran ? source::scanFortran(expression, source::Form::FreeFortran)
+                          : source::scanC(expression);
+        m_names = namesIn({tokens, scope.fortran});
+        m_length = tokens.size();
+    }
+
+    [[nodiscard]] bool has(const std::string& name) const { return m_names.contains(name); }
+
+    const names::Meaning& meaningOf(const std::string& name) {
+        return m_meanings.contains(name) ? m_meanings.at(name)
+                                         : m_meanings[name] = names::resolve(m_scope, name);
+    }
+
+    bool includes(const AssignedName& name, const source::Statement& statement) {
+        if (!has(name.part) && !(has(name.variable) && m_length <= 2)) { // Fortran can rename a variable
+            return m_scope.fortran && name.part == name.variable &&
+                   std::ranges::any_of(m_names, [&](const std::string& own) {
+                       return !meaningOf(own).spellings.empty() &&
+                              meaningOf(own).spellings == meaningOf(name.variable).spellings;
+                   });
+        }
+        const Dwarf_Die entry = meaningOf(name.variable).entry;
+        if (m_scope.fortran || entry.addr == nullptr) {
+            return !name.declares;
+        }
+        const auto type = debuginfo::plainTypeOf(entry);
+        const bool isOnlyPointer =
+            name.indirect && m_length == 1 && type && tagOf(*type) == DW_TAG_pointer_type;
+        const int line = names::lineOf(entry);
+        return !isOnlyPointer &&
+               (!name.declares || (statement.firstLine() <= line && line <= statement.lastLine()));
+    }
+
+  private:
+    const Scope& m_scope;
+    std::set<std::string> m_names;
+    std::size_t m_length = 0; ///< in tokens
+    std::map<std::string, names::Meaning> m_meanings;
+};
+
+} // namespace
+
+StatementOrder::StatementOrder(const Scope& scope, const CodeReader& read)
+    : m_directory(textOf(scope.unit, DW_AT_comp_dir)), m_fortran(scope.fortran), m_line(scope.line),
+      m_lastLine(scope.line) {
+    const flow::Decoder decoder;
+    std::map<std::uint64_t, std::string> code;
+    std::uint64_t entry = 0;
+    forEachRange(scope.point.function, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
+        const std::string_view bytes = code[begin] = scope.optimised ? read(begin, end - begin) : "";
+        entry = entry == 0 ? begin : entry;
+        for (auto one = decoder.decode(bytes, begin); one;
+             one = decoder.decode(bytes.substr(one->next - begin), one->next)) {
+            const auto toMemory = [](const flow::Flow& flow) { return !flow::isRegister(flow.to.at); };
+            m_steps[one->address] = {.stores = std::ranges::any_of(flow::flowsOf(*one), toMemory),
+                                     .calls = one->branch == flow::Instruction::Branch::Call,
+                                     .instruction = *one};
+        }
+    });
+    m_graph.emplace(code, entry);
+    readRows(scope);
+    readScope(scope.point.function, {}, scope, 0);
+    for (auto& [address, step] : m_steps) {
+        step.position.push_back(step.row.line);
+    }
+    m_first.push_back(scope.line);
+    for (const source::Statement& one : statementsOf(m_file)) {
+        if (one.firstLine() <= scope.line && scope.line <= one.lastLine()) {
+            m_first.back() = std::min(m_first.back(), one.firstLine());
+            m_lastLine = one.lastLine();
+        }
+    }
+}
+
+void StatementOrder::readRows(const Scope& scope) {
+    Dwarf_Die unit = scope.unit;
+    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+        const std::uint64_t address = row.address + scope.point.bias;
+        if (row.file != nullptr && !row.endsSequence && m_steps.contains(address)) {
+            m_rows.emplace(address, Row{row.file, row.line, row.statement});
+            if (row.line == scope.line && (m_file.empty() || address <= scope.point.address)) {
+                m_file = row.file;
+            }
+        }
+    }
+    for (auto& [address, step] : m_steps) {
+        if (const auto later = m_rows.upper_bound(address); later != m_rows.begin()) {
+            step.row = std::prev(later)->second;
+        }
+    }
+}
+
+void StatementOrder::readScope(Dwarf_Die entry, const Position& calls, const Scope& scope, int depth) {
+    constexpr int kDeepest = 200;
+    m_first = entry.addr == scope.blocks.back().addr ? calls : m_first;
+    for (const Dwarf_Die child : depth < kDeepest ? childrenOf(entry) : names::Entries()) {
+        if (tagOf(child) == DW_TAG_lexical_block) {
+            readScope(child, calls, scope, depth + 1);
+        } else if (tagOf(child) == DW_TAG_inlined_subroutine) {
+            Position inner = calls;
+            inner.push_back(int(constantOf(child, DW_AT_call_line).value_or(0)));
+            forEachRange(child, scope.point.bias, [&](std::uint64_t begin, std::uint64_t end) {
+                std::for_each(m_steps.lower_bound(begin), m_steps.lower_bound(std::max(begin, end)),
+                              [&](auto& one) { one.second.position = inner; });
+            });
+            readScope(child, inner, scope, depth + 1);
+        } else if (m_fortran && (tagOf(child) == DW_TAG_call_site || tagOf(child) == DW_TAG_GNU_call_site)) {
+            placeCall(child, scope);
+        }
+    }
+}
+
+/// GNU Fortran gives some calls no line, so they get that of the instruction before them. If that is the
+/// stop's line, the nearest CALL statement tells the truth.
+void StatementOrder::placeCall(Dwarf_Die site, const Scope& scope) {
+    const bool standard = tagOf(site) == DW_TAG_call_site;
+    auto end = attributeOf(site, standard ? DW_AT_call_return_pc : DW_AT_low_pc);
+    const auto callee = referenceOf(site, standard ? DW_AT_call_origin : DW_AT_abstract_origin);
+    Dwarf_Addr address = 0;
+    const auto next = end && dwarf_formaddr(&*end, &address) == 0
+                          ? m_steps.lower_bound(address + scope.point.bias)
+                          : m_steps.begin();
+    if (!callee || next == m_steps.begin() || std::prev(next)->second.row.line != scope.line) {
+        return;
+    }
+    Row& row = std::prev(next)->second.row;
+    std::string name(nameOf(*callee));
+    name = name.substr(0, name.rfind("_f08"));
+    int nearest = 10; // lines
+    for (const source::Statement& one : statementsOf(row.file)) {
+        const int distance = std::max({one.firstLine() - scope.line, scope.line - one.lastLine(), 0});
+        if (const auto used = distance < nearest ? namesIn(one) : std::set<std::string>();
+            used.contains(name) && used.contains("call")) {
+            nearest = distance;
+            row.line = one.lastLine();
+        }
+    }
+}
+
+const std::vector<source::Statement>& StatementOrder::statementsOf(std::string_view file) const {
+    if (!m_sources.contains(file)) {
+        const std::string text = file.starts_with("/usr/include/")
+                                     ? ""
+                                     : source::readText(std::filesystem::path(m_directory) / file);
+        auto& [scanned, statements] =
+            m_sources
+                .try_emplace(std::string(file),
+                             source::SourceFile(text, source::formOf(file, text, m_fortran)), 0)
+                .first->second;
+        statements = scanned.statements();
+    }
+    return m_sources.find(file)->second.second;
+}
+
+int StatementOrder::lineInFunction(std::uint64_t address) const {
+    const Step& step = m_steps.at(address);
+    const bool isInside = step.position.size() >= m_first.size() &&
+                          std::equal(m_first.begin(), m_first.end() - 1, step.position.begin());
+    return isInside && (step.position.size() > m_first.size() || step.row.file == m_file)
+               ? step.position[m_first.size() - 1]
+               : 0;
+}
+
+bool StatementOrder::isOwn(std::uint64_t address) const {
+    Position end = m_first;
+    end.back() = m_lastLine + 1;
+    return !isEarlier(address) && m_steps.at(address).position < end;
+}
+
+StatementOrder::Addresses StatementOrder::headersAround(std::uint64_t address) const {
+    Addresses headers;
+    for (const FlowGraph::Loop& loop : m_graph->loops()) {
+        if (loop.body.contains(address)) {
+            headers.insert(loop.header);
+        }
+    }
+    return headers;
+}
+
+StatementOrder::Addresses StatementOrder::aheadOf(std::uint64_t address) const {
+    const Addresses headers = headersAround(address);
+    return m_graph->reachedFrom(address, [&](std::uint64_t from, std::uint64_t to) {
+        return !headers.contains(to) && (!m_steps.at(from).calls || isEarlier(from));
+    });
+}
+
+StatementOrder::Addresses StatementOrder::pendingCalls(std::uint64_t address) const {
+    Addresses pending;
+    for (const std::uint64_t one : aheadOf(address)) {
+        const Step& call = m_steps.at(one);
+        // In an unrolled loop, the call belongs to the next iteration if a copy of it has run.
+        const auto isPassedCopy = [&](const auto& other) {
+            return other.second.calls && other.first != one &&
+                   other.second.instruction.target() == call.instruction.target() &&
+                   other.second.position == call.position && m_graph->isReachable(other.first) &&
+                   m_graph->leadingTo(address, headersAround(address)).contains(other.first);
+        };
+        if (call.calls && isEarlier(one) && std::ranges::none_of(m_steps, isPassedCopy) &&
+            std::ranges::any_of(aheadOf(one), [this](std::uint64_t later) { return isOwn(later); })) {
+            pending.insert(one);
+        }
+    }
+    return pending;
+}
+
+std::vector<std::uint64_t> StatementOrder::stopsFor(std::uint64_t address) const {
+    if (!m_graph->isReachable(address)) {
+        return {address};
+    }
+    const Addresses headers = headersAround(address);
+    Addresses tooEarly;
+    for (const std::uint64_t call : pendingCalls(address)) {
+        tooEarly.merge(m_graph->leadingTo(call, headers));
+    }
+    const auto suits = [&](std::uint64_t one) { return isOwn(one) && !tooEarly.contains(one); };
+    std::vector<std::uint64_t> stops;
+    if (!tooEarly.empty()) {
+        const auto goesOn = [&](std::uint64_t from, std::uint64_t to) {
+            return !suits(from) && !headers.contains(to);
+        };
+        std::ranges::copy_if(m_graph->reachedFrom(address, goesOn), std::back_inserter(stops), suits);
+        // One execution must not pass two of them.
+        const std::vector<std::uint64_t> all = stops;
+        std::erase_if(stops, [&](std::uint64_t one) {
+            const Addresses ahead = aheadOf(one);
+            return std::ranges::any_of(
+                all, [&](std::uint64_t other) { return other != one && ahead.contains(other); });
+        });
+        for (std::uint64_t& stop : stops) { // before an array statement's own loop
+            while (headersAround(stop).size() > headers.size() &&
+                   !tooEarly.contains(m_graph->dominatorOf(stop)) && stop != m_graph->dominatorOf(stop)) {
+                stop = m_graph->dominatorOf(stop);
+            }
+        }
+    }
+    return stops.empty() ? std::vector{address} : stops;
+}
+
+StatementOrder::Surroundings StatementOrder::surroundingsOf(std::uint64_t address) const {
+    Addresses barriers;
+    for (const auto& [other, step] : m_steps) {
+        if (step.calls && other != address) {
+            barriers.insert(other);
+        }
+    }
+    Surroundings around{aheadOf(address), {}, m_graph->leadingTo(address, barriers), {}};
+    barriers.merge(headersAround(address));
+    around.behind = m_graph->leadingTo(address, barriers);
+    for (const FlowGraph::Loop& loop : m_graph->loops()) {
+        around.loop = loop.body.contains(address) ? loop.body : around.loop;
+    }
+    around.isInStatement = std::none_of(m_rows.lower_bound(address), m_rows.upper_bound(address),
+                                        [](const auto& row) { return row.second.begins; });
+    return around;
+}
+
+std::string StatementOrder::doubtAbout(std::string_view file, const source::Statement& assignment,
+                                       bool inMemory, const Surroundings& around) const {
+    const auto isIn = [&](const Row& row) {
+        return assignment.firstLine() <= row.line && row.line <= assignment.lastLine() && row.file == file;
+    };
+    // GCC's locations for C and C++ follow the statements. Those for Fortran follow the instructions.
+    const auto assigns = [&](std::uint64_t one) {
+        return isIn(m_steps.at(one).row) && (inMemory ? m_steps.at(one).stores : m_fortran);
+    };
+    const auto hasRow = [&](std::uint64_t one) {
+        return std::any_of(m_rows.lower_bound(one), m_rows.upper_bound(one),
+                           [&](const auto& row) { return isIn(row.second); });
+    };
+    const auto isDelayed = [&](std::uint64_t one) { return isIn(m_steps.at(one).row) && isEarlier(one); };
+    const bool precedes = file != m_file || assignment.lastLine() < m_first.back();
+    const bool isRemoved = file == m_file && precedes &&
+                           std::ranges::none_of(m_rows, [&](const auto& row) { return isIn(row.second); }) &&
+                           std::ranges::any_of(around.behind, [&](std::uint64_t one) {
+                               const Step& step = m_steps.at(one);
+                               return step.position.size() == m_first.size() && step.row.file == file &&
+                                      step.row.line < assignment.firstLine();
+                           });
+    const bool isUnstored =
+        isRemoved ||
+        (precedes &&
+         (std::ranges::any_of(around.behind, hasRow) || std::ranges::any_of(around.ahead, isDelayed)) &&
+         std::ranges::none_of(around.earlier, assigns)) ||
+        (std::ranges::any_of(around.loop, hasRow) && std::ranges::none_of(around.loop, assigns));
+    const bool endsAhead = !m_fortran && around.isInStatement && file == m_file && precedes &&
+                           std::ranges::any_of(m_rows, [&](const auto& row) {
+                               return isIn(row.second) && around.ahead.contains(row.first);
+                           });
+    const std::string where =
+        file == m_file ? "line " : std::filesystem::path(file).filename().string() + ':';
+    const std::string what = "the assignment at " + where + std::to_string(assignment.firstLine());
+    if ((inMemory && isUnstored) || endsAhead || std::ranges::any_of(around.ahead, [&](std::uint64_t one) {
+            return assigns(one) && isEarlier(one);
+        })) {
+        return what + " may still be pending";
+    }
+    const bool isEarly =
+        inMemory && std::ranges::any_of(around.behind, [&](std::uint64_t one) {
+            return assigns(one) && !isEarlier(one) && !isOwn(one) && !around.ahead.contains(one);
+        });
+    return isEarly ? what + " may already be done" : "";
+}
+
+std::string StatementOrder::doubtAbout(const std::string& expression, const Scope& scope) const {
+    if (std::string doubt = doubtAboutArguments(expression, scope);
+        !doubt.empty() || !m_graph->isReachable(scope.point.address)) {
+        return doubt;
+    }
+    ReadVariables used(expression, scope);
+    for (const std::uint64_t call : m_fortran ? pendingCalls(scope.point.address) : Addresses()) {
+        const Row& row = m_steps.at(call).row;
+        for (const source::Statement& one : statementsOf(row.file)) {
+            if (one.firstLine() <= row.line && row.line <= one.lastLine() &&
+                std::ranges::any_of(namesIn(one),
+                                    [&used](const std::string& name) { return used.has(name); })) {
+                return "the call at line " + std::to_string(one.firstLine()) + " is still pending";
+            }
+        }
+    }
+    const Surroundings around = surroundingsOf(scope.point.address);
+    std::map<std::string_view, std::set<int>> lines;
+    for (const auto& [address, row] : m_rows) {
+        lines[row.file].insert(row.line);
+    }
+    for (const auto& [file, own] : lines) {
+        for (const source::Statement& one : statementsOf(file)) {
+            const bool isNear = one.lastLine() >= *own.begin() && one.firstLine() <= *own.rbegin();
+            for (const AssignedName& name : isNear ? assignedBy(one) : std::vector<AssignedName>()) {
+                // Looking a name up takes longer than the test for a store.
+                const bool mayMatter = used.has(name.part) || used.has(name.variable) ||
+                                       (m_fortran && !doubtAbout(file, one, true, around).empty());
+                if (!mayMatter || !used.includes(name, one)) {
+                    continue;
+                }
+                const bool inMemory = isReadFromMemory(name, used.meaningOf(name.variable), scope);
+                if (std::string doubt = doubtAbout(file, one, inMemory, around); !doubt.empty()) {
+                    return doubt;
+                }
+            }
+        }
+    }
+    return {};
+}
+
+} // namespace stopline::expression

@@ -1,0 +1,86 @@
+// An optimiser mixes the instructions of neighbouring statements. This finds the effects on a stop at a line.
+#pragma once
+
+#include "gdbmi/source/source_file.h"
+#include "replay/seeker/mechanisms/expression/flow_graph.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/flow/instruction.h"
+
+namespace stopline::expression {
+
+/// For one line in one copy of its function.
+class StatementOrder {
+  public:
+    /// The lines of the inlined calls around an instruction, and then its own.
+    using Position = std::vector<int>;
+    struct Row {
+        std::string_view file;
+        int line = 0;
+        bool begins = false; ///< a statement
+    };
+    struct Step {
+        Row row = {};
+        Position position = {};
+        bool stores = false;
+        bool calls = false;
+        flow::Instruction instruction = {};
+    };
+
+    using CodeReader = std::function<std::string(std::uint64_t address, std::uint64_t size)>;
+    StatementOrder(const Scope& scope, const CodeReader& read);
+
+    /// The line's first instructions after the calls of the preceding statements. Usually that is `address`.
+    [[nodiscard]] std::vector<std::uint64_t> stopsFor(std::uint64_t address) const;
+    /// Says why a variable of the expression may not have its value at the scope's address. Usually empty.
+    [[nodiscard]] std::string doubtAbout(const std::string& expression, const Scope& scope) const;
+
+    [[nodiscard]] const FlowGraph& graph() const { return *m_graph; }
+    /// Empty unless the function is optimised.
+    [[nodiscard]] const std::map<std::uint64_t, Step>& steps() const { return m_steps; }
+    [[nodiscard]] std::string_view file() const { return m_file; }
+    [[nodiscard]] const std::vector<source::Statement>& statementsOf(std::string_view file) const;
+    /// The line in this copy of the function to which an instruction belongs, or else 0.
+    [[nodiscard]] int lineInFunction(std::uint64_t address) const;
+    [[nodiscard]] bool isOfLine(std::uint64_t address) const { return lineInFunction(address) == m_line; }
+    /// It belongs to any line of the statement.
+    [[nodiscard]] bool isOwn(std::uint64_t address) const;
+
+  private:
+    using Addresses = std::set<std::uint64_t>;
+    /// The instructions around a stop, up to the nearest calls.
+    struct Surroundings {
+        Addresses ahead;            ///< in this iteration
+        Addresses behind;           ///< likewise
+        Addresses earlier;          ///< as `behind`, with the previous iteration
+        Addresses loop;             ///< all of the innermost one
+        bool isInStatement = false; ///< none begins at the stop
+    };
+
+    void readRows(const Scope& scope);
+    void readScope(Dwarf_Die entry, const Position& calls, const Scope& scope, int depth);
+    void placeCall(Dwarf_Die site, const Scope& scope);
+    [[nodiscard]] bool isEarlier(std::uint64_t address) const {
+        return m_steps.at(address).position < m_first;
+    }
+    [[nodiscard]] Addresses headersAround(std::uint64_t address) const;
+    [[nodiscard]] Addresses aheadOf(std::uint64_t address) const;
+    /// Those of preceding statements that have still to run.
+    [[nodiscard]] Addresses pendingCalls(std::uint64_t address) const;
+    [[nodiscard]] Surroundings surroundingsOf(std::uint64_t address) const;
+    [[nodiscard]] std::string doubtAbout(std::string_view file, const source::Statement& assignment,
+                                         bool inMemory, const Surroundings& around) const;
+
+    std::string m_directory;
+    bool m_fortran;
+    std::string_view m_file; ///< of the line
+    Position m_first;        ///< of the line's statement
+    int m_line;
+    int m_lastLine;
+    std::optional<FlowGraph> m_graph;
+    std::map<std::uint64_t, Step> m_steps;
+    std::multimap<std::uint64_t, Row> m_rows;
+    mutable std::map<std::string, std::pair<source::SourceFile, std::vector<source::Statement>>, std::less<>>
+        m_sources;
+};
+
+} // namespace stopline::expression

@@ -1,0 +1,251 @@
+#include "replay/seeker/mechanisms/expression/syntax.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <span>
+
+namespace stopline::expression {
+
+namespace {
+
+struct OperatorSpelling {
+    std::string_view written;
+    std::string_view meaning;
+    int precedence;
+};
+
+// A spelling comes before those that are its prefixes.
+constexpr OperatorSpelling kCOperators[] = {
+    {"||", "||", 1}, {"&&", "&&", 2}, {"==", "==", 4}, {"!=", "!=", 4}, {"<=", "<=", 5},
+    {">=", ">=", 5}, {"<", "<", 5},   {">", ">", 5},   {"+", "+", 6},   {"-", "-", 6},
+    {"*", "*", 7},   {"/", "/", 7},   {"%", "%", 7}};
+constexpr OperatorSpelling kFortranOperators[] = {
+    {".or.", "||", 1}, {".and.", "&&", 2}, {".eq.", "==", 4}, {".ne.", "!=", 4}, {".le.", "<=", 4},
+    {".ge.", ">=", 4}, {".lt.", "<", 4},   {".gt.", ">", 4},  {"==", "==", 4},   {"/=", "!=", 4},
+    {"<=", "<=", 4},   {">=", ">=", 4},    {"<", "<", 4},     {">", ">", 4},     {"+", "+", 6},
+    {"-", "-", 6},     {"**", "**", 9},    {"*", "*", 7},     {"/", "/", 7}};
+constexpr int kNotPrecedence = 3;
+constexpr int kSignPrecedence = 8;
+
+bool isDigit(char c) {
+    return c >= '0' && c <= '9';
+}
+
+bool isNameCharacter(char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+}
+
+class Parser {
+  public:
+    Parser(std::string text, bool fortran) : m_text(std::move(text)), m_fortran(fortran) {
+        constexpr std::size_t kLongest = 1000; // this also bounds the recursion
+        if (m_text.size() > kLongest) {
+            throw Unsupported("the expression is too long");
+        }
+        for (char& c : m_text) {
+            c = fortran ? static_cast<char>(std::tolower(static_cast<unsigned char>(c))) : c;
+        }
+    }
+
+    Syntax whole() {
+        Syntax result = binary(0);
+        if (!rest().empty()) {
+            fail();
+        }
+        return result;
+    }
+
+  private:
+    [[noreturn]] void fail() const { throw Unsupported("unknown syntax at `" + m_text.substr(m_at) + "`"); }
+
+    std::string_view rest() {
+        m_at = std::min(m_text.find_first_not_of(" \t", m_at), m_text.size());
+        return std::string_view(m_text).substr(m_at);
+    }
+
+    bool accept(std::string_view token) {
+        const bool found = rest().starts_with(token);
+        m_at += found ? token.size() : 0;
+        return found;
+    }
+
+    void expect(std::string_view token) {
+        if (!accept(token)) {
+            fail();
+        }
+    }
+
+    /// C has increments and shifts, which must not be read as two operators.
+    void refuseDoubledOperator() {
+        for (const std::string_view token : {"++", "--", "<<", ">>"}) {
+            if (rest().starts_with(token)) {
+                fail();
+            }
+        }
+    }
+
+    static Syntax node(Syntax::Kind kind, std::string_view text, Syntax first) {
+        Syntax result{kind, std::string(text)};
+        result.operands.push_back(std::move(first));
+        return result;
+    }
+
+    Syntax binary(int least) {
+        const std::span<const OperatorSpelling> operators =
+            m_fortran ? std::span<const OperatorSpelling>(kFortranOperators) : kCOperators;
+        for (Syntax left = unary();;) {
+            refuseDoubledOperator();
+            const auto found = std::ranges::find_if(
+                operators, [this](const OperatorSpelling& one) { return rest().starts_with(one.written); });
+            if (found == operators.end() || found->precedence < least) {
+                return left;
+            }
+            expect(found->written);
+            left = node(Syntax::Kind::Binary, found->meaning, std::move(left));
+            left.operands.push_back(binary(found->precedence + (found->meaning == "**" ? 0 : 1)));
+        }
+    }
+
+    Syntax unary() {
+        refuseDoubledOperator();
+        if (accept(m_fortran ? ".not." : "!")) {
+            return node(Syntax::Kind::Unary, "!", binary(m_fortran ? kNotPrecedence : kSignPrecedence));
+        }
+        for (const std::string_view sign : {"-", "+", "*"}) {
+            if (!(m_fortran && sign == "*") && accept(sign)) {
+                return node(Syntax::Kind::Unary, sign, binary(kSignPrecedence));
+            }
+        }
+        return postfix(primary());
+    }
+
+    Syntax postfix(Syntax result) {
+        while (true) {
+            if (m_fortran ? accept("%") : accept("->") || accept(".")) {
+                result = node(Syntax::Kind::Member, name(), std::move(result));
+            } else if (!m_fortran && accept("[")) {
+                result = node(Syntax::Kind::Index, "", std::move(result));
+                result.operands.push_back(binary(0));
+                expect("]");
+            } else if (accept("(")) {
+                result = node(Syntax::Kind::Call, "", std::move(result));
+                while (!accept(")")) {
+                    if (result.operands.size() > 1) {
+                        expect(",");
+                    }
+                    result.operands.push_back(m_fortran ? subscript() : binary(0));
+                }
+            } else {
+                return result;
+            }
+        }
+    }
+
+    Syntax subscript() {
+        const auto part = [this] {
+            return rest().find_first_of(":,)") == 0 ? Syntax{Syntax::Kind::Omitted} : binary(0);
+        };
+        Syntax first = rest().starts_with(':') ? part() : binary(0);
+        if (!accept(":")) {
+            return first;
+        }
+        Syntax range = node(Syntax::Kind::Range, ":", std::move(first));
+        range.operands.push_back(part());
+        range.operands.push_back(accept(":") ? binary(0) : Syntax{Syntax::Kind::Omitted});
+        return range;
+    }
+
+    std::string qualifiedName() {
+        std::string text = !m_fortran && accept("::") ? "::" : "";
+        text += name();
+        while (rest().starts_with("::") && rest().size() > 2 && !isDigit(rest()[2])) { // not a(i::2)
+            expect("::");
+            text += "::" + name();
+        }
+        return text;
+    }
+
+    std::string name() {
+        const std::string_view text = rest();
+        const auto length =
+            static_cast<std::size_t>(std::ranges::find_if_not(text, isNameCharacter) - text.begin());
+        if (length == 0 || isDigit(text.front())) {
+            fail();
+        }
+        m_at += length;
+        return std::string(text.substr(0, length));
+    }
+
+    Syntax primary() {
+        if (accept("(")) {
+            Syntax inner = binary(0);
+            expect(")");
+            inner.parenthesised = true;
+            return inner;
+        }
+        for (const bool truth : {false, true}) {
+            if (m_fortran && accept(truth ? ".true." : ".false.")) {
+                return {Syntax::Kind::Integer, {}, {}, truth ? 1 : 0};
+            }
+        }
+        const std::string_view text = rest();
+        if (!text.empty() && (isDigit(text[0]) || (text.size() > 1 && text[0] == '.' && isDigit(text[1])))) {
+            return number();
+        }
+        return {Syntax::Kind::Name, qualifiedName()};
+    }
+
+    Syntax number() {
+        const auto at = [this](std::size_t offset) {
+            return m_at + offset < m_text.size() ? m_text[m_at + offset] : '\0';
+        };
+        std::string digits;
+        const auto takeDigits = [&] {
+            for (; isDigit(at(0)); ++m_at) {
+                digits += at(0);
+            }
+        };
+        const auto exponentAt = [&](std::size_t offset) {
+            const char sign = at(offset + 1);
+            return (at(offset) == 'e' || at(offset) == 'E' || (m_fortran && at(offset) == 'd')) &&
+                   (isDigit(sign) || sign == '-' || sign == '+');
+        };
+        takeDigits();
+        const std::size_t integerDigits = digits.size();
+        if (at(0) == '.' && (isDigit(at(1)) || !isNameCharacter(at(1)) || exponentAt(1))) { // not 1.eq.2
+            digits += m_text[m_at++];
+            takeDigits();
+        }
+        const bool isDouble = !m_fortran || at(0) == 'd';
+        if (exponentAt(0)) {
+            digits += {'e', at(1)};
+            m_at += 2;
+            takeDigits();
+        }
+        Syntax result{digits.size() == integerDigits ? Syntax::Kind::Integer : Syntax::Kind::Real};
+        result.isDefaultReal = result.kind == Syntax::Kind::Real && !isDouble;
+        const char* end = digits.data() + digits.size();
+        const auto parsed = result.kind == Syntax::Kind::Integer
+                                ? std::from_chars(digits.data(), end, result.integer)
+                                : std::from_chars(digits.data(), end, result.real);
+        const bool octal =
+            !m_fortran && result.kind == Syntax::Kind::Integer && digits.size() > 1 && digits[0] == '0';
+        if (parsed.ec != std::errc() || parsed.ptr != end || isNameCharacter(at(0)) || octal) {
+            fail();
+        }
+        return result;
+    }
+
+    std::string m_text;
+    bool m_fortran;
+    std::size_t m_at = 0;
+};
+
+} // namespace
+
+Syntax parse(const std::string& text, bool fortran) {
+    return Parser(text, fortran).whole();
+}
+
+} // namespace stopline::expression

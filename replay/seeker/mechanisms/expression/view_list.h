@@ -1,0 +1,23 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/expression/types.h"
+
+#include <span>
+
+namespace stopline::expression {
+
+/// GCC's companion to a location list. For each of its entries it has two numbers: the views at which the
+/// entry begins and ends. libdw does not read them.
+class ViewList {
+  public:
+    [[nodiscard]] static std::optional<ViewList> of(Dwarf_Die variable);
+    /// 0 beyond the end of the section.
+    std::uint64_t next();
+
+  private:
+    explicit ViewList(std::span<const unsigned char> bytes) : m_bytes(bytes) {}
+
+    std::span<const unsigned char> m_bytes;
+};
+
+} // namespace stopline::expression

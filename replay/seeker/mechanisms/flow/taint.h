@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/flow/flow.h"
+
+#include <map>
+
+namespace stopline::flow {
+
+/// Follows up to 64 values forwards through instructions. Each value is one bit of the labels.
+class Taint {
+  public:
+    using Labels = std::uint64_t;
+
+    void mark(const Part& part, Labels labels);
+    [[nodiscard]] Labels in(const Part& part) const;
+    /// Also removes them.
+    Labels take(const Part& part);
+    /// Of all that the instruction names.
+    [[nodiscard]] Labels around(const Instruction& instruction, const Machine& machine) const;
+    [[nodiscard]] Labels all() const { return in({0, UINT64_MAX}); }
+
+    /// Returns the labels that have decided an address, a branch or a choice, or that cannot be followed
+    /// further.
+    Labels pass(const Instruction& instruction, const std::vector<Flow>& flows, const Machine& machine);
+
+    friend bool operator==(const Taint&, const Taint&) = default;
+
+  private:
+    [[nodiscard]] Labels inSources(const Flow& flow) const;
+
+    std::map<Location, Labels> m_bytes;
+};
+
+} // namespace stopline::flow

@@ -1,0 +1,72 @@
+// What all parts of the seeker share while they answer one query.
+#pragma once
+
+#include "gdbmi/agent/protocol/seek_protocol.h"
+#include "gdbmi/agent/protocol/trust_protocol.h"
+#include "replay/seeker/mechanisms/probe/coverage.h"
+#include "replay/seeker/mechanisms/probe/filter_stub.h"
+#include "replay/seeker/mechanisms/probe/loop_copy.h"
+#include "tracelib/format/control/checkpoint_control.h"
+
+#include <functional>
+#include <set>
+#include <stdexcept>
+
+namespace stopline::seek {
+
+/// The text completes "rank N ...".
+struct SearchError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+/// The replay has taken another way than the live rank.
+struct Divergence : SearchError {
+    using SearchError::SearchError;
+};
+
+/// A doubt.
+inline constexpr const char* kOtherValue =
+    "has another value there in the replay: it is uninitialised, or comes from a "
+    "receive that has not returned (step past it first)";
+
+inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
+                                              "use a watchpoint, --serial-threads or one thread";
+
+/// A doubt. The probes of the query then wait for no thread.
+inline constexpr const char* kRestlessThread =
+    "has a thread that works for more than 5 seconds beside the calls of another one, so the search may have "
+    "ended in another iteration; with OpenMP, try --serial-threads";
+
+class Probe;
+
+struct Inquiry {
+    trace::DataControl& control;
+    /// Called often. It reports progress, and throws if the query has been cancelled.
+    std::function<void()> tick = {};
+    QueryContext context = {};
+    std::set<std::string> doubts = {};
+    std::string gdb = {};                            ///< the program
+    FilterWriter writeFilter = {};                   ///< empty: probes stop at each hit
+    LoopCopier copyLoop = {};                        ///< likewise
+    bool sawThreads = false;                         ///< in any probe so far
+    std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
+    trace::VerifyOrder order = {};                   ///< for the next probes
+    std::uint64_t mostVisits = UINT64_MAX; ///< at which a probe stops, in the search for a stop in a loop
+    std::function<std::string(Probe&, const Mark&, Address)> remarkOnStore =
+        {}; ///< see bounds/store_remark.h
+    // For the progress report.
+    std::uint64_t event = 0;
+    std::uint64_t passes = 0;
+    Coverage coverage = {};
+    std::string activity = {}; ///< in place of the coverage
+    // Every probe adds to these two when it ends.
+    trust::Report trust = {};
+    std::set<Address> operators = {}; ///< the functions of MPI_Op_create
+    /// Gets each probe that comes to the end of the log's last segment. See live_stop.h.
+    std::function<void(Probe&)> checkEnd = {};
+
+    /// The process that the user sees.
+    [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }
+};
+
+} // namespace stopline::seek

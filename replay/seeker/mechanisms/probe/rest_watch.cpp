@@ -1,0 +1,150 @@
+#include "replay/seeker/mechanisms/probe/rest_watch.h"
+
+#include "gdbmi/debuginfo/process_maps.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fnmatch.h>
+#include <fstream>
+#include <iterator>
+#include <sstream>
+#include <sys/syscall.h>
+#include <thread>
+#include <unistd.h>
+#include <utility>
+
+namespace stopline::seek {
+
+namespace {
+
+std::string textOfThread(int thread, const char* file) {
+    const std::string id = std::to_string(thread);
+    std::ifstream stream("/proc/" + id + "/task/" + id + "/" + file);
+    return {std::istreambuf_iterator<char>(stream), {}};
+}
+
+std::vector<std::string> wordsIn(const std::string& text) {
+    std::istringstream stream(text);
+    return {std::istream_iterator<std::string>(stream), {}};
+}
+
+struct ThreadStatus {
+    char state = 'Z';
+    std::int64_t workNs = 0;
+
+    explicit ThreadStatus(int thread) {
+        constexpr std::size_t kUserTime = 11;
+        constexpr std::int64_t kShareOfKernel = 8; // most of that time goes to the seeker's breakpoints
+        const std::string text = textOfThread(thread, "stat");
+        const std::vector<std::string> words = wordsIn(text.substr(text.rfind(')') + 1));
+        if (words.size() > kUserTime + 1) {
+            state = words[0][0];
+            workNs = (std::stoll(words[kUserTime]) + std::stoll(words[kUserTime + 1]) / kShareOfKernel) *
+                     (std::nano::den / ::sysconf(_SC_CLK_TCK));
+        }
+    }
+    [[nodiscard]] bool hasEnded() const { return state == 'Z' || state == 'X'; }
+};
+
+/// For a running thread, it can lag by a tick of the kernel.
+std::int64_t runNsOf(int thread) {
+    const std::vector<std::string> times = wordsIn(textOfThread(thread, "schedstat"));
+    return times.empty() || times[0] == "0" ? ThreadStatus(thread).workNs : std::stoll(times[0]);
+}
+
+} // namespace
+
+bool isOpenMpRuntime(const std::string& path) {
+    return ::fnmatch("lib@(gomp|omp|iomp5|nvomp)[.-]*", std::filesystem::path(path).filename().c_str(),
+                     FNM_EXTMATCH) == 0;
+}
+
+std::vector<std::string> systemCallOf(int thread) {
+    return wordsIn(textOfThread(thread, "syscall"));
+}
+
+RestWatch::WaitingCode RestWatch::openMpWaits(Tracee& tracee) {
+    return [&tracee,
+            code = std::optional<std::vector<debuginfo::Mapping>>()](const Registers& registers) mutable {
+        if (!code) {
+            code = debuginfo::mapsOf(tracee.pid());
+            std::erase_if(*code, [](const auto& one) { return !one.isCode() || !isOpenMpRuntime(one.path); });
+        }
+        // libc's sched_yield() has no frame.
+        const Address pc =
+            registers.systemCall() == SYS_sched_yield ? tracee.memory().word(registers.sp()) : registers.pc();
+        return std::ranges::any_of(*code, [pc](const auto& one) { return one.begin <= pc && pc < one.end; });
+    };
+}
+
+bool RestWatch::spins(int id, Thread& thread) {
+    constexpr std::int64_t kProgressNs = 80'000; // more than an interruption costs
+    constexpr Address kLoopBytes = 4096;
+    constexpr std::uint64_t kStateBytes = 512;
+    constexpr int kSamples = 8;
+    if (thread.hasProcessor || runNsOf(id) - thread.runNs >= kProgressNs) {
+        const std::optional<Registers> registers = m_tracee.sample(id);
+        if (!registers) {
+            return false;
+        }
+        const std::int64_t before = std::exchange(thread.runNs, runNsOf(id));
+        thread.hasProcessor = thread.runNs - before >= kProgressNs;
+        std::string state = m_tracee.memory().read(registers->sp() - processor::kRedZone, kStateBytes);
+        state.append(reinterpret_cast<const char*>(registers->words), sizeof registers->words);
+        const bool repeats = !thread.states.insert(std::hash<std::string>()(state)).second;
+        const bool stays = registers->sp() - thread.sp + kLoopBytes <= 2 * kLoopBytes;
+        if (!stays || !(repeats || m_isWaiting(*registers))) {
+            thread.sp = registers->sp();
+            thread.idleSamples = 0;
+            thread.idleNs = 0;
+        } else if (thread.hasProcessor) {
+            ++thread.idleSamples;
+            thread.idleNs += thread.runNs - before;
+        }
+    }
+    return thread.idleSamples >= kSamples && thread.idleNs >= m_spinNs;
+}
+
+RestWatch::State RestWatch::look(int except) {
+    constexpr std::int64_t kMostWorkNs = 5'000'000'000;
+    std::map<int, std::string> waits;
+    bool works = false;
+    for (const int id : m_tracee.allThreads()) {
+        if (id == except || m_tracee.isStuck(id)) {
+            continue;
+        }
+        const ThreadStatus status(id);
+        if (status.state == 'S') {
+            waits[id] = textOfThread(id, "syscall");
+            works = works || waits[id].starts_with("running");
+        } else if (!status.hasEnded()) {
+            Thread& thread = m_threads.try_emplace(id, Thread{status.workNs}).first->second;
+            if (status.workNs - thread.firstWorkNs > kMostWorkNs) {
+                return State::Restless;
+            }
+            works = !spins(id, thread) || works;
+        }
+    }
+    // A thread may have woken one that had been seen before, and have gone to sleep itself.
+    works = works || std::ranges::any_of(waits, [](const auto& one) {
+                const ThreadStatus status(one.first);
+                return status.state != 'S' || textOfThread(one.first, "syscall") != one.second;
+            });
+    return works ? State::Working : State::Resting;
+}
+
+bool RestWatch::await(const std::function<void()>& tick, const std::function<bool()>& isPending) {
+    constexpr std::chrono::microseconds kLongestPause(2000);
+    for (std::chrono::microseconds pause(100);; pause = std::min(pause + pause / 16, kLongestPause)) {
+        m_tracee.serveOtherThreads();
+        std::this_thread::sleep_for(pause);
+        tick();
+        const bool wasPending = isPending();
+        const State state = look(m_tracee.followed());
+        if (state == State::Restless || (state == State::Resting && !wasPending && !isPending())) {
+            return state == State::Resting;
+        }
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,57 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/expression/term.h"
+#include "replay/seeker/mechanisms/probe/process_memory.h"
+
+#include <set>
+
+namespace stopline::seek {
+
+/// Among the visits of one address, picks the one whose state is closest to that of a stop. Dead stack slots
+/// and heap pointers differ even at the right visit, but unlike loop variables they do not change from visit
+/// to visit.
+class ClosestVisit {
+  public:
+    /// Each counter outweighs all other words.
+    explicit ClosestVisit(const StopState& wanted);
+
+    /// True if this visit is the closest so far. The registers are in DWARF's order.
+    bool add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory);
+    /// A visit at which it is 0 cannot change the choice.
+    [[nodiscard]] const expression::Term& filter();
+    /// For such visits.
+    void skip(std::uint64_t visits);
+    [[nodiscard]] bool settled() const;
+    /// Of the closest visit; 0 if its state is that of the stop.
+    [[nodiscard]] std::int64_t distance() const { return m_distance; }
+    /// The closest visit has the stop's counters.
+    [[nodiscard]] bool matchesCounters() const { return m_distance < std::ssize(m_wanted); }
+    /// At the closest visit, a small variable of the frame is not as at the stop, and later visits differ
+    /// too.
+    [[nodiscard]] bool missesVariable() const;
+    [[nodiscard]] bool certain() const { return !m_tied && (!settled() || m_differing.empty()); }
+
+  private:
+    using State = std::vector<std::uint32_t>;
+    [[nodiscard]] State stateOf(const std::vector<std::uint64_t>& registers,
+                                const ProcessMemory& memory) const;
+    [[nodiscard]] std::int64_t weightOf(std::size_t word) const;
+    /// 1 if a word of the probe's state is not as in `state`.
+    [[nodiscard]] expression::Term differs(std::size_t word, const State& state) const;
+
+    Address m_sp;
+    std::vector<std::pair<Address, std::size_t>> m_ranges; ///< with their numbers of words
+    State m_wanted;
+    State m_closest;
+    std::set<std::size_t> m_smallVariables; ///< their words; they cannot be pointers
+    std::size_t m_counters;                 ///< the last words of a state
+    std::int64_t m_distance = 0;            ///< the sum of the weights of the next member
+    std::vector<std::size_t> m_differing;   ///< words of m_closest
+    std::set<std::size_t> m_everDiffering;  ///< words of any visit
+    std::optional<expression::Term> m_filter;
+    std::uint64_t m_since = 0; ///< visits after the closest, weighted by their cost
+    bool m_tied = false;
+    bool m_unstable = false;
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+#include <chrono>
+#include <map>
+
+namespace stopline::seek {
+
+/// Finds an access to memory that MPI or a peer has changed at a moment which the log lacks: the buffer of a
+/// pending request, or a shared window. It replays only intervals whose log has such changes.
+class RacingAccesses {
+  public:
+    using Duration = std::chrono::nanoseconds;
+
+    RacingAccesses(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
+
+    /// Adds to the processor time that the replays may take.
+    void allow(Duration time) { m_allowance += time; }
+    /// One that the replays of the report have passed.
+    [[nodiscard]] std::optional<trust::Doubt> within(const trust::Report& replays);
+    /// The first one from a checkpoint up to the call with this serial number.
+    [[nodiscard]] std::optional<trust::Doubt> after(const Root& root, std::uint64_t lastCall);
+
+  private:
+    struct Searched {
+        std::uint64_t lastCall = 0;
+        std::optional<trust::Doubt> found;
+    };
+    class WatchFile;
+
+    /// Returns the number of listed watches.
+    std::uint32_t replay(const Root& root, trace::RacePass pass, const WatchFile& file,
+                         std::uint64_t lastEvent, Duration most);
+    [[nodiscard]] trust::Doubt describe(const WatchFile& file, int checkpoint) const;
+
+    Inquiry& m_inquiry;
+    const HistorySearch& m_search;
+    Duration m_allowance = std::chrono::seconds(3);
+    std::map<std::uint64_t, Searched> m_searched; ///< by first segment
+};
+
+} // namespace stopline::seek

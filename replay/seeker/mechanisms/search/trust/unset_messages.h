@@ -1,0 +1,31 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/probe/replays.h"
+
+#include <chrono>
+#include <map>
+
+namespace stopline::seek {
+
+/// Tells messages that differ because of unset stack bytes, such as padding, from real differences.
+class UnsetMessages {
+  public:
+    UnsetMessages(const Inquiry& inquiry, const Replays& replays) : m_inquiry(inquiry), m_replays(replays) {}
+
+    /// True if replays that fill the dead stack find filled bytes in all data that differs. They get about so
+    /// much processor time.
+    [[nodiscard]] bool explain(const trust::Report& report, std::chrono::nanoseconds time);
+
+  private:
+    struct Interval {
+        std::uint64_t lastEvent = 0; ///< that was examined
+        bool hasUnsetBytes = false;
+        bool isUnexplained = false;
+    };
+
+    const Inquiry& m_inquiry;
+    const Replays& m_replays;
+    std::map<std::uint64_t, Interval> m_intervals; ///< by first segment
+};
+
+} // namespace stopline::seek

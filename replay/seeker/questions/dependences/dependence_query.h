@@ -1,0 +1,12 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/dependence_protocol.h"
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+namespace stopline::dependences {
+
+/// For a Request of dependence_protocol.h.
+[[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const Request& request);
+
+} // namespace stopline::dependences

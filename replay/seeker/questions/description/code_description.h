@@ -1,0 +1,19 @@
+// The debug information that gdb's Python interface hides, as JSON for frames/dwarf.py.
+#pragma once
+
+#include "replay/seeker/questions/description/opened_code.h"
+
+namespace stopline::description {
+
+// These give `null` if the file is another build, or has no function there.
+
+/// The variables in scope, with their locations and array bounds, and the call that the instruction makes.
+[[nodiscard]] std::string describeFrame(const OpenedCode& code);
+/// The C and C++ functions of this name, with the expressions that they return. Only the instruction's unit
+/// is searched, unless it lacks the members of the class `owner`.
+[[nodiscard]] std::string describeFunctions(const OpenedCode& opened, const std::string& name,
+                                            const std::string& owner);
+/// The address, the line and `inCaller` of each result of findStepTargets().
+[[nodiscard]] std::string describeStepTargets(const OpenedCode& opened, std::size_t depth, int line);
+
+} // namespace stopline::description

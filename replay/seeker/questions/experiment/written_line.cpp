@@ -1,0 +1,173 @@
+// Finds a line in the data that a rank gives to the kernel, and then the statement that has put it into that
+// buffer.
+#include "gdbmi/agent/protocol/written_line.h"
+#include "replay/seeker/questions/experiment/queries.h"
+#include "replay/seeker/questions/origins/origin_search.h"
+
+#include <algorithm>
+#include <map>
+
+namespace stopline::experiment {
+
+namespace {
+
+/// By their entries: whether they take a list of buffers.
+std::map<seek::Address, bool> kernelWriters(seek::ProgramImage& image) {
+    std::map<seek::Address, bool> entries;
+    for (const std::string& file : image.files().files()) {
+        const auto is = [&file](const char* library) { return file.find(library) != std::string::npos; };
+        if (!is("/libc.so") && !is("/libc-") && !is("/libpthread")) {
+            continue;
+        }
+        for (const debuginfo::FunctionSymbol& one : image.files().functionsOf(file)) {
+            std::string_view name = one.name;
+            for (const std::string_view prefix : {"__", "GI_", "__", "libc_"}) {
+                name.remove_prefix(name.starts_with(prefix) ? prefix.size() : 0);
+            }
+            if (name == "write" || name == "pwrite" || name == "pwrite64" || name == "writev") {
+                entries[one.begin] = name == "writev";
+            }
+        }
+    }
+    return entries;
+}
+
+class LineScan {
+  public:
+    explicit LineScan(WrittenLine wanted) : m_wanted(std::move(wanted)) {}
+
+    /// `moment` is the call that writes this memory.
+    void add(std::uint64_t descriptor, const seek::Mark& moment, const seek::Cell& buffer) {
+        std::string& stream = m_streams[descriptor];
+        const std::size_t old = stream.size();
+        const std::size_t length = m_wanted.line.size();
+        stream += buffer.bytes;
+        for (std::size_t at = stream.find(m_wanted.line, old - std::min(old, length - 1));
+             at != std::string::npos; at = stream.find(m_wanted.line, at + 1)) {
+            const std::string_view before = std::string_view(stream).substr(0, at);
+            const bool hasContext =
+                before.ends_with(m_wanted.before) &&
+                m_wanted.after.starts_with(stream.substr(at + length, m_wanted.after.size()));
+            if ((at != old && at != 0 && !before.ends_with('\n')) || (m_writes.hasContext && !hasContext)) {
+                continue;
+            }
+            m_writes = {hasContext, hasContext == m_writes.hasContext ? m_writes.count + 1 : 1};
+            m_moment = moment;
+            const std::size_t byte = std::max(at + chosenColumn(), old) - old;
+            m_byte = {buffer.address + byte, buffer.bytes.substr(byte, 1)};
+        }
+        stream.erase(0, stream.size() - std::min(stream.size(), length + WrittenLine::kContextBytes));
+    }
+
+    [[nodiscard]] const LineWrites& writes() const { return m_writes; }
+    [[nodiscard]] const seek::Mark& moment() const { return m_moment; }
+    [[nodiscard]] const seek::Cell& byte() const { return m_byte; }
+
+  private:
+    /// The end of a line often comes from a statement of its own.
+    [[nodiscard]] std::size_t chosenColumn() const {
+        const std::size_t last = m_wanted.line.find_last_not_of(" \t\r\n");
+        return last != std::string::npos ? last : 0;
+    }
+
+    WrittenLine m_wanted;
+    std::map<std::uint64_t, std::string> m_streams; ///< their last bytes
+    LineWrites m_writes;
+    seek::Mark m_moment;
+    seek::Cell m_byte;
+};
+
+void scanWrite(LineScan& scan, const seek::Mark& moment, const seek::Probe& probe, bool isList) {
+    constexpr std::uint64_t kPieceBytes = 16 << 20;
+    const seek::Registers& call = probe.registers();
+    const auto descriptor = std::uint32_t(call.argument(0));
+    const std::uint32_t parts = isList ? std::uint32_t(call.argument(2)) : 1;
+    for (std::uint64_t part = 0; descriptor > 2 && part < parts; ++part) {
+        const seek::Address entry = call.argument(1) + part * 2 * sizeof(seek::Address);
+        const seek::Address data = isList ? probe.memory().word(entry) : call.argument(1);
+        const std::uint64_t size =
+            isList ? probe.memory().word(entry + sizeof(seek::Address)) : call.argument(2);
+        for (std::uint64_t at = 0; at < size; at += kPieceBytes) {
+            scan.add(descriptor, moment,
+                     {data + at, probe.memory().read(data + at, std::min(size - at, kPieceBytes))});
+        }
+    }
+}
+
+/// Nothing if the byte is a constant.
+std::optional<seek::Found> lastStoreOfByte(const seek::HistorySearch& search, const seek::Mark& moment,
+                                           seek::Address byte) {
+    seek::Wanted wanted;
+    wanted.observed.others = search.watch(*search.replays().reach(moment), byte, 1);
+    for (const seek::Window& window : search.windowsBefore(moment)) {
+        if (!search.carryInto(window, wanted.observed.others)) {
+            throw seek::SearchError("has written that line before event " +
+                                    std::to_string(search.at(window.to).event) +
+                                    ", where the file's buffer is not found");
+        }
+        if (auto found = search.lastIn(window, wanted)) {
+            return found;
+        }
+    }
+    if (search.replays().roots().front().firstSegment != 0) {
+        throw search.nothingFound("statement that writes that line");
+    }
+    return std::nullopt;
+}
+
+/// Python keeps the strings themselves until it flushes them, so this is the last line that has copied or
+/// made the text.
+seek::Spot pythonLineOfText(const Setup& setup, const LineScan& scan) {
+    const seek::Spot flush = seek::PythonSearch(setup.search).next(scan.moment());
+    seek::Answer chain;
+    seek::OriginSearch(setup.inquiry, setup.search, chain).followOperand(scan.moment(), scan.byte());
+    setup.inquiry.doubts.insert(
+        "buffers Python's strings, so this line has made, copied or flushed the text");
+    const auto last = std::find_if(chain.links.rbegin(), chain.links.rend(), [](const seek::Link& one) {
+        return one.spot.pc != 0 && one.spot.line != 0;
+    });
+    return last != chain.links.rend() ? last->spot : flush;
+}
+
+seek::Spot statementOfLine(const Setup& setup, const LineScan& scan) {
+    const seek::HistorySearch& search = setup.search;
+    const seek::Found flush = search.at(scan.moment());
+    if (seek::PythonSearch(search).covers(flush.stack)) {
+        return pythonLineOfText(setup, scan);
+    }
+    const seek::Found store = lastStoreOfByte(search, scan.moment(), scan.byte().address).value_or(flush);
+    const seek::StackFrame* frame = store.hit.threadPc == 0 ? seek::authorFrame(store.stack) : nullptr;
+    if (frame == nullptr) {
+        throw seek::SearchError("writes that line in code without source lines, or outside its main thread");
+    }
+    return seek::authorsSpot(search.image(), search.lastRow(store.moment(), *frame));
+}
+
+} // namespace
+
+void findWrittenLine(const Setup& setup, const WrittenLine& line, seek::Answer& answer) {
+    const seek::HistorySearch& search = setup.search;
+    if (line.line.empty()) {
+        throw seek::SearchError("got a request that it cannot read");
+    }
+    const auto writers = kernelWriters(search.image());
+    seek::Wanted wanted;
+    std::ranges::transform(writers, std::back_inserter(wanted.observed.code),
+                           [](const auto& one) { return one.first; });
+    LineScan scan(line);
+    std::vector<seek::Window> windows =
+        search.windowsBefore(seek::Mark::endOf(setup.inquiry.context.end.calls));
+    std::ranges::reverse(windows);
+    for (const seek::Window& window : windows) {
+        search.forEach(window, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {
+            scanWrite(scan, hit.position.at, probe, writers.at(hit.trigger.address));
+            return true;
+        });
+    }
+    answer.data = wire::encode(scan.writes());
+    if (scan.writes().count != 0) {
+        answer.spot = statementOfLine(setup, scan);
+    }
+}
+
+} // namespace stopline::experiment

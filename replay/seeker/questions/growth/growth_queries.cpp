@@ -1,0 +1,47 @@
+#include "replay/seeker/questions/growth/growth_queries.h"
+
+#include "replay/seeker/questions/growth/array_places.h"
+#include "replay/seeker/questions/growth/array_survey.h"
+#include "replay/seeker/questions/growth/message_survey.h"
+
+namespace stopline::growth {
+
+namespace {
+
+/// As Survey::calls, in one pass over the log.
+std::vector<std::uint64_t> callsOf(const std::vector<std::uint64_t>& events, const seek::CallLog& log,
+                                   const seek::Root& oldest, std::uint64_t lastCall) {
+    std::vector<std::uint64_t> calls;
+    log.find(oldest, [&](const trace::CallRecord& record) {
+        while (calls.size() < events.size() && record.event >= events[calls.size()]) {
+            const bool isKept = events[calls.size()] > oldest.info.event && record.call > oldest.firstSegment;
+            calls.push_back(isKept ? record.call : 0);
+        }
+        return calls.size() == events.size();
+    });
+    calls.resize(events.size(), lastCall + 1);
+    return calls;
+}
+
+} // namespace
+
+std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search, const Request& request) {
+
+    if (request.kind == Request::Kind::Arrays) {
+        return wire::encode(arraysAround(search, request.moment, request.cells));
+    }
+    const seek::CallLog log(inquiry, search.replays());
+    if (request.kind == Request::Kind::Element) {
+        const Array& array = request.arrays.at(0);
+        return wire::encode(array.bytes != 0 ? elementOf(search, array, request.sample)
+                                             : receivedElement(search.replays(), log, array, request.sample));
+    }
+    const seek::Root& oldest = search.replays().roots().front();
+    Survey survey{.calls = callsOf(request.events, log, oldest, inquiry.context.end.calls)};
+    survey.series = request.kind == Request::Kind::Messages
+                        ? surveyMessages(log, oldest, request.events)
+                        : surveyArrays(search.replays(), request.arrays, survey.calls);
+    return wire::encode(std::move(survey));
+}
+
+} // namespace stopline::growth

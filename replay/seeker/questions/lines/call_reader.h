@@ -1,0 +1,58 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/scan/tap_reader.h"
+#include "replay/seeker/mechanisms/search/code_map.h"
+#include "replay/seeker/questions/lines/source_values.h"
+
+namespace stopline::seek {
+
+/// Records one call of a function, from taps at its entry, rows, stores, calls and returns.
+class CallReader final : public scan::TapReader {
+  public:
+    CallReader(ProgramImage& image, int checkpoint)
+        : m_image(image), m_memory(checkpoint), m_statements(image) {}
+
+    /// An instance of the function, or its rarely run part.
+    void addFunction(const Function& function);
+    /// The call is the one after so many entries.
+    void skipEntries(std::uint64_t count) { m_skipped = count; }
+    /// Only entries with this stack pointer count.
+    void requireFrame(Address sp) { m_wantedSp = sp; }
+
+    [[nodiscard]] bool hasEnough() const override { return m_isOver; }
+    [[nodiscard]] WalkedCall result() const;
+
+  private:
+    enum class Role : std::uint8_t { Entry, Arguments, Row, Store, Call, Return };
+    /// The first term of each tap is the stack pointer.
+    struct Point {
+        Role role;
+        Spot place;
+        std::vector<SourceValue> values;
+        std::string callee;
+        WalkedLine* line;
+        std::uint64_t count = 0;
+    };
+
+    void add(Role role, Address code, std::vector<SourceValue> values = {}, std::string callee = {});
+    void addStore(const flow::Instruction& store);
+    void onPass(const scan::Pass& pass) override;
+    /// False unless the pass belongs to the call itself, and not to a recursive one.
+    [[nodiscard]] bool followFrames(const scan::Pass& pass, Role role);
+    void record(const scan::Pass& pass, Point& point);
+
+    ProgramImage& m_image;
+    ProcessMemory m_memory;
+    StatementValues m_statements;
+    CodeMap m_code;
+    std::vector<Point> m_points; ///< by site
+    std::uint64_t m_skipped = 0;
+    Address m_wantedSp = 0;
+    Address m_thread = 0;
+    std::vector<Address> m_frames; ///< the stack pointers at the entries of the call and of its recursions
+    bool m_isOver = false;
+    WalkedCall m_call;
+    std::map<std::pair<std::string, int>, WalkedLine> m_lines;
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,67 @@
+#include "replay/seeker/questions/lines/line_questions.h"
+
+#include "replay/seeker/questions/lines/visit_search.h"
+
+namespace stopline::seek {
+
+std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
+    const LineInquiry asked{inquiry, search, query.mark, m_counts};
+    if (const auto request = query.as<VisitRequest>()) {
+        return wire::encode(findVisits(inquiry, search, *request, query.mark));
+    }
+    if (const auto request = query.as<CountRequest>()) {
+        return wire::encode(countLines(asked, *request));
+    }
+    if (const auto request = query.as<WhyRequest>()) {
+        return wire::encode(findReasons(asked, *request));
+    }
+    if (const auto request = query.as<WriteRequest>()) {
+        return wire::encode(findWrites(asked, *request));
+    }
+    if (const auto request = query.as<WalkRequest>()) {
+        return wire::encode(walkCall(asked, *request));
+    }
+    throw SearchError("got a request that it cannot read");
+}
+
+void LineQuestions::answer(Inquiry& inquiry, const HistorySearch& search, const Query& query,
+                           Answer& answer) {
+    constexpr std::size_t kMostKept = 16;
+    constexpr std::size_t kMostBytes = 1 << 20;
+    std::vector<std::uint64_t> history{inquiry.context.end.calls, inquiry.control.assignments.count.load()};
+    for (const Root& root : search.replays().roots()) {
+        history.insert(history.end(), {root.firstSegment, root.lineage});
+    }
+    Kept result{wire::encode(history) + wire::encode(query)};
+    if (const auto known = std::ranges::find(m_kept, result.key, &Kept::key); known != m_kept.end()) {
+        std::ranges::for_each(known->parts, inquiry.publish);
+        known->notes.addTo(inquiry);
+        answer.data = known->data;
+        return;
+    }
+
+    std::size_t bytes = 0;
+    const auto publish = inquiry.publish;
+    inquiry.publish = [&](const Answer& part) {
+        publish(part);
+        bytes += part.data.size();
+        if (bytes <= kMostBytes) {
+            result.parts.push_back(part);
+        }
+    };
+    try {
+        answer.data = dataOf(inquiry, search, query);
+    } catch (...) {
+        inquiry.publish = publish;
+        throw;
+    }
+    inquiry.publish = publish;
+    if (bytes + answer.data.size() <= kMostBytes) {
+        result.data = answer.data;
+        result.notes = ReplayNotes::of(inquiry);
+        m_kept.push_front(std::move(result));
+        m_kept.resize(std::min(m_kept.size(), kMostKept));
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,46 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/question_protocol.h"
+#include "replay/seeker/questions/lines/count_store.h"
+
+namespace stopline::seek {
+
+/// What each question gets besides its request.
+struct LineInquiry {
+    Inquiry& inquiry;
+    const HistorySearch& search;
+    const Mark& stop;
+    CountStore& store;
+
+    [[nodiscard]] RangeCounts count(const ScanRange& range) const {
+        return store.count(inquiry, search, range, stop);
+    }
+    /// A process whose code has no patches.
+    [[nodiscard]] int checkpoint() const { return search.replays().roots().back().slot->pid.load(); }
+};
+
+[[nodiscard]] std::vector<FileCounts> countLines(const LineInquiry& asked, const CountRequest& request);
+[[nodiscard]] LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request);
+[[nodiscard]] WriteList findWrites(const LineInquiry& asked, const WriteRequest& request);
+[[nodiscard]] WalkedCall walkCall(const LineInquiry& asked, const WalkRequest& request);
+
+/// Answers the requests of visit_protocol.h and question_protocol.h, and keeps the latest small answers.
+class LineQuestions {
+  public:
+    void answer(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer);
+
+  private:
+    struct Kept {
+        std::string key;
+        std::vector<Answer> parts = {};
+        std::string data = {};
+        ReplayNotes notes = {};
+    };
+
+    std::string dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query);
+
+    CountStore m_counts;
+    std::list<Kept> m_kept;
+};
+
+} // namespace stopline::seek

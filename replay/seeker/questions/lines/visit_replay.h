@@ -1,0 +1,56 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/visit_protocol.h"
+#include "replay/seeker/mechanisms/expression/line_code.h"
+#include "replay/seeker/mechanisms/search/history_search.h"
+#include "replay/seeker/questions/lines/section_visits.h"
+#include "replay/seeker/questions/lines/visit_list.h"
+#include "replay/seeker/questions/lines/visited_line.h"
+
+namespace stopline::seek {
+
+/// Replays one window of the past, and stops at each visit of a line to evaluate expressions.
+class VisitReplay {
+  public:
+    /// Returns false to end the replay.
+    using Visitor = std::function<bool(ThreadVisit)>;
+
+    /// `section` is null unless the request has one.
+    VisitReplay(Inquiry& inquiry, Replays& replays, const VisitedLine& line, const VisitRequest& request,
+                const SectionVisits* section)
+        : m_inquiry(inquiry), m_replays(replays), m_line(line), m_request(request), m_section(section) {}
+
+    /// False if it has given up, because the line is busy and `canTranslate` has agreed.
+    bool run(const Window& window, const Visitor& visitor, std::function<bool()> canTranslate);
+
+  private:
+    struct Busy {};
+
+    /// Throws Busy.
+    void countStop(Probe& probe, bool inWorker);
+    void evaluate(const Hit& hit, Probe& probe, ThreadVisit& found) const;
+    /// The column that decides whether a visit is wanted.
+    [[nodiscard]] std::optional<std::size_t> filterColumn() const;
+    /// All threads can be observed at one address, and only the main thread at several. In that case it
+    /// returns false as soon as there are other threads.
+    bool observe(const Window& window, const std::vector<Address>& addresses, bool allThreads,
+                 const Visitor& visitor);
+    /// Without values if gdb has to evaluate.
+    void findAll(const Window& window, const Visitor& visitor);
+    /// Passes on visits that were collected up to the request's limit.
+    void deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const;
+    void evaluateInGdb(const Window& window, std::size_t column, std::vector<ThreadVisit>& visits);
+
+    Inquiry& m_inquiry;
+    Replays& m_replays;
+    const VisitedLine& m_line;
+    const VisitRequest& m_request;
+    const SectionVisits* m_section;
+    std::function<bool()> m_canTranslate;
+    std::uint64_t m_stops = 0;
+    std::chrono::nanoseconds m_probeTime{}; ///< of the processor, at the last look
+    /// Of the visits that are held back for gdb or for sorting.
+    std::uint64_t m_mostHeld = std::max<std::uint64_t>(m_request.mostVisits, 20'000);
+};
+
+} // namespace stopline::seek

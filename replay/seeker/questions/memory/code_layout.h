@@ -1,0 +1,46 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/memory_protocol.h"
+#include "gdbmi/debuginfo/process_maps.h"
+#include "replay/seeker/mechanisms/probe/program_image.h"
+#include "replay/seeker/mechanisms/translation/code_cache.h"
+#include "replay/seeker/questions/data_races/site_table.h"
+
+namespace stopline::memory {
+
+/// The code of the probes of the memory search. Their heap is larger, so libraries that they load themselves
+/// lie elsewhere than in the live rank.
+class CodeLayout {
+  public:
+    /// `image` has the files and lines of the live process `pid`.
+    CodeLayout(seek::ProgramImage& image, int pid) : m_image(image), m_live(debuginfo::mapsOf(pid)) {}
+
+    /// For a new probe, before it runs.
+    void start(int pid);
+    [[nodiscard]] translation::CodeFacts factsAt(Address address);
+    /// The same address if the live rank lacks the file.
+    [[nodiscard]] Address liveAddress(Address address);
+    [[nodiscard]] Stack liveStack(std::span<const Address> returnAddresses);
+    [[nodiscard]] Stack liveStack(const seek::Stack& frames);
+    /// The frames have the probe's addresses and the live rank's functions.
+    [[nodiscard]] seek::Stack unwind(const seek::Tracee& tracee, const seek::Registers& registers);
+    /// Adds the frame that the program has left by this jump. Its `pc` is the jump itself.
+    void addTailCaller(seek::Stack& stack, Address jump);
+    [[nodiscard]] std::string functionName(Address address) { return m_image.nameAt(liveAddress(address)); }
+    [[nodiscard]] seek::ProgramImage& image() const { return m_image; }
+    [[nodiscard]] races::SiteTable::Program program();
+
+  private:
+    void refresh() { m_present = debuginfo::mapsOf(m_pid); }
+    [[nodiscard]] const debuginfo::Mapping* mappingAt(Address address);
+
+    seek::ProgramImage& m_image;
+    std::vector<debuginfo::Mapping> m_live;
+    int m_pid = 0;
+    std::vector<debuginfo::Mapping> m_initial;
+    std::vector<debuginfo::Mapping> m_present;
+    seek::ProgramImage m_unwinder;
+    std::vector<debuginfo::Mapping> m_unwinderCode; ///< as it was when the unwinder learned of it
+};
+
+} // namespace stopline::memory

@@ -1,0 +1,37 @@
+// A replay does not repeat the outcome of a data race, and no comparison can show that reliably. So an answer
+// about a rank with threads gets a short search for races. See resources/docs/internals/trust.md.
+#pragma once
+
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+#include <chrono>
+#include <map>
+
+namespace stopline::memory {
+
+class RaceAudit {
+  public:
+    RaceAudit(seek::Inquiry& inquiry, const seek::HistorySearch& search)
+        : m_inquiry(inquiry), m_search(search) {}
+
+    /// Answers a query. A race in its replays becomes a doubt of the inquiry, and a part of a verdict.
+    [[nodiscard]] seek::Answer audited(const std::function<seek::Answer()>& answerQuery);
+
+  private:
+    struct Searched {
+        std::uint64_t lastEvent = 0; ///< the maximum if the time did not suffice
+        std::optional<trust::Doubt> race;
+    };
+
+    [[nodiscard]] std::optional<trust::Doubt> findRace();
+    [[nodiscard]] bool canRace(const seek::Root& root) const;
+    [[nodiscard]] Searched searchFrom(const seek::Root& root);
+    void amendVerdict(seek::Answer& answer, const trust::Doubt& race);
+
+    seek::Inquiry& m_inquiry;
+    const seek::HistorySearch& m_search;
+    std::chrono::nanoseconds m_allowance = std::chrono::seconds(1);
+    std::map<std::uint64_t, Searched> m_searched; ///< by first segment
+};
+
+} // namespace stopline::memory

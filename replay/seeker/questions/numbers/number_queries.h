@@ -1,0 +1,12 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/number_protocol.h"
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+namespace stopline::numbers {
+
+/// Returns the encoded structure that the request's kind names.
+[[nodiscard]] std::string answerRequest(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                                        const Request& request);
+
+} // namespace stopline::numbers

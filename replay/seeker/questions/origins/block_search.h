@@ -1,0 +1,11 @@
+#pragma once
+
+#include "gdbmi/agent/protocol/block_protocol.h"
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+namespace stopline::seek {
+
+void findBlock(Inquiry& inquiry, const HistorySearch& search, const Mark& moment, const BlockRequest& request,
+               Answer& answer);
+
+} // namespace stopline::seek

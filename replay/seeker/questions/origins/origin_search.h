@@ -1,0 +1,88 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/search/replayed_call.h"
+#include "replay/seeker/mechanisms/search/stops/python_search.h"
+#include "replay/seeker/questions/origins/operand_search.h"
+#include "replay/seeker/questions/origins/write_journal.h"
+
+namespace stopline::seek {
+
+/// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
+class OriginSearch {
+  public:
+    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0,
+                 bool compares = false)
+        : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
+          m_operands(inquiry, search, term, compares), m_compares(compares) {}
+
+    /// Call it before the probes that look for the moment of startAt(), which then watch the cell already.
+    void expect(const Cell& cell);
+    /// Starts at memory of the process that the user sees.
+    void startAt(const Mark& moment, const Cell& cell);
+    /// Starts in a send buffer, with a link for the send.
+    void startAt(const SentElement& element, const std::string& received);
+    void follow();
+    /// Starts at memory or a register of the moment's replays, and follows it.
+    void followOperand(const Mark& moment, const Cell& cell);
+    /// Adds the link of the operation that is about to make a NaN or an infinity.
+    void explainException(const Mark& moment);
+    /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
+    void followInWindow(const WindowElement& element, const std::string& value);
+    /// Of the instruction that has computed or loaded the value of the last link with operands.
+    [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
+
+  private:
+    // These return true if the value came from other memory of this rank, at which the search now stands.
+    bool followOnce();
+    bool explainCall(const Found& write);
+    bool explainLibrary(const Found& write, const StackFrame& caller);
+    bool explainPython(const Found& write);
+    bool explainAllocation(const Allocation& allocation);
+    bool followOnlyCopy();
+    /// For the last link, if optimised code has merged branches. A masked lane keeps its value, and is no
+    /// link.
+    /// Outside a comparison, Computation::statements gets the other lines that may share the store.
+    /// They have no pc if the line table speaks against them.
+    bool settleStore(const StackFrame& frame, Address code);
+
+    [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
+    /// Replaces the operands that a library has written during the call in this line by their own operands.
+    void passLibraryBuffers(const Found& line);
+
+    /// The source of a write by memcpy to `cell`; nothing for other writes.
+    [[nodiscard]] std::optional<Operand> sourceOfMemoryCopy(const Found& write, const Cell& cell) const;
+    /// Makes one operand of the single bytes in which pickle has copied a float.
+    void joinPickledBytes(std::vector<Operand>& operands, const std::string& value) const;
+    /// The operands of a write, with those of the temporary arrays and objects that its Python line has made.
+    void addPythonOperands(const Found& write, const Operand& result, const trace::PythonVisit& line,
+                           int& budget);
+
+    /// Adds the last link if there is no write. An allocation after the last write takes its place.
+    std::optional<Found> lastWrite(std::optional<Allocation>& allocation);
+    void explainAssignment(Found write);
+    void explainRegister();
+    /// Sets the answer's computation. If an earlier write has made the value NaN, the search moves there.
+    void findOperands(Found& write);
+    /// At the instruction, or at the line that has called its library.
+    [[nodiscard]] Spot spotOfInstruction(const Mark& moment) const;
+    void add(Link::Kind kind, Spot spot, std::string by = {});
+    [[nodiscard]] Spot spotOfCall(const ReplayedCall& call, std::uint64_t event) const;
+
+    Inquiry& m_inquiry;
+    const HistorySearch& m_search;
+    CallLog m_log;
+    Answer& m_answer;
+    OperandSearch m_operands;
+    bool m_compares;
+    std::unique_ptr<WriteJournal> m_journal; ///< for the next lastWrite()
+    PythonSearch m_python{m_search};
+    // The value, and where it is in the replays of the moment.
+    Mark m_moment;
+    Address m_address = 0;
+    std::string m_value;
+    std::optional<Mark> m_source;
+    std::vector<Address> m_makers; ///< see Slice, as the next one
+    bool m_isSelected = false;
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,118 @@
+#include "replay/seeker/questions/origins/python_reference.h"
+
+#include "replay/seeker/mechanisms/probe/python_memory.h"
+#include "replay/seeker/mechanisms/search/stops/python_search.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+/// Since Python 3.14, a variable has flags in its lowest bits.
+Address objectIn(const ProcessMemory& memory, Address slot) {
+    return memory.word(slot) & ~Address{3};
+}
+
+/// With its stack of values, and the frame that a call is preparing.
+bool isInPythonFrame(const ProcessMemory& memory, Address address) {
+    constexpr std::uint64_t kValueStackBytes = 1024;
+    const bool isObject =
+        readControl<trace::PythonLayout>(memory, offsetof(trace::PythonControl, layout)).minor < 11;
+    return std::ranges::any_of(pythonFramesOf(memory), [=](const PythonFrame& one) {
+        return address - one.address < one.bytes + (isObject ? 0 : kValueStackBytes);
+    });
+}
+
+/// `cell` becomes that of the write's replays.
+Found lastStoreOfReference(const HistorySearch& search, const Mark& moment, Cell& cell) {
+    Wanted wanted;
+    wanted.observed.others = search.watch(*search.replays().reach(moment), cell.address, cell.bytes.size());
+    const std::uint64_t lineage = search.replays().rootOf(moment.calls).lineage;
+    for (const Window& window : search.windowsBefore(moment)) {
+        if (!search.carryInto(window, wanted.observed.others)) {
+            throw SearchError("has not assigned it since event " +
+                              std::to_string(search.at(window.to).event) + ", where its object is not found");
+        }
+        if (auto found = search.lastIn(window, wanted)) {
+            if (found->hit.threadPc != 0 || found->hit.inCall) {
+                throw SearchError("has assigned it in another thread, or in a callback of MPI");
+            }
+            cell.address = wanted.observed.others.front().address;
+            const std::string written =
+                search.replays().reach(found->moment())->memory().read(cell.address, cell.bytes.size());
+            if (written != cell.bytes && search.replays().rootOf(found->moment().calls).lineage == lineage) {
+                throw SearchError("keeps it at another address in each replay");
+            }
+            cell.bytes = written;
+            return *std::move(found);
+        }
+    }
+    throw search.nothingFound("assignment to it since MPI_Init");
+}
+
+/// A dictionary or a list that grows moves its references. An assignment takes one from a frame instead.
+std::optional<Operand> sourceOfMove(const HistorySearch& search, OperandSearch& operands, const Found& write,
+                                    const Cell& cell) {
+    const OperandSearch::Result result = operands.ofWrite(write.moment(), cell);
+    const std::vector<Operand>& all = result.computation.operands;
+    const auto source = std::ranges::find_if(all, [&](const Operand& one) {
+        return one.role == Operand::Role::Value && one.copied && !flow::isRegister(one.cell.address) &&
+               one.cell.bytes == cell.bytes;
+    });
+    if (source == all.end()) {
+        return std::nullopt;
+    }
+    const auto probe = search.replays().reach(source->moment);
+    const bool isInHeap = !search.image().isFixed(probe->memory(), source->cell.address) &&
+                          !isInPythonFrame(probe->memory(), source->cell.address);
+    // One short loop loads and stores it.
+    constexpr Address kLoopBytes = 256;
+    const StackFrame loader = search.image().unwind(probe->tracee()).front();
+    const bool isSameLoop = loader.cfa == write.stack.front().cfa &&
+                            write.stack.front().pc - loader.pc + kLoopBytes < 2 * kLoopBytes;
+    return isInHeap && isSameLoop ? std::optional(*source) : std::nullopt;
+}
+
+} // namespace
+
+bool isPythonReference(const HistorySearch& search, const Mark& moment, const Cell& cell) {
+    constexpr Address kType = 8;
+    constexpr Address kTypeName = 24;
+    constexpr int kMostMetaclasses = 4;
+    constexpr unsigned kAddressBits = 47;
+    Address pointer = 0;
+    cell.bytes.copy(reinterpret_cast<char*>(&pointer), sizeof pointer);
+    if (cell.bytes.size() != sizeof pointer || flow::isRegister(cell.address) || pointer == 0 ||
+        pointer >> kAddressBits != 0 || !PythonSearch(search).present()) {
+        return false;
+    }
+    const auto probe = search.replays().reach(moment);
+    const ProcessMemory& memory = probe->memory();
+    Address type = objectIn(memory, cell.address);
+    for (int i = 0; i < kMostMetaclasses; ++i) {
+        type = memory.word(type + kType);
+    }
+    return memory.read(memory.word(type + kTypeName), sizeof "type") ==
+               std::string_view("type", sizeof "type") &&
+           PythonSearch(search).covers(search.image().unwind(probe->tracee()));
+}
+
+Link findPythonBinding(const HistorySearch& search, OperandSearch& operands, const CopyFinder& findCopy,
+                       Mark moment, Cell cell) {
+    const bool isLocal = isInPythonFrame(search.replays().reach(moment)->memory(), cell.address);
+    for (;;) {
+        const Found write = lastStoreOfReference(search, moment, cell);
+        std::optional<Operand> source = findCopy(write, cell);
+        if (!source && !isLocal) {
+            source = sourceOfMove(search, operands, write, cell);
+        }
+        if (!source) {
+            return {Link::Kind::Assigned, PythonSearch(search).next(write.moment()), cell.bytes};
+        }
+        moment = source->moment;
+        cell = source->cell;
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,13 @@
+// Finds the last values that the variables of a frame had at a location.
+#pragma once
+
+#include "gdbmi/agent/protocol/register_protocol.h"
+#include "replay/seeker/mechanisms/search/history_search.h"
+
+namespace stopline::seek {
+
+/// One for each part of the request.
+[[nodiscard]] std::vector<LastValue> findLastValues(Inquiry& inquiry, const HistorySearch& search,
+                                                    const Mark& stop, const RegisterRequest& request);
+
+} // namespace stopline::seek
