@@ -67,9 +67,8 @@ class WritesReport {
             auto locating = awaitScanTask(
                 m_context, m_context.session.pastValues().scans().locate(one.first, m_line.subject));
             const Result<OriginChoice> found = co_await locating;
-            if (!found || found.value().query.kind == Kind::Held) {
-                problem = found ? u"%1 is not in memory; use `origin`, or a debug build"_s.arg(m_line.subject)
-                                : found.error().text;
+            if (const QString why = whyNotWatched(found); !why.isEmpty()) {
+                problem = why;
                 m_question.note(u"rank %1 is left out: %2"_s.arg(rankText(one.first), problem));
                 continue;
             }
@@ -91,6 +90,20 @@ class WritesReport {
             print(one.first, one.second);
         }
         co_return Unit{};
+    }
+
+    [[nodiscard]] QString whyNotWatched(const Result<OriginChoice>& found) const {
+        if (!found) {
+            return found.error().text;
+        }
+        if (found.value().query.kind == seek::OriginRequest::Kind::Held) {
+            return u"%1 is not in memory; use `origin`, or a debug build"_s.arg(m_line.subject);
+        }
+        if (found.value().scalar.isPythonObject) {
+            return u"%1 is not an element of an array; in Python, use `origin` or `values` for it"_s.arg(
+                m_line.subject);
+        }
+        return {};
     }
 
     /// 0 outside the time loop.

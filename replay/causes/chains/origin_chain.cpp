@@ -62,7 +62,8 @@ Scalar Scalar::fromJson(const QJsonValue& json) {
     return {json[u"text"].toString(),
             json[u"kind"].toString(),
             {quint64(json[u"address"].toInteger()),
-             QByteArray::fromHex(json[u"bytes"].toString().toLatin1()).toStdString()}};
+             QByteArray::fromHex(json[u"bytes"].toString().toLatin1()).toStdString()},
+            !json[u"inArray"].toBool(true)};
 }
 
 QString Scalar::format(const std::string& bytes) const {

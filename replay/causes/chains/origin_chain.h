@@ -13,6 +13,7 @@ struct Scalar {
     QString expression;
     QString kind; ///< real, complex, signed, unsigned, pointer, or text for the outcome of a branch
     seek::Cell cell;
+    bool isPythonObject = false; ///< an assignment does not write it, but replaces it
 
     /// From the helpers of searches/origin.py.
     [[nodiscard]] static Scalar fromJson(const QJsonValue& json);

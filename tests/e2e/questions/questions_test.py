@@ -223,6 +223,16 @@ class Tests(Case):
         self.assertEqual(counts(differ, 1), {number("DONE", source): 1})
         self.assertEqual(list(rows(some).values()), ["(2, 9)", "(3, 9)"])
 
+    def test_writes_in_python(self):
+        source = "written.py"
+        element, real, flag = self.ask(
+            f"break {at('END', source)}; run; wait; writes u[1]; -writes scale; -writes is_late",
+            *job("/usr/bin/python3", SOURCES / source, ranks=1))
+        self.assertEqual([(line, value) for value, line, _ in writes(element)][-3:],
+                         [(number("ADD", source), value) for value in ("1.5", "3", "5.5")])
+        for reply in (real, flag):
+            self.assertIn("is not an element of an array", reply["error"]["message"])
+
     def test_a_scan_blocks_no_command(self):
         self.build()
         slow = f"-values i at {at('STORE')} summary within 0.2"

@@ -138,6 +138,8 @@ class Tests(ServedCase):
         tool, place = Assistant(self), line("EARLIER", "sheet.py")
         for expression in ("u.fill(0)", "(print) (1)", "[0for u[0] in [1]]", "(force := 1)"):
             self.assert_refused(tool, expression, "read-only request cannot", place, "u[{}]")
+            self.assertIn("read-only request cannot",
+                          tool("values", fails=True, expressions=["force"], line=f"{place} if {expression}"))
         self.assertIn("\n[0] 14\n", tool("evaluate", expressions=["force and (force * u.shape[0])"]))
         self.assertIn("visit 1: 5", tool("values", expressions=["u[1, 2]"], line=place))
         self.assertIn("6 values", tool("array", slice="u"))
