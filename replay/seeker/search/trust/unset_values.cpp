@@ -63,7 +63,7 @@ void UnsetValues::check(const Search& search, Address code) {
             "may have had another value at visit " + number + ", which depends on an unset stack variable";
         m_inquiry.doubts.insert(reason);
         m_inquiry.trust.raise({trust::Sign::Omission, reason, 0, code + 1});
-    } else if (!m_inquiry.trust.hasThreads && m_inquiry.trust.state() == trust::State::Unchecked) {
+    } else if (!m_inquiry.trust.hasThreads) {
         m_inquiry.trust.raise(
             {trust::Sign::Omission, "has another value at visit " + number + " in each replay", 0, code + 1});
     }
