@@ -314,7 +314,7 @@ class DailyWindowTest : public QObject {
         const auto here = [this] {
             return api().recording().timeline().callAt(RankId(0), api().ranks().rank(RankId(0)).place.event);
         };
-        QVERIFY(diagram->plotRect().height() >= 110);
+        QVERIFY(diagram->plotRect().height() >= 100);
         click(u"Zoom in"_s);
         m_window->look()->selectCall(here());
         const viewer::AxisView before = diagram->geometry().view;

@@ -81,7 +81,7 @@ class LayoutTest : public WindowFixture {
         QTest::addColumn<int>("lines");
         QTest::addColumn<int>("rowHeight");
         QTest::newRow("default") << QSize(1440, 920) << 30 << 23;
-        QTest::newRow("laptop") << QSize(1366, 768) << 23 << 16;
+        QTest::newRow("laptop") << QSize(1366, 768) << 23 << 18;
     }
 
     void everythingHasRoom() {
@@ -137,7 +137,7 @@ class LayoutTest : public WindowFixture {
                 labels << button->text();
             }
         }
-        QCOMPARE(labels.size(), 18);
+        QCOMPARE(labels.size(), 20);
         QCOMPARE(labels.removeDuplicates(), 0);
         QCOMPARE(std::ranges::count(m_window->findChildren<QDockWidget*>(), nullptr, &PanelGroup::of), 14);
         QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
