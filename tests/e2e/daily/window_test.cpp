@@ -352,6 +352,9 @@ class DailyWindowTest : public QObject {
             QCoreApplication::sendEvent(editor()->viewport(), &hover);
         }
         press(Qt::Key_Escape, Qt::ShiftModifier);
+        for (const QString& verb : {u"rollback"_s, u"forward"_s, u"reverse-next"_s, u"goto-time-step"_s}) {
+            SOON(!m_window->actions()->commands()->isAtWork(verb));
+        }
         SOON(m_window->actions()->commands()->whyNot(u"goto-time-step 3"_s).isEmpty());
         start(u"goto-time-step 3"_s);
         SOON(isInStep(3));
