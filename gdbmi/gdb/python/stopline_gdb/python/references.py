@@ -51,7 +51,7 @@ def _local_slot(memory: _Memory, frame: "Any", name: str) -> "Optional[int]":
     return slot
 
 
-def _changed_slot(memory: _Memory, owner: "Any", value: "Any", assign: "Callable[[Any], None]") -> "Optional[int]":
+def _changed_slot(memory: _Memory, owner: "Any", value: "Any", assign: "Callable[[Any], Any]") -> "Optional[int]":
     """The layouts of dictionaries and instances vary, so this assigns a marker and looks which word has changed."""
     near, head, table = 1024, 64, 1 << 14
     table += dict.__sizeof__(owner) if _is_a(owner, dict) else 0
