@@ -28,7 +28,7 @@ using trace::DataLimit;
 
 namespace {
 
-constinit HotBlocks hotBlocks;
+constinit HotBlocks* hotBlocks = nullptr;
 
 void dieWithAgent(long agent) {
     kernel(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
@@ -172,8 +172,8 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
         m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
         noteDescriptorOffsets();
         const bool isPeriodic = info.kind == trace::CheckpointKind::BeforeCall && !admitted;
-        if (isPeriodic && info.replayed == 0) {
-            hotBlocks.choose(info.bytes);
+        if (isPeriodic && info.replayed == 0 && provideForBlocks(hotBlocks, info.bytes)) {
+            hotBlocks->choose(info.bytes);
         }
         const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
         const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
@@ -209,7 +209,8 @@ void Checkpointer::complete(trace::DataControl& control, CheckpointSchedule& sch
         return;
     }
     CheckpointSchedule::Copy copy;
-    if (!hotBlocks.empty() || m_interim != 0 || schedule.wasInterim()) {
+    const bool hasHotBlocks = hotBlocks != nullptr && !hotBlocks->empty();
+    if (hasHotBlocks || m_interim != 0 || schedule.wasInterim()) {
         awaitOwnDescriptors();
         if (slot->state.load() != CheckpointSlot::State::Ready) {
             return;
@@ -217,7 +218,7 @@ void Checkpointer::complete(trace::DataControl& control, CheckpointSchedule& sch
         const std::int32_t last = std::exchange(m_interim, schedule.wasInterim() ? slot->pid.load() : 0);
         copy.reusedPages = last != 0 && slot->info.inexact == 0 && endInterim(control, last);
         const TimeNs before = processorTimeWith(slot->pid.load());
-        copy.pages = hotBlocks.handOver(*slot);
+        copy.pages = hasHotBlocks ? hotBlocks->handOver(*slot) : 0;
         copy.cost = processorTimeWith(slot->pid.load()) - before;
     }
     schedule.copied(copy);
@@ -252,7 +253,7 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
             continue;
         }
         if ((descriptor & CheckpointSlot::kCopiesBlocks) != 0) {
-            hotBlocks.copyBatch(descriptor - CheckpointSlot::kCopiesBlocks);
+            hotBlocks->copyBatch(descriptor - CheckpointSlot::kCopiesBlocks);
             slot.request.store(0);
             futexWake(slot.request);
             continue;

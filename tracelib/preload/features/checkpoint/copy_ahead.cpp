@@ -39,7 +39,7 @@ class Companion {
     std::uintptr_t m_stack[4096] = {};
 };
 
-constinit Companion companion;
+constinit Companion* companion = nullptr;
 
 void Companion::prepare(std::uint64_t privateBytes) {
     if (const long pid = std::exchange(m_pid, 0);
@@ -56,7 +56,7 @@ void Companion::start(long agent) {
     }
     std::fill_n(m_isDone, m_blocks.all().size(), false);
     m_replay = kernel(SYS_getpid);
-    m_pid = machine::startBareTask(CLONE_VM | CLONE_UNTRACED, m_stack, [] { companion.run(); });
+    m_pid = machine::startBareTask(CLONE_VM | CLONE_UNTRACED, m_stack, [] { companion->run(); });
     if (m_pid > 0) {
         allowLaunchersProcessors(m_pid, agent);
     }
@@ -139,11 +139,15 @@ void Companion::copy(long index, const PageOwnership& pages) {
 } // namespace
 
 void prepareCopyAhead(std::uint64_t privateBytes) {
-    companion.prepare(privateBytes);
+    if (provideForBlocks(companion, privateBytes)) {
+        companion->prepare(privateBytes);
+    }
 }
 
 void startCopyAhead(long agent) {
-    companion.start(agent);
+    if (companion != nullptr) {
+        companion->start(agent);
+    }
 }
 
 } // namespace stopline::preload

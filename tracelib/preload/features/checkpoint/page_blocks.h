@@ -2,9 +2,11 @@
 // 2 MiB several times faster. That changes no contents and no mapping, so threads may run meanwhile.
 #pragma once
 
-#include "tracelib/machine/machine.h"
+#include "tracelib/preload/base/kernel.h"
 
+#include <new>
 #include <span>
+#include <sys/mman.h>
 
 namespace stopline::preload {
 
@@ -58,5 +60,15 @@ class PageBlocks {
     std::size_t m_count = 0;
     bool m_usesHugePages = false;
 };
+
+/// Maps a table of blocks once the process is large enough to need it. False if there is none.
+template <typename Table>
+bool provideForBlocks(Table*& table, std::uint64_t privateBytes) {
+    if (table == nullptr && privateBytes >= PageBlocks::kFewest * PageBlock::kBytes) {
+        void* memory = mapAside(-1, sizeof(Table), PROT_READ | PROT_WRITE);
+        table = memory != nullptr ? new (memory) Table : nullptr;
+    }
+    return table != nullptr;
+}
 
 } // namespace stopline::preload
