@@ -212,7 +212,7 @@ void Replays::park(std::unique_ptr<Probe> probe, const Mark& moment) {
     }
 }
 
-std::set<std::uint64_t> Replays::quickWritesBefore(const Mark& moment) const {
+std::set<std::uint64_t> Replays::quickPlacesBefore(const Mark& moment) const {
     constexpr std::chrono::milliseconds kLongWay(30);
     std::set<std::uint64_t> distances;
     for (const Snapshot& one : m_snapshots) {

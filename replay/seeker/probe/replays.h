@@ -80,8 +80,9 @@ class Replays {
         park(std::move(probe), moment);
         return result;
     }
-    /// The snapshots at writes on the way to a moment in their segment, by their distance in occurrences.
-    [[nodiscard]] std::set<std::uint64_t> quickWritesBefore(const Mark& moment) const;
+    /// The snapshots at writes or after long ways that lead to a moment in their segment, by their distance
+    /// in occurrences.
+    [[nodiscard]] std::set<std::uint64_t> quickPlacesBefore(const Mark& moment) const;
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);

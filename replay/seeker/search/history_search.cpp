@@ -70,7 +70,7 @@ std::vector<Window> HistorySearch::windowsBefore(const Mark& moment) const {
         }
         add(from);
     };
-    std::set<std::uint64_t> distances = m_replays.quickWritesBefore(moment);
+    std::set<std::uint64_t> distances = m_replays.quickPlacesBefore(moment);
     distances.insert({1, 16, 4096, UINT64_MAX});
     for (const std::uint64_t occurrences : distances) {
         extend(moment.back(occurrences));
