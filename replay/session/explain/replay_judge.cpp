@@ -1,6 +1,7 @@
 #include "replay/session/explain/replay_judge.h"
 
 #include "replay/session/explain/inquest.h"
+#include "replay/session/explain/suspicions.h"
 
 namespace stopline::replay {
 
@@ -58,7 +59,7 @@ void ReplayJudge::blameRace() {
     });
     if (found != verdicts.end() && !m_racingAccess) {
         if (!std::exchange(found->reachesSymptom, true)) { // the missed failure is that tie
-            found->claim.remove(u" No chain or experiment ties this to the symptom."_s);
+            found->claim.remove(kNotTiedToSymptom);
         }
         found->evidence = evidence;
         verdicts.splice(verdicts.begin(), verdicts, found);

@@ -154,10 +154,9 @@ bool isDisagreement(const Finding& finding) {
 explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTied) {
     constexpr std::size_t kMostSides = 3;
     const qsizetype blamed = finding.sides.size() > 1 && isDisagreement(finding) ? 2 : 1;
-    explain::Verdict& verdict =
-        isTied
-            ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
-            : inquest.addObservation(finding.text + u" No chain or experiment ties this to the symptom."_s);
+    explain::Verdict& verdict = isTied
+                                    ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
+                                    : inquest.addObservation(finding.text + kNotTiedToSymptom);
     for (const FindingSide& side :
          std::span(finding.sides).first(std::min(finding.sides.size(), kMostSides))) {
         verdict.add(
