@@ -52,6 +52,7 @@ void prepareEnvironment(const std::string& sessionFolder) {
         ::setenv(name, sessionFolder.c_str(), 1);
     }
     appendToVariable("HWLOC_COMPONENTS", ',', "-gl");        // it connects to the X server
+    appendToVariable("HWLOC_COMPONENTS", ',', "-opencl");    // its drivers write to their caches
     appendToVariable("ASAN_OPTIONS", ':', "detect_leaks=0"); // it needs ptrace
 }
 
