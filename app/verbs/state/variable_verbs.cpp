@@ -12,6 +12,7 @@
 #include "replay/causes/chains/pointer_target.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/session/api/plain_parts.h"
 #include "replay/session/language/value_doubt.h"
 
 #include <QJsonDocument>
@@ -189,7 +190,7 @@ Task<> printVerb(Context& c) {
     co_return status;
 }
 
-Task<> printPartsOf(Context& c, RankId rank, QString expression) {
+Task<> printPartsOf(Context& c, RankId rank, QString expression, bool showsValues) {
     constexpr int kMost = 200;
     QJsonArray& list = c.reply.list(u"ranks");
     const Pending<mi::ValueTree> opened(c.waiter);
@@ -201,7 +202,12 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression) {
     const mi::ValueTree& whole = opened.result().value();
     const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
     const Pending<QVector<mi::ValueTree>> inside(c.waiter);
-    c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside);
+    const auto request = [&] { c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside); };
+    if (showsValues) {
+        request();
+    } else {
+        PlainParts::request(request);
+    }
     co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
     if (!inside.result()) {
         co_return failure(inside.result().error().text);
@@ -222,10 +228,11 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression) {
 }
 
 Task<> partsVerb(Context& c) {
-    QString expression = c.line.rest;
+    const bool showsValues = c.line.words.value(0) == u"--values";
+    QString expression = showsValues ? c.line.rest.section(u' ', 1).trimmed() : c.line.rest;
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
     for (const RankId rank : ranks) {
-        co_await printPartsOf(c, rank, expression);
+        co_await printPartsOf(c, rank, expression, showsValues);
     }
     co_return Unit{};
 }
@@ -314,8 +321,9 @@ void addVariableVerbs(Registry& registry) {
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
                   .handler = printVerb});
-    registry.add({.usage = u"parts EXPRESSION [rank RANKS]",
-                  .help = u"members of a structure, elements of an array: at most 200",
+    registry.add({.usage = u"parts [--values] EXPRESSION [rank RANKS]",
+                  .help = u"members of a structure, elements of an array: at most 200; --values: with the "
+                          u"first values inside each",
                   .example = u"parts grid rank 0",
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,

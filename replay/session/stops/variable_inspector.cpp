@@ -6,6 +6,7 @@
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/api/plain_parts.h"
 #include "replay/session/core/core.h"
 #include "replay/session/language/python_console.h"
 #include "replay/session/language/value_doubt.h"
@@ -339,10 +340,11 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
                name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
         return;
     }
-    const auto listed = [process, handler, whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
-        answer ? KeptValueDoubts::of(*process->gdb())
-                     .markParts(whole, answer.value(),
-                                withSummaries(*process, &PartSummaries::describe, handler))
+    const auto done = PlainParts::areRequested() ? withHandlesOf<mi::ValueTree>(*process, handler)
+                                                 : withSummaries(*process, &PartSummaries::describe, handler);
+    const auto listed = [process, handler, done,
+                         whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
+        answer ? KeptValueDoubts::of(*process->gdb()).markParts(whole, answer.value(), done)
                : handler(answer);
     };
     languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);

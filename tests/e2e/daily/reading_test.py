@@ -39,8 +39,8 @@ class Tests(ExplainCase):
         self.assertIn("do not tell which rank owns", output)
 
     def test_summaries(self):
-        self.assertIn("t = (1:6,1:5) {33, 36, 39, 42, ...}", self.in_slabs("focus 0; parts self"))
-        output = self.script("break MPI_Finalize; run; wait; parts world",
+        self.assertIn("t = (1:6,1:5) {33, 36, 39, 42, ...}", self.in_slabs("focus 0; parts --values self"))
+        output = self.script("break MPI_Finalize; run; wait; parts --values world",
                              *job(self.build(PROGRAMS / "containers.cpp"), ranks=1))
         for text in ("shape = [2] {3, 4}", "cells = [12] {7, 7, 7, 7, ...}", 'names = [1] {1: "one"}',
                      "corner = {x = 1, y = 2}", "rows = [2] {[1] {5}, [0] {}}"):
