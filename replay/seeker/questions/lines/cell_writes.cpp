@@ -101,7 +101,7 @@ class WriteSearch {
             return {};
         }
         for (const StackFrame& frame : stack) {
-            const std::string name = m_image.nameAt(frame.code);
+            std::string name = m_image.nameAt(frame.code);
             if (name.starts_with("MPI_") || name.starts_with("PMPI_")) {
                 return name.substr(name.find('M'));
             }

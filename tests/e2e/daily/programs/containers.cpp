@@ -15,7 +15,7 @@ struct World {
     std::map<int, std::string> names{{1, "one"}};
     Point corner;
     std::vector<std::vector<int>> rows{{5}, {}};
-} world;
+} world; // NOLINT(bugprone-throwing-static-initialization)
 
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);

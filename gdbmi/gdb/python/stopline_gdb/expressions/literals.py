@@ -30,7 +30,7 @@ def compared_literals(text: str, offset: int = 0) -> Iterator[Tuple[int, int, fl
 
 
 def with_default_reals(text: str, evaluate: Callable[[str], Any]) -> str:
-    """Rounds the literals that are compared with a real(4), as replay/seeker/mechanisms/expression/compiler.cpp does."""
+    """Rounds the literals that are compared with a real(4), as the seeker's expression/compiler.cpp does."""
     for start, end, rounded, other in sorted(compared_literals(text), reverse=True):
         with contextlib.suppress(gdb.error, ValueError), gdb.with_parameter("may-call-functions", False):
             kind = None if assigns(other, True) else evaluate(other).type.strip_typedefs()

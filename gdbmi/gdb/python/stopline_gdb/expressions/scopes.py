@@ -1,4 +1,4 @@
-"""Spells each name so that gdb takes the variable that the language means. replay/seeker/mechanisms/names has the rules."""
+"""Spells each name so that gdb takes the variable that the language means. The seeker's `names` has the rules."""
 import functools
 import re
 from typing import Any, Dict, Iterator, List, NamedTuple, Optional, Tuple

@@ -1,4 +1,4 @@
-"""Interprets the integer terms with which the seeker describes locations. See replay/seeker/mechanisms/expression/term.h."""
+"""Interprets the integer terms with which the seeker describes locations. See its expression/term.h."""
 import operator
 from typing import Any, Callable, Dict, Iterator, Optional
 

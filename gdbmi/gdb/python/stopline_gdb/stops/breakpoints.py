@@ -101,7 +101,7 @@ def _filters(rule: Dict[str, Any], peers: int, tags: int) -> List[Tuple[int, Lis
 
 
 def argument_filter(condition: str) -> str:
-    """The peer and tag of a condition that calls hit(), in the form of replay/seeker/mechanisms/expression/argument_filter.h."""
+    """The peer and tag of a condition that calls hit(), in the form of the seeker's expression/argument_filter.h."""
     number, peers, tags = map(int, re.findall(r"\d+", condition))
     words: List[int] = []
     for wanted, indices in _filters(_rules[number], peers, tags):

@@ -11,6 +11,9 @@ int main(int argc, char** argv) {
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     FILE* table = std::fopen(rank == 0 ? "table0.txt" : "table1.txt", "w");
     std::ofstream log(rank == 0 ? "log0.txt" : "log1.txt");
+    if (table == nullptr) {
+        return 1;
+    }
     for (step = 0; step < 600; ++step) {
         std::fprintf(table, "step %d mass %g", step, 0.5 * step + rank); // ROW
         std::fputs("\n", table);

@@ -2,7 +2,7 @@
 #include <cstdio>
 #include <mpi.h>
 #include <vector>
-std::vector<std::vector<double>> table(4, std::vector<double>(3, 2.5));
+std::vector<std::vector<double>> table(4, std::vector<double>(3, 2.5)); // NOLINT(*-static-initialization)
 __attribute__((noipa)) unsigned pick() {
     return 2;
 }
