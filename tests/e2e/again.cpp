@@ -211,7 +211,10 @@ bool shot(const LaunchSpec& spec) {
         return fails(QStringLiteral("rank 0 does not stop"));
     }
     const Place last = session.rank(RankId(1)).place;
-    const Place other = session.rank(RankId(0)).place;
+    // A rank that was killed inside a send comes back before it, so its message is not received either.
+    // Both ranks number the events of one message alike.
+    const Place receiver = session.rank(RankId(0)).place;
+    const Place other = last.inside && receiver.event > last.event ? last : receiver;
     bool done = false;
     bool good = false;
     QObject::connect(&session, &Session::operationFinished, &session, [&](bool ok, const QString& text) {
