@@ -631,6 +631,7 @@ class DifferenceRule {
             if (!m_report.sameRanks && (!fault || fault->basis == FaultVerdict::Basis::None)) {
                 m_inquest.verdicts.back().claim +=
                     u" This can be a harmless effect of the layout, as in a ghost cell."_s;
+                m_inquest.verdicts.back().reachesSymptom = false;
             }
             m_inquest.note(
                 u"Several computations of the good run fit that one about equally well, so the good values may be those of another element"_s);

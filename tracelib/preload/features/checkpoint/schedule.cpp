@@ -23,6 +23,10 @@ constexpr TimeNs kUnrepeatableFactor = 4;
 /// A bulk copy into reused pages costs about a quarter as much as the faults.
 constexpr TimeNs kMostPerLasting = 4;
 constexpr TimeNs kShortestInterim = 750'000'000;
+/// Interim checkpoints keep the cost of all bulk copies below this part of the rank's work.
+constexpr TimeNs kRunPerCopy = 12;
+/// A virtual machine may first have to get new pages back from its host.
+constexpr TimeNs kNewPageCopyCost = 2 * kPageCopyCost;
 constexpr TimeNs kMostWaitPerFork = 3;
 constexpr TimeNs kShortestReplayInterval = 15'000'000;
 
@@ -66,12 +70,17 @@ bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs no
     const TimeNs workedSinceAny = m_processorTime + worked - m_interimWork;
     m_isInterimDue = control.copies.allowsInterim != 0 && !rank.replays() && shorter < stride &&
                      needed >= kMostPerLasting * kShortestInterim && workedSinceAny >= kShortestInterim &&
-                     hasPassed(shorter);
+                     hasPassed(shorter) && canAffordInterim(m_processorTime + worked);
     return m_isInterimDue;
 }
 
+bool CheckpointSchedule::canAffordInterim(TimeNs allWork) const {
+    const TimeNs perPage = m_wasInterim ? kPageCopyCost : kNewPageCopyCost;
+    return kRunPerCopy * (m_costOfAllCopies + m_writtenPages * perPage) <= allWork;
+}
+
 TimeNs CheckpointSchedule::interimStride(TimeNs stride, TimeNs tick) const {
-    constexpr TimeNs kRunPerCopy = 12;
+
     if (m_copiesLittle || !PageBlocks::areSupported()) {
         return stride;
     }
@@ -118,6 +127,7 @@ void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, Ti
 
 void CheckpointSchedule::copied(const Copy& copy) {
     m_copiedPages = copy.pages;
+    m_costOfAllCopies += std::max<TimeNs>(copy.cost, 0);
     const bool isLarge = m_writtenPages >= std::int64_t{2 * PageBlocks::kFewest * PageBlock::kPages};
     m_copiesLittle = isLarge && 3 * copy.pages < 2 * m_writtenPages;
     // One slow copy must not end the interim checkpoints for good.

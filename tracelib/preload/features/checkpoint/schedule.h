@@ -48,6 +48,7 @@ class CheckpointSchedule {
     bool hasPaidOff(const trace::DataControl& control, TimeNs now);
     /// In ticks. `stride` is that of the lasting checkpoints, which it equals if there are no interim ones.
     [[nodiscard]] TimeNs interimStride(TimeNs stride, TimeNs tick) const;
+    [[nodiscard]] bool canAffordInterim(TimeNs allWork) const;
 
     std::uint64_t m_event = 0;
     std::uint64_t m_logBytes = 0;
@@ -61,6 +62,7 @@ class CheckpointSchedule {
     std::int64_t m_faults = 0;
     std::int64_t m_writtenPages = 0; ///< at the last decision
     std::int64_t m_copiedPages = 0;
+    TimeNs m_costOfAllCopies = 0;
     TimeNs m_copyCost = 0;    ///< into reused pages; 0: unknown
     TimeNs m_interimWork = 0; ///< the processor time at the last checkpoint of any kind
     bool m_copiesLittle = false;
