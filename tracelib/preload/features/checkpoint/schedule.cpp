@@ -127,7 +127,10 @@ void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, Ti
 
 void CheckpointSchedule::copied(const Copy& copy) {
     m_copiedPages = copy.pages;
-    m_costOfAllCopies += std::max<TimeNs>(copy.cost, 0);
+    if (copy.pages != 0 &&
+        std::exchange(m_hasCopied, true)) { // the first copy provides the pages for the others
+        m_costOfAllCopies += std::max<TimeNs>(copy.cost, 0);
+    }
     const bool isLarge = m_writtenPages >= std::int64_t{2 * PageBlocks::kFewest * PageBlock::kPages};
     m_copiesLittle = isLarge && 3 * copy.pages < 2 * m_writtenPages;
     // One slow copy must not end the interim checkpoints for good.

@@ -65,6 +65,7 @@ class CheckpointSchedule {
     TimeNs m_costOfAllCopies = 0;
     TimeNs m_copyCost = 0;    ///< into reused pages; 0: unknown
     TimeNs m_interimWork = 0; ///< the processor time at the last checkpoint of any kind
+    bool m_hasCopied = false;
     bool m_copiesLittle = false;
     bool m_isInterimDue = false;
     bool m_wasInterim = false;
