@@ -482,7 +482,7 @@ void RankProcess::onAttached() {
     m_gdb->console(QStringLiteral("with language c -- info line *MAIN__"), {});
     m_gdb->console(QStringLiteral("with language c -- info line *_QQmain"), {});
     m_gdb->console(QStringLiteral("maintenance flush symbol-cache"), {});
-    if (runsPython(*m_gdb) || !m_link->status().mpiLinked) {
+    if (runsPython(*m_gdb) || !m_link->status().mpiLinked || linksPython(*m_gdb)) {
         watchPython(*m_gdb, [this](const Result<mi::Breakpoint>& bp) {
             m_pythonBreakpoint = bp ? bp.value().number : 0;
         });

@@ -18,7 +18,8 @@ stopline_component(stopline_registers questions/registers USES stopline_origins)
 stopline_component(stopline_seeker questions/dispatch USES stopline_registers)
 stopline_component(stopline_description questions/description USES stopline_expression PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_process_state questions/process_state USES stopline_search PRIVATE PkgConfig::LIBDW)
-stopline_component(stopline_lines questions/lines USES stopline_origins stopline_scan PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_python questions/python USES stopline_origins stopline_scan stopline_process_state)
+stopline_component(stopline_lines questions/lines USES stopline_python PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_growth questions/growth USES stopline_process_state PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_numbers questions/numbers USES stopline_scan)
 stopline_component(stopline_dependences questions/dependences USES stopline_origins stopline_numbers)
@@ -29,6 +30,16 @@ stopline_component(stopline_bounds questions/bounds USES stopline_translation st
 stopline_component(stopline_memory questions/memory USES stopline_origins stopline_data_races stopline_bounds)
 stopline_component(stopline_peek questions/peek USES stopline_probe stopline_expression PRIVATE PkgConfig::LIBDW)
 stopline_component(stopline_debug_build questions/debug_build USES stopline_probe PRIVATE PkgConfig::LIBDW)
+
+# The seeker carries the scripts that it gives to Python probes.
+set(scripts "")
+foreach(name observer_base observed_calls observed_branches)
+    file(READ questions/python/scripts/${name}.py script)
+    string(APPEND scripts "${script}")
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS questions/python/scripts/${name}.py)
+endforeach()
+file(CONFIGURE OUTPUT python_observers.inc CONTENT "R\"script(@scripts@)script\"\n" @ONLY)
+target_include_directories(stopline_python PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 
 # Their inner loops run for each recorded instruction, and -fPIC alone forbids inlining.
 foreach(part scan lines numbers dependences)

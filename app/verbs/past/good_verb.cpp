@@ -51,6 +51,14 @@ Task<> awaitGoodRun(Context& c, const GoodFrontEnd& good, const Waiter::Conditio
     co_return Unit{};
 }
 
+Task<> startGoodRank(Context& c, GoodFrontEnd& good, RankId rank) {
+    GoodRunApi& run = c.session.comparison().goodRun();
+    co_await awaitSearch(c, run.prepare(rank, GoodRunApi::Need::Replay));
+    good.adopt(c, run.session());
+    good.session->ranks.setFocus(Focus::of({rank}));
+    co_return Unit{};
+}
+
 Task<> placeGoodRank(Context& c, GoodFrontEnd& good, RankId rank) {
     GoodRunApi& run = c.session.comparison().goodRun();
     co_await awaitSearch(c, run.prepare(rank, GoodRunApi::Need::Place));
@@ -94,9 +102,7 @@ Task<> goodVerb(Context& c) {
     }
     auto& good = c.dispatcher.state<GoodFrontEnd>();
     GoodRunApi& run = c.session.comparison().goodRun();
-    co_await awaitSearch(c, run.prepare(rank, GoodRunApi::Need::Replay));
-    good.adopt(c, run.session());
-    good.session->ranks.setFocus(Focus::of({rank}));
+    co_await startGoodRank(c, good, rank);
     const Target own = run.ownStop(rank);
     if (isOneOf(kGoodVerbsAtPlace) && good.placedFor != own) {
         good.placedFor.reset();
@@ -118,6 +124,17 @@ Task<> goodVerb(Context& c) {
 }
 
 } // namespace
+
+Task<GoodReply> askWholeGoodRun(Context& c, RankId rank, const QString& verb) {
+    auto& good = c.dispatcher.state<GoodFrontEnd>();
+    co_await startGoodRank(c, good, rank);
+    const ScriptLine line = co_await c.dispatcher.parse(verb);
+    const Reply reply = co_await performInGoodRun(c, good, line);
+    if (reply.error) {
+        co_return failure(u"in the good run: "_s + reply.error->text);
+    }
+    co_return GoodReply{reply.data(), good.dispatcher.get()};
+}
 
 void addGoodVerb(Registry& registry) {
     registry.add({.usage = u"good VERB... [rank RANK]",

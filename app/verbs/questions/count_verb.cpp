@@ -1,7 +1,9 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/questions/question.h"
+#include "app/verbs/questions/run_counts.h"
 #include "app/verbs/state/source_library.h"
 #include "app/verbs/verbs.h"
+#include "replay/session/api/comparison_api.h"
 #include "replay/session/inspect/stack_tree.h"
 
 namespace stopline::app {
@@ -165,28 +167,34 @@ Task<> countsVerb(Context& c) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
     const bool differ = line.subject == u"differ";
+    const bool isOfAll = differ || line.subject == u"executed";
+    const bool hasGoodRun = differ && !c.session.comparison().options().reference.isEmpty();
     const QString defaultRanks = differ ? u"all"_s : QString();
     const RankRanges ranges = co_await rangesOf(c, line, defaultRanks);
     Question question(c);
     for (const auto& [rank, range] : ranges) {
-        question.add(rank, seek::CountRequest{range, differ ? std::string() : line.subject.toStdString()});
+        question.add(rank, seek::CountRequest{range, isOfAll ? std::string() : line.subject.toStdString()});
     }
     const RankCounts counts = co_await question.ask<std::vector<seek::FileCounts>>();
-    if (differ && counts.size() < 2) {
-        question.finish();
-        co_return failure(u"this needs the counts of at least two ranks"_s);
+    const bool hasTable = !differ || counts.size() > 1;
+    if (hasTable) {
+        CountTable(counts, differ).report(c, question, line.listsAll ? SIZE_MAX : kMostLines);
     }
-    CountTable(counts, differ).report(c, question, line.listsAll ? SIZE_MAX : kMostLines);
     question.finish();
+    if (hasGoodRun) {
+        co_await compareCountsWithGoodRun(c, line, counts.begin()->first, counts.begin()->second);
+    } else if (!hasTable) {
+        co_return failure(u"this needs the counts of at least two ranks, or a good run"_s);
+    }
     co_return Unit{};
 }
 
 } // namespace
 
 void addCountVerb(Registry& registry) {
-    registry.add({.usage = u"counts FUNCTION|FILE|differ [steps A[-B]] [all] [rank RANKS]",
+    registry.add({.usage = u"counts FUNCTION|FILE|executed|differ [steps A[-B]] [all] [rank RANKS]",
                   .help = u"print how often each line has run; `differ` lists the lines that ran on only "
-                          u"some ranks; waits",
+                          u"some ranks, or in only one of two runs; waits",
                   .example = u"counts solver.c steps 3",
                   .arguments = {arg::words(arg::Location), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,

@@ -63,17 +63,28 @@ std::map<seek::SourceFrame, QVector<RankId>> differingFrames(const CallLists& li
     }
 }
 
-} // namespace
-
-Task<PartingCall> findPartingCall(Context& c, RankRanges ranges) {
+Task<CallLists> listCalls(Context& c, const RankRanges& ranges) {
     Question question(c);
+    for (const auto& [rank, range] : ranges) {
+        question.add(rank, seek::PythonStacksRequest{range});
+    }
+    const CallLists ofPython = co_await question.ask<seek::CallList>();
+    if (std::ranges::none_of(ofPython, [](const auto& one) { return one.second.events.empty(); })) {
+        co_return ofPython;
+    }
     for (const auto& one : ranges) {
         const EventIndex last = c.session.recording().timeline().lastEvent(one.first);
         question.add(one.first,
                      seek::PathRequest{.kind = seek::PathRequest::Kind::Calls, .call = last.value()},
                      ScanApi::End::MarkOfQuery);
     }
-    const CallLists lists = co_await question.ask<seek::CallList>();
+    co_return co_await question.ask<seek::CallList>();
+}
+
+} // namespace
+
+Task<PartingCall> findPartingCall(Context& c, RankRanges ranges) {
+    const CallLists lists = co_await listCalls(c, ranges);
     const std::vector<Meeting> meetings = meetingsOf(c.session.recording().timeline(), lists);
     // Correct programs also enter a collective from several lines, but then they meet again.
     std::size_t first = meetings.size();
@@ -83,7 +94,7 @@ Task<PartingCall> findPartingCall(Context& c, RankRanges ranges) {
     const auto frames = differingFrames(lists, first < meetings.size() ? meetings[first] : Meeting());
     if (frames.empty()) {
         co_return failure(
-            u"the last MPI calls of these ranks do not come from different compiled lines; name a line, or use `counts differ`"_s);
+            u"the last MPI calls of these ranks do not come from different lines; name a line, or use `counts differ`"_s);
     }
     QStringList places;
     for (const auto& [frame, ranks] : frames) {

@@ -82,4 +82,25 @@ std::optional<ValuesLine> ValuesLine::parse(const QString& subject) {
     return ValuesLine{expressions, file, match.captured(3).toInt(), match.captured(4)};
 }
 
+QStringList neighboursOf(const QString& element) {
+    constexpr qsizetype kMost = 6;
+    static const QRegularExpression subscripts(QStringLiteral(R"((?<=\w)(?:[[(][\w %.,*+-]+[])])+$)"));
+    static const QRegularExpression subscript(QStringLiteral(R"([^][(), ][^][(),]*)"));
+    const QRegularExpressionMatch tail = subscripts.match(element);
+    QStringList found;
+    if (!tail.hasMatch()) {
+        return found;
+    }
+    for (const QRegularExpressionMatch& one : subscript.globalMatch(element, tail.capturedStart())) {
+        bool isNumber = false;
+        const qint64 number = one.captured().toInt(&isNumber);
+        for (const int step : {-1, 1}) {
+            const QString moved =
+                isNumber ? QString::number(number + step) : one.captured() + QString::asprintf("%+d", step);
+            found << element.first(one.capturedStart()) + moved + element.sliced(one.capturedEnd());
+        }
+    }
+    return found.mid(0, kMost);
+}
+
 } // namespace stopline::app

@@ -54,19 +54,42 @@ class WritesReport {
             others.erase(std::next(others.begin(), std::ptrdiff_t(std::min(others.size(), kMostOthers))),
                          others.end());
             co_await listFor(others);
+            co_await listNeighbours(ranges);
         }
         m_question.finish();
         co_return Unit{};
     }
 
   private:
+    Task<Result<OriginChoice>> locate(RankId rank) {
+        ScanApi& scans = m_context.session.pastValues().scans();
+        auto locating = awaitScanTask(m_context, scans.locate(rank, m_line.subject));
+        Result<OriginChoice> found = co_await locating;
+        if (found && found.value().scalar.isPythonObject && found.value().scalar.kind == u"real") {
+            // An assignment writes the reference to a float.
+            auto again = awaitScanTask(m_context, scans.locate(rank, u'&' + m_line.subject));
+            found = co_await again;
+        }
+        co_return Result<Result<OriginChoice>>(found);
+    }
+
+    /// Along the first axis that has any writes.
+    Task<> listNeighbours(const RankRanges& ranges) {
+        const QStringList neighbours = neighboursOf(m_line.subject);
+        m_hasWrites = false;
+        m_rowsAtEachEnd = 1;
+        for (qsizetype i = 0; i < neighbours.size() && (i % 2 == 1 || !m_hasWrites); ++i) {
+            m_line.subject = neighbours[i];
+            co_await listFor(ranges);
+        }
+        co_return Unit{};
+    }
+
     Task<> listFor(const RankRanges& ranges) {
         using Kind = seek::OriginRequest::Kind;
         QString problem;
         for (const auto& one : ranges) {
-            auto locating = awaitScanTask(
-                m_context, m_context.session.pastValues().scans().locate(one.first, m_line.subject));
-            const Result<OriginChoice> found = co_await locating;
+            const Result<OriginChoice> found = co_await locate(one.first);
             if (const QString why = whyNotWatched(found); !why.isEmpty()) {
                 problem = why;
                 m_question.note(u"rank %1 is left out: %2"_s.arg(rankText(one.first), problem));
@@ -75,7 +98,8 @@ class WritesReport {
             const seek::OriginRequest& start = found.value().query;
             seek::WriteRequest request{one.second, start.cell, start.kind == Kind::Operand};
             request.range.exited = false;
-            m_scalars[one.first] = found.value().scalar;
+            Scalar& scalar = m_scalars[one.first] = found.value().scalar;
+            scalar.kind = scalar.isPythonObject ? u"text"_s : scalar.kind;
             m_question.add(one.first, {request, start.mark}, ScanApi::End::MarkOfQuery);
         }
         if (m_scalars.empty()) {
@@ -99,10 +123,7 @@ class WritesReport {
         if (found.value().query.kind == seek::OriginRequest::Kind::Held) {
             return u"%1 is not in memory; use `origin`, or a debug build"_s.arg(m_line.subject);
         }
-        if (found.value().scalar.isPythonObject) {
-            return u"%1 is not an element of an array; in Python, use `origin` or `values` for it"_s.arg(
-                m_line.subject);
-        }
+
         return {};
     }
 
@@ -124,7 +145,7 @@ class WritesReport {
     }
 
     void print(RankId rank, const seek::WriteList& list) {
-        constexpr std::size_t kAtEachEnd = 15;
+
         const std::size_t count = list.writes.size();
         const Beginning beginning = beginningOf(list);
         m_hasWrites = m_hasWrites || count != 0;
@@ -135,9 +156,10 @@ class WritesReport {
             const seek::Write& write = list.writes[i];
             const QString value = m_scalars.at(rank).format(write.bytes);
             const qint64 row = m_question.addRow(rank, write.spot, value);
-            if (!m_line.listsAll && i >= kAtEachEnd && i + kAtEachEnd < count) {
-                if (i == kAtEachEnd) {
-                    m_context.print(u"  and %1 more; add `all` to list them"_s.arg(count - 2 * kAtEachEnd));
+            if (!m_line.listsAll && i >= m_rowsAtEachEnd && i + m_rowsAtEachEnd < count) {
+                if (i == m_rowsAtEachEnd) {
+                    m_context.print(
+                        u"  and %1 more; add `all` to list them"_s.arg(count - 2 * m_rowsAtEachEnd));
                 }
                 continue;
             }
@@ -158,6 +180,7 @@ class WritesReport {
                                 {u"by"_s, by}};
         }
         m_context.reply.list(u"writes") << QJsonObject{{u"rank"_s, toJson(rank)},
+                                                       {u"expression"_s, m_line.subject},
                                                        {u"count"_s, qint64(count)},
                                                        {u"since"_s, beginning.id},
                                                        {u"rows"_s, rows}};
@@ -168,6 +191,7 @@ class WritesReport {
     Question m_question;
     std::map<RankId, Scalar> m_scalars;
     bool m_hasWrites = false;
+    std::size_t m_rowsAtEachEnd = 15;
 };
 
 Task<> writesVerb(Context& c) {

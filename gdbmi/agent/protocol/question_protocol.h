@@ -62,6 +62,14 @@ struct LineReasons {
     auto fields() { return std::tie(line, runs, isBlurred, uncalled, outcomes, isUnreached); }
 };
 
+/// The Python stacks of the latest MPI calls. The answer is a CallList, which is empty for other programs.
+struct PythonStacksRequest {
+    static constexpr std::string_view kName = "python-stacks";
+    ScanRange range;
+
+    auto fields() { return std::tie(range); }
+};
+
 /// The writes before the query's mark, which is the shown place.
 struct WriteRequest {
     static constexpr std::string_view kName = "writes";

@@ -39,9 +39,9 @@ void RankDebugBuild::route(seek::Query& query) const {
         query.is<seek::CallStackRequest>() ||
         (origin && (origin->kind == SentOrigin || origin->kind == SentValue || origin->kind == WindowOrigin));
     const auto walk = query.as<seek::WalkRequest>();
-    const bool coversHistory =
-        query.is<seek::VisitRequest, seek::NanRange, seek::CountRequest, seek::WhyRequest>() ||
-        (walk && !walk->function.empty());
+    const bool coversHistory = query.is<seek::VisitRequest, seek::NanRange, seek::CountRequest,
+                                        seek::WhyRequest, seek::PythonStacksRequest>() ||
+                               (walk && !walk->function.empty());
     if (m_shown && coversHistory) { // their mark is the end of the history
         query.mark = m_run.failure() != nullptr ? m_run.failure()->spot.moment
                                                 : Mark::endOf(m_live.link()->status().replay.calls);

@@ -52,7 +52,7 @@ void SeekClient::ask(seek::Query query, Handler handler) {
     }
     m_open[++m_asked] = std::move(handler);
     if (query.is<seek::VisitRequest, seek::CountRequest, seek::WhyRequest, seek::WriteRequest,
-                 seek::WalkRequest>()) {
+                 seek::WalkRequest, seek::PythonStacksRequest>()) {
         m_lastScan = m_asked;
     }
     if (m_live.link()->connected()) {

@@ -90,6 +90,11 @@ void watchPython(mi::GdbSession& gdb, const BreakpointHandler& handler) {
                    });
 }
 
+bool linksPython(const mi::GdbSession& gdb) {
+    return std::ranges::any_of(gdb.libraries(),
+                               [](const mi::Library& one) { return one.path.contains(u"/libpython3"); });
+}
+
 bool isScriptBeforeInit(const RankProcess& process) {
     const agent::RankStatus& status = process.link()->status();
     return !status.mpiLinked && status.event.value() == 0 && runsPython(*process.gdb());

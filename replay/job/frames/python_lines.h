@@ -26,6 +26,8 @@ void insertFirstLineStop(RankProcess& process, const BreakpointHandler& handler)
 /// Finds out whether the process runs Python. If so, it stops at breakpoint() and at an uncaught exception,
 /// and `handler` gets the breakpoint for the latter.
 void watchPython(mi::GdbSession& gdb, const BreakpointHandler& handler);
+/// The program has libpython, so it may embed an interpreter.
+[[nodiscard]] bool linksPython(const mi::GdbSession& gdb);
 /// For runsPython(): a property of a gdb session whose process runs a script without mpi4py.
 inline constexpr const char* kRunsPythonProperty = "runsPython";
 /// A script has got its gdb before MPI_Init.

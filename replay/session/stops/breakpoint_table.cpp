@@ -619,8 +619,8 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
             m_notices.say(
                 Severity::Warning,
                 QStringLiteral("The breakpoint at %1 will not stop this program.").arg(shown.location),
-                QStringLiteral("Python breakpoints need a script that python3 runs. An embedded interpreter "
-                               "is not supported."));
+                QStringLiteral("Python breakpoints need a script that python3 runs. In a program that is "
+                               "linked with libpython, set one before it starts."));
         } else if (isNew) {
             m_notices.say(
                 Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),

@@ -37,6 +37,12 @@ void RankStarter::configure(agent::RankConfig& config) const {
         !m_rewind.moving() &&
         (m_stopAtStart ? m_stopAtFirstLine : std::ranges::any_of(m_breakpoints.list(), mayBeInPython));
     config.alsoNoted |= trace::kDebugsPython | (early ? trace::kPythonFromStart : 0);
+    const auto isInPython = [](const UserBreakpoint& one) {
+        return languageOfFile(one.location.section(u':', 0, 0)) == LanguageId::Python;
+    };
+    if (std::ranges::any_of(m_breakpoints.list(), isInPython)) {
+        config.alsoNoted |= trace::kEmbeddedPython;
+    }
 }
 
 void RankStarter::onAdded(RankProcess* rank) {

@@ -64,7 +64,7 @@ class Tests(ExplainCase):
 
     def test_python_line_of_a_compiled_program(self):
         output = self.script("break loop.py:4; run; wait exited", *job(*self.command("cooling.c"), ranks=1))
-        self.assertIn("An embedded interpreter is not supported", output)
+        self.assertIn("Python breakpoints need a script that python3 runs", output)
 
     def test_numpy_sum(self):
         output = self.ask('goto-output "score"; origin scores[3]', self.command("numpy_row_sum_operands.py"))

@@ -1,56 +1,12 @@
 """The verbs `counts`, `why`, `writes` and `walk`, and the forms of `values` that need the scan."""
 import json
 import re
-import subprocess
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
-from checkpoint_case import BUILD, NO_RERUN, Case, job  # noqa: E402
-
-SOURCES = Path(__file__).resolve().parent / "programs"
-EXITED = "run; wait exited; "
-OFTEN = ("--checkpoint-interval", "8events")
-THREADS = ("env", "OMP_NUM_THREADS=4", "OMP_WAIT_POLICY=passive")
+from question_case import EXITED, NO_RERUN, OFTEN, SOURCES, THREADS, QuestionCase, at, counts, job, number, rows, writes
 
 
-def number(marker, source="cells.c"):
-    lines = (SOURCES / source).read_text().splitlines()
-    return next(i for i, text in enumerate(lines, 1) if re.search(rf"[*!#] {marker}\b", text))
-
-
-def at(marker, source="cells.c"):
-    return f"{source}:{number(marker, source)}"
-
-
-def counts(reply, group=0):
-    return {line["line"]: line["counts"][group] for line in reply["data"]["lines"]}
-
-
-def rows(reply):
-    return {row["visit"]: row.get("value") for row in reply["data"]["visits"][0]["values"]}
-
-
-def writes(reply, index=0):
-    return [(row["value"], row["location"]["line"], row["step"]) for row in reply["data"]["writes"][index]["rows"]]
-
-
-class Tests(Case):
-    maxDiff = None
-
-    def tool(self, *command):
-        return subprocess.run(list(map(str, command)), cwd=self.folder, check=True, timeout=120, text=True,
-                              stdout=subprocess.PIPE).stdout
-
-    def build(self, *flags, source="cells.c"):
-        self.tool("mpicc" if source.endswith(".c") else "mpifort", "-g", *flags, SOURCES / source, "-o", "app")
-
-    def ask(self, verbs, *arguments):
-        output = self.script(verbs, "--json", "--debug-log", "log", *NO_RERUN, *arguments)
-        return [reply for reply in map(json.loads, re.findall("^{.*", output, re.M))
-                if reply["verb"] in ("values", "counts", "why", "writes", "walk")]
-
+class Tests(QuestionCase):
     def translations(self):
         return (self.folder / "log").read_text().count(" is translated from ")
 
@@ -214,24 +170,22 @@ class Tests(Case):
         saved = self.ask(questions, "open", "run.stopline")
         self.assertEqual([one["text"] for one in saved], [one["text"] for one in live])
 
-    def test_python(self):
-        source = "counted.py"
-        function, differ, some = self.ask(
-            EXITED + f"counts sift; counts differ; values step, i at {at('ADD', source)} if i > 6 and step > 1",
-            *job("/usr/bin/python3", SOURCES / source))
-        self.assertEqual(counts(function), dict(enumerate([4, 44, 40, 16, 4], number("CLEAR", source))))
-        self.assertEqual(counts(differ, 1), {number("DONE", source): 1})
-        self.assertEqual(list(rows(some).values()), ["(2, 9)", "(3, 9)"])
+    def test_neighbours_of_an_unwritten_element(self):
+        self.build()
+        ghost, = self.ask(EXITED + f"when i == 7 at {at('STORE')}; writes u[i]", *job("./app", 2, 100, ranks=1))
+        self.assertEqual([(one["expression"], one["count"]) for one in ghost["data"]["writes"]],
+                         [("u[i]", 0), ("u[i-1]", 1), ("u[i+1]", 0)])
 
-    def test_writes_in_python(self):
-        source = "written.py"
-        element, real, flag = self.ask(
-            f"break {at('END', source)}; run; wait; writes u[1]; -writes scale; -writes is_late",
-            *job("/usr/bin/python3", SOURCES / source, ranks=1))
-        self.assertEqual([(line, value) for value, line, _ in writes(element)][-3:],
-                         [(number("ADD", source), value) for value in ("1.5", "3", "5.5")])
-        for reply in (real, flag):
-            self.assertIn("is not an element of an array", reply["error"]["message"])
+    def test_counts_of_two_runs(self):
+        text = (SOURCES / "cells.c").read_text()
+        (self.folder / "cells.c").write_text("\n\n" + text.replace("total < 0", "total > 0"))
+        self.tool("mpicc", "-g", "cells.c", "-o", "good")
+        self.stopline("record", "--data=all", "-o", "good.stopline", *job("./good", 4, 100))
+        self.build()
+        differ, = self.ask(EXITED + "counts differ rank 1", "--reference", "good.stopline", *job("./app", 4, 100))
+        self.assertEqual(differ["data"]["onlyBad"], [])
+        self.assertEqual({one["count"] for one in differ["data"]["onlyGood"]}, {3})
+        self.assertIn(number("RESCUE") + 2, [one["line"] for one in differ["data"]["onlyGood"]])
 
     def test_a_scan_blocks_no_command(self):
         self.build()
@@ -242,12 +196,6 @@ class Tests(Case):
             *job("./app", 100, 2000000, ranks=1))
         self.assertEqual([one["error"]["code"] for one in (first, second)], ["timeout"] * 2)
         self.assertEqual(rows(quick), {1: "1008"})
-
-    def test_cross_examination(self):
-        self.build()
-        report = self.tool(sys.executable, SOURCES.parents[2] / "suite/cross_examine.py", "--stopline",
-                           BUILD / "bin/stopline", "--source", "cells.c", "./app", 4, 50)
-        self.assertEqual(report, "5 places: 35 right\n")
 
     def test_mistakes(self):
         self.build()

@@ -10,6 +10,8 @@ namespace stopline::trace {
 inline constexpr std::uint32_t kDebugsPython = 32;
 /// A script waits for gdb before the user's first line, and not only in MPI_Init.
 inline constexpr std::uint32_t kPythonFromStart = 64;
+/// The user has a Python breakpoint, so an interpreter that is linked into the program is debugged too.
+inline constexpr std::uint32_t kEmbeddedPython = 1U << 12;
 
 // Values of PythonRule::line. The rule's `file` is then a name.
 /// The user's code gets an exception of that class.

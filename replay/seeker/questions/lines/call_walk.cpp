@@ -6,12 +6,13 @@
 #include "replay/seeker/questions/lines/call_reader.h"
 #include "replay/seeker/questions/lines/line_questions.h"
 #include "replay/seeker/questions/lines/source_index.h"
+#include "replay/seeker/questions/python/python_calls.h"
 
 namespace stopline::seek {
 
 namespace {
 
-constexpr const char* kNoPythonWalk = "; `walk` does not work in Python, so use `counts` and `values` there";
+constexpr const char* kWalkAdvice = "; check that the code was compiled with -g";
 
 class CallWalk {
   public:
@@ -24,9 +25,13 @@ class CallWalk {
         const Mark end = ThreadSearch(m_asked.inquiry, search)
                              .inOwnThread(resolveStop(m_asked.inquiry, search, m_asked.stop));
         const Stack stack = search.at(end).stack;
+        if (const PythonSearch python(search); python.covers(stack) || python.isLine(stack.front().pc)) {
+            return PythonCalls(m_asked.inquiry, search)
+                .walkCurrent(scan::windowOf(m_asked.inquiry, search, {}, end));
+        }
         const StackFrame* frame = authorFrame(stack);
         if (frame == nullptr) {
-            throw SearchError("is in no compiled function with source lines" + advice());
+            throw SearchError(std::string("is in no compiled function with source lines") + kWalkAdvice);
         }
         const Address entry =
             frame->function->hotPart != 0 ? frame->function->hotPart : frame->function->begin;
@@ -41,6 +46,10 @@ class CallWalk {
     }
 
     WalkedCall byNumber() {
+        if (PythonSearch(m_asked.search).present() && m_index.functionsNamed(m_request.function).empty()) {
+            return PythonCalls(m_asked.inquiry, m_asked.search)
+                .walkByNumber(m_asked.window(m_request.range), m_request);
+        }
         const std::set<Address> entries = findEntries();
         const auto callsIn = [&entries](const scan::CodeCounts& counts) {
             std::uint64_t sum = 0;
@@ -71,15 +80,10 @@ class CallWalk {
     }
 
   private:
-    [[nodiscard]] std::string advice() const {
-        return PythonSearch(m_asked.search).present() ? kNoPythonWalk
-                                                      : "; check that the code was compiled with -g";
-    }
-
     std::set<Address> findEntries() {
         const std::vector<SourceIndex::Definition> definitions = m_index.functionsNamed(m_request.function);
         if (definitions.empty()) {
-            throw SearchError("has no compiled function `" + m_request.function + "`" + advice());
+            throw SearchError("has no compiled function `" + m_request.function + "`" + kWalkAdvice);
         }
         std::set<Address> entries;
         for (const SourceIndex::Definition& one : definitions) {

@@ -5,6 +5,8 @@
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/questions/lines/line_questions.h"
 #include "replay/seeker/questions/origins/allocation_search.h"
+#include "replay/seeker/questions/origins/python_reference.h"
+#include "replay/seeker/questions/python/reference_writes.h"
 
 namespace stopline::seek {
 
@@ -20,6 +22,9 @@ class WriteSearch {
 
     WriteList run() {
         Window life = scan::windowOf(m_inquiry, m_search, m_request.range, m_end);
+        if (m_request.isInReplay && isPythonReference(m_search, m_end, m_request.cell)) {
+            return ofReference(life);
+        }
         if (m_request.range.from.before != 0 || life.from.at.calls != 0) {
             m_list.begin = WriteList::Begin::Range;
         }
@@ -37,6 +42,21 @@ class WriteSearch {
 
   private:
     static constexpr std::size_t kMostWrites = 10'000;
+
+    WriteList ofReference(const Window& range) const {
+        WriteList list = findReferenceWrites(m_inquiry, m_search,
+                                             scan::windowOf(m_inquiry, m_search, {}, m_end), m_request.cell);
+        if (list.begin == WriteList::Begin::Range) {
+            m_inquiry.doubts.insert("had it already at MPI_Init, or at its oldest checkpoint");
+        }
+        if (m_request.range.from.before != 0) { // Python's steps begin at MPI calls
+            std::erase_if(list.writes, [&range](const Write& one) {
+                return one.spot.moment.calls <= range.from.at.calls || one.spot.moment.calls > range.to.calls;
+            });
+            list.begin = list.begin == WriteList::Begin::Limit ? list.begin : WriteList::Begin::Range;
+        }
+        return list;
+    }
 
     void findBirth(Window& life) {
         std::optional<Wanted> entry;

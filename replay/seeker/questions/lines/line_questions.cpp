@@ -1,8 +1,15 @@
 #include "replay/seeker/questions/lines/line_questions.h"
 
+#include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/questions/lines/visit_search.h"
+#include "replay/seeker/questions/python/python_calls.h"
 
 namespace stopline::seek {
+
+Window LineInquiry::window(const ScanRange& range) const {
+    scan::doubtLateStart(inquiry, search.replays(), range);
+    return scan::windowOf(inquiry, search, range, stop);
+}
 
 std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
     const LineInquiry asked{inquiry, search, query.mark, m_counts};
@@ -20,6 +27,11 @@ std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search,
     }
     if (const auto request = query.as<WalkRequest>()) {
         return wire::encode(walkCall(asked, *request));
+    }
+    if (const auto request = query.as<PythonStacksRequest>()) {
+        return wire::encode(PythonSearch(search).present()
+                                ? PythonCalls(inquiry, search).stacks(asked.window(request->range))
+                                : CallList());
     }
     throw SearchError("got a request that it cannot read");
 }

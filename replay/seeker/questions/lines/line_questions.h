@@ -15,6 +15,8 @@ struct LineInquiry {
     [[nodiscard]] RangeCounts count(const ScanRange& range) const {
         return store.count(inquiry, search, range, stop);
     }
+    /// With a doubt if the history lacks its start.
+    [[nodiscard]] Window window(const ScanRange& range) const;
     /// A process whose code has no patches.
     [[nodiscard]] int checkpoint() const { return search.replays().roots().back().slot->pid.load(); }
 };

@@ -3,6 +3,7 @@
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/questions/lines/deciding_branches.h"
 #include "replay/seeker/questions/lines/visited_line.h"
+#include "replay/seeker/questions/python/python_reasons.h"
 
 namespace stopline::seek {
 
@@ -117,9 +118,8 @@ void findLastExecutions(const LineInquiry& asked, const RangeCounts& counts, Sta
 LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
     const VisitedLine line(asked.search, {{"0"}, request.file, request.line});
     if (line.columns.empty()) {
-        if (request.file.ends_with(".py")) {
-            throw SearchError(
-                "runs Python there, where `why` does not work; use `counts`, and `values` for the condition");
+        if (request.file.ends_with(".py") && PythonSearch(asked.search).present()) {
+            return findPythonReasons(asked.inquiry, asked.search, asked.window(request.range), request);
         }
         throw noSuchLine(request.file, request.line);
     }

@@ -2,34 +2,13 @@
 
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/scan/processors.h"
+#include "replay/seeker/questions/python/observed_replay.h"
 #include "tracelib/format/control/python_stops.h"
 
 #include <bit>
 #include <cstdlib>
 
 namespace stopline::seek {
-
-namespace {
-
-VisitValue valueOfSurvey(const trace::PythonRule& rule) {
-    using Kind = VisitValue::Kind;
-    const std::string text(rule.text, strnlen(rule.text, sizeof rule.text));
-    if (rule.outcome != trace::PythonRule::Outcome::Hit || text.empty()) {
-        return {Kind::Missing, 0, text};
-    }
-    switch (text.front()) {
-    case 'i':
-        return {Kind::Signed, std::uint64_t(std::strtoll(&text[1], nullptr, 10))};
-    case 'f':
-    case 'd':
-        return {text.front() == 'f' ? Kind::Float : Kind::Double,
-                std::bit_cast<std::uint64_t>(std::strtod(&text[1], nullptr))};
-    default:
-        return {text.front() == 't' ? Kind::Text : Kind::Missing, 0, text.substr(1)};
-    }
-}
-
-} // namespace
 
 PythonVisits::PythonVisits(const PythonSearch& search, const VisitRequest& request) : m_search(search) {
     const std::string message = (request.untilTrue ? trace::kPythonSurveyTruth : trace::kPythonSurveyValue) +
@@ -55,7 +34,7 @@ void PythonVisits::run(Replays& replays, const Window& window, const VisitReplay
     using trace::PythonControl;
     const auto probe = scan::reachOnAnyProcessor(replays, window.from.at);
     const ProcessMemory& memory = probe->memory();
-    PythonSearch::setRule(*probe, m_rule);
+    PythonSearch::setRules(*probe, {m_rule});
     const auto line = readControl<Address>(memory, offsetof(PythonControl, stopFunction));
     const auto hit = readControl<Address>(memory, offsetof(PythonControl, arrivalFunction));
     for (Walk walk(*probe, window.from, window.to, {{hit}}); walk.next();) {

@@ -68,8 +68,7 @@ void OriginSearch::startAt(const SentElement& element, const std::string& receiv
 
 void OriginSearch::followOperand(const Mark& moment, const Cell& cell) {
     if (isPythonReference(m_search, moment, cell)) {
-        m_answer.links.push_back(findPythonBinding(
-            m_search, m_operands, std::bind_front(&OriginSearch::sourceOfMemoryCopy, this), moment, cell));
+        m_answer.links.push_back(findPythonBinding(m_search, m_operands, moment, cell));
         return;
     }
     m_moment = moment;
@@ -426,29 +425,6 @@ void OriginSearch::explainAssignment(Found write) {
 }
 
 /// The loops of memcpy keep data in registers for too long to be traced, but its arguments tell all.
-std::optional<Operand> OriginSearch::sourceOfMemoryCopy(const Found& write, const Cell& cell) const {
-    if (write.stack.size() < 2 || m_search.image().moduleAt(write.stack[0].pc) != Module::C) {
-        return std::nullopt;
-    }
-    const auto probe = m_search.replays().reach(write.moment());
-    const auto& copies = probe->replay().probe.copyFunctions;
-    const std::set<Address> code(std::begin(copies), std::end(copies));
-    const auto entry = m_search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
-                                       {{{code.begin(), code.end()}}});
-    if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
-        return std::nullopt;
-    }
-    const Registers entered = m_search.replays().reach(entry->moment())->registers();
-    if (entered.sp() < probe->registers().sp() || cell.address - entered.argument(0) >= entered.argument(2)) {
-        return std::nullopt;
-    }
-    return Operand{Operand::Role::Value,
-                   {entered.argument(1) + (cell.address - entered.argument(0)), cell.bytes},
-                   entry->moment(),
-                   false,
-                   true};
-}
-
 /// The last link turns out to be a copy.
 bool OriginSearch::followOnlyCopy() {
     const std::vector<Operand>& operands = m_answer.computation.operands;
@@ -487,7 +463,7 @@ void OriginSearch::joinPickledBytes(std::vector<Operand>& operands, const std::s
 
 void OriginSearch::addPythonOperands(const Found& write, const Operand& result,
                                      const trace::PythonVisit& line, int& budget) {
-    const auto copy = sourceOfMemoryCopy(write, result.cell);
+    const auto copy = sourceOfMemoryCopy(m_search, write, result.cell);
     Computation own =
         copy ? Computation{{*copy}} : m_operands.ofWrite(write.moment(), result.cell).computation;
     std::erase_if(own.operands, [](const Operand& one) { // the interpreter's own
@@ -620,7 +596,8 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) 
                        name.starts_with("_gfortran_arandom") || name.starts_with("_gfortran_random") ||
                        name.starts_with("_FortranARandom") || name.starts_with("_FortranAio") ||
                        name.find("stream") != std::string::npos;
-    if (const auto source = reads ? std::nullopt : sourceOfMemoryCopy(write, {m_address, m_value})) {
+    if (const auto source =
+            reads ? std::nullopt : sourceOfMemoryCopy(m_search, write, {m_address, m_value})) {
         m_moment = source->moment;
         m_address = source->cell.address;
         add(Link::Kind::Copied, spot, module == Module::C ? "" : name);

@@ -49,8 +49,6 @@ class OriginSearch {
     /// Replaces the operands that a library has written during the call in this line by their own operands.
     void passLibraryBuffers(const Found& line);
 
-    /// The source of a write by memcpy to `cell`; nothing for other writes.
-    [[nodiscard]] std::optional<Operand> sourceOfMemoryCopy(const Found& write, const Cell& cell) const;
     /// Makes one operand of the single bytes in which pickle has copied a float.
     void joinPickledBytes(std::vector<Operand>& operands, const std::string& value) const;
     /// The operands of a write, with those of the temporary arrays and objects that its Python line has made.

@@ -2,6 +2,7 @@
 
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
+#include "replay/seeker/questions/origins/operand_search.h"
 
 #include <algorithm>
 
@@ -98,15 +99,41 @@ bool isPythonReference(const HistorySearch& search, const Mark& moment, const Ce
            PythonSearch(search).covers(search.image().unwind(probe->tracee()));
 }
 
-Link findPythonBinding(const HistorySearch& search, OperandSearch& operands, const CopyFinder& findCopy,
-                       Mark moment, Cell cell) {
+std::optional<Operand> sourceOfMemoryCopy(const HistorySearch& search, const Found& write, const Cell& cell) {
+    if (write.stack.size() < 2 || search.image().moduleAt(write.stack[0].pc) != Module::C) {
+        return std::nullopt;
+    }
+    const auto probe = search.replays().reach(write.moment());
+    const auto& copies = probe->replay().probe.copyFunctions;
+    const std::set<Address> code(std::begin(copies), std::end(copies));
+    const auto entry = search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
+                                     {{{code.begin(), code.end()}}});
+    if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
+        return std::nullopt;
+    }
+    const Registers entered = search.replays().reach(entry->moment())->registers();
+    if (entered.sp() < probe->registers().sp() || cell.address - entered.argument(0) >= entered.argument(2)) {
+        return std::nullopt;
+    }
+    return Operand{Operand::Role::Value,
+                   {entered.argument(1) + (cell.address - entered.argument(0)), cell.bytes},
+                   entry->moment(),
+                   false,
+                   true};
+}
+
+std::optional<Operand> sourceOfReference(const HistorySearch& search, OperandSearch& operands,
+                                         const Found& write, const Cell& cell) {
+    const std::optional<Operand> copied = sourceOfMemoryCopy(search, write, cell);
+    return copied ? copied : sourceOfMove(search, operands, write, cell);
+}
+
+Link findPythonBinding(const HistorySearch& search, OperandSearch& operands, Mark moment, Cell cell) {
     const bool isLocal = isInPythonFrame(search.replays().reach(moment)->memory(), cell.address);
     for (;;) {
         const Found write = lastStoreOfReference(search, moment, cell);
-        std::optional<Operand> source = findCopy(write, cell);
-        if (!source && !isLocal) {
-            source = sourceOfMove(search, operands, write, cell);
-        }
+        const std::optional<Operand> source = isLocal ? sourceOfMemoryCopy(search, write, cell)
+                                                      : sourceOfReference(search, operands, write, cell);
         if (!source) {
             return {Link::Kind::Assigned, PythonSearch(search).next(write.moment()), cell.bytes};
         }

@@ -21,22 +21,6 @@ PythonObject variableOfFrame(PythonObject, const PythonObject* arguments, ssize_
     return value != nullptr ? python.build("(O)", value) : python.build("()");
 }
 
-/// A collection would run the program's finalizers, whose lines are then not reported.
-class CollectorPause {
-  public:
-    CollectorPause() : m_wasOn(python.disableCollector != nullptr && python.disableCollector() != 0) {}
-    ~CollectorPause() {
-        if (m_wasOn) {
-            python.enableCollector();
-        }
-    }
-    CollectorPause(const CollectorPause&) = delete;
-    CollectorPause& operator=(const CollectorPause&) = delete;
-
-  private:
-    bool m_wasOn;
-};
-
 /// The interpreter runs the program's signal handlers in any Python code, so also in ours. Their exception
 /// is kept, and is raised in the program when this object has ended.
 class HandlerException {

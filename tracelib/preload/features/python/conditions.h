@@ -5,6 +5,22 @@
 
 namespace stopline::preload {
 
+/// A collection would run the program's finalizers, whose lines are then not reported.
+class CollectorPause {
+  public:
+    CollectorPause() : m_wasOn(python.disableCollector != nullptr && python.disableCollector() != 0) {}
+    ~CollectorPause() {
+        if (m_wasOn) {
+            python.enableCollector();
+        }
+    }
+    CollectorPause(const CollectorPause&) = delete;
+    CollectorPause& operator=(const CollectorPause&) = delete;
+
+  private:
+    bool m_wasOn;
+};
+
 /// There is one instance. Its functions need the interpreter's lock, and look at the thread's current frame.
 class PythonConditions {
   public:
@@ -12,6 +28,8 @@ class PythonConditions {
     void decide(trace::PythonRule& rule);
     /// A hash of the numbers in all frames; 0 if they cannot be read.
     [[nodiscard]] std::uint64_t fingerprint();
+    /// The variables of the script, borrowed.
+    [[nodiscard]] PythonObject names() { return function("decide") != nullptr ? m_script : nullptr; }
 
   private:
     /// Borrowed. The script is run at its first use.

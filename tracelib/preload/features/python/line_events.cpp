@@ -12,6 +12,8 @@ namespace {
 constexpr int kTool = 4;
 constexpr int kStartEvent = 1;
 constexpr int kResumeEvent = 2;
+constexpr int kReturnEvent = 4;
+constexpr int kYieldEvent = 8;
 constexpr int kLineEvent = 32;
 
 constinit LineEvents* lineEvents = nullptr;
@@ -49,23 +51,29 @@ void LineEvents::update(Scope scope) {
 
 void LineEvents::updateMonitoring() {
     const int raiseEvent = python.layout.minor < 14 ? 1 << 10 : 1 << 11;
+    const int unwindEvent = raiseEvent << 2;
     if (m_monitoring == nullptr) {
         static constinit PythonMethod start{"stopline_start", onMonitoredStart};
         static constinit PythonMethod line{"stopline_line", onMonitoredLine};
         static constinit PythonMethod raise{"stopline_raise", onMonitoredRaise};
+        static constinit PythonMethod leave{"stopline_return", onMonitoredReturn};
+        static constinit PythonMethod unwind{"stopline_unwind", onMonitoredUnwind};
         m_monitoring = python.ofSys("monitoring");
         m_disable = python.namedAttribute(m_monitoring, "DISABLE");
         discard(python.callMethod(m_monitoring, "use_tool_id", "is", kTool, "stopline"));
-        for (const int event : {kStartEvent, kResumeEvent, kLineEvent, raiseEvent}) {
-            PythonMethod* method = event == kLineEvent ? &line : event == raiseEvent ? &raise : &start;
+        const std::pair<int, PythonMethod*> callbacks[] = {
+            {kStartEvent, &start},  {kResumeEvent, &start}, {kLineEvent, &line},   {raiseEvent, &raise},
+            {kReturnEvent, &leave}, {kYieldEvent, &leave},  {unwindEvent, &unwind}};
+        for (const auto& [event, method] : callbacks) {
             discard(python.callMethod(m_monitoring, "register_callback", "iiN", kTool, event,
                                       python.newFunction(method, nullptr, nullptr)));
         }
     }
     // Lines that are still monitored disable themselves at their next event.
     const bool on = m_scope != Scope::Nothing;
+    const int leaving = m_scope == Scope::Everything ? kReturnEvent | kYieldEvent | unwindEvent : 0;
     discard(python.callMethod(m_monitoring, "set_events", "ii", kTool,
-                              on ? kStartEvent | kResumeEvent | raiseEvent : 0));
+                              on ? kStartEvent | kResumeEvent | raiseEvent | leaving : 0));
     if (on) {
         discard(python.callMethod(m_monitoring, "restart_events", nullptr));
         forEachThread([this](void* one) {
@@ -99,6 +107,16 @@ PythonObject LineEvents::onMonitoredRaise(PythonObject, const PythonObject* argu
     lineEvents->m_listener.onException(
         arguments[0], python.lineOfInstruction(arguments[0], int(python.integer(arguments[1]))), arguments[2],
         FrameReader::member<PythonObject>(arguments[2], kTracebackOfException));
+    return python.retained(python.none);
+}
+
+PythonObject LineEvents::onMonitoredReturn(PythonObject, const PythonObject* arguments, ssize_t) {
+    lineEvents->m_listener.onLeave(arguments[2]);
+    return python.retained(python.none);
+}
+
+PythonObject LineEvents::onMonitoredUnwind(PythonObject, const PythonObject*, ssize_t) {
+    lineEvents->m_listener.onLeave(nullptr);
     return python.retained(python.none);
 }
 
@@ -201,6 +219,10 @@ PythonObject LineEvents::evaluateFrame(void* threadState, void* frame, int throw
 int LineEvents::onTraceEvent(PythonObject, PythonObject frameObject, int what, PythonObject argument) {
     constexpr int kException = 1;
     constexpr int kLine = 2;
+    constexpr int kReturn = 3;
+    if (what == kReturn && lineEvents->m_scope == Scope::Everything) {
+        lineEvents->m_listener.onLeave(argument);
+    }
     if (what != kLine && what != kException) {
         return 0;
     }

@@ -14,6 +14,9 @@ class LineListener {
     /// An exception has been raised in the frame, or has come to it from a callee. `traceback` starts there.
     virtual void onException(PythonObject code, int line, PythonObject exception, PythonObject traceback) = 0;
 
+    /// Only with the scope Everything. `result` is null if an exception leaves the frame.
+    virtual void onLeave(PythonObject result) = 0;
+
   protected:
     ~LineListener() = default;
 };
@@ -35,6 +38,9 @@ class LineEvents {
     static PythonObject onMonitoredStart(PythonObject, const PythonObject* arguments, ssize_t);
     static PythonObject onMonitoredLine(PythonObject, const PythonObject* arguments, ssize_t);
     static PythonObject onMonitoredRaise(PythonObject, const PythonObject* arguments, ssize_t);
+
+    static PythonObject onMonitoredReturn(PythonObject, const PythonObject* arguments, ssize_t);
+    static PythonObject onMonitoredUnwind(PythonObject, const PythonObject*, ssize_t);
 
     void updateTracing();
     [[nodiscard]] bool wantsStack(void* threadState);

@@ -146,6 +146,9 @@ void LineStops::startScript(bool atFirstLine) {
 void LineStops::onReturn() {
     refresh();
     m_routes.onReturn(rank.header->eventCount.load(std::memory_order_relaxed), dataLog.state.position.calls);
+    if (m_isProbe) {
+        m_observer.report(trace::PythonEvent::Resume);
+    }
 }
 
 void LineStops::enterPast(bool isProbe) {
@@ -299,6 +302,9 @@ void LineStops::passInProbe(const Point& point) {
         stopline_python_arrival();
     }
     m_routes.describeVisit(lineKey);
+    if (point.kind == Point::Kind::Line) {
+        m_observer.report(trace::PythonEvent::Line);
+    }
     callStopFunction(point, true);
     // A search includes the line at which it starts, but not the one at which it ends.
     const std::uint64_t interest = m_isProbe ? interestIn(point.code, point.facts) : 0;
@@ -318,9 +324,33 @@ bool LineStops::onLine(PythonObject code, int line) {
     return pass({code, m_frames.factsOf(code), line});
 }
 
+bool LineStops::isCountedInProbe() const {
+    return m_isProbe && isScriptDebugged() && threadPointer() == m_mainThread && m_control.inCall == 0 &&
+           m_control.atLine == 0;
+}
+
+/// The rest of the caller's line follows, such as the assignment of the result.
+void LineStops::onLeave(PythonObject result) {
+    if (!isCountedInProbe()) {
+        return;
+    }
+    m_observer.report(trace::PythonEvent::Leave, result);
+    bool isCaller = false;
+    FrameReader::forEachFrame(python.threadState(), [&](const void* frame, PythonObject code) {
+        if (!std::exchange(isCaller, true) || !m_frames.factsOf(code).hasFile) {
+            return true;
+        }
+        publishPlace(code, python.lineOfInstruction(code, FrameReader::instructionOf(frame, code)));
+        return false;
+    });
+}
+
 /// Only the first frame of the user that an exception reaches is a point.
 void LineStops::onException(PythonObject code, int line, PythonObject exception, PythonObject traceback) {
     const CodeFacts facts = m_frames.factsOf(code);
+    if (isCountedInProbe() && isRealException(exception)) {
+        m_observer.report(trace::PythonEvent::Raise);
+    }
     if (!facts.isUsers || !isRealException(exception)) {
         return;
     }

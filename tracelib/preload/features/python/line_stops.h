@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/preload/features/python/line_events.h"
+#include "tracelib/preload/features/python/probe_observer.h"
 #include "tracelib/preload/features/python/route_tracker.h"
 
 namespace stopline::preload {
@@ -26,7 +27,10 @@ class LineStops final : public LineListener {
     [[nodiscard]] bool wantsCode(PythonObject code) override;
     bool onLine(PythonObject code, int line) override;
     void onException(PythonObject code, int line, PythonObject exception, PythonObject traceback) override;
+    void onLeave(PythonObject result) override;
     void onBreakpointCall();
+    /// The main thread of a probe enters a traced MPI call.
+    void onMpiCall() { m_observer.report(trace::PythonEvent::MpiCall); }
     /// Borrowed. Null unless a thread has stopped where this exception was raised.
     [[nodiscard]] PythonObject raised() const { return m_raised; }
 
@@ -56,6 +60,7 @@ class LineStops final : public LineListener {
     [[nodiscard]] std::uint64_t rulesAt(const Point& point, std::uint64_t interest) const;
     /// Sets their outcomes, and returns the last one that is hit.
     const trace::PythonRule* decide(std::uint64_t rules);
+    [[nodiscard]] bool isCountedInProbe() const;
     void passInProbe(const Point& point);
     void callStopFunction(const Point& point, bool hasRoute);
 
@@ -64,6 +69,7 @@ class LineStops final : public LineListener {
     LineEvents m_events{m_frames, *this};
     PythonConditions m_conditions;
     RouteTracker m_routes{m_control, m_conditions};
+    ProbeObserver m_observer{m_control, m_frames, m_conditions};
     std::uint64_t m_mainThread;
     std::uint64_t m_generation = 0; ///< that has been acted on
     bool m_isProbe = false;

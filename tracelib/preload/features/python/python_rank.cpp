@@ -71,18 +71,29 @@ long answerQuery() {
     return answered ? 1 : 0;
 }
 
+/// An audit hook. The program starts its interpreter after the debugger has set the rules.
+int joinEmbeddedInterpreter(const char* event, PythonObject, void*) {
+    if (std::strcmp(event, "exec") == 0 && threadPointer() == pythonRank->mainThread && !thread.inLibrary &&
+        PythonScope::possible()) {
+        pythonRank->control.mainThreadState = reinterpret_cast<std::uint64_t>(python.threadState());
+        pythonRank->stops.refresh();
+    }
+    return 0;
+}
+
 bool isOutermostCall() {
     return thread.depth == 0 && !thread.inLibrary && rank.owner;
 }
 
 } // namespace
 
-bool mapPythonRank() {
+bool mapPythonRank(bool isEmbedded) {
     if (pythonRank != nullptr) {
         return true;
     }
     python.find();
-    if (!PythonScope::possible() || python.layout.minor == 0 || !python.findForDebugging()) {
+    const bool hasInterpreter = isEmbedded ? python.present : PythonScope::possible();
+    if (!hasInterpreter || python.layout.minor == 0 || !python.findForDebugging()) {
         return false;
     }
     FrameReader::noteStartDirectory();
@@ -108,6 +119,9 @@ bool mapPythonRank() {
 void startPython() {
     if (mapPythonRank() && threadPointer() == pythonRank->mainThread) {
         pythonRank->control.inCall = 1;
+    } else if (pythonRank == nullptr && (rank.header->alsoNoted.load() & trace::kEmbeddedPython) != 0 &&
+               mapPythonRank(true)) {
+        python.addAuditHook(joinEmbeddedInterpreter, nullptr);
     }
 }
 
@@ -126,6 +140,7 @@ void PythonCall::enter() {
             pythonRank->stops.isProbe() ? pythonRank->sites.callingLine() : PythonCallSites::Line();
         line.code != nullptr) {
         pythonRank->stops.publishPlace(line.code, python.lineOfInstruction(line.code, line.instruction));
+        pythonRank->stops.onMpiCall();
     }
 }
 
@@ -138,7 +153,7 @@ void PythonCall::leave() {
         return;
     }
     // The hook that logs the exception must come first, so that the record exists at the stop.
-    if (!std::exchange(pythonRank->watchesExceptions, true)) {
+    if (PythonScope::possible() && !std::exchange(pythonRank->watchesExceptions, true)) {
         const LibraryScope library;
         const PythonScope scope;
         const std::uint32_t noted = rank.header->alsoNoted.load(std::memory_order_relaxed);

@@ -19,7 +19,8 @@ class PythonRank {
 };
 
 /// Makes `pythonRank` unless it exists. False if the interpreter is not supported.
-bool mapPythonRank();
+/// An embedded one need not have started yet.
+bool mapPythonRank(bool isEmbedded = false);
 /// An audit hook.
 int stopAtUncaught(const char* event, PythonObject arguments, void*);
 

@@ -260,11 +260,11 @@ def _viewed_element(address: int) -> str:
 
 
 def cell(frame: int, text: str) -> Dict[str, Any]:
-    """As origin.cell_of(), and whether the number is in an array."""
+    """As origin.cell_of(), and whether the number is in an array. With "&", a float gives its reference too."""
     _require_control()
-    number = control.ask("element", _level(frame), text)
+    number = None if text.startswith("&") else control.ask("element", _level(frame), text)
     if number is None:
-        address, data, shown = control.ask_reference(_level(frame), text)
+        address, data, shown = control.ask_reference(_level(frame), text.lstrip("&"))
         _check_memory(text, address, data)
         return {"text": text, "address": address, "bytes": (data + shown.encode()).hex(), "kind": "object",
                 "inArray": False}

@@ -48,8 +48,8 @@ PythonSearch::PythonSearch(const HistorySearch& search) : m_search(search) {
     }
 }
 
-void PythonSearch::setRule(const Probe& probe, const PythonRule& rule) {
-    writeControl(probe.memory(), offsetof(PythonControl, rules), &rule);
+void PythonSearch::setRules(const Probe& probe, const std::vector<PythonRule>& rules) {
+    writeControl(probe.memory(), offsetof(PythonControl, rules), rules.data(), rules.size());
     announceControlChange(probe.memory());
 }
 

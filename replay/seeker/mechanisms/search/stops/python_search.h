@@ -31,8 +31,8 @@ class PythonSearch {
     [[nodiscard]] std::optional<std::pair<Spot, int>> lastHit(const Window& window, int shown,
                                                               const std::set<int>& ids) const;
 
-    /// A probe that is to note the hits of this rule.
-    static void setRule(const Probe& probe, const trace::PythonRule& rule);
+    /// A probe that is to note the hits of these rules.
+    static void setRules(const Probe& probe, const std::vector<trace::PythonRule>& rules);
     /// The process runs Python, and only in its main thread.
     [[nodiscard]] static bool hasOneThread(int pid);
     /// The last line of the user's that a probe has begun.

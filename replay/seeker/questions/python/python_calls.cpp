@@ -1,0 +1,166 @@
+#include "replay/seeker/questions/python/python_calls.h"
+
+#include "replay/seeker/mechanisms/probe/python_memory.h"
+#include "replay/seeker/questions/process_state/python_reader.h"
+
+#include <algorithm>
+#include <ranges>
+
+namespace stopline::seek {
+
+namespace {
+
+void addAssignments(WalkedLine& line, const std::vector<NamedValue>& values) {
+    for (const NamedValue& one : values) {
+        const auto known = std::ranges::find(line.assignments, one.name, &Assignments::target);
+        Assignments& all =
+            known != line.assignments.end() ? *known : line.assignments.emplace_back(Assignments{one.name});
+        all.values.resize(std::min<std::size_t>(++all.count, Assignments::kFirstValues + 1));
+        all.values.back() = one.value;
+    }
+}
+
+} // namespace
+
+std::vector<std::string> PythonCalls::functionsIn(Probe& probe) {
+    verify::AddressSpace space(probe.tracee().pid());
+    verify::PythonReader reader(
+        space, readControl<trace::PythonLayout>(probe.memory(), offsetof(trace::PythonControl, layout)));
+    std::vector<std::string> names;
+    for (const PythonFrame& frame : pythonFramesOf(probe.memory())) {
+        names.push_back(reader.functionOf(frame.address));
+    }
+    return names;
+}
+
+PythonCalls::Call PythonCalls::openAt(const Window& whole, std::uint64_t depth) const {
+    Call call{m_search.replays().look(whole.to, functionsIn).at(depth - 1), depth};
+    // Most calls have begun since the last MPI call.
+    const Mark recent{whole.to.calls};
+    std::vector<Window> intervals = m_replay.intervalsOf({whole.from, recent});
+    std::ranges::copy(m_replay.intervalsOf({Position::on(recent), whole.to}), std::back_inserter(intervals));
+    for (; !intervals.empty() && call.first.number == 0; intervals.pop_back()) {
+        m_replay.run(intervals.back(), "Calls(" + ObservedReplay::literal(call.function) + ",False)",
+                     [&call](const PythonRecord& record) {
+                         call.first = record.depth == call.depth ? record.visit : call.first;
+                         return true;
+                     });
+    }
+    return call;
+}
+
+WalkedCall PythonCalls::walkCurrent(const Window& whole) const {
+    Spot shown;
+    const std::vector<std::string> functions = m_search.replays().look(whole.to, [&shown](Probe& probe) {
+        PythonSearch::addPlace(probe, shown);
+        return functionsIn(probe);
+    });
+    const auto depth =
+        std::uint64_t(functions.rend() - std::find(functions.rbegin(), functions.rend(), shown.function));
+    if (depth == 0) {
+        throw SearchError("is in no Python function; name one");
+    }
+    const Call call = openAt(whole, depth);
+    if (call.first.number == 0) {
+        m_inquiry.doubts.insert(
+            "began this call before MPI_Init or its oldest checkpoint; the lines up to there are missing");
+    }
+    return walk(whole, call);
+}
+
+WalkedCall PythonCalls::walkByNumber(const Window& whole, const WalkRequest& request) const {
+    Call call{request.function};
+    std::uint64_t calls = 0;
+    for (const Window& interval : m_replay.intervalsOf(whole)) {
+        m_replay.run(interval, "Calls(" + ObservedReplay::literal(call.function) + ",True)",
+                     [&](const PythonRecord& record) {
+                         if (++calls == request.number || request.number == 0) {
+                             call.depth = record.depth;
+                             call.first = record.visit;
+                         }
+                         return true;
+                     });
+    }
+    if (call.depth == 0) {
+        throw SearchError("has made " + std::to_string(calls) + " calls of " + request.function +
+                          " in your own files, in its main thread since MPI_Init");
+    }
+    WalkedCall walked = walk(whole, call);
+    walked.number = request.number != 0 ? request.number : calls;
+    walked.calls = calls;
+    return walked;
+}
+
+WalkedCall PythonCalls::walk(Window whole, const Call& call) const {
+    WalkedCall walked{call.function};
+    std::map<int, WalkedLine> lines;
+    const auto read = [&](const PythonRecord& record) {
+        using Kind = PythonRecord::Kind;
+        if (record.kind == Kind::Call) {
+            walked.arguments = record.values;
+        } else if (record.kind == Kind::Line && lines[record.line].count++ == 0) {
+            lines[record.line].first = m_replay.spotOf(record);
+        } else if (record.kind == Kind::Assigned) {
+            addAssignments(lines[record.line], record.values);
+        } else if (record.kind == Kind::Callee &&
+                   std::ranges::count(lines[record.line].callees, record.function) == 0) {
+            lines[record.line].callees.push_back(record.function);
+        } else if (record.kind == Kind::Return && record.values.empty()) {
+            m_inquiry.doubts.insert("has left this call with an exception");
+        } else if (record.kind == Kind::Return) {
+            walked.hasReturned = true;
+            walked.result = {record.values.front().value};
+        }
+        return record.kind != Kind::Return;
+    };
+    if (call.first.number != 0) {
+        whole.from = Position::on({call.first.calls});
+    }
+    for (const Window& interval : m_replay.intervalsOf(whole)) {
+        const trace::PythonVisit first =
+            interval.from.at.calls <= call.first.calls ? call.first : trace::PythonVisit{};
+        const std::string observer = "Walk(" + ObservedReplay::literal(call.function) + ',' +
+                                     std::to_string(call.depth) + ",(" + std::to_string(first.calls) + ',' +
+                                     std::to_string(first.number) + "))";
+        if (!m_replay.run(interval, observer, read)) {
+            break;
+        }
+    }
+    for (auto& [number, line] : lines) {
+        if (line.count != 0) {
+            walked.lines.push_back(std::move(line));
+        }
+    }
+    return walked;
+}
+
+CallList PythonCalls::stacks(Window whole) const {
+    constexpr std::uint64_t kMostSegments = 20'000;
+    if (whole.to.calls - whole.from.at.calls > kMostSegments) {
+        whole.from = Position::on({whole.to.calls - kMostSegments});
+    }
+    CallList list;
+    std::map<SourceStack, std::uint64_t> numbers;
+    std::map<std::uint64_t, std::uint64_t> byEvent; // a call without an event gives way to the next one
+    for (const Window& interval : m_replay.intervalsOf(whole)) {
+        m_replay.run(interval, "Stacks()", [&](const PythonRecord& record) {
+            SourceStack stack;
+            for (const NamedValue& frame : record.values) {
+                stack.push_back({frame.name, int(frame.value.bits)});
+            }
+            const auto [known, isNew] = numbers.try_emplace(stack, numbers.size());
+            if (isNew) {
+                list.stacks.push_back(stack);
+            }
+            byEvent[(record.event + 1) | 1] = known->second; // an open poll ends first
+            return true;
+        });
+    }
+    for (const auto& [event, number] : byEvent) {
+        list.events.push_back(event);
+        list.stackNumbers.push_back(number);
+    }
+    return list;
+}
+
+} // namespace stopline::seek
