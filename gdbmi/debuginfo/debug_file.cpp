@@ -153,7 +153,11 @@ Statements DebugFile::statementsAt(std::uint64_t fileOffset) {
     const std::lock_guard opening(m_openLock);
     open();
     const auto address = m_contents->file.addressOf(fileOffset);
-    return address && m_contents->lines ? m_contents->lines->statementsAt(*address) : Statements();
+    Statements found = address && m_contents->lines ? m_contents->lines->statementsAt(*address) : Statements();
+    if (found.own.line > 0 && found.starts.empty()) {
+        m_contents->fortran->correctStop(*address, found.own);
+    }
+    return found;
 }
 
 CodeLine DebugFile::at(std::uint64_t fileOffset) {

@@ -60,6 +60,26 @@ void FortranCalls::correctLine(std::uint64_t address, CodeLine& place) {
     place.line = chosen != lines.end() ? *chosen : lines.back();
 }
 
+void FortranCalls::correctStop(std::uint64_t address, CodeLine& place) {
+    if (!source::isFortranFile(place.file)) {
+        return;
+    }
+    const std::string code = m_file.bytesAt(address, processor::kLongestInstruction);
+    std::uint64_t lastByte = address;
+    for (std::size_t size = 1; size <= code.size() && calleeAt(lastByte).empty(); ++size) {
+        const std::string_view bytes = std::string_view(code).substr(0, size);
+        // A call that is whole without the first byte begins later.
+        if (!calleeOf(bytes, address + size).empty() && calleeOf(bytes.substr(1), address + size).empty()) {
+            lastByte = address + size - 1;
+        }
+    }
+    CodeLine corrected = place;
+    correctLine(lastByte, corrected);
+    if (corrected.line != place.line && !corrected.approximate && !m_lines.runAt(address).optimised) {
+        place = corrected;
+    }
+}
+
 std::optional<WrittenCall> FortranCalls::writtenCall(std::uint64_t address, const CodeLine& place) {
     const std::string symbol = source::isFortranFile(place.file) ? calleeAt(address) : std::string();
     const std::string name =

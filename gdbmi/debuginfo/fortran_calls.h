@@ -18,6 +18,8 @@ class FortranCalls {
     /// gfortran gives a call through a generic interface, as those of `use mpi` are, the line of the
     /// construct around it.
     void correctLine(std::uint64_t address, CodeLine& place);
+    /// The same for the first byte of a call too, but only in unoptimised code, where the line is certain.
+    void correctStop(std::uint64_t address, CodeLine& place);
     /// Nothing for mpi_f08, whose ierror is optional.
     [[nodiscard]] std::optional<WrittenCall> writtenCall(std::uint64_t address, const CodeLine& place);
 

@@ -304,9 +304,11 @@ void insertWithCopies(RankProcess* process, const InsertRequest& request,
                        }
                        whole.address = places[u"instead"].toBool() ? whole.copies.takeFirst() : 0;
                        const QStringList doubt = places[u"doubt"].toVariant().toStringList();
-                       insertInAnyLanguage(process, whole, [done, doubt](Result<Insertion> made) {
+                       const int line = places[u"line"].toInt();
+                       insertInAnyLanguage(process, whole, [done, doubt, line](Result<Insertion> made) {
                            if (made) {
                                made.value().doubt = doubt;
+                               made.value().first.line = line != 0 ? line : made.value().first.line;
                            }
                            done(made);
                        });

@@ -14,6 +14,7 @@ from stopline_gdb.frames.statement_order import doubt_at, stops_for
 from stopline_gdb.frames.viewpoint import may_be_optimised
 from stopline_gdb.source.files import source_file
 from stopline_gdb.stops import detours
+from stopline_gdb.stops.generic_calls import call_instruction, mpi_call_at
 from stopline_gdb.stops.unrolled import Unrolled
 
 _COPIES_LOOPS = re.compile(r" -(O3|Ofast|ftree-(loop-)?vectorize)\b")
@@ -168,7 +169,7 @@ def _doubt_if_moved(place: Any, line: int) -> List[str]:
 
 def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str, Any]:
     """An address in each further copy of a line. `instead`: they replace gdb's own places. `counts`: the number of
-    stops matters."""
+    stops matters. `line`: gdb names another one for the addresses."""
     name, _, number = location.rpartition(":")
     line, counts = int(number), counts or bool(condition)
     places = _places(location)
@@ -180,6 +181,10 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
             return {"addresses": unrolled.stops, "instead": True,
                     "doubt": unrolled.doubt * counts
                     or _doubt_about(condition, [gdb.find_pc_line(lost[0])], unrolled.stops)}
+    subroutine = mpi_call_at(places[0], line) if len(places) == 1 else ""
+    calls = call_instruction(places[0], line, subroutine) if subroutine else []
+    if calls:
+        return {"addresses": calls, "instead": True, "doubt": [], "line": line}
     known = [place.pc for place in places]
     pieces = list(_in_do_loops(places))
     copied = {one.symtab.filename: one for one in places
