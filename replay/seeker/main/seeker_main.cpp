@@ -9,6 +9,7 @@
 // stopline-seeker --function NAME: prints functionLabel().
 // stopline-seeker --peek: reads a peek::Request from standard input, and prints the answer.
 #include "gdbmi/agent/protocol/agent_frames.h"
+#include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/digest_protocol.h"
 #include "gdbmi/agent/protocol/memory_protocol.h"
 #include "gdbmi/agent/protocol/rewind_protocol.h"
@@ -55,6 +56,8 @@ using namespace stopline;
 using agent::DataHeader;
 
 volatile std::sig_atomic_t progressIsDue = 0;
+enum class Priority : std::uint8_t { Command, Background, Overtaken };
+std::atomic<Priority> queryPriority = Priority::Command;
 
 void sendFrame(agent::Channel channel, std::string_view body) {
     static std::mutex sending; // worker threads write to the debug log
@@ -83,9 +86,9 @@ void connectDiagnostics(bool log) {
     }
 }
 
-/// The timer interrupts waits for a probe.
-void setProgressTimer(bool on) {
-    const timeval period{0, on ? 200'000 : 0};
+/// The timer interrupts waits for a probe. An interval of 0 stops it.
+void setProgressTimer(std::chrono::microseconds interval) {
+    const timeval period{0, interval.count()};
     const itimerval timer{period, period};
     ::setitimer(ITIMER_REAL, &timer, nullptr);
 }
@@ -106,6 +109,18 @@ void prepareProcess() {
     ::sigprocmask(SIG_UNBLOCK, &wanted, nullptr);
 }
 
+void giveWayToNextQuery() {
+    if (progressIsDue != 0) {
+        progressIsDue = 0;
+        if (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, 0) > 0) {
+            queryPriority = Priority::Overtaken;
+        }
+    }
+    if (queryPriority == Priority::Overtaken) {
+        throw std::runtime_error("cancelled");
+    }
+}
+
 void reportProgress(const seek::Inquiry& inquiry) {
     if (inquiry.order.verifier != 0) {
         return; // the agent kills it to cancel
@@ -113,7 +128,9 @@ void reportProgress(const seek::Inquiry& inquiry) {
     if (inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
         throw std::runtime_error("cancelled");
     }
-    if (progressIsDue != 0) {
+    if (queryPriority != Priority::Command) {
+        giveWayToNextQuery();
+    } else if (progressIsDue != 0) {
         progressIsDue = 0;
         sendToAgent({DataHeader::Kind::QueryProgress, inquiry.context.number},
                     "at event " + std::to_string(inquiry.event) + ", " +
@@ -147,6 +164,24 @@ seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, debug_bui
         return verify::Verifier(inquiry, seeker.search(), query).answer();
     }
     return query.is<verify::DigestOrder>() ? verify::answerDigest(inquiry, query) : seeker.answer(query);
+}
+
+void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& outer,
+                        bool isOvertaken) {
+    seek::Query query = outer.as<seek::BackgroundRequest>().value_or(seek::BackgroundRequest()).inner;
+    query.mark = outer.mark;
+    query.libraries = outer.libraries;
+    seek::searchedBuild = query.mark.build;
+    queryPriority = isOvertaken || query.name().empty() ? Priority::Overtaken : Priority::Background;
+    setProgressTimer(std::chrono::milliseconds(5));
+    seek::Answer answer = seeker.answer(query);
+    setProgressTimer({});
+    if (queryPriority.exchange(Priority::Command) == Priority::Overtaken ||
+        inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
+        answer = {};
+        answer.error = seek::BackgroundRequest::kGaveWay;
+    }
+    sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, wire::encode(answer));
 }
 
 /// The questions that lie in higher layers than the Seeker.
@@ -204,23 +239,31 @@ void serve(trace::DataControl& control, const char* gdb) {
             return;
         }
         reader.append({buffer, static_cast<std::size_t>(got)});
+        std::vector<agent::Frame> frames;
         for (agent::Frame frame; reader.next(frame);) {
+            frames.push_back(frame);
+        }
+        for (const agent::Frame& frame : frames) {
             const std::size_t used =
                 frame.body.copy(reinterpret_cast<char*>(&inquiry.context), sizeof inquiry.context);
             const auto query = wire::decode<seek::Query>(std::string_view(frame.body).substr(used));
             if (!query) {
                 return;
             }
-            setProgressTimer(true);
             inquiry.trust = {};
             inquiry.checkEnd = {};
+            if (query->is<seek::BackgroundRequest>()) {
+                answerInBackground(inquiry, seeker, *query, &frame != &frames.back());
+                continue;
+            }
+            setProgressTimer(std::chrono::milliseconds(200));
             const std::string answer =
                 wire::encode(races.audited([&] { return answerQuery(inquiry, seeker, run, *query); }));
             if (inquiry.trust.hasReplayed() && seek::searchedBuild == 0) {
                 sendToAgent({DataHeader::Kind::Trust, inquiry.context.number}, wire::encode(inquiry.trust));
             }
             sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, answer);
-            setProgressTimer(false);
+            setProgressTimer({});
         }
     }
 }

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
 #include "gdbmi/agent/program/images/image_restorer.h"
+#include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/debug_build_protocol.h"
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/verify_protocol.h"
@@ -350,18 +351,21 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
         m_verifier.ask({number, m_files.flush(), live}, asked, m_budget, m_control.spareBytes.load());
         return;
     }
-    m_shadow.stop();
+    const auto background = asked.as<seek::BackgroundRequest>();
+    if (!background) {
+        m_shadow.stop();
+    }
     measure();
     const bool hasSamples = asked.is<debug_build::Request, debug_build::CompareRequest>();
     std::uint64_t probes = 3;
-    if (asked.is<seek::AddressRequest>()) {
+    if (asked.is<seek::AddressRequest>() || (background && background->inner.name().empty())) {
         probes = 0;
     } else if (hasSamples || asked.is<seek::StepRequest, seek::CheckpointRequest>()) {
         probes = 2;
     }
     const std::uint64_t bytes = probes * m_budget.rankBytes();
     seek::Answer refusal;
-    refusal.error = makeRoom(bytes, 1);
+    refusal.error = background ? m_budget.shortage(bytes, 1) : makeRoom(bytes, 1);
     refusal.error = refusal.error.empty() ? selectDebugBuild(asked) : refusal.error;
     if (!refusal.error.empty()) {
         sendData({DataHeader::Kind::Answer, number}, wire::encode(refusal));
