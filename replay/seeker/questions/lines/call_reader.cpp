@@ -2,6 +2,7 @@
 
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/expression/types.h"
+#include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/lines/do_loop_exits.h"
 
 #include <dwarf.h>
@@ -33,6 +34,14 @@ std::vector<SourceValue> resultIn(const expression::Scope& scope) try {
     return {{.name = {}, .term = held, .style = SourceValue::styleOf(type, scope.fortran)}};
 } catch (const expression::Unsupported&) {
     return {};
+}
+
+bool replacesResult(const flow::Instruction& instruction) {
+    const auto isResult = [](const flow::Argument& one) {
+        return one.kind == flow::Argument::Kind::Register && one.writes && one.base == flow::kRegisters;
+    };
+    return std::ranges::any_of(instruction.arguments, isResult) ||
+           std::ranges::any_of(instruction.implicitWrites, isResult);
 }
 
 Term addressTermOf(const flow::Argument& memory) {
@@ -73,7 +82,7 @@ void CallReader::add(Role role, Address code, std::vector<SourceValue> values, s
 }
 
 // A store assigns a target if it covers the target's address, so a value is never taken from another store.
-void CallReader::addStore(const flow::Instruction& store) {
+void CallReader::addStore(const flow::Instruction& store, const Function* returned) {
     const flow::Argument& memory = *store.access();
     const std::vector<std::string> targets = m_statements.targetsOf(store.address);
     const auto scope = targets.empty() ? std::nullopt : m_statements.scopeAt(store.address);
@@ -91,6 +100,10 @@ void CallReader::addStore(const flow::Instruction& store) {
             values.push_back(*std::move(value));
         }
     }
+    if (values.empty() && returned != nullptr && memory.base == flow::kRegisters && memory.index == 0 &&
+        memory.constant == 0) {
+        values = valuesThrough(*returned, store);
+    }
     if (!values.empty()) {
         add(Role::Store, store.address, std::move(values));
     }
@@ -107,10 +120,11 @@ void CallReader::addFunction(const Function& function) {
     DoLoopExits loopExits(m_memory.pid());
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
+    const Function* returned = nullptr; // whose result is still in its register
     for (const flow::Instruction* one : m_code.instructionsOf(m_memory, function)) {
         if (function.rowAt(one->address).address == one->address && one->address >= function.body &&
             !loopExits.contains(function, one->address)) {
-            add(Role::Row, one->address);
+            add(Role::Row, one->address, valuesOfRow(one->address));
         }
         const Function* callee = m_image.functionAt(one->target());
         const bool entersFunction =
@@ -124,7 +138,10 @@ void CallReader::addFunction(const Function& function) {
             add(Role::Return, one->address,
                 hasResult && !leaves ? resultIn(*scope) : std::vector<SourceValue>());
         } else if (one->branch == Branch::None && one->access() != nullptr && one->access()->writes) {
-            addStore(*one);
+            addStore(*one, returned);
+        }
+        if (one->branch != Branch::None || replacesResult(*one)) {
+            returned = one->branch == Branch::Call && entersFunction ? callee : nullptr;
         }
     }
 }
@@ -166,17 +183,9 @@ void CallReader::record(const scan::Pass& pass, Point& point) {
         line.callees.push_back(point.callee);
     }
     for (std::size_t i = 0; i < point.values.size(); ++i) {
-        const std::optional<std::uint64_t> bits = pass.value(i + 1);
-        if (!bits) {
-            continue;
+        if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
+            scan::addAssignment(line.assignments, point.values[i].name, point.values[i].shown(bits));
         }
-        const SourceValue& target = point.values[i];
-        const auto known = std::ranges::find(line.assignments, target.name, &Assignments::target);
-        Assignments& all = known != line.assignments.end()
-                               ? *known
-                               : line.assignments.emplace_back(Assignments{target.name});
-        all.values.resize(std::min<std::size_t>(++all.count, Assignments::kFirstValues + 1));
-        all.values.back() = target.shown(bits);
     }
 }
 

@@ -7,7 +7,7 @@
 namespace stopline::seek {
 
 /// Records one call of a function, from taps at its entry, rows, stores, calls and returns.
-class CallReader final : public scan::TapReader {
+class CallReader : public scan::TapReader {
   public:
     CallReader(ProgramImage& image, int checkpoint)
         : m_image(image), m_memory(checkpoint), m_statements(image) {}
@@ -18,11 +18,13 @@ class CallReader final : public scan::TapReader {
     void skipEntries(std::uint64_t count) { m_skipped = count; }
     /// Only entries with this stack pointer count.
     void requireFrame(Address sp) { m_wantedSp = sp; }
+    /// The main thread has entered that frame before the replay.
+    void resumeFrame() { m_frames = {m_wantedSp}; }
 
     [[nodiscard]] bool hasEnough() const override { return m_isOver; }
     [[nodiscard]] WalkedCall result() const;
 
-  private:
+  protected:
     enum class Role : std::uint8_t { Entry, Arguments, Row, Store, Call, Return };
     /// The first term of each tap is the stack pointer.
     struct Point {
@@ -34,12 +36,24 @@ class CallReader final : public scan::TapReader {
         std::uint64_t count = 0;
     };
 
+    [[nodiscard]] virtual std::vector<SourceValue> valuesOfRow(Address /*code*/) { return {}; }
+    /// For a store through the reference that a function has just returned.
+    [[nodiscard]] virtual std::vector<SourceValue> valuesThrough(const Function& /*accessor*/,
+                                                                 const flow::Instruction& /*store*/) {
+        return {};
+    }
+    /// A row, store or call of the call itself.
+    virtual void record(const scan::Pass& pass, Point& point);
+    /// The entry comes first.
+    [[nodiscard]] const std::vector<Point>& points() const { return m_points; }
+    [[nodiscard]] StatementValues& statements() { return m_statements; }
+
+  private:
     void add(Role role, Address code, std::vector<SourceValue> values = {}, std::string callee = {});
-    void addStore(const flow::Instruction& store);
+    void addStore(const flow::Instruction& store, const Function* returned);
     void onPass(const scan::Pass& pass) override;
     /// False unless the pass belongs to the call itself, and not to a recursive one.
     [[nodiscard]] bool followFrames(const scan::Pass& pass, Role role);
-    void record(const scan::Pass& pass, Point& point);
 
     ProgramImage& m_image;
     ProcessMemory m_memory;

@@ -28,6 +28,9 @@ std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search,
     if (const auto request = query.as<WalkRequest>()) {
         return wire::encode(walkCall(asked, *request));
     }
+    if (const auto request = query.as<ReadingRequest>()) {
+        return wire::encode(readCall(asked, *request));
+    }
     if (const auto request = query.as<PythonStacksRequest>()) {
         return wire::encode(PythonSearch(search).present()
                                 ? PythonCalls(inquiry, search).stacks(asked.window(request->range))

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/question_protocol.h"
+#include "gdbmi/agent/protocol/reading_protocol.h"
 #include "replay/seeker/questions/lines/count_store.h"
 
 namespace stopline::seek {
@@ -25,6 +25,7 @@ struct LineInquiry {
 [[nodiscard]] LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request);
 [[nodiscard]] WriteList findWrites(const LineInquiry& asked, const WriteRequest& request);
 [[nodiscard]] WalkedCall walkCall(const LineInquiry& asked, const WalkRequest& request);
+[[nodiscard]] CallReading readCall(const LineInquiry& asked, const ReadingRequest& request);
 
 /// Answers the requests of visit_protocol.h and question_protocol.h, and keeps the latest small answers.
 class LineQuestions {

@@ -39,9 +39,9 @@ class StatementValues {
     /// The targets of all assignments in the line of an instruction.
     [[nodiscard]] std::vector<std::string> targetsOf(Address code);
 
-  private:
     [[nodiscard]] std::optional<source::Statement> statementAt(Address code);
 
+  private:
     ProgramImage& m_image;
     std::list<source::SourceFile> m_files;
     std::map<std::string, std::vector<source::Statement>> m_statements;

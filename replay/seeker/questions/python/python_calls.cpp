@@ -1,26 +1,13 @@
 #include "replay/seeker/questions/python/python_calls.h"
 
 #include "replay/seeker/mechanisms/probe/python_memory.h"
+#include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/process_state/python_reader.h"
 
 #include <algorithm>
 #include <ranges>
 
 namespace stopline::seek {
-
-namespace {
-
-void addAssignments(WalkedLine& line, const std::vector<NamedValue>& values) {
-    for (const NamedValue& one : values) {
-        const auto known = std::ranges::find(line.assignments, one.name, &Assignments::target);
-        Assignments& all =
-            known != line.assignments.end() ? *known : line.assignments.emplace_back(Assignments{one.name});
-        all.values.resize(std::min<std::size_t>(++all.count, Assignments::kFirstValues + 1));
-        all.values.back() = one.value;
-    }
-}
-
-} // namespace
 
 std::vector<std::string> PythonCalls::functionsIn(Probe& probe) {
     verify::AddressSpace space(probe.tracee().pid());
@@ -60,12 +47,80 @@ WalkedCall PythonCalls::walkCurrent(const Window& whole) const {
     if (depth == 0) {
         throw SearchError("is in no Python function; name one");
     }
-    const Call call = openAt(whole, depth);
+    return walk(whole, currentAt(whole, depth));
+}
+
+PythonCalls::Call PythonCalls::currentAt(const Window& whole, std::uint64_t depth) const {
+    Call call = openAt(whole, depth);
     if (call.first.number == 0) {
         m_inquiry.doubts.insert(
             "began this call before MPI_Init or its oldest checkpoint; the lines up to there are missing");
     }
-    return walk(whole, call);
+    return call;
+}
+
+CallReading PythonCalls::read(Window whole, const ReadingRequest& request) const {
+    using Kind = PythonRecord::Kind;
+    PythonRecord ahead; // no observer reports the line before which the rank stands
+    const std::vector<std::string> functions = m_search.replays().look(whole.to, [&](Probe& probe) {
+        if (PythonSearch(m_search).isLine(probe.registers().pc())) {
+            Spot place;
+            PythonSearch::addPlace(probe, place);
+            ahead.visit =
+                readControl<trace::PythonVisit>(probe.memory(), offsetof(trace::PythonControl, current));
+            ahead.file = place.file;
+            ahead.line = place.line;
+        }
+        return functionsIn(probe);
+    });
+    std::uint64_t depth = functions.size();
+    for (std::uint64_t skipped = request.frame.skipped; depth > 0; --depth) {
+        if (functions[depth - 1] == request.frame.function && skipped-- == 0) {
+            break;
+        }
+    }
+    if (depth == 0) {
+        throw SearchError("does not have this call in a replay");
+    }
+    CallReading reading{request.frame};
+    scan::ShownIterations iterations(request.loops);
+    PythonRecord current;
+    const Mark recent = ReadingRequest::recentStart(whole.to);
+    const bool isRecent = request.onlyRecent && recent.calls > whole.from.at.calls;
+    whole.from = isRecent ? Position::on(recent) : whole.from;
+    const Call call = isRecent ? openAt(whole, depth) : currentAt(whole, depth);
+    if (isRecent && call.first.number == 0) {
+        iterations.startMidway();
+    }
+    observe(whole, call, [&](const PythonRecord& record) {
+        if (record.kind == Kind::Call) {
+            reading.arguments = record.values;
+        } else if (record.kind == Kind::Line) {
+            iterations.arrive(record.line, 0);
+            current = record;
+        } else if (record.kind == Kind::Assigned) {
+            for (const NamedValue& one : record.values) {
+                iterations.assign(record.line, one.name, one.value);
+            }
+        }
+        return record.kind != Kind::Return;
+    });
+    // Within a line, as after an exception, the operands are those of its start.
+    const bool repeatsLine = std::ranges::count(request.loops, request.line, &ReadLoop::head) != 0;
+    if (depth == functions.size() && ahead.line == request.line &&
+        (current.line != request.line || repeatsLine)) {
+        iterations.arrive(ahead.line, 0);
+        current = ahead;
+    }
+    iterations.fill(reading);
+    if (current.line == request.line) {
+        for (const std::string& name : request.pythonOperands) {
+            current.values.push_back({name, {}});
+        }
+        current.values.resize(std::min(current.values.size(), trace::PythonControl::kMostRules));
+        reading.operands = m_replay.evaluate(current);
+    }
+    return reading;
 }
 
 WalkedCall PythonCalls::walkByNumber(const Window& whole, const WalkRequest& request) const {
@@ -91,28 +146,7 @@ WalkedCall PythonCalls::walkByNumber(const Window& whole, const WalkRequest& req
     return walked;
 }
 
-WalkedCall PythonCalls::walk(Window whole, const Call& call) const {
-    WalkedCall walked{call.function};
-    std::map<int, WalkedLine> lines;
-    const auto read = [&](const PythonRecord& record) {
-        using Kind = PythonRecord::Kind;
-        if (record.kind == Kind::Call) {
-            walked.arguments = record.values;
-        } else if (record.kind == Kind::Line && lines[record.line].count++ == 0) {
-            lines[record.line].first = m_replay.spotOf(record);
-        } else if (record.kind == Kind::Assigned) {
-            addAssignments(lines[record.line], record.values);
-        } else if (record.kind == Kind::Callee &&
-                   std::ranges::count(lines[record.line].callees, record.function) == 0) {
-            lines[record.line].callees.push_back(record.function);
-        } else if (record.kind == Kind::Return && record.values.empty()) {
-            m_inquiry.doubts.insert("has left this call with an exception");
-        } else if (record.kind == Kind::Return) {
-            walked.hasReturned = true;
-            walked.result = {record.values.front().value};
-        }
-        return record.kind != Kind::Return;
-    };
+void PythonCalls::observe(Window whole, const Call& call, const ObservedReplay::Reader& read) const {
     if (call.first.number != 0) {
         whole.from = Position::on({call.first.calls});
     }
@@ -126,6 +160,33 @@ WalkedCall PythonCalls::walk(Window whole, const Call& call) const {
             break;
         }
     }
+}
+
+WalkedCall PythonCalls::walk(const Window& whole, const Call& call) const {
+    WalkedCall walked{call.function};
+    std::map<int, WalkedLine> lines;
+    const auto read = [&](const PythonRecord& record) {
+        using Kind = PythonRecord::Kind;
+        if (record.kind == Kind::Call) {
+            walked.arguments = record.values;
+        } else if (record.kind == Kind::Line && lines[record.line].count++ == 0) {
+            lines[record.line].first = m_replay.spotOf(record);
+        } else if (record.kind == Kind::Assigned) {
+            for (const NamedValue& one : record.values) {
+                scan::addAssignment(lines[record.line].assignments, one.name, one.value);
+            }
+        } else if (record.kind == Kind::Callee &&
+                   std::ranges::count(lines[record.line].callees, record.function) == 0) {
+            lines[record.line].callees.push_back(record.function);
+        } else if (record.kind == Kind::Return && record.values.empty()) {
+            m_inquiry.doubts.insert("has left this call with an exception");
+        } else if (record.kind == Kind::Return) {
+            walked.hasReturned = true;
+            walked.result = {record.values.front().value};
+        }
+        return record.kind != Kind::Return;
+    };
+    observe(whole, call, read);
     for (auto& [number, line] : lines) {
         if (line.count != 0) {
             walked.lines.push_back(std::move(line));

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/agent/protocol/path_protocol.h"
+#include "gdbmi/agent/protocol/reading_protocol.h"
 #include "replay/seeker/questions/python/observed_replay.h"
 
 namespace stopline::seek {
@@ -21,13 +21,17 @@ class PythonCalls {
     [[nodiscard]] Call openAt(const Window& whole, std::uint64_t depth) const;
     [[nodiscard]] WalkedCall walkCurrent(const Window& whole) const;
     [[nodiscard]] WalkedCall walkByNumber(const Window& whole, const WalkRequest& request) const;
+    [[nodiscard]] CallReading read(Window whole, const ReadingRequest& request) const;
     /// The stacks of the latest MPI calls.
     [[nodiscard]] CallList stacks(Window whole) const;
 
   private:
     /// Outermost first.
     [[nodiscard]] static std::vector<std::string> functionsIn(Probe& probe);
-    [[nodiscard]] WalkedCall walk(Window whole, const Call& call) const;
+    [[nodiscard]] WalkedCall walk(const Window& whole, const Call& call) const;
+    /// As openAt(), with a doubt if the history lacks the call's start.
+    [[nodiscard]] Call currentAt(const Window& whole, std::uint64_t depth) const;
+    void observe(Window whole, const Call& call, const ObservedReplay::Reader& read) const;
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;

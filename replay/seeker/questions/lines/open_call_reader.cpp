@@ -1,0 +1,164 @@
+#include "replay/seeker/questions/lines/open_call_reader.h"
+
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/expression/types.h"
+
+#include <dwarf.h>
+#include <filesystem>
+
+namespace stopline::seek {
+
+namespace {
+
+/// Without the target of a plain assignment, whose old value plays no part.
+std::vector<std::string> inputsOf(const source::Statement& statement) {
+    std::vector<std::string> texts;
+    std::ranges::transform(expression::designatorsIn(statement), std::back_inserter(texts),
+                           &expression::AssignedName::text);
+    const std::string code = statement.text();
+    for (const expression::AssignedName& target : expression::assignedWithCounters(statement)) {
+        const bool isReplaced = code.find(target.text + " =") != std::string::npos ||
+                                code.find(target.text + '=') != std::string::npos;
+        if (target.declares || (isReplaced && expression::assignedBy(statement).empty())) {
+            std::erase(texts, target.text); // a new variable, or the counter of a loop
+        } else if (const auto first = std::ranges::find(texts, target.text);
+                   isReplaced && first != texts.end()) {
+            texts.erase(first);
+        }
+    }
+    return texts;
+}
+
+} // namespace
+
+bool OpenCallReader::isInFile(const Spot& place) const {
+    return place.line != 0 && std::filesystem::path(place.file).filename() == m_request.fileName;
+}
+
+std::vector<SourceValue> OpenCallReader::valuesOfRow(Address code) {
+    std::vector<SourceValue> values;
+    const auto statement =
+        isInFile(statements().placeOf(code)) ? statements().statementAt(code) : std::nullopt;
+    if (!statement || m_request.line < statement->firstLine() || m_request.line > statement->lastLine()) {
+        return values;
+    }
+    m_currentRows.insert(code);
+    const auto scope = statements().scopeAt(code);
+    for (const std::string& text : inputsOf(*statement)) {
+        if (scope && std::ranges::count(values, text, &SourceValue::name) == 0) {
+            if (auto value = SourceValue::of(text, *scope)) {
+                values.push_back(*std::move(value));
+            }
+        }
+    }
+    return values;
+}
+
+std::vector<SourceValue> OpenCallReader::valuesThrough(const Function& accessor,
+                                                       const flow::Instruction& store) try {
+    const std::vector<std::string> targets = statements().targetsOf(store.address);
+    const auto own = statements().scopeAt(store.address);
+    const auto callee = statements().scopeAt(accessor.body);
+    if (targets.size() != 1 || !own || own->optimised || !callee) {
+        return {};
+    }
+    const Dwarf_Die reference = expression::typeOf(callee->point.function);
+    if (debuginfo::tagOf(reference) != DW_TAG_reference_type) {
+        return {};
+    }
+    const Dwarf_Die type = expression::typeOf(reference);
+    return {{.name = targets.front(),
+             .term = expression::Term::inRegister(0).load(expression::numberTypeOf(type)),
+             .style = SourceValue::styleOf(type, false)}};
+} catch (const expression::Unsupported&) {
+    return {};
+}
+
+void OpenCallReader::begin(bool isMidway) {
+    // The lines of optimised code do not tell its iterations.
+    std::vector<ReadLoop> loops = result().isBlurred ? std::vector<ReadLoop>() : m_request.loops;
+    const int entryLine = points().front().place.line;
+    std::erase_if(loops,
+                  [entryLine](const ReadLoop& one) { return one.head < entryLine; }); // around a lambda
+    for (const Point& point : points()) {
+        const auto loop = std::ranges::find(loops, point.place.line, &ReadLoop::head);
+        if (const auto head = loop != loops.end() && isInFile(point.place)
+                                  ? statements().statementAt(point.place.pc)
+                                  : std::nullopt) {
+            loop->body = std::max(loop->body, head->lastLine() + 1);
+        }
+    }
+    m_iterations.emplace(loops);
+    if (isMidway) {
+        m_iterations->startMidway();
+        resumeFrame();
+    }
+    for (const Point& point : points()) {
+        m_isInFile.push_back(isInFile(point.place));
+        if (point.role == Role::Row && m_isInFile.back()) {
+            const auto statement = statements().statementAt(point.place.pc);
+            m_iterations->declare(point.place.line, statement ? statement->lastLine() : point.place.line,
+                                  point.place.pc);
+        }
+    }
+}
+
+void OpenCallReader::record(const scan::Pass& pass, Point& point) {
+    if (!m_isInFile[pass.site] || point.role == Role::Call) {
+        return;
+    }
+    if (point.role == Role::Store) {
+        for (std::size_t i = 0; i < point.values.size(); ++i) {
+            if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
+                m_iterations->assign(point.place.line, point.values[i].name, point.values[i].shown(bits));
+            }
+        }
+        return;
+    }
+    m_iterations->arrive(point.place.line, point.place.pc);
+    if (isCurrentRow(point.place.pc)) {
+        m_operands.resize(point.values.size());
+        for (std::size_t i = 0; i < point.values.size(); ++i) {
+            m_operands[i] = {point.values[i].name, point.values[i].shown(pass.value(i + 1))};
+        }
+    }
+}
+
+void OpenCallReader::endBefore(Address code, const expression::ThreadView& thread) {
+    const auto valuesAt = [&thread](const Point& point) {
+        std::vector<NamedValue> values;
+        for (const SourceValue& one : point.values) {
+            try {
+                values.push_back({one.name, one.shown(one.term(thread).bits())});
+            } catch (const expression::NoValue&) {
+                values.push_back({one.name, one.shown(std::nullopt)});
+            }
+        }
+        return values;
+    };
+    for (const Point& point : points()) {
+        if (point.place.pc == code && point.role == Role::Row) {
+            m_iterations->arrive(point.place.line, code);
+            m_operands = valuesAt(point);
+        } else if (point.place.pc == code && point.role == Role::Arguments) {
+            m_arguments = valuesAt(point);
+        }
+    }
+}
+
+CallReading OpenCallReader::finish() {
+    if (m_currentRows.empty()) {
+        m_iterations->endIn(m_request.line);
+    }
+    const WalkedCall call = result();
+    const Spot& entry = points().front().place;
+    CallReading reading{.entryLine = isInFile(entry) ? entry.line : 0,
+                        .arguments = call.arguments.empty() ? m_arguments : call.arguments,
+                        .operands = m_operands,
+                        .isBlurred = call.isBlurred};
+    m_iterations->fill(reading);
+    return reading;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/scan/shown_iterations.h"
+#include "replay/seeker/questions/lines/call_reader.h"
+
+namespace stopline::seek {
+
+/// Records a call for a ReadingRequest: one iteration of each loop, and the operands of the current line.
+class OpenCallReader final : public CallReader {
+  public:
+    OpenCallReader(ProgramImage& image, int checkpoint, const ReadingRequest& request)
+        : CallReader(image, checkpoint), m_request(request) {}
+
+    /// After the functions have been added, and before the replay.
+    void begin(bool isMidway);
+    /// Whether the statement of the current line has a row at this address.
+    [[nodiscard]] bool isCurrentRow(Address code) const { return m_currentRows.contains(code); }
+    /// The replay has ended just before such a row.
+    void endBefore(Address code, const expression::ThreadView& thread);
+    [[nodiscard]] CallReading finish();
+
+  private:
+    std::vector<SourceValue> valuesOfRow(Address code) override;
+    std::vector<SourceValue> valuesThrough(const Function& accessor, const flow::Instruction& store) override;
+    void record(const scan::Pass& pass, Point& point) override;
+    [[nodiscard]] bool isInFile(const Spot& place) const;
+
+    const ReadingRequest& m_request;
+    std::optional<scan::ShownIterations> m_iterations;
+    std::vector<bool> m_isInFile; ///< by site
+    std::set<Address> m_currentRows;
+    std::vector<NamedValue> m_arguments; ///< if the replay ends before their tap
+    std::vector<NamedValue> m_operands;
+};
+
+} // namespace stopline::seek
