@@ -46,6 +46,7 @@ enum Marker {
 /// Fixed numbers beyond those of the lexers: QScintilla would use up a new one for every style made.
 constexpr int kRankStyle = 240;
 constexpr int kShownRankStyle = 241;
+constexpr int kRemarkStyle = 242;
 constexpr qsizetype kUsualMark = 5; ///< characters: "0-3,7"
 constexpr qint64 kLargestSource = 64 << 20; ///< bytes; beyond that it is no source file
 
@@ -369,6 +370,38 @@ void SourceEditor::updateRankMarginWidth() {
         m_rankMarginRoom = qMax(m_rankMarginRoom, text.size());
     }
     setMarginWidth(kRankMargin, QString(m_rankMarginRoom + 3, u'0'));
+}
+
+void SourceEditor::setCountMargin(int pixels) {
+    setMarginSensitivity(kCountMargin, false);
+    setMarginWidth(kCountMargin, pixels);
+}
+
+QRect SourceEditor::countArea(int line) const {
+    const long start = SendScintilla(SCI_POSITIONFROMLINE, line - 1);
+    return {marginWidth(kNumberMargin) + marginWidth(kSymbolMargin) + marginWidth(kRankMargin),
+            int(SendScintilla(SCI_POINTYFROMPOSITION, 0UL, start)), marginWidth(kCountMargin), textHeight(line - 1)};
+}
+
+QRect SourceEditor::textArea(int line) const {
+    const QRect margin = countArea(line);
+    const int left = margin.x() + margin.width();
+    const auto end = int(SendScintilla(SCI_POINTXFROMPOSITION, 0UL, SendScintilla(SCI_GETLINEENDPOSITION, line - 1)));
+    return {left, margin.y(), qMax(0, end - left), margin.height()};
+}
+
+int SourceEditor::lineAtHeight(int y) const {
+    return qMin(lines(), int(SendScintilla(SCI_DOCLINEFROMVISIBLE, firstVisibleLine() + y / textHeight(0))) + 1);
+}
+
+void SourceEditor::setRemark(int line, const QString& text) {
+    clearAnnotations();
+    if (line > 0) {
+        setAnnotationDisplay(AnnotationBoxed);
+        annotate(line - 1, text,
+                 QsciStyle(kRemarkStyle, QStringLiteral("remark"), palette().color(QPalette::Text),
+                           palette().color(QPalette::AlternateBase), fixedFont()));
+    }
 }
 
 int SourceEditor::cursorLine() const {

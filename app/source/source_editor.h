@@ -54,12 +54,21 @@ class SourceEditor : public QsciScintilla {
     [[nodiscard]] QString subscriptsAt(const QPoint& point) const;
     /// Opens the context menu at a point of the viewport.
     void showMenu(const QPoint& point, const QString& expression);
+    /// In the viewport: from the margins to the end of the line's text.
+    [[nodiscard]] QRect textArea(int line) const;
+    [[nodiscard]] QRect countArea(int line) const;
+    [[nodiscard]] int lineAtHeight(int y) const;
+    [[nodiscard]] bool isMarked(int line) const { return m_lines.values().contains(line); }
+    void setCountMargin(int pixels);
+    /// Replaces the one text that can stand below a line. Line 0 removes it.
+    void setRemark(int line, const QString& text);
     /// Takes colours and fonts from the palette again.
     void restyle();
 
     static constexpr int kNumberMargin = 0;
     static constexpr int kSymbolMargin = 1;
     static constexpr int kRankMargin = 2;
+    static constexpr int kCountMargin = 3;
 
   signals:
     void breakpointToggled(int line);

@@ -80,7 +80,10 @@ SourceView::SourceView(Access session, Look* look, QWidget* parent)
     m_stack->addWidget(m_notice);
     m_stack->addWidget(m_tabs);
     m_stack->addWidget(missingPage);
-    const auto searchShown = [this] { m_find->setEditor(currentEditor()); };
+    const auto searchShown = [this] {
+        m_find->setEditor(currentEditor());
+        emit frontChanged();
+    };
     connect(m_tabs, &QTabWidget::currentChanged, this, searchShown);
     connect(m_stack, &QStackedWidget::currentChanged, this, searchShown);
 
@@ -145,6 +148,7 @@ void SourceView::closeTab(int index) {
         if (editor == currentEditor()) {
             m_find->setEditor(nullptr);
         }
+        m_tabs->removeTab(index); // those who follow the front must still find a whole editor
         delete editor;
     } else {
         m_tabs->removeTab(index);
@@ -166,6 +170,10 @@ void SourceView::showPage(QDockWidget* page) {
     m_tabs->setCurrentWidget(page);
     m_stack->setCurrentWidget(m_tabs);
     emit pageShown();
+}
+
+void SourceView::setCorner(QWidget* widget) {
+    m_tabs->setCornerWidget(widget);
 }
 
 void SourceView::closePages() {
@@ -285,6 +293,8 @@ void SourceView::connectEditor(SourceEditor* editor) {
         });
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
+        menu->addAction(tr("Add a print for the past…"), this,
+                        [this, place, expression] { emit m_look->viewWanted(QStringLiteral("print"), expression + QStringLiteral(" at ") + place); });
         menu->addAction(tr("Open in editor"), this,
                         [this, editor, line] { openInEditor(editor->file(), line, this); });
         menu->addAction(tr("Use this loop for time steps"), this,

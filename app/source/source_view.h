@@ -48,6 +48,7 @@ class SourceView : public QWidget {
     void addPage(QDockWidget* page);
     void showPage(QDockWidget* page);
     void closePages();
+    void setCorner(QWidget* widget); ///< beside the tabs
     void editCurrentFile();
 
     [[nodiscard]] SourceEditor* currentEditor() const;
@@ -64,6 +65,7 @@ class SourceView : public QWidget {
     void problem(const QString& text, const QString& remedy);
     void problemGone(const QString& text);
     void pageShown();
+    void frontChanged(); ///< currentEditor(), or its text
     /// The start of a breakpoint command, for the user to complete.
     void breakpointDrafted(const QString& command);
 

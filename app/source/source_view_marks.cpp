@@ -101,6 +101,7 @@ void SourceView::reload(const QString& file) {
     for (SourceEditor* editor : editors()) {
         if (editor->file() == file) {
             editor->reload();
+            emit frontChanged();
             m_outdatedSaid.remove(file);
             sayIfOutdated(editor);
         }

@@ -1,12 +1,16 @@
 #include "app/views/past_values_dock.h"
 
 #include "app/dispatch/rank_lists.h"
+#include "app/verbs/questions/question_line.h"
 #include "app/views/csv_export.h"
 #include "replay/session/api/scan_api.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
 
 #include <QBoxLayout>
+#include <QHeaderView>
+#include <QStackedWidget>
+#include <QTableView>
 
 namespace stopline::app {
 
@@ -15,12 +19,12 @@ using namespace replay;
 
 PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     : QDockWidget(tr("Past values"), parent), m_session(session),
-      m_plot(new VisitPlot(session.pastValues().values(), this)) {
+      m_plot(new VisitPlot(session.pastValues().values(), this)), m_table(session.pastValues().values()) {
     setObjectName(u"values"_s);
     m_expression->setObjectName(u"valuesExpression"_s);
-    m_expression->setPlaceholderText(tr("Expression or condition"));
+    m_expression->setPlaceholderText(tr("Expressions, or a condition"));
     m_line->setObjectName(u"valuesLine"_s);
-    m_line->setPlaceholderText(tr("at FILE:LINE"));
+    m_line->setPlaceholderText(tr("at FILE:LINE [if CONDITION]"));
     m_ranks->setPlaceholderText(tr("Ranks (the focus)"));
     m_start->setObjectName(u"valuesStart"_s);
     m_when->setObjectName(u"valuesWhen"_s);
@@ -32,16 +36,20 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     row->addWidget(m_expression, 4);
     row->addWidget(m_line, 3);
     row->addWidget(m_ranks, 2);
-    for (QWidget* control : QList<QWidget*>{m_start, m_when, logarithmic, m_export}) {
-        row->addWidget(control);
+    row->addWidget(m_start);
+    row->addWidget(m_when);
+    auto* foot = new QHBoxLayout;
+    foot->addWidget(m_status, 1);
+    for (QWidget* control : QList<QWidget*>{m_page, logarithmic, m_export}) {
+        foot->addWidget(control);
     }
     setWidget(new QWidget(this));
     auto* column = new QVBoxLayout(widget());
     column->setContentsMargins(4, 2, 4, 2);
     column->setSpacing(2);
     column->addLayout(row);
-    column->addWidget(m_plot, 1);
-    column->addWidget(m_status);
+    column->addWidget(buildPages(), 1);
+    column->addLayout(foot);
     setFocusProxy(m_expression);
 
     for (QLineEdit* entry : {m_expression, m_line, m_ranks}) {
@@ -52,16 +60,67 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     connect(m_when, &QPushButton::clicked, this, [this] { start(true); });
     connect(m_export, &QPushButton::clicked, this, &PastValuesDock::exportCsv);
     connect(logarithmic, &QCheckBox::toggled, m_plot, &VisitPlot::setLogarithmic);
-    connect(m_plot, &VisitPlot::visitClicked, this, [this](RankId rank, std::size_t index) {
-        report(m_session.searches().searching() ? Unit{} : m_session.pastValues().goTo(rank, index));
+    connect(m_page, &QComboBox::currentIndexChanged, this, [this, logarithmic](int page) {
+        logarithmic->setEnabled(page == Plot);
+        reload();
     });
+    connect(m_plot, &VisitPlot::visitClicked, this, &PastValuesDock::goTo);
     connect(m_session.events(), &SessionEvents::pastValuesChanged, this, &PastValuesDock::reload);
     connect(m_session.events(), &SessionEvents::operationChanged, this, &PastValuesDock::updateButtons,
             Qt::QueuedConnection);
     reload();
 }
 
+QWidget* PastValuesDock::buildPages() {
+    auto* table = new QTableView(this);
+    table->setModel(&m_table);
+    table->setSelectionBehavior(QAbstractItemView::SelectRows);
+    table->verticalHeader()->hide();
+    table->verticalHeader()->setDefaultSectionSize(fontMetrics().height() + 4);
+    table->horizontalHeader()->setStretchLastSection(true);
+    table->horizontalHeader()->setDefaultAlignment(Qt::AlignLeft);
+    for (const auto signal : {&QTableView::clicked, &QTableView::activated}) {
+        connect(table, signal, this, [this](const QModelIndex& cell) {
+            if (const auto [rank, index] = m_table.visitAt(cell.row()); rank != nullptr) {
+                goTo(rank->rank, index);
+            }
+        });
+    }
+    auto* pages = new QStackedWidget(this);
+    pages->addWidget(m_plot);
+    pages->addWidget(table);
+    m_page->addItems({tr("As a plot"), tr("As a table")});
+    connect(m_page, &QComboBox::currentIndexChanged, pages, &QStackedWidget::setCurrentIndex);
+    return pages;
+}
+
+void PastValuesDock::goTo(RankId rank, std::size_t index) {
+    report(m_session.searches().searching() ? Unit{} : m_session.pastValues().goTo(rank, index));
+}
+
+void PastValuesDock::print(const QString& text) {
+    const QString place = text.section(u" at "_s, -1);
+    QStringList expressions{m_line->text() == place ? m_expression->text() : QString(),
+                            text.section(u" at "_s, 0, -2)};
+    expressions.removeAll(QString());
+    expressions.removeDuplicates();
+    m_page->setCurrentIndex(Table);
+    m_expression->setText(expressions.join(u", "));
+    m_line->setText(place);
+    m_ranks->clear();
+    start(false);
+}
+
+void PastValuesDock::listVisits(const QString& place) {
+    m_page->setCurrentIndex(Table);
+    m_expression->clear();
+    m_line->setText(place);
+    m_ranks->setText(QString::number(m_session.ranks().shownRank().value()));
+    start(false);
+}
+
 void PastValuesDock::plot(const QString& text) {
+    m_page->setCurrentIndex(Plot);
     m_expression->setText(text.section(u" at "_s, 0, -2));
     m_line->setText(text.section(u" at "_s, -1));
     m_ranks->clear();
@@ -73,14 +132,19 @@ void PastValuesDock::plot(const QString& text) {
 void PastValuesDock::start(bool untilTrue) {
     const QString place = m_line->text().trimmed();
     const auto ranks = readJobRanks(m_session, m_ranks->text().trimmed());
-    const VisitQuery query{m_expression->text().trimmed(), place.section(u':', 0, -2),
-                           place.section(u':', -1).toInt(), ranks ? ranks.value() : QVector<RankId>(),
-                           untilTrue};
-    if (query.expression.isEmpty() || query.file.isEmpty() || query.line < 1) {
+    QString expressions = m_expression->text().trimmed();
+    if (expressions.isEmpty() && !untilTrue && m_page->currentIndex() == Table) {
+        expressions = VisitTable::kNoExpression.toString();
+    }
+    const std::optional<ValuesLine> parts = ValuesLine::parse(expressions + u" at "_s + place);
+    if (!parts || (untilTrue && (parts->expressions.size() > 1 || !parts->condition.isEmpty()))) {
         m_status->setText(tr("Type an expression, and a line such as solver.c:42."));
     } else if (!ranks) {
         report(ranks.error());
     } else {
+        VisitQuery query{parts->expressions.first(), parts->file, parts->line, ranks.value(), untilTrue};
+        query.further = parts->expressions.mid(1);
+        query.condition = parts->condition;
         report(untilTrue ? m_session.pastValues().start(query) : m_session.pastValues().scan(query));
     }
 }
@@ -95,8 +159,10 @@ void PastValuesDock::reload() {
     constexpr qsizetype kMostNotes = 3;
     const PastValues& values = m_session.pastValues().values();
     if (values.query.line != 0 && std::exchange(m_shown, values.query) != values.query) {
-        m_expression->setText(m_shown.expression);
-        m_line->setText(m_shown.file + u':' + QString::number(m_shown.line));
+        const QString expressions = (QStringList{m_shown.expression} + m_shown.further).join(u", ");
+        m_expression->setText(expressions == VisitTable::kNoExpression ? QString() : expressions);
+        m_line->setText(m_shown.file + u':' + QString::number(m_shown.line) +
+                        (m_shown.condition.isEmpty() ? QString() : u" if "_s + m_shown.condition));
         m_ranks->setText(ranksText(m_shown.ranks));
     }
     std::size_t count = 0;
@@ -105,9 +171,10 @@ void PastValuesDock::reload() {
     }
     QStringList lines;
     if (count > 0) {
+        const QString target = m_page->currentIndex() == Plot ? tr("point") : tr("row");
         lines << (values.query.untilTrue
                       ? tr("The first visit of each rank at which it held. Click one to go there.")
-                      : tr("Visits: %1. Click a point to go there.").arg(count));
+                      : tr("Visits: %1. Click a %2 to go there.").arg(count).arg(target));
     } else if (!values.ranks.empty() &&
                std::ranges::all_of(values.ranks, [](const auto& rank) { return bool(rank.summary); })) {
         lines << (values.query.untilTrue ? tr("The condition held at no visit.")
@@ -119,12 +186,14 @@ void PastValuesDock::reload() {
     m_status->setText(lines.join(u'\n'));
     m_export->setEnabled(count > 0);
     m_plot->reload();
+    m_table.reload();
     updateButtons();
 }
 
 void PastValuesDock::updateButtons() {
     m_searching = m_session.pastValues().searching();
-    m_start->setText(m_searching ? tr("Cancel") : tr("Plot"));
+    const QString verb = m_page->currentIndex() == Plot ? tr("Plot") : tr("List");
+    m_start->setText(m_searching ? tr("Cancel") : verb);
     m_when->setEnabled(!m_searching);
     if (const QString progress = m_session.pastValues().scans().progress();
         m_searching && !progress.isEmpty()) {

@@ -1,9 +1,11 @@
 #pragma once
 
 #include "app/views/visit_plot.h"
+#include "app/views/visit_table.h"
 #include "replay/session/api/uses.h"
 
 #include <QCheckBox>
+#include <QComboBox>
 #include <QDockWidget>
 #include <QLabel>
 #include <QLineEdit>
@@ -11,7 +13,7 @@
 
 namespace stopline::app {
 
-/// Plots an expression over the past visits of a line. A click on a point takes its rank there.
+/// Plots or lists expressions at the past visits of a line. A click on a visit takes its rank there.
 class PastValuesDock : public QDockWidget {
   public:
     using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::SearchApi,
@@ -21,7 +23,15 @@ class PastValuesDock : public QDockWidget {
     /// `text` is "EXPRESSION at FILE:LINE". Without an expression, it only fills in the line.
     void plot(const QString& text);
 
+    /// The same as a table. It adds the expression to those that the line already has.
+    void print(const QString& text);
+    /// Of the shown rank at FILE:LINE.
+    void listVisits(const QString& place);
+
   private:
+    enum Page : std::uint8_t { Plot, Table };
+    [[nodiscard]] QWidget* buildPages();
+    void goTo(RankId rank, std::size_t index);
     void start(bool untilTrue);
     void report(const Status& begun);
     void reload();
@@ -37,7 +47,9 @@ class PastValuesDock : public QDockWidget {
     QPushButton* m_start = new QPushButton(this);
     QPushButton* m_when = new QPushButton(tr("Go to the first true"), this);
     QPushButton* m_export = new QPushButton(tr("Export CSV…"), this);
+    QComboBox* m_page = new QComboBox(this);
     VisitPlot* m_plot;
+    VisitTable m_table;
     QLabel* m_status = new QLabel(this);
 };
 

@@ -43,7 +43,8 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
                                   {m_stacks, m_across, new ThreadsDock(session, look, window)}, window),
                    PanelLayout::Tab::Shown);
     source->addPage(m_array);
-    source->addPage(new PastValuesDock(session, window));
+    auto* values = new PastValuesDock(session, window);
+    source->addPage(values);
     connect(look, &Look::elementOriginWanted, this,
             [this, origin](const QString& memory, const QString& name) {
                 origin->trace(memory, name);
@@ -51,8 +52,15 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
             });
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
     auto* block = new BlockDialog(session, look, window);
-    connect(look, &Look::viewWanted, this, [this, block](const QString& name, const QString& text) {
-        name == block->objectName() ? block->search(text) : open(name, text);
+    connect(look, &Look::viewWanted, this, [this, block, values](const QString& name, const QString& text) {
+        if (name == block->objectName()) {
+            block->search(text);
+        } else if (name == u"visits" || name == u"print") {
+            name == u"visits" ? values->listVisits(text) : values->print(text);
+            open(values->objectName());
+        } else {
+            open(name, text);
+        }
     });
 }
 

@@ -1,4 +1,5 @@
 // Tool bars and menus of the window.
+#include "app/source/run_annotator.h"
 #include "app/window/main_window.h"
 
 #include "app/analysis/step_bar.h"
@@ -177,6 +178,12 @@ void MainWindow::buildMenus() {
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
     QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, a.goToLine, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
                                      a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
+    auto* annotator = new RunAnnotator(m_session, m_look, a.commands(), m_source);
+    if (m_memory == Memory::Keep) {
+        annotator->keepSettings();
+    }
+    view->addActions(annotator->actions());
+    view->addSeparator();
     fillPanelsMenu(view->addMenu(tr("&Panels")));
     view->addAction(m_panels->arranging());
     auto* corner = new QToolBar(menuBar());

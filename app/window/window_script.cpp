@@ -2,6 +2,7 @@
 
 #include "app/batch/script_runner.h"
 #include "app/panels/frames/variables_dock.h"
+#include "app/source/run_annotator.h"
 #include "app/source/source_view.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "app/verbs/verbs.h"
@@ -34,6 +35,7 @@ Task<> awaitSettled(Context& c, MainWindow& window) {
     co_await c.sleep(250ms); // variables come after the stack
     co_await c.untilAtMost([&] { return !window.findChild<VariablesDock*>()->reading(); }, 5s);
     co_await c.untilAtMost([&] { return !window.diagramTools()->busy(); }, 60s);
+    co_await c.untilAtMost([&] { return !window.findChild<RunAnnotator*>()->busy(); }, 15s);
     co_return Unit{};
 }
 

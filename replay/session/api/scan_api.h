@@ -7,6 +7,8 @@
 
 namespace stopline::replay {
 
+class RunReader;
+
 /// Scans of the past. They move no rank and are no operation, so other commands stay available. A search
 /// ends them. Destroying a task cancels its scan. SessionEvents::operationChanged() announces progress.
 class ScanApi : public Interface {
@@ -27,6 +29,8 @@ class ScanApi : public Interface {
     virtual Task<OriginChoice> locate(RankId rank, QString expression) = 0;
     /// Empty unless a scan is under way.
     [[nodiscard]] virtual QString progress() const = 0;
+    /// For scans in the background. It must not outlive the session.
+    [[nodiscard]] virtual std::shared_ptr<RunReader> newReader() const = 0;
 };
 
 } // namespace stopline::replay

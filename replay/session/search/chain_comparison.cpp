@@ -1,5 +1,6 @@
 #include "replay/session/search/chain_comparison.h"
 
+#include "gdbmi/agent/protocol/background_protocol.h"
 #include "replay/causes/chains/seek_client.h"
 #include "replay/causes/differences/link_comparison.h"
 #include "replay/job/rank_table.h"
@@ -41,6 +42,10 @@ void ChainComparison::cancel() {
     }
 }
 
+seek::Query ChainComparison::withPriority(const seek::Query& query) const {
+    return m_isInBackground ? seek::inBackground(query) : query;
+}
+
 void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource) {
     cancel();
     const auto ask = [this](parting::Run run, RankId rank, const seek::Query& query) {
@@ -51,9 +56,9 @@ void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource)
                 done();
             };
             if (run == parting::Run::Good) {
-                m_good.ask(rank, query, keep);
+                m_good.ask(rank, withPriority(query), keep);
             } else if (RankProcess* live = m_ranks.live(rank)) {
-                SeekClient::of(*live).ask(query, keep);
+                SeekClient::of(*live).ask(withPriority(query), keep);
             } else {
                 answer->error = "has no process";
                 done();

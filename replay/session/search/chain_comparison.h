@@ -23,6 +23,9 @@ class ChainComparison : public QObject {
     ChainComparison(const RankTable& ranks, GoodChain& good);
     ~ChainComparison() override;
 
+    /// Its queries then give way to all others.
+    void stayInBackground() { m_isInBackground = true; }
+    [[nodiscard]] seek::Query withPriority(const seek::Query& query) const;
     /// For a new chain.
     void begin(const GoodRun& good, const SourceFinder& findSource);
     Future<OriginChain> compare(const OriginChain& bad, const OriginChain& good);
@@ -39,6 +42,7 @@ class ChainComparison : public QObject {
 
     const RankTable& m_ranks;
     GoodChain& m_good;
+    bool m_isInBackground = false;
     std::unique_ptr<parting::LinkComparison> m_links;
     std::unique_ptr<parting::RunPair> m_runs;
     std::shared_ptr<MainThreadCalls> m_calls; ///< of the worker

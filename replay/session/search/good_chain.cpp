@@ -107,6 +107,10 @@ void GoodChain::showTerm(quint64 term) {
     request([this, term] { return m_session->origin.showTerm(term); });
 }
 
+void GoodChain::goTo(const seek::Spot& spot) {
+    request([this, spot] { return m_session->searches.goToSpot(m_rank, spot); });
+}
+
 void GoodChain::request(std::function<Status()> search) {
     m_request = std::move(search);
     m_stage = Stage::Waiting;

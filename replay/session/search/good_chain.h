@@ -24,6 +24,7 @@ class GoodChain : public QObject {
     /// Follows a choice of its own chain.
     void follow(qsizetype choice);
     void showTerm(quint64 term);
+    void goTo(const seek::Spot& spot);
     /// A query between two searches. Another rank than the last one replaces its replay.
     void ask(RankId rank, const seek::Query& query, const std::function<void(const seek::Answer&)>& handler);
     /// The same for a task, which the answer's error ends. It prepares the rank if necessary.

@@ -62,14 +62,8 @@ Status GoodPlaces::prepare(RankId rank, Need need) {
 Task<Destinations> GoodPlaces::search(RankId rank, Need need) {
     const auto endWorker = qScopeGuard([this] { m_paths.cancel(); });
     m_search.setTitle(u"Replaying the good run"_s);
-    Future<Result<OriginChain>> prepared;
     m_good.prepare(m_comparison.options().reference, rank);
-    m_good.whenReady(prepared.handler());
-    const Result<OriginChain> ready = co_await prepared;
-    co_await nextTurn();
-    if (!ready) {
-        co_return failure(u"the good run cannot be replayed: "_s + ready.error().text);
-    }
+    co_await awaitReplay();
     if (need == Need::Place) {
         const seek::Spot own = co_await ownPlace(rank);
         const Result<seek::Spot> found = co_await attempt(counterpartOf(rank, own));
@@ -83,6 +77,17 @@ Task<Destinations> GoodPlaces::search(RankId rank, Need need) {
     co_return Destinations();
 }
 
+Task<> GoodPlaces::awaitReplay() {
+    Future<Result<OriginChain>> prepared;
+    m_good.whenReady(prepared.handler());
+    const Result<OriginChain> ready = co_await prepared;
+    co_await nextTurn();
+    if (!ready) {
+        co_return failure(u"the good run cannot be replayed: "_s + ready.error().text);
+    }
+    co_return Unit{};
+}
+
 Task<seek::Spot> GoodPlaces::ownPlace(RankId rank) {
     const Mark mark = co_await m_search.currentMark(rank);
     const RankView view = m_ranks.current(rank)->view();
@@ -90,7 +95,7 @@ Task<seek::Spot> GoodPlaces::ownPlace(RankId rank) {
         kind == Mark::Kind::Event || kind == Mark::Kind::Inside) {
         co_return seek::Spot{{}, view.place.event.value()};
     }
-    const seek::Query query = queryForSpot(mark);
+    const seek::Query query = m_paths.withPriority(queryForSpot(mark));
     const seek::Answer answer = co_await m_search.require(rank, query);
     co_return answer.spot;
 }
@@ -117,7 +122,7 @@ Task<seek::Spot> GoodPlaces::counterpartOf(RankId rank, seek::Spot own) {
     if (own.pc == 0) {
         co_return own;
     }
-    const seek::Query query = queryForSpot(moment);
+    const seek::Query query = m_paths.withPriority(queryForSpot(moment));
     const seek::Answer answer = co_await m_good.require(recording, rank, query);
     const seek::Spot& theirs = answer.spot;
     if (isPythonSpot(own) &&

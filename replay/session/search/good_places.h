@@ -19,10 +19,15 @@ class GoodPlaces final : public GoodRunApi {
     [[nodiscard]] const seek::Spot& place() const override { return m_place; }
     [[nodiscard]] Target ownStop(RankId rank) const override { return m_search.stopOf(rank); }
 
-  private:
-    Task<Destinations> search(RankId rank, Need need);
+    // The steps of prepare(), for a search that is no operation.
+    [[nodiscard]] GoodChain& chain() { return m_good; }
+    [[nodiscard]] ChainComparison& paths() { return m_paths; }
+    Task<> awaitReplay();
     Task<seek::Spot> ownPlace(RankId rank);
     Task<seek::Spot> counterpartOf(RankId rank, seek::Spot own);
+
+  private:
+    Task<Destinations> search(RankId rank, Need need);
 
     const RankTable& m_ranks;
     SearchOperation& m_search;

@@ -6,10 +6,11 @@
 
 namespace stopline::replay {
 
-PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
+                                 Scans::ReaderFactory readers)
     : m_signals(core.events), m_recording(record.recording), m_search(search),
       m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search),
-      m_scans(core, stops, search) {
+      m_scans(core, stops, search, std::move(readers)) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_scan.cancel();
         m_values = {};

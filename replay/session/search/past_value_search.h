@@ -10,7 +10,8 @@ namespace stopline::replay {
 /// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
 class PastValueSearch final : public QObject, public PastValuesApi {
   public:
-    PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);
+    PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
+                    Scans::ReaderFactory readers);
 
     Status start(const VisitQuery& query) override;
     Status scan(const VisitQuery& query) override;

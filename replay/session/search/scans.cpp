@@ -18,9 +18,9 @@ seek::ScanRange rangeOnHost(seek::ScanRange range, const RankTable& table, RankI
     return range;
 }
 
-Scans::Scans(Core& core, StopSystem& stops, const SearchOperation& search)
+Scans::Scans(Core& core, StopSystem& stops, const SearchOperation& search, ReaderFactory readers)
     : m_events(core.events), m_ranks(core.ranks), m_targets(stops.targets), m_search(search),
-      m_locator(core.ranks, search, stops.inspector) {}
+      m_locator(core.ranks, search, stops.inspector), m_readers(std::move(readers)) {}
 
 seek::ScanRange Scans::wholePast(RankId rank, const QVector<RankId>& ranks) const {
     return rangeOnHost({}, m_ranks, rank, ranks);

@@ -8,12 +8,15 @@ namespace stopline::replay {
 
 class Scans final : public ScanApi {
   public:
-    Scans(Core& core, StopSystem& stops, const SearchOperation& search);
+    using ReaderFactory = std::function<std::shared_ptr<RunReader>()>;
+
+    Scans(Core& core, StopSystem& stops, const SearchOperation& search, ReaderFactory readers);
 
     [[nodiscard]] seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const override;
     Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) override;
     Task<OriginChoice> locate(RankId rank, QString expression) override;
     [[nodiscard]] QString progress() const override { return m_progress; }
+    [[nodiscard]] std::shared_ptr<RunReader> newReader() const override { return m_readers(); }
 
     /// Runs work that asks the seekers, as the one scan that is under way.
     Task<> supervise(Task<> work);
@@ -28,6 +31,7 @@ class Scans final : public ScanApi {
     RankTargets& m_targets;
     const SearchOperation& m_search;
     ValueLocator m_locator;
+    ReaderFactory m_readers;
     QString m_progress;
 };
 

@@ -1,0 +1,264 @@
+#include "app/source/run_annotator.h"
+
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/look.h"
+#include "replay/session/api/past_values_api.h"
+#include "replay/session/api/scan_api.h"
+
+#include <QBoxLayout>
+#include <QLabel>
+#include <QSettings>
+#include <QTextDocument>
+#include <QToolButton>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+constexpr std::chrono::milliseconds kRestAfterStop(80); // a held key starts no scan
+constexpr std::chrono::seconds kTimeForCall(10);
+constexpr std::chrono::seconds kTimeForRun(60);
+
+} // namespace
+
+RunAnnotator::RunAnnotator(Access session, Look* look, CommandLauncher* commands, SourceView* view)
+    : QObject(look), m_session(session), m_look(look), m_commands(commands), m_view(view),
+      m_enabled(new QAction(tr("Show the run in the source"), this)),
+      m_counts(new QAction(tr("Show counts of lines"), this)),
+      m_reader(session.pastValues().scans().newReader()) {
+    m_enabled->setObjectName(u"showRun"_s);
+    m_counts->setObjectName(u"showCounts"_s);
+    m_counts->setIconText(tr("Counts"));
+    m_counts->setToolTip(tr("Show how often each line has run, and where the ranks differ"));
+    for (QAction* action : actions()) {
+        action->setCheckable(true);
+        action->setChecked(action == m_enabled);
+        connect(action, &QAction::toggled, this, &RunAnnotator::restart);
+    }
+    connect(m_enabled, &QAction::toggled, m_counts, &QAction::setEnabled);
+    m_due.setSingleShot(true);
+    m_due.setInterval(kRestAfterStop);
+    m_due.callOnTimeout(this, &RunAnnotator::advance);
+    m_budget.setSingleShot(true);
+    m_budget.callOnTimeout(this, [this] {
+        m_tasks.cancel();
+        finish(*m_missing.begin(),
+               failure(tr("the replay takes more than %1 s; the verbs `walk` and `counts` have no such limit")
+                           .arg(m_budget.interval() / 1000)));
+    });
+    buildCorner();
+    connectSession();
+}
+
+void RunAnnotator::buildCorner() {
+    auto* corner = new QWidget(m_view);
+    m_status = new QLabel(corner);
+    m_status->setObjectName(u"runRemarks"_s);
+    m_status->setForegroundRole(QPalette::PlaceholderText);
+    auto* button = new QToolButton(corner);
+    button->setDefaultAction(m_counts);
+    button->setAutoRaise(true);
+    auto* row = new QHBoxLayout(corner);
+    row->setContentsMargins({});
+    row->addWidget(m_status);
+    row->addWidget(button);
+    m_view->setCorner(corner);
+}
+
+void RunAnnotator::connectSession() {
+    const SessionEvents* events = m_session.events();
+    for (const auto signal : {&Look::frameChanged, &Look::readingStarted, &Look::valueEdited}) {
+        connect(m_look, signal, this, &RunAnnotator::restart);
+    }
+    connect(m_view, &SourceView::frontChanged, this, &RunAnnotator::restart);
+    const auto renew = [this] { // it ends the replay of the good run
+        restart();
+        m_reader = m_session.pastValues().scans().newReader();
+    };
+    connect(events, &SessionEvents::timelineReplaced, this, renew);
+    connect(m_enabled, &QAction::toggled, this, renew);
+    connect(events, &SessionEvents::jobEnded, this, &RunAnnotator::restart);
+    connect(events, &SessionEvents::comparisonChanged, this, &RunAnnotator::restart);
+    for (const auto signal : {&SessionEvents::operationChanged, &SessionEvents::verbsChanged}) {
+        connect(events, signal, this, [this] {
+            if (!m_missing.empty() && (!busy() || !canRead())) {
+                interrupt();
+            }
+        });
+    }
+    connect(m_commands, &CommandLauncher::replied, this, [this](const QString& verb, const Reply& reply) {
+        if (verb == u"why" && m_whyLine != 0 && m_editor) {
+            m_editor->setRemark(m_whyLine, reply.error ? reply.error->text : reply.text.join(u'\n'));
+        }
+    });
+}
+
+void RunAnnotator::keepSettings() {
+    for (QAction* action : actions()) {
+        const QString key = u"source/"_s + action->objectName();
+        action->setChecked(QSettings().value(key, action->isChecked()).toBool());
+        connect(action, &QAction::toggled, this, [key](bool on) { QSettings().setValue(key, on); });
+    }
+}
+
+void RunAnnotator::restart() {
+    if (m_editor) {
+        RunOverlay::of(*m_editor).setNotes({});
+        RunOverlay::of(*m_editor).setVisits({}, m_look->rank());
+        if (m_whyLine != 0) {
+            m_editor->setRemark(0, {});
+        }
+    }
+    m_editor = m_view->currentEditor();
+    m_iterations.clear();
+    m_remarks.clear();
+    m_missing.clear();
+    m_hasCall = false;
+    m_whyLine = 0;
+    if (m_editor) {
+        RunOverlay& overlay = RunOverlay::of(*m_editor);
+        overlay.showMargin(m_enabled->isChecked() && m_counts->isChecked());
+        connect(&overlay, &RunOverlay::iterationChosen, this, &RunAnnotator::chooseIteration,
+                Qt::UniqueConnection);
+        connect(&overlay, &RunOverlay::countClicked, this, &RunAnnotator::openCount, Qt::UniqueConnection);
+        if (m_enabled->isChecked()) {
+            m_missing = {Part::Recent, Part::Call, Part::Counts, Part::GoodRun};
+        }
+    }
+    interrupt();
+}
+
+void RunAnnotator::interrupt() {
+    m_tasks.cancel();
+    m_budget.stop();
+    m_due.start();
+    showRemarks();
+}
+
+bool RunAnnotator::canRead() const {
+    const RankPhase phase = m_session.ranks().rank(m_look->rank()).phase;
+    return m_editor && (phase == RankPhase::Stopped || phase == RankPhase::Exited) && !m_look->stale() &&
+           m_session.control().operation().isEmpty() && m_session.pastValues().scans().progress().isEmpty() &&
+           m_session.searches().whyNotSearch().isEmpty() && m_session.searches().hasSeeker(m_look->rank());
+}
+
+bool RunAnnotator::showsFrame() const {
+    const mi::Frame frame = m_look->frames().value(m_look->frame());
+    return frame.line > 0 &&
+           sameSourceFile(frame.fullName.isEmpty() ? frame.file : frame.fullName, m_editor->debugPath());
+}
+
+void RunAnnotator::advance() {
+    if (!m_missing.empty() && canRead()) {
+        const Part part = *m_missing.begin();
+        m_budget.start(part <= Part::Call ? kTimeForCall : kTimeForRun);
+        m_tasks.start(read(part), [this, part](const Status& status) { finish(part, status); });
+        showRemarks();
+    }
+}
+
+Task<> RunAnnotator::readCall(bool onlyRecent) {
+    const CallQuestion question{m_look->rank(), m_look->frames().first(m_look->frame() + 1), m_editor->text(),
+                                m_iterations, onlyRecent};
+    const CallNotes notes = co_await m_reader->readCall(question);
+    RunOverlay::of(*m_editor).setNotes(notes);
+    m_hasCall = !notes.isPartial;
+    Remark& remark = m_remarks[Part::Recent] = {tr("Note on the values"), notes.doubts};
+    if (notes.isBlurred) {
+        remark.details << tr("the code is optimised, so iterations and values in registers are missing; a "
+                             "debug build gives them all");
+    }
+    co_return Unit{};
+}
+
+Task<> RunAnnotator::read(Part part) {
+    if (part <= Part::Call && !m_hasCall && showsFrame()) {
+        co_await readCall(part == Part::Recent);
+    } else if (part == Part::Counts && m_counts->isChecked()) {
+        co_await readCounts();
+    } else if (part == Part::GoodRun && m_hasCall && m_reader->hasGoodRun()) {
+        const CallNotes notes = co_await m_reader->compareCall();
+        RunOverlay::of(*m_editor).setNotes(notes);
+        m_remarks[part] = {tr("Compared with the good run"),
+                           {tr("a value that differs in the good run is followed by the good one")}};
+    }
+    co_return Unit{};
+}
+
+Task<> RunAnnotator::readCounts() {
+    constexpr int kMostRanks = 16;
+    const int all = m_session.ranks().rankCount();
+    QVector<RankId> ranks;
+    for (int i = 0; i < std::min(all, kMostRanks); ++i) {
+        ranks << RankId((m_look->rank().value() + i) % all);
+    }
+    Task<FileVisits> counting = m_reader->countLines(m_editor->debugPath(), m_editor->text(), ranks);
+    FileVisits visits = co_await counting;
+    if (all > kMostRanks) {
+        visits.doubts << tr("only %1 ranks are compared; the verb `counts` takes all").arg(kMostRanks);
+    }
+    m_remarks[Part::Counts] = {tr("Note on the counts"), visits.doubts};
+    RunOverlay::of(*m_editor).setVisits(std::move(visits), ranks.first());
+    co_return Unit{};
+}
+
+void RunAnnotator::finish(Part part, const Status& status) {
+    m_budget.stop();
+    m_due.start();
+    if (status || status.error().code != ErrorCode::Cancelled) {
+        m_missing.erase(part);
+        if (!status && part == Part::Recent) {
+            m_missing.erase(Part::Call);
+        }
+        if (!status) {
+            const QStringList headlines{tr("No values"), tr("Only the latest values"), tr("No counts"),
+                                        tr("No values of the good run")};
+            m_remarks[part] = {headlines.at(int(part)), {status.error().text}};
+        }
+    }
+    showRemarks();
+}
+
+void RunAnnotator::showRemarks() {
+    QStringList headlines;
+    QStringList details;
+    for (const auto& [part, remark] : m_remarks) {
+        if (!remark.details.isEmpty()) {
+            headlines << remark.headline;
+            details << remark.details;
+        }
+    }
+    m_status->setText(m_budget.isActive() ? tr("Replaying…") : headlines.join(u" · "));
+    m_status->setToolTip(
+        details.isEmpty() ? QString() : Qt::convertFromPlainText(details.join(u'\n'), Qt::WhiteSpaceNormal));
+}
+
+void RunAnnotator::chooseIteration(int line, quint64 iteration) {
+    m_iterations[line] = iteration;
+    if (m_hasCall) {
+        m_missing.insert({Part::Call, Part::GoodRun});
+    } else if (!m_missing.contains(Part::Call)) {
+        m_missing.insert(Part::Recent);
+    }
+    m_remarks.erase(Part::GoodRun);
+    m_hasCall = false;
+    interrupt();
+}
+
+void RunAnnotator::openCount(int line, bool hasRun) {
+    const QString place = m_editor->debugPath() + u':' + QString::number(line);
+    if (hasRun) {
+        emit m_look->viewWanted(u"visits"_s, place);
+        return;
+    }
+    m_whyLine = m_whyLine == line ? 0 : line;
+    m_editor->setRemark(m_whyLine, tr("Replaying…"));
+    if (m_whyLine != 0) {
+        m_commands->start(u"why"_s, {place, u"rank"_s, QString::number(m_look->rank().value())});
+    }
+}
+
+} // namespace stopline::app

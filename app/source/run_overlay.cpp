@@ -1,0 +1,284 @@
+#include "app/source/run_overlay.h"
+
+#include "app/source/source_editor.h"
+#include "app/widgets/short_numbers.h"
+#include "app/widgets/theme.h"
+#include "replay/history/describe/words.h"
+
+#include <QBoxLayout>
+#include <QMouseEvent>
+#include <QPainter>
+#include <QSlider>
+#include <QSpinBox>
+#include <QTextDocument>
+#include <QToolTip>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+using PieceKind = RunOverlay::Piece::Kind;
+
+std::map<quint64, QVector<int>> ranksByCount(const FileVisits::Line& line) {
+    std::map<quint64, QVector<int>> groups;
+    for (const auto& [rank, count] : line.counts) {
+        groups[count] << rank.value();
+    }
+    return groups;
+}
+
+QString marginText(const FileVisits::Line& line, RankId rank) {
+    quint64 count = line.counts.at(rank);
+    qsizetype thousands = 0;
+    for (; count >= 10'000; count /= 1000) {
+        ++thousands;
+    }
+    return (ranksByCount(line).size() > 1 ? u"◆"_s : QString()) + (line.isBlurred ? u"~"_s : QString()) +
+           QString::number(count) + u" kMGTPE"_s.mid(thousands, 1).trimmed();
+}
+
+QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
+    constexpr qsizetype kLongestValue = 44;
+    constexpr qsizetype kLongestName = 12;
+    constexpr qsizetype kLongestNumber = 24;
+    const auto cut = [](const QString& text) {
+        const QString flat = text.simplified();
+        return flat.size() > kLongestValue ? flat.left(kLongestValue - 1) + u'…' : flat;
+    };
+    QVector<RunOverlay::Piece> pieces;
+    if (note.iterations > 1) {
+        const QString count = QString::number(note.iterations);
+        pieces = {{PieceKind::Earlier, u"◀"_s},
+                  {PieceKind::Iteration,
+                   RunOverlay::tr("%1 of %2").arg(note.iteration, int(count.size())).arg(count)},
+                  {PieceKind::Later, u"▶"_s}};
+    }
+    QVector<NotedValue> values = note.values; // an array must not push out the numbers
+    std::ranges::stable_partition(values,
+                                  [](const NotedValue& one) { return one.text.size() <= kLongestNumber; });
+    for (const NotedValue& value : std::as_const(values)) {
+        const bool needsAllDigits = withShortNumbers(value.text) == withShortNumbers(value.good);
+        const auto shown = [&](const QString& text) {
+            return cut(needsAllDigits ? text : withShortNumbers(text));
+        };
+        if (value.role == NotedValue::Role::Operand) {
+            pieces.append({PieceKind::Operand, value.name + u": "_s + shown(value.text)});
+        } else {
+            // The line itself names its only target.
+            const bool isNamed = value.name.size() <= kLongestName || note.values.size() > 1 ||
+                                 value.role == NotedValue::Role::Argument;
+            pieces.append(
+                {PieceKind::Value, (isNamed ? value.name + u" = "_s : u"= "_s) + shown(value.text)});
+        }
+        if (!value.good.isEmpty()) {
+            pieces.append({PieceKind::Good, RunOverlay::tr("good: %1").arg(shown(value.good))});
+        }
+    }
+    return pieces;
+}
+
+} // namespace
+
+RunOverlay& RunOverlay::of(SourceEditor& editor) {
+    auto* overlay = editor.findChild<RunOverlay*>();
+    return overlay != nullptr ? *overlay : *new RunOverlay(editor);
+}
+
+RunOverlay::RunOverlay(SourceEditor& editor) : QWidget(editor.viewport()), m_editor(editor) {
+    setAttribute(Qt::WA_TransparentForMouseEvents);
+    QFont small = fixedFont();
+    small.setPointSizeF(QFontInfo(small).pointSizeF() * 0.9);
+    setFont(small);
+    resize(parentWidget()->size());
+    parentWidget()->installEventFilter(this);
+    show();
+}
+
+void RunOverlay::setNotes(CallNotes notes) {
+    m_notes = std::move(notes);
+    update();
+}
+
+void RunOverlay::setVisits(FileVisits visits, RankId shown) {
+    m_visits = std::move(visits);
+    m_rank = shown;
+    update();
+}
+
+void RunOverlay::showMargin(bool on) {
+    m_editor.setCountMargin(on ? fontMetrics().horizontalAdvance(u"◆~9999k "_s) : 0);
+}
+
+bool RunOverlay::isDimmed(int line) const {
+    if (const auto note = m_notes.lines.find(line); note != m_notes.lines.end()) {
+        return note->second.isSkipped;
+    }
+    const auto visits = m_visits.lines.find(line);
+    return visits != m_visits.lines.end() && !visits->second.isBlurred &&
+           visits->second.counts.at(m_rank) == 0;
+}
+
+QVector<RunOverlay::Piece> RunOverlay::piecesOf(int line) const {
+    const QRect text = m_editor.textArea(line);
+    const int space = fontMetrics().horizontalAdvance(u' ');
+    QVector<Piece> pieces;
+    if (const auto note = m_notes.lines.find(line); note != m_notes.lines.end()) {
+        pieces = piecesOfNote(note->second);
+    }
+    // After a line that fills the window, a stub remains to point at.
+    int left = std::min(text.right() + 2 * space, width() - 3 * space);
+    for (Piece& piece : pieces) {
+        piece.area = {left, text.top(), fontMetrics().horizontalAdvance(piece.text) + space, text.height()};
+        left += piece.area.width() + (piece.kind < PieceKind::Later ? 0 : space / 2);
+    }
+    if (const auto visits = m_visits.lines.find(line); visits != m_visits.lines.end()) {
+        pieces.prepend({PieceKind::Count, marginText(visits->second, m_rank), m_editor.countArea(line)});
+    }
+    return pieces;
+}
+
+void RunOverlay::paintPiece(QPainter& painter, int line, const Piece& piece) const {
+    const QPalette& colours = m_editor.palette();
+    const bool dark = isDark(colours);
+    if (piece.kind == PieceKind::Count) {
+        const auto groups = ranksByCount(m_visits.lines.at(line));
+        const bool isOnSomeRanks = groups.size() > 1 && groups.contains(0);
+        painter.setPen(accent(isOnSomeRanks ? Accent::Orange : Accent::Blue, dark));
+        painter.drawText(piece.area.adjusted(0, 0, -4, 0), Qt::AlignRight | Qt::AlignVCenter, piece.text);
+        return;
+    }
+    QColor colour = colours.color(QPalette::Text);
+    if (piece.kind == PieceKind::Value) {
+        colour = accent(Accent::Blue, dark);
+    } else if (piece.kind == PieceKind::Good) {
+        colour = accent(Accent::Green, dark);
+    }
+    const QRect area =
+        piece.area.adjusted(0, 1, 0, 0) & QRect(0, piece.area.top(), width(), piece.area.height());
+    painter.setPen(colour);
+    colour.setAlpha(22);
+    painter.fillRect(area, colours.base());
+    painter.fillRect(area, colour);
+    // A number without its last digits or its exponent would mislead.
+    painter.drawText(area, Qt::AlignCenter, area.width() < piece.area.width() ? u"…"_s : piece.text);
+}
+
+void RunOverlay::paintEvent(QPaintEvent* /*event*/) {
+    QPainter painter(this);
+    QColor veil = m_editor.palette().color(QPalette::Base);
+    veil.setAlpha(150);
+    const int last = m_editor.lineAtHeight(height());
+    for (int line = m_editor.lineAtHeight(0); line <= last; ++line) {
+        if (isDimmed(line) && !m_editor.isMarked(line)) {
+            painter.fillRect(m_editor.textArea(line), veil);
+        }
+        for (const Piece& piece : piecesOf(line)) {
+            paintPiece(painter, line, piece);
+        }
+    }
+}
+
+std::optional<RunOverlay::Piece> RunOverlay::pieceAt(const QPoint& point) const {
+    for (const Piece& piece : piecesOf(m_editor.lineAtHeight(point.y()))) {
+        if (piece.area.contains(point)) {
+            return piece;
+        }
+    }
+    return std::nullopt;
+}
+
+QString RunOverlay::tipOf(int line, Piece::Kind kind) const {
+    QStringList rows;
+    if (kind == PieceKind::Count) {
+        const FileVisits::Line& visits = m_visits.lines.at(line);
+        for (const auto& [count, ranks] : ranksByCount(visits)) {
+            rows << tr("%1 on rank %2").arg(count).arg(rankSetText(ranks));
+        }
+        rows << (visits.counts.at(m_rank) != 0 ? tr("Click to list the visits")
+                                               : tr("Click to see why it did not run"));
+        return rows.join(u'\n');
+    }
+    if (kind <= PieceKind::Later) {
+        rows << tr("The iteration whose values are shown. Choosing one moves no rank.");
+    }
+    for (const NotedValue& value : m_notes.lines.at(line).values) {
+        rows << value.name + u" = "_s + value.text +
+                    (value.good.isEmpty() ? QString() : tr(" (good run: %1)").arg(value.good));
+    }
+    return rows.join(u'\n');
+}
+
+void RunOverlay::choose(int line, quint64 iteration) {
+    const auto loop = m_notes.lines.find(line);
+    if (loop == m_notes.lines.end() || iteration < 1 || iteration > loop->second.iterations) {
+        return;
+    }
+    loop->second.iteration = iteration;
+    for (auto later = loop; later != m_notes.lines.end(); ++later) {
+        later->second.values.clear(); // they must not pass for those of the new iteration
+        later->second.isSkipped = false;
+    }
+    update();
+    emit iterationChosen(line, iteration);
+}
+
+void RunOverlay::openChooser(int line, const QPoint& corner) {
+    const LineNote& note = m_notes.lines.at(line);
+    const auto bounded = [](quint64 number) { return int(std::min<quint64>(number, INT_MAX)); };
+    auto* popup = new QFrame(&m_editor, Qt::Popup);
+    popup->setAttribute(Qt::WA_DeleteOnClose);
+    popup->setFrameShape(QFrame::StyledPanel);
+    auto* slider = new QSlider(Qt::Horizontal, popup);
+    auto* number = new QSpinBox(popup);
+    slider->setMinimumWidth(fontMetrics().height() * 16);
+    slider->setRange(1, bounded(note.iterations));
+    number->setRange(1, slider->maximum());
+    connect(slider, &QSlider::valueChanged, number, &QSpinBox::setValue);
+    connect(number, &QSpinBox::valueChanged, slider, &QSlider::setValue);
+    slider->setValue(bounded(note.iteration));
+    connect(slider, &QSlider::valueChanged, this, [this, line](int value) { choose(line, quint64(value)); });
+    auto* row = new QHBoxLayout(popup);
+    row->setContentsMargins(6, 2, 2, 2);
+    row->addWidget(slider);
+    row->addWidget(number);
+    popup->move(corner - QPoint(0, popup->sizeHint().height())); // the loop's values stay in sight
+    popup->show();
+    number->setFocus();
+}
+
+bool RunOverlay::click(int line, const Piece& piece) {
+    if (piece.kind == PieceKind::Count) {
+        emit countClicked(line, m_visits.lines.at(line).counts.at(m_rank) != 0);
+    } else if (piece.kind == PieceKind::Earlier) {
+        choose(line, m_notes.lines.at(line).iteration - 1);
+    } else if (piece.kind == PieceKind::Later) {
+        choose(line, m_notes.lines.at(line).iteration + 1);
+    } else if (piece.kind == PieceKind::Iteration) {
+        openChooser(line, mapToGlobal(piece.area.topLeft()));
+    }
+    return piece.kind <= PieceKind::Later;
+}
+
+bool RunOverlay::eventFilter(QObject* /*watched*/, QEvent* event) {
+    if (event->type() == QEvent::Resize) {
+        resize(parentWidget()->size());
+    } else if (event->type() == QEvent::MouseButtonPress || event->type() == QEvent::MouseButtonDblClick) {
+        const auto* press = static_cast<QMouseEvent*>(event);
+        const auto piece = pieceAt(press->pos());
+        return piece && press->button() == Qt::LeftButton &&
+               click(m_editor.lineAtHeight(press->pos().y()), *piece);
+    } else if (event->type() == QEvent::ToolTip) {
+        const auto* help = static_cast<QHelpEvent*>(event);
+        if (const auto piece = pieceAt(help->pos())) {
+            const QString tip = tipOf(m_editor.lineAtHeight(help->y()), piece->kind);
+            QToolTip::showText(help->globalPos(), Qt::convertFromPlainText(tip), parentWidget(), piece->area);
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,60 @@
+#include "app/views/visit_table.h"
+
+#include "app/widgets/short_numbers.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/inspect/visit_values.h"
+
+#include <QTextDocument>
+
+namespace stopline::app {
+
+using namespace replay;
+
+void VisitTable::reload() {
+    QStringList titles{tr("Rank"), tr("Visit"), tr("After event")};
+    if (m_values.query.expression != kNoExpression) {
+        titles << m_values.query.expression << m_values.query.further;
+    }
+    int rows = 0;
+    for (const RankVisits& rank : m_values.ranks) {
+        rows += int(rank.visits.size());
+    }
+    if (rows != m_rows || titles != m_titles) {
+        beginResetModel();
+        m_rows = rows;
+        m_titles = titles;
+        endResetModel();
+    } else if (rows > 0) { // the view keeps its selection and place
+        emit dataChanged(index(0, 0), index(rows - 1, int(titles.size()) - 1));
+    }
+}
+
+std::pair<const RankVisits*, std::size_t> VisitTable::visitAt(int row) const {
+    auto rest = std::size_t(row);
+    for (const RankVisits& rank : m_values.ranks) {
+        if (rest < rank.visits.size()) {
+            return {&rank, rest};
+        }
+        rest -= rank.visits.size();
+    }
+    return {};
+}
+
+QVariant VisitTable::data(const QModelIndex& index, int role) const {
+    const auto [rank, number] = visitAt(index.row());
+    if (rank == nullptr || (role != Qt::DisplayRole && role != Qt::ToolTipRole)) {
+        return {};
+    }
+    const seek::Visit& visit = rank->visits[number];
+    QStringList cells{rankText(rank->rank), QString::number(visit.number), QString::number(visit.event),
+                      visitValueText(visit.value)};
+    std::ranges::transform(visit.further, std::back_inserter(cells), visitValueText);
+    const QString text = cells.value(index.column());
+    return role == Qt::DisplayRole ? withShortNumbers(text) : Qt::convertFromPlainText(text);
+}
+
+QVariant VisitTable::headerData(int section, Qt::Orientation orientation, int role) const {
+    return role == Qt::DisplayRole && orientation == Qt::Horizontal ? m_titles.value(section) : QVariant();
+}
+
+} // namespace stopline::app

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/session/api/past_values_api.h"
+
+#include <QAbstractTableModel>
+
+namespace stopline::app {
+
+/// The visits of a line, rank after rank, with a column for each expression.
+class VisitTable : public QAbstractTableModel {
+  public:
+    /// The expression of a query that only lists the visits. It gets no column.
+    static constexpr QStringView kNoExpression = u"(0)";
+
+    /// It keeps the reference. Call reload() when the values change.
+    explicit VisitTable(const replay::PastValues& values) : m_values(values) {}
+    void reload();
+    /// The rank is null if the values have lost the row.
+    [[nodiscard]] std::pair<const replay::RankVisits*, std::size_t> visitAt(int row) const;
+
+    [[nodiscard]] int rowCount(const QModelIndex& /*parent*/) const override { return m_rows; }
+    [[nodiscard]] int columnCount(const QModelIndex& /*parent*/) const override {
+        return int(m_titles.size());
+    }
+    [[nodiscard]] QVariant data(const QModelIndex& index, int role) const override;
+    [[nodiscard]] QVariant headerData(int section, Qt::Orientation orientation, int role) const override;
+
+  private:
+    const replay::PastValues& m_values;
+    int m_rows = 0;
+    QStringList m_titles;
+};
+
+} // namespace stopline::app

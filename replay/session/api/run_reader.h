@@ -1,0 +1,69 @@
+#pragma once
+
+#include "replay/job/task.h"
+#include "replay/session/api/session_types.h"
+
+#include <map>
+#include <memory>
+
+namespace stopline::replay {
+
+struct Implementations;
+
+struct CallQuestion {
+    RankId rank{0};
+    QVector<mi::Frame> frames;              ///< from the innermost one to that of the call
+    QString source;                         ///< the text of its file
+    std::map<int, quint64> iterations = {}; ///< by the first line of a loop; by default the latest one
+    bool onlyRecent = false;                ///< a long call may be read only since the last few MPI calls
+};
+
+struct NotedValue {
+    enum class Role : std::uint8_t { Assigned, Argument, Operand };
+    QString name;
+    QString text;
+    Role role = Role::Assigned;
+    QString good = {}; ///< if the good run has another value
+};
+
+struct LineNote {
+    QVector<NotedValue> values;
+    bool isSkipped = false;
+    quint64 iteration = 0; ///< of the loop that begins here, from 1
+    quint64 iterations = 0;
+};
+
+struct CallNotes {
+    std::map<int, LineNote> lines;
+    QStringList doubts;
+    bool isBlurred = false; ///< by optimisation
+    bool isPartial = false; ///< only recent lines were read
+};
+
+struct FileVisits {
+    struct Line {
+        std::map<RankId, quint64> counts; ///< of each rank that has answered
+        bool isBlurred = false;
+    };
+    std::map<int, Line> lines; ///< those with code
+    QStringList doubts;
+};
+
+/// Reads the past for one view, with one task at a time. It moves no rank, and never re-executes the job. A
+/// task gives way to any other query of a rank, and then fails with ErrorCode::Cancelled.
+class RunReader {
+  public:
+    virtual ~RunReader() = default;
+
+    /// What a call has done up to the rank's shown place.
+    virtual Task<CallNotes> readCall(CallQuestion question) = 0;
+    [[nodiscard]] virtual bool hasGoodRun() const = 0;
+    /// The last result of readCall(), with the values of the good run.
+    virtual Task<CallNotes> compareCall() = 0;
+    /// Up to the present. The first rank must answer.
+    virtual Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks) = 0;
+    /// A session in which the rank of the good run stands at the corresponding place.
+    virtual Task<std::shared_ptr<const Implementations>> visitGoodRun(RankId rank) = 0;
+};
+
+} // namespace stopline::replay
