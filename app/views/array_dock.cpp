@@ -62,6 +62,7 @@ ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
     connect(m_page, &QComboBox::currentIndexChanged, this, [this, wasWhole = false]() mutable {
         if (std::exchange(wasWhole, showsWhole()) != showsWhole()) {
             m_whole->setVisible(showsWhole());
+            m_compared->setVisible(showsWhole());
             m_rankEntry->setPlaceholderText(showsWhole() ? tr("all") : tr("shown rank"));
             setSlice(m_entry->text(), m_rankEntry->text());
         }
@@ -98,9 +99,11 @@ void ArrayDock::buildContent(QWidget* pages) {
     choice->addWidget(m_page, 1);
     choice->addWidget(m_button);
     form->addRow(choice);
+    form->addRow(m_compared);
     form->addRow(m_whole);
     form->addRow(m_status);
     m_whole->hide();
+    m_compared->hide();
     m_status->setAlignment(Qt::AlignTop);
     auto* row = new QHBoxLayout;
     row->addWidget(pages, 1);
@@ -123,14 +126,31 @@ void ArrayDock::setStatus(const QString& text) {
 }
 
 void ArrayDock::connectWholePage() {
+    m_compared->setObjectName(u"arrayCompared"_s);
+    m_compared->addItems(
+        {tr("Values"), tr("Change since the last shown step"), tr("This run minus the good run")});
+    connect(m_compared, &QComboBox::currentIndexChanged, this, [this] {
+        m_whole->setArray(nullptr);
+        invalidate();
+    });
+    connect(m_session.events(), &SessionEvents::historyChanged, this, [this] { m_baseline.noteMove(); });
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, [this] {
+        m_tasks.cancel();
+        m_baseline.forget();
+    });
     connect(m_whole, &WholeArrayView::requestChanged, this,
             [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
     connect(m_whole, &WholeArrayView::described, this, [this](const QString& text) {
         const QStringList notes = m_reader ? m_reader->problems() + m_reader->doubts() : QStringList();
-        setStatus((notes.mid(0, 1) + QStringList{text}).join(u'\n'));
+        setStatus((notes.mid(0, 1) + QStringList{text}).join(u'\n') + m_ghostNote);
     });
-    connect(m_whole->picture(), &ArrayPicture::cellClicked, this,
-            [this](const ArrayCell& cell) { trace(*cell.block->data, cell.element()); });
+    connect(m_whole->picture(), &ArrayPicture::cellClicked, this, [this](const ArrayCell& cell) {
+        // A difference has no addresses.
+        const auto own = std::ranges::find(m_arrays, cell.block->data->rank(), &ArrayData::rank);
+        if (own != m_arrays.end() && cell.element() < (*own)->count()) {
+            trace(**own, cell.element());
+        }
+    });
 }
 
 void ArrayDock::showWhole(QString text, const QString& ranks) {
@@ -166,6 +186,7 @@ void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
 }
 
 void ArrayDock::reload() {
+    m_tasks.cancel();
     m_reader.reset();
     const bool message = m_expression.startsWith(u"payload ");
     m_table->setContextMenuPolicy(message ? Qt::NoContextMenu
@@ -258,13 +279,38 @@ void ArrayDock::noteScopes() {
 
 void ArrayDock::assemble(const QVector<RankId>& ranks, const QString& function) {
     awaitAnswer();
+    m_baseline.note(m_arrays, m_expression, function);
+    const auto finish = [this](const Status& status) {
+        answered();
+        if (!status) {
+            m_whole->setArray(nullptr);
+            m_status->setText(status.error().text);
+        }
+    };
     assembleArray(m_session, m_arrays, ranks, function, m_whole->request(),
-                  whenCurrent([this](const Result<WholeArrayPtr>& whole) {
-                      m_whole->setArray(whole ? whole.value() : nullptr, m_selected);
-                      if (!whole) {
-                          m_status->setText(whole.error().text);
-                      }
+                  ifCurrent([this, finish](const Result<WholeArrayPtr>& whole) {
+                      whole ? m_tasks.start(showPicture(whole.value()), finish) : finish(whole.error());
                   }));
+}
+
+Task<> ArrayDock::showPicture(WholeArrayPtr whole) {
+    const auto kind = ArrayBaseline::Kind(m_compared->currentIndex());
+    if (kind == ArrayBaseline::Kind::GoodRun) {
+        m_whole->setArray(nullptr);
+        m_status->setText(tr("Replaying the good run…"));
+    }
+    const Result<WholeArrayPtr> shown = co_await attempt(m_baseline.subtractFrom(whole, kind));
+    if (!shown) {
+        co_return failure(tr("No comparison: %1.").arg(shown.error().text));
+    }
+    StaleGhosts stale = co_await findStaleGhosts(whole);
+    m_ghostNote = stale.count == 0 ? QString()
+                                   : tr("\nGhost cells that differ from their owners (□): %1. %2.")
+                                         .arg(stale.count)
+                                         .arg(stale.first);
+    m_whole->picture()->setStaleGhosts(std::move(stale.points));
+    m_whole->setArray(shown.value(), m_selected);
+    co_return Unit{};
 }
 
 void ArrayDock::readMessage(const QString& words) {

@@ -1,9 +1,11 @@
 #pragma once
 
+#include "app/views/array_baseline.h"
 #include "app/views/array_plot.h"
 #include "app/views/array_table.h"
 #include "app/views/following_dock.h"
 #include "app/views/whole_array_view.h"
+#include "replay/job/task_group.h"
 #include "replay/session/api/uses.h"
 #include "replay/session/inspect/array_reader.h"
 
@@ -24,7 +26,7 @@ class ArrayDock : public FollowingDock {
   public:
     using Access = replay::Uses<replay::OriginApi, replay::RankApi, replay::RankGroups, replay::ControlApi,
                                 replay::BreakpointApi, replay::InspectorApi, replay::RecordingApi,
-                                replay::SearchApi, replay::FindingApi>;
+                                replay::SearchApi, replay::FindingApi, replay::PastValuesApi>;
 
     ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
@@ -44,6 +46,7 @@ class ArrayDock : public FollowingDock {
     void read(const QVector<RankId>& ranks, const QString& function);
     void noteScopes();
     void assemble(const QVector<RankId>& ranks, const QString& function);
+    Task<> showPicture(replay::WholeArrayPtr whole);
     void trace(const replay::ArrayData& array, qint64 element);
     void findLength(const replay::BarePointer& bare);
     void cancelOrExport();
@@ -74,6 +77,10 @@ class ArrayDock : public FollowingDock {
     WholeArrayView* m_whole = new WholeArrayView(this);
     QLabel* m_status = new QLabel(this);
     MomentNotice* m_notice = nullptr;
+    QComboBox* m_compared = new QComboBox(this); ///< its index is an ArrayBaseline::Kind
+    QString m_ghostNote;
+    ArrayBaseline m_baseline{m_session};
+    TaskGroup m_tasks;
 };
 
 } // namespace stopline::app

@@ -213,6 +213,24 @@ void ArrayPicture::drawMarks(QPainter& painter, const QRectF& plot) const {
     }
 }
 
+void ArrayPicture::drawStaleGhosts(QPainter& painter, const QRectF& plot) const {
+    constexpr int kApart = 10;
+    constexpr QRectF kSquare(-2.5, -2.5, 5, 5);
+    QHash<QPoint, QRectF> squares;
+    for (const ArrayPoint& point : m_staleGhosts) {
+        if (m_scan->holds(point)) {
+            const QPointF at = pointAt(plot, double(point.at(m_scan->axis(0))) + 0.5,
+                                       double(point.at(m_scan->axis(1))) + 0.5);
+            squares.insert({int(at.x()) / kApart, int(at.y()) / kApart}, kSquare.translated(at));
+        }
+    }
+    painter.setBrush(Qt::NoBrush);
+    for (const QPen& pen : {QPen(Qt::black, 3), QPen(Qt::white, 1)}) {
+        painter.setPen(pen);
+        painter.drawRects(squares.values());
+    }
+}
+
 void ArrayPicture::drawSelection(QPainter& painter, const QRectF& plot) const {
     constexpr double kRadius = 9;
     if (!m_mark) {
@@ -255,6 +273,7 @@ void ArrayPicture::paintEvent(QPaintEvent* /*event*/) {
     if (m_style.borders) {
         drawBorders(painter, plot);
     }
+    drawStaleGhosts(painter, plot);
     drawMarks(painter, plot);
     drawSelection(painter, plot);
 }

@@ -26,6 +26,7 @@ class ArrayPicture : public QWidget {
     void setOptions(const Style& style);
     /// For the next scan.
     void setMark(const std::optional<ArrayMark>& mark) { m_mark = mark; }
+    void setStaleGhosts(std::vector<replay::ArrayPoint> points) { m_staleGhosts = std::move(points); }
     [[nodiscard]] const std::optional<ArrayMark>& mark() const { return m_mark; }
 
     [[nodiscard]] const replay::ArrayScan* scan() const { return m_scan.get(); }
@@ -54,10 +55,12 @@ class ArrayPicture : public QWidget {
     void drawScale(QPainter& painter, const QRectF& plot) const;
     void drawBorders(QPainter& painter, const QRectF& plot) const;
     void drawSelection(QPainter& painter, const QRectF& plot) const;
+    void drawStaleGhosts(QPainter& painter, const QRectF& plot) const;
     void drawMarks(QPainter& painter, const QRectF& plot) const;
 
     std::shared_ptr<const replay::ArrayScan> m_scan;
     std::optional<ArrayMark> m_mark;
+    std::vector<replay::ArrayPoint> m_staleGhosts;
     Style m_style;
     replay::ValueRange m_values;
     replay::ValueRange m_magnitudes;

@@ -102,6 +102,9 @@ class ArrayScan {
         return m_picture.at(std::size_t(y * m_cells[0] + x));
     }
     [[nodiscard]] bool crosses(const ArrayBlock& block) const;
+    [[nodiscard]] bool holds(const ArrayPoint& point) const {
+        return !m_plane || point.at(m_plane->fixedAxis) == m_plane->subscript;
+    }
 
   private:
     void add(const ArrayCell& element);

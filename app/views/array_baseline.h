@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/session/api/uses.h"
+#include "replay/session/inspect/array_differences.h"
+
+namespace stopline::app {
+
+/// Supplies what the picture of a whole array can be compared with.
+class ArrayBaseline {
+  public:
+    using Access = replay::Uses<replay::PastValuesApi>;
+    enum class Kind : std::uint8_t { None, PreviousStop, GoodRun };
+
+    explicit ArrayBaseline(Access session) : m_session(session) {}
+
+    /// The slices of a reading. The last ones of an earlier stop are kept too.
+    void note(const replay::Arrays& arrays, const QString& expression, const QString& function);
+    void noteMove() { m_hasMoved = true; }
+    void forget() { m_expression.clear(); }
+    /// `whole` consists of the slices that were noted last.
+    Task<replay::WholeArrayPtr> subtractFrom(replay::WholeArrayPtr whole, Kind kind);
+
+  private:
+    Task<replay::Arrays> readGoodRun();
+
+    Access m_session;
+    QString m_expression;
+    QString m_function;
+    replay::Arrays m_current;
+    replay::Arrays m_previous;
+    bool m_hasMoved = false;
+};
+
+} // namespace stopline::app
