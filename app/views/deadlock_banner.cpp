@@ -23,6 +23,14 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
+    auto* stack = new QPushButton(tr("Show the stack"), this);
+    stack->setToolTip(tr("Pause the waiting ranks, to see their stacks and variables"));
+    stack->setFocusPolicy(Qt::TabFocus);
+    connect(stack, &QPushButton::clicked, look, [look] { emit look->commandWanted(u"pause"_s); });
+    connect(look, &Look::stackChanged, this, [this, look, stack] {
+        stack->setVisible(m_session.ranks().rank(look->rank()).phase != RankPhase::Stopped);
+    });
+    row->addWidget(stack);
     row->addWidget(newExplainButton(look, this));
     hide();
 
