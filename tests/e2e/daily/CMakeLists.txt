@@ -5,11 +5,15 @@ stopline_case_tests(daily daily openmpi ${MPIRUN_OPENMPI} .
 stopline_case_tests(daily reading openmpi ${MPIRUN_OPENMPI} . global_bounds)
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
-add_executable(daily_window_test window_test.cpp)
-set_target_properties(daily_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(daily_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
-target_compile_definitions(daily_window_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
-    DEMO="${CMAKE_BINARY_DIR}/demo/rows")
+foreach(part window source)
+    add_executable(daily_${part}_test ${part}_test.cpp laptop_window.h)
+    set_target_properties(daily_${part}_test PROPERTIES AUTOMOC ON)
+    target_link_libraries(daily_${part}_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+    target_compile_definitions(daily_${part}_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
+        DEMO="${CMAKE_BINARY_DIR}/demo/rows")
+endforeach()
+add_test(NAME e2e.daily.source COMMAND daily_source_test showsTheCall:c outlinesPython)
+add_test(NAME e2e.daily.source_in_full COMMAND daily_source_test)
 add_test(NAME e2e.daily.basic_uses COMMAND daily_window_test fourBasicUses keysAddUp)
 add_test(NAME e2e.daily.window COMMAND daily_window_test stepsThroughTime theMouseNamesElementsAndCallsNothing coloursFreeFormByItsText
     theHoverOpens textsKeepTheirContent)
@@ -17,6 +21,7 @@ add_test(NAME e2e.daily.window_faults COMMAND daily_window_test anMpiErrorHasABa
     arraysKeepTheirShape comparesAFailedRun showsABlowUp leadsHaveSixDigits longNamesLoseTheirClass panelsFollowAMove
     printedOutputIsNotDimmed survivesRandomKeys)
 add_test(NAME e2e.daily.window_by_mouse COMMAND daily_window_test reachesTheBrokenLine)
-set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES
+set_tests_properties(e2e.daily.basic_uses e2e.daily.window e2e.daily.window_faults e2e.daily.window_by_mouse
+    e2e.daily.source e2e.daily.source_in_full PROPERTIES
     LABELS "e2e;daily" TIMEOUT 600 ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;QTEST_FUNCTION_TIMEOUT=600000;FONTCONFIG_FILE=${PROJECT_SOURCE_DIR}/tests/gui/fonts.conf")
-set_tests_properties(e2e.daily.window_faults e2e.daily.window_by_mouse PROPERTIES LABELS "daily;long")
+set_tests_properties(e2e.daily.window_faults e2e.daily.window_by_mouse e2e.daily.source_in_full PROPERTIES LABELS "daily;long")

@@ -18,6 +18,12 @@ class DiagramViewTest : public QObject {
     }
     void cleanup() { m_fixture.reset(); }
 
+    void thePlainWheelZoomsIfAllRanksAreVisible() {
+        const auto before = m_fixture->widget.geometry().view.span();
+        m_fixture->wheel(m_fixture->widget.plotRect().center(), 480, {});
+        QVERIFY(m_fixture->widget.geometry().view.span() < before);
+    }
+
     void zoomKeepsWhatIsUnderThePointer() {
         const QPoint at = m_fixture->widget.plotRect().topLeft() + QPoint(333, 40);
         const double x = 333;
