@@ -5,11 +5,9 @@
 #include "replay/session/api/past_values_api.h"
 #include "replay/session/api/scan_api.h"
 
-#include <QBoxLayout>
 #include <QLabel>
 #include <QSettings>
 #include <QTextDocument>
-#include <QToolButton>
 
 namespace stopline::app {
 
@@ -31,8 +29,7 @@ RunAnnotator::RunAnnotator(Access session, Look* look, CommandLauncher* commands
       m_reader(session.pastValues().scans().newReader()) {
     m_enabled->setObjectName(u"showRun"_s);
     m_counts->setObjectName(u"showCounts"_s);
-    m_counts->setIconText(tr("Counts"));
-    m_counts->setToolTip(tr("Show how often each line has run, and where the ranks differ"));
+
     for (QAction* action : actions()) {
         action->setCheckable(true);
         action->setChecked(action == m_enabled);
@@ -54,18 +51,11 @@ RunAnnotator::RunAnnotator(Access session, Look* look, CommandLauncher* commands
 }
 
 void RunAnnotator::buildCorner() {
-    auto* corner = new QWidget(m_view);
-    m_status = new QLabel(corner);
+    m_status = new QLabel(m_view);
     m_status->setObjectName(u"runRemarks"_s);
     m_status->setForegroundRole(QPalette::PlaceholderText);
-    auto* button = new QToolButton(corner);
-    button->setDefaultAction(m_counts);
-    button->setAutoRaise(true);
-    auto* row = new QHBoxLayout(corner);
-    row->setContentsMargins({});
-    row->addWidget(m_status);
-    row->addWidget(button);
-    m_view->setCorner(corner);
+    m_status->setMargin(4);
+    m_view->setCorner(m_status);
 }
 
 void RunAnnotator::connectSession() {
@@ -90,7 +80,9 @@ void RunAnnotator::connectSession() {
         });
     }
     connect(m_commands, &CommandLauncher::replied, this, [this](const QString& verb, const Reply& reply) {
-        if (verb == u"why" && m_whyLine != 0 && m_editor) {
+        if (verb == u"set" || verb == u"call") {
+            restart();
+        } else if (verb == u"why" && m_whyLine != 0 && m_editor) {
             m_editor->setRemark(m_whyLine, reply.error ? reply.error->text : reply.text.join(u'\n'));
         }
     });

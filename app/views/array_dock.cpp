@@ -127,6 +127,7 @@ void ArrayDock::setStatus(const QString& text) {
 
 void ArrayDock::connectWholePage() {
     m_compared->setObjectName(u"arrayCompared"_s);
+    m_compared->setSizeAdjustPolicy(QComboBox::AdjustToMinimumContentsLengthWithIcon);
     m_compared->addItems(
         {tr("Values"), tr("Change since the last shown step"), tr("This run minus the good run")});
     connect(m_compared, &QComboBox::currentIndexChanged, this, [this] {

@@ -130,7 +130,7 @@ class SourceWindowTest : public LaptopWindow {
         QFETCH(QString, compiler);
         applyStyle(ColourStyle::Dark);
         runTo(file, compiler, 15, u"step == 3"_s);
-        click(u"Counts"_s);
+        clickInMenu(named<QAction>(u"showCounts"_s));
         BECOMES(noteAt(13), u"◆0"_s);
         QCOMPARE(noteAt(6), u"18 | total = 30.5"_s);
         clickPiece(13, Kind::Count);

@@ -113,7 +113,7 @@ class DailyWindowTest : public LaptopWindow {
     /// The user waits for nothing, so most keys meet a move that is under way.
     void survivesRandomKeys() {
         runToStep(6);
-        click(u"Counts"_s);
+        clickInMenu(named<QAction>(u"showCounts"_s));
         const std::array keys{Qt::ALT | Qt::Key_PageUp,     Qt::ALT | Qt::Key_PageDown,
                               Qt::ALT | Qt::Key_Left,       Qt::ALT | Qt::Key_Right,
                               Qt::ALT | Qt::Key_End,        Qt::SHIFT | Qt::Key_Escape,
