@@ -185,7 +185,7 @@ class Examination:
 
     def places(self):
         exchange, job = self.folder / "places", self.options.job
-        exchange.write_text(json.dumps([vars(one) for one in self.candidates()][:6 * self.options.places]))
+        exchange.write_text(json.dumps([vars(one) for one in self.candidates()][:6 * self.options.places + 30]))
         if Path(job[0]).name.startswith("python"):
             witness = [job[0], HERE / "witness_python.py", *job[1:]]
         else:

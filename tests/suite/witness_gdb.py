@@ -25,6 +25,7 @@ class Place(gdb.Breakpoint):
 exchange = Path(os.environ["WITNESS_PLACES"])
 places = json.loads(exchange.read_text())
 gdb.execute("set may-call-functions off")
+gdb.execute("set auto-solib-add off")
 for one in places:
     point = Place(f"{one['file']}:{one['line']}")
     point.facts = one

@@ -1,7 +1,9 @@
 """As witness_gdb.py, for the Python script in its arguments."""
+import inspect
 import json
 import numbers
 import os
+import re
 import runpy
 import sys
 from pathlib import Path
@@ -9,6 +11,15 @@ from pathlib import Path
 exchange = Path(os.environ["WITNESS_PLACES"])
 places = {(one["file"], one["line"]): one for one in json.loads(exchange.read_text())}
 files = {file for file, _ in places}
+
+
+def is_computed(text, frame):
+    """A property is a call, as are those that gdb must not make."""
+    for dot in re.finditer(r"\.(\w+)", text):
+        found = inspect.getattr_static(eval(text[:dot.start()], frame.f_globals, frame.f_locals), dot[1])
+        if isinstance(found, property) or inspect.isgetsetdescriptor(found):
+            return True
+    return False
 
 
 def trace(frame, event, _):
@@ -21,6 +32,8 @@ def trace(frame, event, _):
         for text in facts["expressions"] if facts["visits"] == facts["visit"] else ():
             try:
                 value = eval(text, frame.f_globals, frame.f_locals)
+                if is_computed(text, frame):
+                    continue
             except Exception:
                 continue
             if isinstance(value, numbers.Real):

@@ -182,7 +182,7 @@ Task<> countsVerb(Context& c) {
     }
     question.finish();
     if (hasGoodRun) {
-        co_await compareCountsWithGoodRun(c, line, counts.begin()->first, counts.begin()->second);
+        co_await compareCountsWithGoodRun(c, line, counts.begin()->first, ranges.at(counts.begin()->first));
     } else if (!hasTable) {
         co_return failure(u"this needs the counts of at least two ranks, or a good run"_s);
     }

@@ -5,6 +5,7 @@
 #include "app/verbs/state/source_library.h"
 #include "replay/causes/differences/source_versions.h"
 #include "replay/history/describe/words.h"
+#include "replay/session/api/recording_api.h"
 
 #include <QJsonArray>
 #include <algorithm>
@@ -63,16 +64,26 @@ std::size_t printLinesOfOneRun(Context& c, const Both<RunCounts>& counts, Run ru
 
 } // namespace
 
-Task<> compareCountsWithGoodRun(Context& c, const QuestionLine& line, RankId rank,
-                                const std::vector<seek::FileCounts>& own) {
+Task<> compareCountsWithGoodRun(Context& c, const QuestionLine& line, RankId rank, seek::ScanRange range) {
     constexpr std::size_t kMostLines = 60;
+    // The replay of a recording ends before its MPI_Finalize.
+    const Timeline& timeline = c.session.recording().timeline();
+    const auto last = timeline.callAt(rank, timeline.lastEvent(rank));
+    if (const EventIndex begin = last ? timeline.call(*last).begin : EventIndex(0);
+        last && range.to.before == 0 &&
+        timeline.details(rank, timeline.eventDetails(rank, begin)).function == trace::FunctionId::Finalize) {
+        range.to = {begin.value() - 1, begin.value()};
+    }
+    Question question(c);
+    question.add(rank, seek::CountRequest{range, {}});
+    const auto own = co_await question.ask<std::vector<seek::FileCounts>>();
     QString verb = u"counts executed all"_s;
     if (line.hasSteps) {
         verb += u" steps %1-%2"_s.arg(line.firstStep).arg(line.lastStep);
     }
     const GoodReply good = co_await askWholeGoodRun(c, rank, verb);
     Both<RunCounts> counts;
-    for (const seek::FileCounts& file : own) {
+    for (const seek::FileCounts& file : own.at(rank)) {
         for (const seek::LineCount& one : file.lines) {
             counts.bad[file.file][one.line] = one;
         }

@@ -65,7 +65,7 @@ class Tests(QuestionCase):
     def test_writes(self, python=PYTHON):
         replies = self.decided("writes grid.is_stale; writes result; writes options['mode']; writes tally[1]; "
                                f"when step == 2 at {place('SIFTED')}; writes total", python)
-        expected = ({"FRESH": "False", "STALE": "False False True True"}, {"CALL": "0.5 13.5 26.5 39.5"},
+        expected = ({"FRESH": "False", "STALE": "True False True False"}, {"CALL": "0.5 13.5 26.5 39.5"},
                     {"FIRST": "'first'", "SECOND": "24"}, {"TALLY": "7", "COUNT": "7 8 10 13"},
                     {"CLEAR": "0.5", "ADD": "0.5 4.5 12.5 24.5", "REDUCE": "26.5"})
         for reply, truth in zip(replies, expected, strict=True):

@@ -1,6 +1,7 @@
 // The seeker can give a probe a Python script that observes the main thread. The script defines
 //   wants(code, path, is_users): whether it needs the events of a code object
-//   observe(event, frame, depth, calls, number, events, result): None, or a flag byte and its output
+//   observe(event, frame, depth, before, calls, number, events, result): None, or a flag byte and its output
+// `before` is the frame's previous line, or 0 if it has just begun.
 // `calls` and `number` are those of the PythonVisit, and `result` is a tuple with at most one value.
 #pragma once
 
@@ -9,7 +10,7 @@
 namespace stopline::trace {
 
 enum class PythonEvent : std::uint8_t {
-    Resume, ///< the observation begins in the middle of the frames' lines
+
     Line,
     Leave, ///< by a return, a yield or an exception; also for the callees of wanted code
     Raise,

@@ -48,6 +48,7 @@ class ReferenceSearch {
         OperandSearch operands(m_inquiry, m_search, 0);
         for (Mark end = m_history.to;;) {
             listLife(end, cell.address);
+if (!m_isLocal) { m_inquiry.doubts.insert("runs Python, which may skip the write when the same object is assigned again"); }
             if (m_list.begin != WriteList::Begin::Allocation || !m_first) {
                 return m_list;
             }
@@ -141,8 +142,8 @@ class ReferenceSearch {
         }
         std::uint64_t writes = 0;
         std::uint64_t earlier = 0; // than the life
-        bool isBorn = false;
         auto probe = m_search.replays().reach(window.from.at);
+        bool isBorn = !m_isLocal && objectIn(*probe) == 0;
         for (Walk walk(*probe, window.from, window.to, {{}, watched});
              const std::optional<Hit> hit = walk.next();) {
             const bool isOfSlot = hit->trigger.address == slot.address;

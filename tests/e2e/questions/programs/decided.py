@@ -1,5 +1,6 @@
 """Calls MPI through ctypes, so that any interpreter can run it."""
 import ctypes
+import time
 
 mpi = ctypes.CDLL("./mpi4py/binding.so")
 mpi.start()
@@ -23,11 +24,12 @@ class Grid:
             total += scaled(i,  # ADD
                             step)
         total = total + mpi.sum(step)  # REDUCE
-        self.is_stale |= step == 2  # STALE
+        self.is_stale = step % 2 == 0  # STALE
         return total  # SIFTED
 
 
 def scaled(number, factor):
+    time.time()  # a logged call in the middle of a line
     return number * factor
 
 

@@ -35,6 +35,15 @@ namespace {
 constexpr std::uint64_t kStepBit = std::uint64_t{1} << PythonControl::kMostRules;
 constexpr std::uint64_t kRouteBit = kStepBit << 1U;
 
+const void* innermostFrame() {
+    const void* found = nullptr;
+    FrameReader::forEachFrame(python.threadState(), [&found](const void* frame, PythonObject) {
+        found = frame;
+        return false;
+    });
+    return found;
+}
+
 bool namesFile(const char* name, const char* path) {
     const std::string_view wanted = name;
     const std::string_view file = path;
@@ -146,8 +155,8 @@ void LineStops::startScript(bool atFirstLine) {
 void LineStops::onReturn() {
     refresh();
     m_routes.onReturn(rank.header->eventCount.load(std::memory_order_relaxed), dataLog.state.position.calls);
-    if (m_isProbe) {
-        m_observer.report(trace::PythonEvent::Resume);
+    if (m_isProbe && PythonScope::possible()) {
+        publishFrame(0);
     }
 }
 
@@ -297,13 +306,15 @@ void LineStops::passInProbe(const Point& point) {
     }
     current = {calls, before + 1, lineKey};
     m_control.lastOfUser = point.facts.isUsers ? current : m_control.lastOfUser;
+    const int previous = lineBefore();
+    m_publishedFrame = innermostFrame();
     publishPlace(point.code, point.line);
     if (const LibraryScope scope; m_routes.visit(lineKey)) {
         stopline_python_arrival();
     }
     m_routes.describeVisit(lineKey);
     if (point.kind == Point::Kind::Line) {
-        m_observer.report(trace::PythonEvent::Line);
+        m_observer.report(trace::PythonEvent::Line, previous);
     }
     callStopFunction(point, true);
     // A search includes the line at which it starts, but not the one at which it ends.
@@ -331,15 +342,24 @@ bool LineStops::isCountedInProbe() const {
 
 /// The rest of the caller's line follows, such as the assignment of the result.
 void LineStops::onLeave(PythonObject result) {
-    if (!isCountedInProbe()) {
-        return;
+    const void* frame = isCountedInProbe() ? innermostFrame() : nullptr;
+    if (frame != nullptr && m_frames.factsOf(FrameReader::codeOf(frame)).hasFile) {
+        m_observer.report(trace::PythonEvent::Leave, lineBefore(), result);
+        publishFrame(1);
     }
-    m_observer.report(trace::PythonEvent::Leave, result);
-    bool isCaller = false;
+}
+
+int LineStops::lineBefore() const {
+    return innermostFrame() == m_publishedFrame ? int(m_control.line) : 0;
+}
+
+void LineStops::publishFrame(int skipped) {
+    m_publishedFrame = nullptr;
     FrameReader::forEachFrame(python.threadState(), [&](const void* frame, PythonObject code) {
-        if (!std::exchange(isCaller, true) || !m_frames.factsOf(code).hasFile) {
+        if (skipped-- > 0 || !m_frames.factsOf(code).hasFile) {
             return true;
         }
+        m_publishedFrame = frame;
         publishPlace(code, python.lineOfInstruction(code, FrameReader::instructionOf(frame, code)));
         return false;
     });

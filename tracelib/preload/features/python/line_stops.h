@@ -61,6 +61,10 @@ class LineStops final : public LineListener {
     /// Sets their outcomes, and returns the last one that is hit.
     const trace::PythonRule* decide(std::uint64_t rules);
     [[nodiscard]] bool isCountedInProbe() const;
+    /// Publishes the line of the innermost frame with a file, after skipping so many frames.
+    void publishFrame(int skipped);
+    /// Of the innermost frame; 0 if it has run none.
+    [[nodiscard]] int lineBefore() const;
     void passInProbe(const Point& point);
     void callStopFunction(const Point& point, bool hasRoute);
 
@@ -74,6 +78,7 @@ class LineStops final : public LineListener {
     std::uint64_t m_generation = 0; ///< that has been acted on
     bool m_isProbe = false;
     std::uint64_t m_publishedCode = 0;
+    const void* m_publishedFrame = nullptr;
     PythonObject m_raised = nullptr;
     Memo<4096> m_interest;
 };

@@ -11,7 +11,7 @@ ProbeObserver::ProbeObserver(trace::PythonControl& control, FrameReader& frames,
     : m_control(control), m_shared(*reinterpret_cast<PythonObservation*>(control.query)), m_frames(frames),
       m_conditions(conditions) {}
 
-void ProbeObserver::observe(PythonEvent event, PythonObject result) {
+void ProbeObserver::observe(PythonEvent event, int before, PythonObject result) {
     if (m_isBusy || !PythonScope::possible()) {
         return;
     }
@@ -28,7 +28,7 @@ void ProbeObserver::observe(PythonEvent event, PythonObject result) {
         }
     }
     if (m_shared.state == PythonObservation::kRunning) {
-        callScript(event, result);
+        callScript(event, before, result);
     }
     m_isBusy = false;
 }
@@ -51,8 +51,8 @@ bool ProbeObserver::wants(PythonObject code) {
     return facts.hasFile && m_wanted.get(facts.key, ask) != 0;
 }
 
-void ProbeObserver::callScript(PythonEvent event, PythonObject result) {
-    const bool isOfStack = event == PythonEvent::Resume || event == PythonEvent::MpiCall;
+void ProbeObserver::callScript(PythonEvent event, int before, PythonObject result) {
+    const bool isOfStack = event == PythonEvent::MpiCall;
     const int concerned = event == PythonEvent::Leave ? 2 : 1;
     bool isWanted = false;
     int depth = 0;
@@ -66,7 +66,7 @@ void ProbeObserver::callScript(PythonEvent event, PythonObject result) {
         return;
     }
     PythonObject output =
-        python.call(m_observe, "iOikkkN", int(event), frame, depth, m_control.current.calls,
+        python.call(m_observe, "iOiikkkN", int(event), frame, depth, before, m_control.current.calls,
                     m_control.current.number, rank.header->eventCount.load(std::memory_order_relaxed),
                     result != nullptr ? python.build("(O)", result) : python.build("()"));
     if (output == nullptr) {

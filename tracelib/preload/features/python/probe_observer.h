@@ -11,18 +11,17 @@ class ProbeObserver {
     ProbeObserver(trace::PythonControl& control, FrameReader& frames, PythonConditions& conditions);
 
     /// `result` is null unless a frame returns or yields.
-    void report(trace::PythonEvent event, PythonObject result = nullptr) {
+    void report(trace::PythonEvent event, int before = 0, PythonObject result = nullptr) {
         using Observation = trace::PythonObservation;
-        if (m_shared.state == Observation::kRequested ||
-            (m_shared.state == Observation::kRunning && event != trace::PythonEvent::Resume)) {
-            observe(event, result);
+        if (m_shared.state == Observation::kRequested || m_shared.state == Observation::kRunning) {
+            observe(event, before, result);
         }
     }
 
   private:
-    void observe(trace::PythonEvent event, PythonObject result);
+    void observe(trace::PythonEvent event, int before, PythonObject result);
     [[nodiscard]] bool wants(PythonObject code);
-    void callScript(trace::PythonEvent event, PythonObject result);
+    void callScript(trace::PythonEvent event, int before, PythonObject result);
     void append(PythonObject bytes);
 
     const trace::PythonControl& m_control;

@@ -134,5 +134,5 @@ class Walk(Calls):
         if self._is_followed(depth):
             self.output.append(record(RETURN, values=[named_value("", one) for one in result]))
             self.is_urgent = True
-        elif self._is_followed(depth - 1) and "<" not in (code.co_name[:1], code.co_filename[:1]):
+        elif self._is_followed(depth - 1) and not code.co_name.startswith("<"):
             self.output.append(record(CALLEE, frame.f_back.f_lineno or 0, function=code.co_name))

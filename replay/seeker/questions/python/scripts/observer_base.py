@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 conditions: "Dict[str, Any]" = globals()["conditions"]  # the names of the library's conditions.py
 ONLY_AST = 0x400
 # As trace::PythonEvent, seek::PythonRecord::Kind and seek::VisitValue::Kind.
-_RESUME, _LINE, _LEAVE, _RAISE, _MPI_CALL = range(5)
+_LINE, _LEAVE, _RAISE, _MPI_CALL = range(4)
 FAILURE, STALE, TARGET, CALL, LINE, TEST, TOWARDS, AWAY, ASSIGNED, CALLEE, RETURN, FRAMES = range(12)
 MISSING, _SIGNED, _UNSIGNED, _FLOAT, _DOUBLE, _TEXT = range(6)
 _LONGEST_TEXT = 60
@@ -145,7 +145,6 @@ class Observer:
         self.is_urgent = False
         self.visit = (0, 0)
         self.paths: "Dict[Tuple[str, str, int], str]" = {}  # of the wanted code
-        self._lines: "Dict[int, int]" = {}  # by depth
 
     def needs(self, code: "Any", path: str, is_users: bool) -> bool:
         raise NotImplementedError
@@ -177,27 +176,19 @@ class Observer:
             self.is_urgent = True
         return key in self.paths or bool(self.output)
 
-    def _dispatch(self, event: int, frame: "Any", depth: int, result: "Sequence[Any]") -> None:
+    def observe(self, event: int, frame: "Any", depth: int, before: int, calls: int, number: int, events: int,
+                result: "Sequence[Any]") -> "Optional[bytes]":
+        self.visit = calls, number
         if event == _LINE and self.path_of(frame):
-            before, self._lines[depth] = self._lines.get(depth, 0), frame.f_lineno
-            self.move(frame, depth, before, self._lines[depth])
+            self.move(frame, depth, before, frame.f_lineno)
         elif event == _LEAVE:
-            if depth in self._lines:
-                self.move(frame, depth, self._lines.pop(depth), 0)
+            if before and self.path_of(frame):
+                self.move(frame, depth, before, 0)
             self.leave(frame, depth, result)
         elif event == _RAISE:
             self.raised(depth)
         elif event == _MPI_CALL:
             self.calls_mpi(frame)
-        while event == _RESUME and frame is not None:
-            if self.path_of(frame):
-                self._lines[depth] = frame.f_lineno
-            frame, depth = frame.f_back, depth - 1
-
-    def observe(self, event: int, frame: "Any", depth: int, calls: int, number: int, events: int,
-                result: "Sequence[Any]") -> "Optional[bytes]":
-        self.visit = calls, number
-        self._dispatch(event, frame, depth, result)
         if not self.output:
             return None
         moment = _word(calls) + _word(number) + _word(events) + _word(depth)
