@@ -55,7 +55,13 @@ void printWalkedCall(Context& c, Question& question, RankId rank, const seek::Wa
     c.print(rank, u"%1(%2)%3"_s.arg(function, question.textOf(call.arguments), number));
     c.print(u"  visit     count  line"_s);
     QJsonArray lines;
+    const bool hasSeveralFiles =
+        !call.lines.empty() && call.lines.front().first.file != call.lines.back().first.file;
+    std::string file;
     for (const seek::WalkedLine& line : std::span(call.lines).first(std::min(call.lines.size(), mostLines))) {
+        if (hasSeveralFiles && std::exchange(file, line.first.file) != line.first.file) {
+            c.print(u"  in %1:"_s.arg(QString::fromStdString(file).section(u'/', -1)));
+        }
         lines << printWalkedLine(c, question, rank, line);
     }
     if (call.lines.size() > mostLines) {
@@ -78,7 +84,7 @@ void printWalkedCall(Context& c, Question& question, RankId rank, const seek::Wa
     c.reply.list(u"calls") << json;
     if (call.isBlurred) {
         question.note(
-            u"the code is optimised, so lines and counts are approximate, and inlined calls and values in registers are missing; a debug build gives them all"_s);
+            u"the code is optimised, so lines and counts are approximate, and most inlined calls and values in registers are missing; a debug build gives them all"_s);
     }
 }
 

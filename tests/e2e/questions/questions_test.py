@@ -125,6 +125,14 @@ class Tests(QuestionCase):
                          ["rest = 3; calls gauss"])
         self.assertEqual(recursive["text"][-1], "  returned 6")
 
+    def test_walk_in_an_inlined_call(self):
+        models = SOURCES.parents[1] / "endings/models"
+        (self.folder / "model.in").write_text("8 3 0 1\n")
+        self.tool("mpicxx", "-g", "-O2", models / "cxx/main.cpp", "-o", "app")
+        line = next(i for i, text in enumerate((models / "cxx/rod.h").read_text().splitlines(), 1) if "dt *=" in text)
+        _, call = self.ask(EXITED + f"values 0 at rod.h:{line}; goto-visit 4; walk", *job("./app", ranks=1))
+        self.assertIn((line, 3), [(one["location"]["line"], one["count"]) for one in call["data"]["calls"][0]["lines"]])
+
     def test_busy_line(self):
         self.build()
         line = at("STORE")

@@ -50,8 +50,10 @@ Term addressTermOf(const flow::Argument& memory) {
 
 void CallReader::add(Role role, Address code, std::vector<SourceValue> values, std::string callee) {
     Spot place = m_statements.placeOf(code);
-    // Inlined code belongs to the line of its call.
-    if (const auto line = m_image.files().lineAt(code); line && !line->callers.empty()) {
+    const bool isListed = std::ranges::any_of(
+        m_listed, [&place](const Spot& one) { return one.line == place.line && one.file == place.file; });
+    // Other inlined code belongs to the line of its call.
+    if (const auto line = m_image.files().lineAt(code); line && !line->callers.empty() && !isListed) {
         if (role == Role::Store) {
             return;
         }
@@ -103,6 +105,10 @@ void CallReader::addFunction(const Function& function) {
     if (function.hotPart == 0) {
         add(Role::Entry, function.begin);
         add(Role::Arguments, function.body, scope ? argumentsIn(*scope) : std::vector<SourceValue>());
+        for (const Spot& start : m_listed) {
+            addTap(start.pc, {Term::inRegister(processor::kSp)});
+            m_points.push_back({Role::Row, start, {}, {}, &m_lines[{start.file, start.line}]});
+        }
     }
     DoLoopExits loopExits(m_memory.pid());
     // A clone of the optimiser may have dropped its result.

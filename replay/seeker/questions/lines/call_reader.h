@@ -14,6 +14,8 @@ class CallReader final : public scan::TapReader {
 
     /// An instance of the function, or its rarely run part.
     void addFunction(const Function& function);
+    /// Before addFunction(). These statements are listed even if they are inlined, or have no instruction.
+    void listStatements(std::vector<Spot> starts) { m_listed = std::move(starts); }
     /// The call is the one after so many entries.
     void skipEntries(std::uint64_t count) { m_skipped = count; }
     /// Only entries with this stack pointer count.
@@ -46,6 +48,7 @@ class CallReader final : public scan::TapReader {
     StatementValues m_statements;
     CodeMap m_code;
     std::vector<Point> m_points; ///< by site
+    std::vector<Spot> m_listed;
     std::uint64_t m_skipped = 0;
     Address m_wantedSp = 0;
     Address m_thread = 0;

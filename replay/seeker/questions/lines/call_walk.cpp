@@ -33,6 +33,7 @@ class CallWalk {
         if (frame == nullptr) {
             throw SearchError(std::string("is in no compiled function with source lines") + kWalkAdvice);
         }
+        m_reader.listStatements(m_index.statementsBeside(frame->code));
         const Address entry =
             frame->function->hotPart != 0 ? frame->function->hotPart : frame->function->begin;
         const auto entered = search.last(end, search.inFrame(*frame, {entry}));

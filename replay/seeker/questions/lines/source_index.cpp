@@ -121,7 +121,7 @@ std::vector<SourceIndex::Definition> SourceIndex::functionsNamed(const std::stri
                 continue;
             }
             heads.insert(head);
-            if (!hasFunctionName(function, name, isFortran)) {
+            if (!name.empty() && !hasFunctionName(function, name, isFortran)) {
                 continue;
             }
             Definition& one = found
@@ -204,6 +204,34 @@ std::vector<LineCount> SourceIndex::countLines(const LineRange& lines, const sca
             if (const auto count = countLine(lines.file, one->first, counts)) {
                 all.push_back(*count);
             }
+        }
+    }
+    return all;
+}
+
+std::vector<Spot> SourceIndex::statementsBeside(Address address) const {
+    const Function* function = m_image.functionAt(address);
+    std::vector<Spot> all;
+    if (function == nullptr) {
+        return all;
+    }
+    for (const Definition& one : functionsNamed({})) {
+        const auto& lines = m_files.at(one.file);
+        std::vector<Spot> starts;
+        bool isCurrent = false;
+        for (auto line = lines.lower_bound(one.first); line != lines.end() && line->first <= one.last;
+             ++line) {
+            for (const Code& code : line->second) {
+                if (code.begin == address || (code.begin < address && address < code.end)) {
+                    isCurrent = isOptimised(code, one.file, line->first);
+                }
+                if (code.isStatement && function->begin <= code.begin && code.begin < function->end) {
+                    starts.push_back({{}, 0, code.begin, one.file, line->first, one.name});
+                }
+            }
+        }
+        if (isCurrent) {
+            all.insert(all.end(), starts.begin(), starts.end());
         }
     }
     return all;

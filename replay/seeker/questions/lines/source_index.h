@@ -25,13 +25,18 @@ class SourceIndex {
 
     /// Those whose paths end with the name; all for an empty one.
     [[nodiscard]] std::vector<std::string> filesNamed(const std::string& name) const;
-    /// With or without their scopes.
+    /// With or without their scopes; all for an empty name.
     [[nodiscard]] std::vector<Definition> functionsNamed(const std::string& name) const;
     /// Only the lines with code.
     [[nodiscard]] std::vector<LineCount> countLines(const LineRange& lines,
                                                     const scan::CodeCounts& counts) const;
     /// Those that have code of the lines.
     [[nodiscard]] std::set<const Function*> functionsWith(const LineRange& lines) const;
+
+    /// In optimised code, the starts of the statements of the functions, inlined or not, that have code at
+    /// this
+    /// address. Only those in the same machine function count.
+    [[nodiscard]] std::vector<Spot> statementsBeside(Address address) const;
 
   private:
     struct Unit {

@@ -52,6 +52,18 @@ Found lastStoreOfReference(const HistorySearch& search, const Mark& moment, Cell
     throw search.nothingFound("assignment to it since MPI_Init");
 }
 
+/// The line of an import can have begun before MPI_Init.
+Spot lineOfStore(const HistorySearch& search, const Found& write) try {
+    return PythonSearch(search).next(write.moment());
+} catch (const SearchError&) {
+    Spot spot = spotOf(write);
+    PythonSearch::addPlace(*search.replays().reach(write.moment()), spot);
+    if (spot.line == 0) {
+        throw;
+    }
+    return spot;
+}
+
 /// A dictionary or a list that grows moves its references. An assignment takes one from a frame instead.
 std::optional<Operand> sourceOfMove(const HistorySearch& search, OperandSearch& operands, const Found& write,
                                     const Cell& cell) {
@@ -135,7 +147,7 @@ Link findPythonBinding(const HistorySearch& search, OperandSearch& operands, Mar
         const std::optional<Operand> source = isLocal ? sourceOfMemoryCopy(search, write, cell)
                                                       : sourceOfReference(search, operands, write, cell);
         if (!source) {
-            return {Link::Kind::Assigned, PythonSearch(search).next(write.moment()), cell.bytes};
+            return {Link::Kind::Assigned, lineOfStore(search, write), cell.bytes};
         }
         moment = source->moment;
         cell = source->cell;

@@ -48,7 +48,10 @@ class ReferenceSearch {
         OperandSearch operands(m_inquiry, m_search, 0);
         for (Mark end = m_history.to;;) {
             listLife(end, cell.address);
-if (!m_isLocal) { m_inquiry.doubts.insert("runs Python, which may skip the write when the same object is assigned again"); }
+            if (!m_isLocal) {
+                m_inquiry.doubts.insert(
+                    "runs Python, which may skip the write when the same object is assigned again");
+            }
             if (m_list.begin != WriteList::Begin::Allocation || !m_first) {
                 return m_list;
             }
