@@ -45,7 +45,8 @@ class Place:
 
     def verbs(self):
         at = f"{'/'.join(Path(self.file).parts[-2:])}:{self.line}"
-        return {"counts": f"counts {self.file} all", "why": f"why {at}", "values": f"values {self.expression} at {at}",
+        return {"focus": "focus 0", "counts": f"counts {self.file} all", "why": f"why {at}",
+                "values": f"values {self.expression} at {at}",
                 "go": f"goto-visit {self.visit}", "print": f"print {self.expression}", "locals": "locals",
                 "writes": f"writes {self.expression} rank 0", "next": "next", "wait": "wait",
                 "result": f"print {self.target}", "walk": "walk all", "back": "reverse-next",
@@ -106,7 +107,8 @@ class Judge:
         if before != after:
             return None
         lines = [one for one in call["lines"] if one["location"]["line"] == self.place.line]
-        result = self.data("result")["values"][0].get("value") if self.data("result") else None
+        printed = self.data("result")["values"][0] if self.data("result") else {}
+        result = None if "doubt" in printed else printed.get("value")
         assigned = [one["values"][-1] for line in lines for one in line["assigned"]
                     if one["expression"] == self.place.target and number_in(result) is not None]
         return bool(lines) and not call["returned"] and all(equal(one, result) for one in assigned)
@@ -134,7 +136,7 @@ class Judge:
             return None
         if not reply["ok"] and reply["error"]["code"] == "timeout":
             return "hung"
-        if name == "writes" and not reply["ok"] and self.place.expression in self.place.unstored:
+        if name in ("writes", "origin") and not reply["ok"] and self.place.expression in self.place.unstored:
             return "optimised out"
         if not reply["ok"] or (name not in ("counts", "why", "values") and not (self.data("go") and self.data("wait"))):
             return "refused"
@@ -163,7 +165,7 @@ class Examination:
 
     def launch(self, first_rank, **variables):
         others = [":", "-n", str(self.options.ranks - 1), *self.options.job] if self.options.ranks > 1 else []
-        subprocess.run(["mpirun", "-n", "1", *first_rank, *others], capture_output=True, stdin=subprocess.DEVNULL,
+        subprocess.run(["mpirun", "-n", "1", *first_rank, *others], stdout=subprocess.DEVNULL, stdin=subprocess.DEVNULL,
                        env={**os.environ, **variables}, timeout=3600, check=True)
 
     def candidates(self):

@@ -30,6 +30,6 @@ for one in places:
     point = Place(f"{one['file']}:{one['line']}")
     point.facts = one
     # gdb moves the breakpoint of a line without a statement.
-    point.enabled = all(place.line == one["line"] for place in gdb.decode_line(point.location)[1])
+    point.enabled = not point.pending and all(at.line == one["line"] for at in gdb.decode_line(point.location)[1])
 gdb.execute("run")
 exchange.write_text(json.dumps(places))

@@ -1,6 +1,7 @@
 // An error that the checks have found in the arguments of MPI calls.
 #include "replay/session/explain/omissions.h"
 #include "replay/session/explain/rules.h"
+#include "replay/session/explain/shifted_calls.h"
 #include "replay/session/explain/suspicions.h"
 #include <QRegularExpression>
 
@@ -74,10 +75,19 @@ Task<> explainMisuse(Inquest& inquest) {
     }
     // A wrong call can be harmless beside a failure elsewhere.
     const std::optional<RankView>& failed = inquest.ending.failed;
-    explain::Verdict& verdict = addFinding(inquest, *finding,
-                                           failed ? hasFailedInMpi(*failed)
-                                                  : inquest.result.kind != explain::Symptom::Nan &&
-                                                        inquest.result.kind != explain::Symptom::Difference);
+    const bool isTied = failed ? hasFailedInMpi(*failed)
+                               : inquest.result.kind != explain::Symptom::Nan &&
+                                     inquest.result.kind != explain::Symptom::Difference;
+    const std::vector<FindingSide>& sides = finding->sides;
+    if (isTied && inquest.verdicts.empty() && sides.size() > 1 && sides[0].call && sides[1].call &&
+        sides[0].call->rank != sides[1].call->rank && inquest.timeline().collectiveOf(*sides[0].call)) {
+        co_await attempt(explainShiftedCalls(inquest, *sides[0].call, *sides[1].call));
+        if (!inquest.verdicts.empty()) { // the arguments of shifted calls have nothing to do with each other
+            addFinding(inquest, *finding, isTied);
+            co_return Unit{};
+        }
+    }
+    explain::Verdict& verdict = addFinding(inquest, *finding, isTied);
     if (verdict.steps.isEmpty() || inquest.skipsScript(verdict.steps.first().location) ||
         hasDifferentCollectives(inquest.timeline(), *finding)) {
         co_return Unit{};

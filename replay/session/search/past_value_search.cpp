@@ -132,9 +132,12 @@ Status PastValueSearch::goTo(RankId rank, std::size_t index) {
 }
 
 Task<Destinations> PastValueSearch::chooseVisit(RankId rank, std::size_t index) {
-    const seek::Visit& visit = std::ranges::find(m_values.ranks, rank, &RankVisits::rank)->visits[index];
+    const RankVisits& own = *std::ranges::find(m_values.ranks, rank, &RankVisits::rank);
+    const seek::Visit& visit = own.visits[index];
+    const int line = own.summary ? own.summary->line : 0;
     m_destination = {rank, index};
-    co_return Destinations{{rank, m_search.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}};
+    co_return Destinations{
+        {rank, m_search.targetOf({visit.moment, visit.event, visit.pc, {}, line}, StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

@@ -94,6 +94,24 @@ class Tests(QuestionCase):
                           (number("SITES", source), number("FLAG", source), False, ".FALSE.")])
         self.assertEqual([(one["rank"], one["count"]) for one in flag["data"]["writes"]], [(1, 0), (0, 1)])
 
+    def test_explain_names_the_branch_that_shifts_the_calls(self):
+        source = "unsent_flag.f90"
+        self.build(source=source)
+        lead = self.stopline("explain", *job("./app"), code=1).split("Lead:")[1]
+        self.assertIn(f"[1] {at('FLAG', source)}  skips it, with has_sites = .FALSE.", lead)
+        self.assertIn(f"[0] {at('FLAG', source)}  goes there, with has_sites = .TRUE.", lead)
+        self.assertIn("never written", lead)
+        # Here the branch is right, and one count is wrong.
+        text = (SOURCES / source).read_text().replace("    end if", "    else\n      call share(sites, 2)\n    end if")
+        (self.folder / source).write_text(text)
+        self.tool("mpifort", "-g", source, "-o", "app")
+        self.assertIn("Lead: In MPI_Bcast", self.stopline("explain", *job("./app"), code=1).split("  1. ")[0])
+
+    def test_visit_of_a_line_without_instructions(self):
+        self.build("-O2")
+        self.script(EXITED + f"values limit at {at('CLEAR')}; goto-visit 2; expect where 0 {at('CLEAR')}", *NO_RERUN,
+                    *job("./app", 4, 100, ranks=1))
+
     def test_writes(self):
         self.build()
         cell, part, reduced, local = self.ask(

@@ -72,6 +72,7 @@ void CallReader::add(Role role, Address code, std::vector<SourceValue> values, s
     addTap(code, std::move(terms), role == Role::Store);
     m_points.push_back(
         {role, place, std::move(values), std::move(callee), &m_lines[{place.file, place.line}]});
+    m_points.back().isStray = role == Role::Row && isListed;
 }
 
 // A store assigns a target if it covers the target's address, so a value is never taken from another store.
@@ -167,7 +168,8 @@ void CallReader::record(const scan::Pass& pass, Point& point) {
         line.first.moment = spot.moment;
         line.first.event = spot.event;
     }
-    line.count = std::max(line.count, point.role == Role::Call ? 1 : point.count);
+    // Optimised code also moves single instructions of a line into busier places.
+    line.count = std::max(line.count, point.role == Role::Call || point.isStray ? 1 : point.count);
     if (point.count == 1 && !point.callee.empty() && std::ranges::count(line.callees, point.callee) == 0) {
         line.callees.push_back(point.callee);
     }

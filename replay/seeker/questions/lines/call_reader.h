@@ -33,6 +33,7 @@ class CallReader final : public scan::TapReader {
         std::vector<SourceValue> values;
         std::string callee;
         WalkedLine* line;
+        bool isStray = false;
         std::uint64_t count = 0;
     };
 
