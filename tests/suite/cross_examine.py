@@ -81,7 +81,9 @@ class Judge:
         return self.data("writes")["writes"][0]["rows"][-1:] if self.data("writes") else []
 
     def counts(self, data):
-        return [one["counts"][0] for one in data["lines"] if one["line"] == self.place.line] == [self.count]
+        # gcov adds the exit of a Fortran loop to its last line.
+        truths = [self.count, self.place.visits] if Path(self.place.file).suffix[:2] in (".f", ".F") else [self.count]
+        return any(one["counts"][0] in truths for one in data["lines"] if one["line"] == self.place.line)
 
     def why(self, data):
         return data["reasons"][0]["runs"] == self.place.visits

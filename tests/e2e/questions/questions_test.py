@@ -151,6 +151,12 @@ class Tests(QuestionCase):
         _, call = self.ask(EXITED + f"values 0 at rod.h:{line}; goto-visit 4; walk", *job("./app", ranks=1))
         self.assertIn((line, 3), [(one["location"]["line"], one["count"]) for one in call["data"]["calls"][0]["lines"]])
 
+    def test_walk_without_array_bounds(self):
+        self.build("-O2", "-fno-inline", source="shaped.f90")
+        call, = self.ask(EXITED + "walk eliminate", *job("./app", ranks=1))
+        self.assertEqual([one["count"] for one in call["data"]["calls"][0]["lines"]
+                          if one["location"]["line"] in (10, 11)], [8, 8])
+
     def test_busy_line(self):
         self.build()
         line = at("STORE")

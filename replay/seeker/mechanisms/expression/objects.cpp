@@ -193,7 +193,8 @@ FortranArray Object::fortranArray(const CodePoint& point) const {
         throw Unsupported("a value is no array");
     }
     const auto property = [&](unsigned name) { return propertyOf(type, name, point, storage.address); };
-    FortranArray array{{typeOf(type), storage}, dimensionsOf(type, storage.address, point, 1)};
+    // Without its type name, GCC 12 destroys the inner object twice if dimensionsOf() throws.
+    FortranArray array{Object{typeOf(type), storage}, dimensionsOf(type, storage.address, point, 1)};
     if (const auto data = property(DW_AT_data_location)) {
         const Term exists =
             property(DW_AT_allocated).value_or(property(DW_AT_associated).value_or(Term::word(1)));

@@ -95,7 +95,7 @@ void RankInputs::onCall(HookedReplay& hooked) {
         file = {memory.read(call.arguments.at(call.hook.action == Open ? 0 : 1), kLongestPath)};
         file.name.resize(std::min(file.name.find('\0'), file.name.size()));
         if (call.descriptor < 0 && !belongsToSystem(file.name) && m_failedOpen.kind == LastRead::Kind::None) {
-            m_failedOpen = {LastRead::Kind::FailedOpen, {.file = file.name}, hooked.replay().spot()};
+            m_failedOpen = {LastRead::Kind::FailedOpen, Source{.file = file.name}, hooked.replay().spot()};
         } else if (call.descriptor >= 0 && file.name == m_failedOpen.source.file) {
             m_failedOpen = {}; // Fortran tries several modes
         }
