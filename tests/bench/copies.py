@@ -88,6 +88,7 @@ class Rows:
 
     def nan(self, stopline: Path) -> Figures:
         yield "explain of a NaN (5)", self.explain(stopline, *self.job(60, 57)).wall / self.plain
+        yield "explain of a NaN, tiny", self.explain(stopline, *self.job(60, 57, cells=20)).wall / self.plain
 
     def reference(self, stopline: Path) -> Figures:
         good, bad = (self.job(source=SOURCE.with_name("divided_stencil.f90"), ranks=ranks) for ranks in (1, 2))

@@ -1,4 +1,7 @@
-"""The costs of scans, relative to the plain job: scan.py STOPLINE [ROUNDS [THREADS]]. It needs two free cores."""
+"""The costs of scans, relative to the plain job: scan.py STOPLINE [ROUNDS [THREADS]]. It needs two free cores.
+
+The floors are the same questions about tiny arrays.
+"""
 import os
 import sys
 import tempfile
@@ -26,7 +29,10 @@ def one_round(stopline: Path, job: tuple[object, ...]) -> dict[str, float]:
     # The job is as before, and only then do its processes lose a core.
     one_core, = times_of(stopline, job, ["counts sweep rank 0"],
                          f"shell {sys.executable} -B {Path(__file__).resolve()} --confine {os.getpid()}")
-    return {"plain job, in seconds": plain, "counts of all lines": first / plain, "the same again": again / plain,
+    tiny_counts, _, tiny_values = times_of(stopline, ("mpirun", "-n", 2, "./tiny", 60), [
+        "counts stencil.f90", "time-steps search", f"values u(3,j,k) at stencil.f90:{INNER} steps 38 rank 0"])
+    return {"floor of counts": tiny_counts / plain, "floor of values": tiny_values / plain,
+            "plain job, in seconds": plain, "counts of all lines": first / plain, "the same again": again / plain,
             "counts of one function after that": other / plain, "finding the time steps, once": steps / plain,
             "values of the inner line in one step": median(values) / plain,
             "one rank on two cores / one core": two_cores / one_core}
@@ -46,7 +52,9 @@ def main(stopline: str, rounds: str = "5", threads: str = "1") -> None:
     program = Path(stopline).resolve()
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
-        run("mpifort", "-g", "-O2", "-cpp", "-DCELLS=200", *["-fopenmp"] * (threads != "1"), SOURCE, "-o", "stencil")
+        for name, cells in ("stencil", 200), ("tiny", 20):
+            run("mpifort", "-g", "-O2", "-cpp", f"-DCELLS={cells}", *["-fopenmp"] * (threads != "1"), SOURCE,
+                "-o", name)
         os.environ.update(OMP_NUM_THREADS=threads, OMP_WAIT_POLICY="passive")
         measured = [one_round(program, ("mpirun", "-n", 2, "./stencil", 60)) for _ in range(int(rounds))]
     for name in measured[0]:

@@ -63,6 +63,23 @@ std::map<seek::SourceFrame, QVector<RankId>> differingFrames(const CallLists& li
     }
 }
 
+/// If all ranks have run the line, they have parted in one of its callees on this stack.
+Task<> descendToSkippedLine(Context& c, const seek::SourceStack& stack, PartingCall& parting) {
+    Question question(c);
+    for (auto frame = std::ranges::find(stack, parting.line); frame != stack.end(); ++frame) {
+        for (const auto& [rank, range] : parting.ranges) {
+            question.add(rank, seek::WhyRequest{range, frame->file, frame->line});
+        }
+        const auto answers = co_await question.ask<seek::LineReasons>();
+        const auto hasRun = [](const auto& one) { return one.second.runs != 0; };
+        if (std::ranges::any_of(answers, hasRun) && !std::ranges::all_of(answers, hasRun)) {
+            parting.line = *frame;
+            break;
+        }
+    }
+    co_return Unit{};
+}
+
 Task<CallLists> listCalls(Context& c, const RankRanges& ranges) {
     Question question(c);
     for (const auto& [rank, range] : ranges) {
@@ -113,6 +130,9 @@ Task<PartingCall> findPartingCall(Context& c, RankRanges ranges) {
             range.from = {common - 1, common};
         }
     }
+    const RankId behind = frames.begin()->second.first();
+    const seek::SourceStack& stack = stackOfCall(lists.at(behind), meetings[first].at(behind));
+    co_await descendToSkippedLine(c, stack, parting);
     co_return parting;
 }
 

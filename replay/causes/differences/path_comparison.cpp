@@ -216,7 +216,7 @@ replay::OriginChoice choiceOfInstruction(RankId rank, const Both<seek::Mark>& mo
         query.compares = true;
         return query;
     };
-    replay::OriginChoice choice{rank, Scalar{name, u"text"_s, {0, outcomes.bad.toStdString()}},
+    replay::OriginChoice choice{rank, replay::Scalar{name, u"text"_s, {0, outcomes.bad.toStdString()}},
                                 queryOf(Run::Bad)};
     choice.good = {0, outcomes.good, queryOf(Run::Good)};
     return choice;

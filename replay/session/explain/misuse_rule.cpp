@@ -81,11 +81,13 @@ Task<> explainMisuse(Inquest& inquest) {
     const std::vector<FindingSide>& sides = finding->sides;
     if (isTied && inquest.verdicts.empty() && sides.size() > 1 && sides[0].call && sides[1].call &&
         sides[0].call->rank != sides[1].call->rank && inquest.timeline().collectiveOf(*sides[0].call)) {
+        const QStringList notes = inquest.result.notes;
         co_await attempt(explainShiftedCalls(inquest, *sides[0].call, *sides[1].call));
         if (!inquest.verdicts.empty()) { // the arguments of shifted calls have nothing to do with each other
             addFinding(inquest, *finding, isTied);
             co_return Unit{};
         }
+        inquest.result.notes = notes;
     }
     explain::Verdict& verdict = addFinding(inquest, *finding, isTied);
     if (verdict.steps.isEmpty() || inquest.skipsScript(verdict.steps.first().location) ||
