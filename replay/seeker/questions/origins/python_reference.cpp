@@ -136,8 +136,8 @@ std::optional<Operand> sourceOfMemoryCopy(const HistorySearch& search, const Fou
 
 std::optional<Operand> sourceOfReference(const HistorySearch& search, OperandSearch& operands,
                                          const Found& write, const Cell& cell) {
-    const std::optional<Operand> copied = sourceOfMemoryCopy(search, write, cell);
-    return copied ? copied : sourceOfMove(search, operands, write, cell);
+    const std::optional<Operand> moved = sourceOfMove(search, operands, write, cell);
+    return moved ? moved : sourceOfMemoryCopy(search, write, cell);
 }
 
 Link findPythonBinding(const HistorySearch& search, OperandSearch& operands, Mark moment, Cell cell) {
