@@ -176,7 +176,7 @@ class Examination:
         self.random.shuffle(lines)
         for line in lines:
             path = Path(line["file"])
-            text = path.read_text(errors="replace").splitlines()[line["line"] - 1] if path.is_file() else ""
+            text = path.read_text(errors="replace").split("\n")[line["line"] - 1] if path.is_file() else ""
             operand, comment = {".f": FORTRAN, ".p": PYTHON}.get(path.suffix.lower()[:2], C)
             found = ASSIGNMENT.match(re.sub(r"""".*?"|'.*?'|""" + comment, "", text))
             if not found or text.count("(") != text.count(")") or re.search(self.options.skip, path.name + text, re.I):

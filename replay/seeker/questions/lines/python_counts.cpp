@@ -52,7 +52,7 @@ PythonLineTap::PythonLineTap(const ProcessMemory& checkpoint, PythonCounts& coun
 }
 
 void PythonLineTap::onPass(const scan::Pass& pass) {
-    if (pass.value(Key) != pass.value(KeyOfUser)) {
+    if (pass.value(Key) != pass.value(KeyOfUser) || pass.value(Number) == 0U) { // an empty module has line 0
         return;
     }
     const auto [known, isNew] = m_counts.lines.try_emplace(pass.value(Key).value());
