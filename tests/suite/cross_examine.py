@@ -45,7 +45,8 @@ class Place:
 
     def verbs(self):
         at = f"{'/'.join(Path(self.file).parts[-2:])}:{self.line}"
-        return {"counts": f"counts {self.file} all", "why": f"why {at}", "values": f"values {self.expression} at {at}",
+        return {"focus": "focus 0", "counts": f"counts {self.file} all", "why": f"why {at}",
+                "values": f"values {self.expression} at {at}",
                 "go": f"goto-visit {self.visit}", "print": f"print {self.expression}", "locals": "locals",
                 "writes": f"writes {self.expression} rank 0", "next": "next", "wait": "wait",
                 "result": f"print {self.target}", "walk": "walk all", "back": "reverse-next",
@@ -80,7 +81,9 @@ class Judge:
         return self.data("writes")["writes"][0]["rows"][-1:] if self.data("writes") else []
 
     def counts(self, data):
-        return [one["counts"][0] for one in data["lines"] if one["line"] == self.place.line] == [self.count]
+        # gcov adds the exit of a Fortran loop to its last line.
+        truths = [self.count, self.place.visits] if Path(self.place.file).suffix[:2] in (".f", ".F") else [self.count]
+        return any(one["counts"][0] in truths for one in data["lines"] if one["line"] == self.place.line)
 
     def why(self, data):
         return data["reasons"][0]["runs"] == self.place.visits
@@ -106,7 +109,8 @@ class Judge:
         if before != after:
             return None
         lines = [one for one in call["lines"] if one["location"]["line"] == self.place.line]
-        result = self.data("result")["values"][0].get("value") if self.data("result") else None
+        printed = self.data("result")["values"][0] if self.data("result") else {}
+        result = None if "doubt" in printed else printed.get("value")
         assigned = [one["values"][-1] for line in lines for one in line["assigned"]
                     if one["expression"] == self.place.target and number_in(result) is not None]
         return bool(lines) and not call["returned"] and all(equal(one, result) for one in assigned)
@@ -134,7 +138,7 @@ class Judge:
             return None
         if not reply["ok"] and reply["error"]["code"] == "timeout":
             return "hung"
-        if name == "writes" and not reply["ok"] and self.place.expression in self.place.unstored:
+        if name in ("writes", "origin") and not reply["ok"] and self.place.expression in self.place.unstored:
             return "optimised out"
         if not reply["ok"] or (name not in ("counts", "why", "values") and not (self.data("go") and self.data("wait"))):
             return "refused"
@@ -163,7 +167,7 @@ class Examination:
 
     def launch(self, first_rank, **variables):
         others = [":", "-n", str(self.options.ranks - 1), *self.options.job] if self.options.ranks > 1 else []
-        subprocess.run(["mpirun", "-n", "1", *first_rank, *others], capture_output=True, stdin=subprocess.DEVNULL,
+        subprocess.run(["mpirun", "-n", "1", *first_rank, *others], stdout=subprocess.DEVNULL, stdin=subprocess.DEVNULL,
                        env={**os.environ, **variables}, timeout=3600, check=True)
 
     def candidates(self):
@@ -172,7 +176,7 @@ class Examination:
         self.random.shuffle(lines)
         for line in lines:
             path = Path(line["file"])
-            text = path.read_text(errors="replace").splitlines()[line["line"] - 1] if path.is_file() else ""
+            text = path.read_text(errors="replace").split("\n")[line["line"] - 1] if path.is_file() else ""
             operand, comment = {".f": FORTRAN, ".p": PYTHON}.get(path.suffix.lower()[:2], C)
             found = ASSIGNMENT.match(re.sub(r"""".*?"|'.*?'|""" + comment, "", text))
             if not found or text.count("(") != text.count(")") or re.search(self.options.skip, path.name + text, re.I):
@@ -185,7 +189,7 @@ class Examination:
 
     def places(self):
         exchange, job = self.folder / "places", self.options.job
-        exchange.write_text(json.dumps([vars(one) for one in self.candidates()][:6 * self.options.places]))
+        exchange.write_text(json.dumps([vars(one) for one in self.candidates()][:6 * self.options.places + 30]))
         if Path(job[0]).name.startswith("python"):
             witness = [job[0], HERE / "witness_python.py", *job[1:]]
         else:

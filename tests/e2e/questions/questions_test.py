@@ -94,6 +94,24 @@ class Tests(QuestionCase):
                           (number("SITES", source), number("FLAG", source), False, ".FALSE.")])
         self.assertEqual([(one["rank"], one["count"]) for one in flag["data"]["writes"]], [(1, 0), (0, 1)])
 
+    def test_explain_names_the_branch_that_shifts_the_calls(self):
+        source = "unsent_flag.f90"
+        self.build(source=source)
+        lead = self.stopline("explain", *job("./app"), code=1).split("Lead:")[1]
+        self.assertIn(f"[1] {at('FLAG', source)}  skips it, with has_sites = .FALSE.", lead)
+        self.assertIn(f"[0] {at('FLAG', source)}  goes there, with has_sites = .TRUE.", lead)
+        self.assertIn("never written", lead)
+        # Here the branch is right, and one count is wrong.
+        text = (SOURCES / source).read_text().replace("    end if", "    else\n      call share(sites, 2)\n    end if")
+        (self.folder / source).write_text(text)
+        self.tool("mpifort", "-g", source, "-o", "app")
+        self.assertIn("Lead: In MPI_Bcast", self.stopline("explain", *job("./app"), code=1).split("  1. ")[0])
+
+    def test_visit_of_a_line_without_instructions(self):
+        self.build("-O2")
+        self.script(EXITED + f"values limit at {at('CLEAR')}; goto-visit 2; expect where 0 {at('CLEAR')}", *NO_RERUN,
+                    *job("./app", 4, 100, ranks=1))
+
     def test_writes(self):
         self.build()
         cell, part, reduced, local = self.ask(
@@ -124,6 +142,20 @@ class Tests(QuestionCase):
         self.assertEqual([line.split("=> ")[1] for line in recursive["text"] if "=>" in line],
                          ["rest = 3; calls gauss"])
         self.assertEqual(recursive["text"][-1], "  returned 6")
+
+    def test_walk_in_an_inlined_call(self):
+        models = SOURCES.parents[1] / "endings/models"
+        (self.folder / "model.in").write_text("8 3 0 1\n")
+        self.tool("mpicxx", "-g", "-O2", models / "cxx/main.cpp", "-o", "app")
+        line = next(i for i, text in enumerate((models / "cxx/rod.h").read_text().splitlines(), 1) if "dt *=" in text)
+        _, call = self.ask(EXITED + f"values 0 at rod.h:{line}; goto-visit 4; walk", *job("./app", ranks=1))
+        self.assertIn((line, 3), [(one["location"]["line"], one["count"]) for one in call["data"]["calls"][0]["lines"]])
+
+    def test_walk_without_array_bounds(self):
+        self.build("-O2", "-fno-inline", source="shaped.f90")
+        call, = self.ask(EXITED + "walk eliminate", *job("./app", ranks=1))
+        self.assertEqual([one["count"] for one in call["data"]["calls"][0]["lines"]
+                          if one["location"]["line"] in (10, 11)], [8, 8])
 
     def test_busy_line(self):
         self.build()

@@ -59,8 +59,10 @@ Term addressTermOf(const flow::Argument& memory) {
 
 void CallReader::add(Role role, Address code, std::vector<SourceValue> values, std::string callee) {
     Spot place = m_statements.placeOf(code);
-    // Inlined code belongs to the line of its call.
-    if (const auto line = m_image.files().lineAt(code); line && !line->callers.empty()) {
+    const bool isListed = std::ranges::any_of(
+        m_listed, [&place](const Spot& one) { return one.line == place.line && one.file == place.file; });
+    // Other inlined code belongs to the line of its call.
+    if (const auto line = m_image.files().lineAt(code); line && !line->callers.empty() && !isListed) {
         if (role == Role::Store) {
             return;
         }
@@ -79,6 +81,7 @@ void CallReader::add(Role role, Address code, std::vector<SourceValue> values, s
     addTap(code, std::move(terms), role == Role::Store);
     m_points.push_back(
         {role, place, std::move(values), std::move(callee), &m_lines[{place.file, place.line}]});
+    m_points.back().isStray = role == Role::Row && isListed;
 }
 
 // A store assigns a target if it covers the target's address, so a value is never taken from another store.
@@ -116,6 +119,10 @@ void CallReader::addFunction(const Function& function) {
     if (function.hotPart == 0) {
         add(Role::Entry, function.begin);
         add(Role::Arguments, function.body, scope ? argumentsIn(*scope) : std::vector<SourceValue>());
+        for (const Spot& start : m_listed) {
+            addTap(start.pc, {Term::inRegister(processor::kSp)});
+            m_points.push_back({Role::Row, start, {}, {}, &m_lines[{start.file, start.line}]});
+        }
     }
     DoLoopExits loopExits(m_memory.pid());
     // A clone of the optimiser may have dropped its result.
@@ -178,7 +185,8 @@ void CallReader::record(const scan::Pass& pass, Point& point) {
         line.first.moment = spot.moment;
         line.first.event = spot.event;
     }
-    line.count = std::max(line.count, point.role == Role::Call ? 1 : point.count);
+    // Optimised code also moves single instructions of a line into busier places.
+    line.count = std::max(line.count, point.role == Role::Call || point.isStray ? 1 : point.count);
     if (point.count == 1 && !point.callee.empty() && std::ranges::count(line.callees, point.callee) == 0) {
         line.callees.push_back(point.callee);
     }

@@ -81,6 +81,7 @@ class CallWalk {
         if (frame == nullptr) {
             throw SearchError(std::string("is in no compiled function with source lines") + kWalkAdvice);
         }
+        m_reader.listStatements(m_index.statementsBeside(frame->code));
         follow(*frame);
         return replay({startOfCall(search, *frame, end), end}, m_image.functionAt(entryOf(*frame))->name());
     }

@@ -11,12 +11,36 @@ namespace stopline::seek {
 
 namespace {
 
+/// The words of a declaration outside its initialisers and bounds, such as `v` in `double u = 1, v[6];`.
+std::vector<std::string> furtherDeclarators(const source::Statement& statement) {
+    std::vector<std::string> names;
+    int depth = 0;
+    bool isInitialiser = false;
+    for (const auto& token : statement.tokens) {
+        depth += int(token.text == "(" || token.text == "[" || token.text == "{");
+        depth -= int(token.text == ")" || token.text == "]" || token.text == "}");
+        if (depth == 0 && (token.text == "=" || token.text == ",")) {
+            isInitialiser = token.text == "=";
+        } else if (depth == 0 && !isInitialiser) {
+            names.emplace_back(token.text);
+        }
+    }
+    return names;
+}
+
 /// Without the target of a plain assignment, whose old value plays no part.
 std::vector<std::string> inputsOf(const source::Statement& statement) {
     std::vector<std::string> texts;
     std::ranges::transform(expression::designatorsIn(statement), std::back_inserter(texts),
                            &expression::AssignedName::text);
     const std::string code = statement.text();
+    if (std::ranges::any_of(expression::assignedBy(statement), &expression::AssignedName::declares)) {
+        for (const std::string& name : furtherDeclarators(statement)) {
+            std::erase_if(texts, [&name](const std::string& text) {
+                return text == name || text.starts_with(name + '[');
+            });
+        }
+    }
     for (const expression::AssignedName& target : expression::assignedWithCounters(statement)) {
         const bool isReplaced = code.find(target.text + " =") != std::string::npos ||
                                 code.find(target.text + '=') != std::string::npos;
