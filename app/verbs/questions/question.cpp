@@ -51,7 +51,8 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
         const std::uint32_t end = loop->steps->calls(std::min(line.lastStep, count)).end;
         range.from = borderBefore(timeline, rank, loop->steps->calls(line.firstStep).first);
         range.to = borderBefore(timeline, rank, end);
-        if (loop->lastLine != 0) {
+        const bool knowsHead = loop->lastLine != 0 && !loop->place.file.endsWith(u".py");
+        if (knowsHead) {
             range.loop = {loop->place.file.toStdString(), loop->place.line, loop->callLines.first};
         }
         // A rank that has stopped between two calls may have begun the next step.
@@ -59,7 +60,7 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
             range.to.before == 0 && line.lastStep <= count && !timeline.isBegin(rank, EventIndex(last))) {
             range.to = {last, last + 1};
         }
-        hasOnlyCalls = hasOnlyCalls || loop->lastLine == 0;
+        hasOnlyCalls = hasOnlyCalls || !knowsHead;
     }
     if (hasOnlyCalls) {
         c.print(

@@ -66,8 +66,11 @@ struct LineReasons {
 struct PythonStacksRequest {
     static constexpr std::string_view kName = "python-stacks";
     ScanRange range;
+    /// mpi4py makes several calls for one visit of a line. The stacks of the later ones then end in an empty
+    /// frame.
+    bool marksFurtherCalls = false;
 
-    auto fields() { return std::tie(range); }
+    auto fields() { return std::tie(range, marksFurtherCalls); }
 };
 
 /// The writes before the query's mark, which is the shown place.

@@ -1,7 +1,7 @@
 #include "replay/session/reading/call_notes.h"
 
 #include "replay/session/inspect/visit_values.h"
-#include "replay/session/reading/python_outline.h"
+#include "replay/session/steps/python_outline.h"
 #include "replay/session/steps/source_loops.h"
 
 #include <QFileInfo>

@@ -5,8 +5,8 @@
 #include "replay/causes/chains/rank_debug_build.h"
 #include "replay/causes/differences/run_pair.h"
 #include "replay/job/rank_table.h"
-#include "replay/session/reading/python_outline.h"
 #include "replay/session/search/scans.h"
+#include "replay/session/steps/python_outline.h"
 
 #include <QDir>
 #include <QFileInfo>

@@ -2,6 +2,7 @@
 
 #include "gdbmi/source/source_file.h"
 #include "replay/session/steps/loop_counters.h"
+#include "replay/session/steps/python_outline.h"
 
 #include <QRegularExpression>
 
@@ -109,9 +110,22 @@ std::vector<SourceLoop> loopsOfFortran(const source::SourceFile& file) {
     return found;
 }
 
+std::vector<SourceLoop> loopsOfPython(std::string_view text) {
+    std::vector<SourceLoop> loops;
+    for (const PythonStatement& one : pythonOutline(QString::fromUtf8(text.data(), std::ssize(text)))) {
+        if (one.isLoop()) {
+            loops.push_back({one.first, one.blockEnd});
+        }
+    }
+    return loops;
+}
+
 } // namespace
 
 std::vector<SourceLoop> sourceLoops(std::string_view path, std::string_view text) {
+    if (path.ends_with(".py")) {
+        return loopsOfPython(text);
+    }
     const source::Form form = source::formOf(path, text);
     const source::SourceFile file(text, form);
     std::vector<SourceLoop> loops =

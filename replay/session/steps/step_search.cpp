@@ -1,10 +1,12 @@
 #include "replay/session/steps/step_search.h"
 
+#include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/job/task_group.h"
 
+#include <QDateTime>
 #include <QFileInfo>
 
 #include <algorithm>
@@ -15,6 +17,11 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 
 namespace {
+
+bool callsFromPython(const RecordingApi& recording, RankId rank) {
+    return recording.sourceOf({rank, CallIndex{0}}).file.endsWith(u".py") ||
+           recording.sourceOf({rank, CallIndex{1}}).file.endsWith(u".py");
+}
 
 /// The iterations are short and whole, and each asks all ranks whether to go on.
 bool looksLikeSolver(const Timeline& timeline, const Iterations& inner) {
@@ -104,7 +111,15 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
     if (!m_session.searches().hasSeeker(m_rank)) {
         co_return failure(u"the job has ended"_s);
     }
-    const seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
+    seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
+    if (callsFromPython(m_session.recording(), m_rank)) {
+        seek::ScanRange unread{.to = {event.value() - 1, event.value()}, .exited = true};
+        if (m_read > 1) {
+            const std::uint64_t known = beginEvent(timeline(), {m_rank, CallIndex{m_read - 1}}).value();
+            unread.from = {known - 1, known};
+        }
+        query = seek::PythonStacksRequest{unread, true};
+    }
     Future<seek::Answer> answered;
     m_session.searches().askSeeker(m_rank, query, answered.handler());
     const seek::Answer answer = co_await answered;
@@ -119,7 +134,9 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
 Task<> StepSearch::readStacks() {
     constexpr std::uint32_t kSetupCalls = 8; // the first listed call follows MPI_Init and the like
     const std::uint32_t end = endOfCalls();
-    if (m_builtAt == 0) {
+    if (m_builtAt == 0 && callsFromPython(m_session.recording(), m_rank)) {
+        m_builtAt = QDateTime::currentSecsSinceEpoch();
+    } else if (m_builtAt == 0) {
         const EventIndex none(0);
         const seek::ProgramFiles files =
             co_await ask<seek::ProgramFiles>(seek::PathRequest::Kind::Files, none);
@@ -149,6 +166,7 @@ Task<> StepSearch::readStacks() {
 }
 
 void StepSearch::addStacks(const seek::CallList& list) {
+    const bool isPython = callsFromPython(m_session.recording(), m_rank);
     CallReader reader(timeline(), m_rank);
     for (std::size_t i = 0; i < list.events.size(); ++i) {
         const std::uint32_t call = callsBefore(timeline(), m_rank, EventIndex(list.events[i]));
@@ -156,7 +174,11 @@ void StepSearch::addStacks(const seek::CallList& list) {
         if (call >= m_read && call < timeline().callCount(m_rank) && !stack.empty()) {
             const bool isOwn = m_session.recording().sourceOf({m_rank, CallIndex{call}}).known();
             const trace::EventDetails& details = reader.details(call);
-            m_nest.add(call, stack, isOwn ? std::uint64_t(details.function) + 1 : 0,
+            std::uint64_t site = isOwn ? std::uint64_t(details.function) + 1 : 0;
+            if (isPython) { // each visit of a line is one place, whichever calls it makes
+                site = stack.back().line != 0 ? 1 : 0;
+            }
+            m_nest.add(call, stack, site,
                        mixHash(std::uint32_t(details.sendPeer), std::uint32_t(details.recvPeer)));
             m_read = call + 1;
         }

@@ -1,5 +1,6 @@
 // bench_source LOCATION PROGRAM [ARGUMENT...]: steps two ranks from a breakpoint in the window. It prints the
 // time from a stop to the values in the source, and the time of a step with and without them.
+// The program must reach LOCATION at least 33 times.
 #include "app/source/run_annotator.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"

@@ -3,7 +3,7 @@
 
 #include "app/source/run_annotator.h"
 #include "replay/session/api/past_values_api.h"
-#include "replay/session/reading/python_outline.h"
+#include "replay/session/steps/python_outline.h"
 
 #include <QComboBox>
 

@@ -95,6 +95,12 @@ class Tests(QuestionCase):
         self.assertEqual([writes(flag, rank)[-1][:2] for rank in (0, 1)],
                          [(value, number("FLAG", source)) for value in ("False", "True")])
 
+    def test_time_steps(self):
+        output = self.script(
+            "break sums.py:15 if step >= 3; run; wait; time-steps; continue; wait; time-steps; goto-time-step back; "
+            "expect print step = 3", *NO_RERUN, *job(PYTHON, SOURCES.parents[1] / "daily/programs/sums.py"))
+        self.assertRegex(output, r"(?s)2 steps of the loop at sums.py:28 in main.*time step 3 of 3.*time step 4 of 4")
+
     def test_edited_source(self):
         (self.folder / "app.py").write_text(
             (SOURCES / "counted.py").read_text() + "text = open('app.py').read()\n"

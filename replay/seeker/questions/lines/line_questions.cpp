@@ -33,7 +33,8 @@ std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search,
     }
     if (const auto request = query.as<PythonStacksRequest>()) {
         return wire::encode(PythonSearch(search).present()
-                                ? PythonCalls(inquiry, search).stacks(asked.window(request->range))
+                                ? PythonCalls(inquiry, search)
+                                      .stacks(asked.window(request->range), request->marksFurtherCalls)
                                 : CallList());
     }
     throw SearchError("got a request that it cannot read");

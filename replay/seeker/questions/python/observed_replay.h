@@ -19,7 +19,7 @@ struct PythonRecord {
         Assigned,
         Callee,
         Return, ///< without a value after an exception
-        Frames, ///< `values` has files and lines
+        Frames, ///< `values` has files, with lines and functions
     };
     trace::PythonVisit visit{};
     std::uint64_t event = 0;

@@ -195,7 +195,7 @@ WalkedCall PythonCalls::walk(const Window& whole, const Call& call) const {
     return walked;
 }
 
-CallList PythonCalls::stacks(Window whole) const {
+CallList PythonCalls::stacks(Window whole, bool marksFurtherCalls) const {
     constexpr std::uint64_t kMostSegments = 20'000;
     if (whole.to.calls - whole.from.at.calls > kMostSegments) {
         whole.from = Position::on({whole.to.calls - kMostSegments});
@@ -207,13 +207,20 @@ CallList PythonCalls::stacks(Window whole) const {
         m_replay.run(interval, "Stacks()", [&](const PythonRecord& record) {
             SourceStack stack;
             for (const NamedValue& frame : record.values) {
-                stack.push_back({frame.name, int(frame.value.bits)});
+                stack.push_back({frame.name, int(frame.value.bits), frame.value.text});
+            }
+            const std::uint64_t event = (record.event + 1) | 1; // an open poll ends first
+            if (record.line == 0 && byEvent.contains(event)) {
+                return true;
+            }
+            if (record.line == 0 && marksFurtherCalls) {
+                stack.emplace_back();
             }
             const auto [known, isNew] = numbers.try_emplace(stack, numbers.size());
             if (isNew) {
                 list.stacks.push_back(stack);
             }
-            byEvent[(record.event + 1) | 1] = known->second; // an open poll ends first
+            byEvent[event] = known->second;
             return true;
         });
     }

@@ -23,7 +23,7 @@ class PythonCalls {
     [[nodiscard]] WalkedCall walkByNumber(const Window& whole, const WalkRequest& request) const;
     [[nodiscard]] CallReading read(Window whole, const ReadingRequest& request) const;
     /// The stacks of the latest MPI calls.
-    [[nodiscard]] CallList stacks(Window whole) const;
+    [[nodiscard]] CallList stacks(Window whole, bool marksFurtherCalls) const;
 
   private:
     /// Outermost first.

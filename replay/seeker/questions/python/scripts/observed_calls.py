@@ -10,7 +10,12 @@ _STAR_ARGUMENTS = 0x4 | 0x8
 
 
 class Stacks(Observer):
-    """The user's frames at each MPI call, outermost first."""
+    """The user's frames at each MPI call, outermost first, and the last line since the previous call."""
+
+    _line = 0
+
+    def move(self, frame: "Any", depth: int, before: int, line: int) -> None:
+        self._line = line or self._line
 
     def needs(self, code: "Any", path: str, is_users: bool) -> bool:
         return is_users
@@ -19,9 +24,10 @@ class Stacks(Observer):
         places = []
         while frame is not None:
             if self.path_of(frame):
-                places.append(named_value(self.path_of(frame), frame.f_lineno))
+                places.append(named_text(self.path_of(frame), frame.f_code.co_name, number=frame.f_lineno))
             frame = frame.f_back
-        self.output.append(record(FRAMES, values=places[::-1]))
+        self.output.append(record(FRAMES, self._line, values=places[::-1]))
+        self._line = 0
 
 
 class Calls(Observer):

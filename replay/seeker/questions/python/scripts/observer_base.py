@@ -44,8 +44,8 @@ def _summary(value: "Any", opens: bool = True) -> str:
     return f"<{kind.__name__} of {len(value)}>" if kind in (list, tuple, dict, set) else f"<{kind.__name__}>"
 
 
-def named_text(name: str, text: str, kind: int = _TEXT) -> bytes:
-    return _string(name) + _word(kind) + _word(0) + _string(text)
+def named_text(name: str, text: str, kind: int = _TEXT, number: int = 0) -> bytes:
+    return _string(name) + _word(kind) + _word(number) + _string(text)
 
 
 def named_value(name: str, value: "Any") -> bytes:
@@ -130,7 +130,7 @@ class Source:
 
     def text(self, node: "Any") -> str:
         """Empty if it has several lines."""
-        part = self._lines[node.lineno - 1][node.col_offset:node.end_col_offset]
+        part: bytes = self._lines[node.lineno - 1][node.col_offset:node.end_col_offset]
         return part.decode("utf-8", "replace") if node.lineno == node.end_lineno else ""
 
     def starts_line(self, node: "Any") -> bool:

@@ -1,4 +1,4 @@
-#include "replay/session/reading/python_outline.h"
+#include "replay/session/steps/python_outline.h"
 
 #include <QRegularExpression>
 
