@@ -8,17 +8,6 @@ namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 
-QString withBounds(const QString& value, const QString& type) {
-    static const QRegularExpression kBounds(uR"( \(([-\d:,]+)\)$)"_s);
-    static const QRegularExpression kElements(uR"(^\((?!-?\d+:))"_s);
-    static const QRegularExpression kOnlyUpper(uR"((?<![^,])(?=-?\d+(?:,|$)))"_s);
-    const QRegularExpressionMatch bounds = kBounds.match(type);
-    if (!bounds.hasMatch() || !value.contains(kElements)) {
-        return value;
-    }
-    return u"(%1) %2"_s.arg(bounds.captured(1).replace(kOnlyUpper, u"1:"_s), value);
-}
-
 QString shortValue(const QString& value) {
     static const QString kNoString = uR"("(?:[^"\\]|\\.)*"(*SKIP)(*FAIL)|)"_s;
     static const QRegularExpression kSize(

@@ -7,7 +7,5 @@ namespace stopline::app {
 /// A value for a narrow column: with short numbers, and without the words that gdb puts before the contents
 /// of a container. "std::vector of length 2, capacity 2 = {1, 2}" becomes "[2] {1, 2}".
 [[nodiscard]] QString shortValue(const QString& value);
-/// Puts the bounds of a Fortran array, which gdb has in its type, before its elements.
-[[nodiscard]] QString withBounds(const QString& value, const QString& type);
 
 } // namespace stopline::app

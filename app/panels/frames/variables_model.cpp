@@ -358,7 +358,7 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
         return index.column() == Name     ? node.name
-               : index.column() == Value  ? withBounds(shortValue(withoutReference(node.value)), node.type)
+               : index.column() == Value  ? shortValue(withoutReference(node.value))
                : node.kind == Kind::Watch ? (m_watchCallers.value(node.name).isEmpty()
                                                  ? tr("watched")
                                                  : tr("in %1").arg(m_watchCallers.value(node.name)))

@@ -81,9 +81,6 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(withShortFile(u"heat.c:7"_s), u"heat.c:7"_s);
         QCOMPARE(shortValue(u"{a = std::vector of length 2, capacity 4 = {1, 2}, b = {_M_elems = {3, 4}}}"_s),
                  u"{a = [2] {1, 2}, b = {3, 4}}"_s);
-        QCOMPARE(withBounds(u"((1, 2) (3, 4))"_s, u"real(kind=8) (2,-1:0)"_s),
-                 u"(1:2,-1:0) ((1, 2) (3, 4))"_s);
-        QCOMPARE(withBounds(u"(1,2)"_s, u"complex(kind=8)"_s), u"(1,2)"_s);
         QCOMPARE(shortValue(u"std::unique_ptr<int> = {get() = 0x10}"_s), u"{0x10}"_s);
         QCOMPARE(shortValue(uR"("std::map with 2 elements")"_s), uR"("std::map with 2 elements")"_s);
     }
