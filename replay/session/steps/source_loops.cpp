@@ -112,7 +112,7 @@ std::vector<SourceLoop> loopsOfFortran(const source::SourceFile& file) {
 
 std::vector<SourceLoop> loopsOfPython(std::string_view text) {
     std::vector<SourceLoop> loops;
-    for (const PythonStatement& one : pythonOutline(QString::fromUtf8(text.data(), std::ssize(text)))) {
+    for (const PythonStatement& one : pythonOutline(QString::fromStdString(std::string(text)))) {
         if (one.isLoop()) {
             loops.push_back({one.first, one.blockEnd});
         }
