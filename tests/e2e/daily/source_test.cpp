@@ -300,5 +300,5 @@ class SourceWindowTest : public LaptopWindow {
 };
 
 QTEST_MAIN(SourceWindowTest)
-#include "moc_laptop_window.cpp"
+#include "moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
 #include "source_test.moc"

@@ -410,5 +410,5 @@ class DailyWindowTest : public LaptopWindow {
 };
 
 QTEST_MAIN(DailyWindowTest)
-#include "moc_laptop_window.cpp"
+#include "moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
 #include "window_test.moc"
