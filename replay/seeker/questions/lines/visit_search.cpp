@@ -193,6 +193,10 @@ class VisitSearch {
             m_inquiry.doubts.insert("has more visits than the " + std::to_string(m_request.mostVisits) +
                                     " that are listed");
         }
+        // The first doubt gives its line to the answer.
+        for (const Address address : m_python ? std::vector<Address>() : m_line.addresses()) {
+            doubtCodeOfOperator(m_inquiry, m_search.image(), address);
+        }
         if (summary.visits == 0) {
             doubtAnyOperator(m_inquiry, m_search.image());
         }
@@ -210,9 +214,7 @@ class VisitSearch {
         summary.file = code.file;
         summary.line = code.line;
         summary.function = code.function;
-        for (const Address address : m_line.addresses()) {
-            doubtCodeOfOperator(m_inquiry, m_search.image(), address);
-        }
+
         for (std::size_t i = 0; i < m_line.columns.size(); ++i) {
             if (const std::string& doubt = m_line.columns[i].doubt; !doubt.empty()) {
                 m_inquiry.doubts.insert("may give wrong values for " + m_line.texts[i] + ", because " +
