@@ -59,7 +59,10 @@ DwarfFile::DwarfFile(const std::string& path, FileDescriptor descriptor)
 }
 
 void DwarfFile::reopen() {
-    Elf* elf = m_mapped ? m_mapped.get() : m_separate ? m_separate->handle() : m_code.handle();
+    Elf* elf = m_mapped.get();
+    if (elf == nullptr) {
+        elf = m_separate ? m_separate->handle() : m_code.handle();
+    }
     m_dwarf.reset(dwarf_begin_elf(elf, DWARF_C_READ, nullptr));
 }
 

@@ -45,7 +45,10 @@ bool isDescriptor(Dwarf_Die type) {
 /// 0 if it is not fixed.
 std::uint64_t storedBytes(Dwarf_Die type) {
     Dwarf_Word bytes = 0;
-    return isDescriptor(type) ? sizeof(std::uint64_t) : dwarf_aggregate_size(&type, &bytes) == 0 ? bytes : 0;
+    if (isDescriptor(type)) {
+        return sizeof(std::uint64_t);
+    }
+    return dwarf_aggregate_size(&type, &bytes) == 0 ? bytes : 0;
 }
 
 std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t address) {
@@ -102,7 +105,11 @@ std::optional<ProgramVariable> describeTarget(Dwarf_Die die, std::optional<std::
     variable.name = dieName(die);
     std::optional<Dwarf_Die> target;
     if (!variable.name.empty() && moveToType(die)) {
-        target = offset ? pointeeAt(die, *offset, variable.name) : isDescriptor(die) ? target : die;
+        if (offset) {
+            target = pointeeAt(die, *offset, variable.name);
+        } else if (!isDescriptor(die)) {
+            target = die;
+        }
     }
     if (target && place.inTarget != 0) {
         // The pointer may lead to an array of pointers.
@@ -122,17 +129,22 @@ bool isPointerPlace(const trace::BufferPlace& place) {
 
 /// 0 unless it is the frame pointer or the stack pointer.
 std::uint64_t frameRegister(std::uint64_t number, const trace::BufferPlace& place) {
-    return number == processor::kFramePointer ? place.framePointer
-           : number == processor::kSp         ? place.stackPointer
-                                              : 0;
+    if (number == processor::kFramePointer) {
+        return place.framePointer;
+    }
+    return number == processor::kSp ? place.stackPointer : 0;
 }
 
 /// 0 if it is no address in the frame.
 std::uint64_t addressInFrame(const Anchor& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
-    const std::uint64_t base = at.kind == Anchor::Kind::FromFrameBase      ? frameBase
-                               : at.kind == Anchor::Kind::FromFrameAddress ? place.frameAddress
-                               : at.kind == Anchor::Kind::FromRegister     ? frameRegister(at.number, place)
-                                                                           : 0;
+    std::uint64_t base = 0;
+    if (at.kind == Anchor::Kind::FromFrameBase) {
+        base = frameBase;
+    } else if (at.kind == Anchor::Kind::FromFrameAddress) {
+        base = place.frameAddress;
+    } else if (at.kind == Anchor::Kind::FromRegister) {
+        base = frameRegister(at.number, place);
+    }
     return base != 0 ? base + at.offset : 0;
 }
 
@@ -280,9 +292,11 @@ std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace&
     std::vector<ProgramVariable> found;
     for (const Static& one : m_statics) {
         const std::uint64_t offset = place.address - one.address;
-        if (auto variable = offset >= one.bytes     ? std::nullopt
-                            : isPointerPlace(place) ? describeTarget(one.die, offset, place)
-                                                    : describeVariable(one.die, one.address)) {
+        if (offset >= one.bytes) {
+            continue;
+        }
+        if (auto variable = isPointerPlace(place) ? describeTarget(one.die, offset, place)
+                                                  : describeVariable(one.die, one.address)) {
             variable->inCommonBlock = one.inCommonBlock;
             found.push_back(*variable);
         }
@@ -309,7 +323,10 @@ std::string DwarfVariables::mergedName(const std::vector<std::string>& names) {
             others += (others.empty() ? " (merged with " : ", ") + name;
         }
     }
-    return names.empty() ? "" : others.empty() ? names.front() : names.front() + others + ")";
+    if (names.empty()) {
+        return "";
+    }
+    return others.empty() ? names.front() : names.front() + others + ")";
 }
 
 } // namespace stopline::debuginfo

@@ -121,9 +121,10 @@ ElfFile::Kind ElfFile::kind() const {
     if (gelf_getehdr(m_elf, &header) == nullptr) {
         return Kind::None;
     }
-    return header.e_type == ET_EXEC || header.e_type == ET_DYN ? Kind::Program
-           : header.e_type == ET_CORE                          ? Kind::Core
-                                                               : Kind::Other;
+    if (header.e_type == ET_EXEC || header.e_type == ET_DYN) {
+        return Kind::Program;
+    }
+    return header.e_type == ET_CORE ? Kind::Core : Kind::Other;
 }
 
 ElfFile::Architecture ElfFile::architecture() const {

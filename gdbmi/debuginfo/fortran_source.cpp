@@ -1,5 +1,6 @@
 #include "gdbmi/debuginfo/fortran_source.h"
 
+#include "gdbmi/source/brackets.h"
 #include "gdbmi/source/source_file.h"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ std::size_t assignmentSign(std::string_view text) {
     std::size_t sign = std::string_view::npos;
     int depth = 0;
     for (std::size_t i = 1; i + 1 < text.size(); ++i) {
-        depth += text[i] == '(' ? 1 : text[i] == ')' ? -1 : 0;
+        depth += source::depthChange(text[i], "()");
         const bool alone = std::string_view("=<>/").find(text[i - 1]) == std::string_view::npos &&
                            text[i + 1] != '=' && text[i + 1] != '>';
         sign = depth == 0 && text[i] == '=' && alone ? i : sign;
@@ -93,9 +94,11 @@ std::vector<int> FortranSource::callsFrom(int line, std::string_view name) const
     for (auto one = statementFrom(line);
          one != m_statements.end() && (interfaces > 0 || !endsProcedure(one->text)); ++one) {
         const bool opens = one->text.starts_with("interface") || one->text == "abstractinterface";
-        interfaces += one->text.starts_with("endinterface")               ? -1
-                      : opens && one->text.find('=') == std::string::npos ? 1
-                                                                          : 0;
+        if (one->text.starts_with("endinterface")) {
+            --interfaces;
+        } else if (opens && one->text.find('=') == std::string::npos) {
+            ++interfaces;
+        }
         if (endOfCall(one->text, name) != std::string::npos) {
             lines.push_back(one->firstLine);
         }
@@ -122,7 +125,7 @@ std::optional<int> FortranSource::argumentCount(int line, std::string_view name)
     int count = 1;
     int depth = 0;
     for (const char letter : list) {
-        depth += letter == '(' || letter == '[' ? 1 : letter == ')' || letter == ']' ? -1 : 0;
+        depth += source::depthChange(letter, "()[]");
         count += letter == ',' && depth == 1 ? 1 : 0;
         if (depth == 0) {
             return count;

@@ -1,6 +1,7 @@
 #include "gdbmi/debuginfo/function_labels.h"
 
 #include "gdbmi/debuginfo/function_names.h"
+#include "gdbmi/source/brackets.h"
 
 #include <algorithm>
 
@@ -20,9 +21,10 @@ std::string procedureOfRegion(std::string_view name) {
     const std::string_view scope = name.substr(0, start == 0 ? 0 : colons);
     const std::string_view symbol = name.substr(start, region - start);
     if (isFortranMain(symbol) || symbol.find("_MOD_") != std::string_view::npos) {
-        return !scope.empty()          ? std::string(scope)
-               : isFortranMain(symbol) ? "main program"
-                                       : readableFunctionName(symbol);
+        if (!scope.empty()) {
+            return std::string(scope);
+        }
+        return isFortranMain(symbol) ? "main program" : readableFunctionName(symbol);
     }
     // An external procedure is "name_", and a contained one "name.1".
     const std::string_view own =
@@ -36,9 +38,7 @@ int nestingAt(std::string_view name, std::size_t at) {
     const bool isOperator = before.ends_with("operator") || before.ends_with("operator-") ||
                             before.ends_with("operator<=") ||
                             before.ends_with(std::string("operator") + name[at]);
-    return name[at] == '(' || (name[at] == '<' && !isOperator)   ? 1
-           : name[at] == ')' || (name[at] == '>' && !isOperator) ? -1
-                                                                 : 0;
+    return source::depthChange(name[at], isOperator ? "()" : "()<>");
 }
 
 std::string withoutLongLists(std::string_view name) {

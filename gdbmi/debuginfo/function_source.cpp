@@ -1,5 +1,6 @@
 #include "gdbmi/debuginfo/function_source.h"
 
+#include "gdbmi/source/brackets.h"
 #include "gdbmi/source/source_file.h"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ bool isIdentifier(const std::string& word) {
 std::size_t closingOf(Words words, std::size_t opening) {
     int depth = 0;
     for (std::size_t i = opening; i < words.size(); ++i) {
-        depth += isOneOf(words[i], {"(", "[", "{"}) ? 1 : isOneOf(words[i], {")", "]", "}"}) ? -1 : 0;
+        depth += source::depthChange(words[i], "()[]{}");
         if (depth == 0) {
             return i;
         }
@@ -45,7 +46,7 @@ FunctionText::Tokens parameterNames(Words list) {
     bool inDefault = false;
     for (std::size_t i = 0; i < list.size(); i = closingOf(list, i) + 1) {
         const std::string& word = list[i];
-        angles += word == "<" ? 1 : word == ">" ? -1 : word == ">>" ? -2 : 0;
+        angles += word == ">>" ? -2 : source::depthChange(word, "<>");
         inDefault = inDefault || word == "=";
         if (angles == 0 && word == ",") {
             names.emplace_back();

@@ -10,13 +10,14 @@ namespace stopline {
 
 enum class ErrorCode {
     None,
-    GdbError,    ///< gdb answered ^error
-    GdbDied,     ///< gdb has exited or its connection is gone
-    TimedOut,    ///< no answer before the deadline; a late one is dropped
+    GdbError, ///< gdb answered ^error
+    GdbDied,  ///< gdb has exited or its connection is gone
+    TimedOut, ///< no answer before the deadline; a late one is dropped
     Cancelled,
     BadAnswer,   ///< the answer could not be understood
     NotStopped,  ///< the request needs a stopped rank
     Unavailable, ///< rank gone, no symbols, no such frame
+    UnknownVerb, ///< the first word of a line is no command of ours or of gdb
 };
 
 struct Error {

@@ -13,7 +13,10 @@ bool isOneOf(std::string_view word, std::initializer_list<std::string_view> choi
 
 /// Of the backslash and line end at the start of a text, or else 0.
 std::size_t spliceLength(std::string_view text) {
-    return text.starts_with("\\\n") ? 2 : text.starts_with("\\\r\n") ? 3 : 0;
+    if (text.starts_with("\\\n")) {
+        return 2;
+    }
+    return text.starts_with("\\\r\n") ? 3 : 0;
 }
 
 /// The position of the end of the line, or of the first unescaped `closing`.
@@ -30,7 +33,10 @@ std::size_t gapLength(std::string_view text) {
     if (text.starts_with("/*")) {
         return std::min(text.find("*/", 2), text.size() - 2) + 2;
     }
-    return text.starts_with("//") ? findUnescaped(text, '\n') : isBlank(text[0]) ? 1 : spliceLength(text);
+    if (text.starts_with("//")) {
+        return findUnescaped(text, '\n');
+    }
+    return isBlank(text[0]) ? 1 : spliceLength(text);
 }
 
 std::size_t literalLength(std::string_view text, bool isRaw) {

@@ -72,7 +72,10 @@ std::string Statement::text() const {
 
 std::string Statement::code() const {
     return joined(*this, [this](const Token& token) {
-        return token.isLiteral ? std::string("\"\"") : ignoresCase ? lowerCase(token.text) : token.text;
+        if (token.isLiteral) {
+            return std::string("\"\"");
+        }
+        return ignoresCase ? lowerCase(token.text) : token.text;
     });
 }
 

@@ -156,9 +156,10 @@ Problem Journal::save(const Path& path, const FileState& original, Change change
         (S_ISLNK(original.mode) ? writeLinkTarget(path, copy.fd())
                                 : copyStart(path.c_str(), readable, copy.fd(), original.size)) &&
         sys::moveUnlessPresent(temporary.c_str(), saved.c_str());
-    const Problem problem = done                                 ? Problem::None
-                            : errno == ENOSPC || errno == EDQUOT ? Problem::NoSpace
-                                                                 : Problem::Unreadable;
+    Problem problem = Problem::None;
+    if (!done) {
+        problem = errno == ENOSPC || errno == EDQUOT ? Problem::NoSpace : Problem::Unreadable;
+    }
     sys::erase(temporary.c_str());
     return problem;
 }

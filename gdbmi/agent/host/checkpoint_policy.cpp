@@ -121,9 +121,11 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
         (tooLarge || filling.size() + periodic.size() + pinned.size() > limits.periodic)) {
         return filling.front();
     }
-    if (stops.size() > (!tooLarge                                                  ? limits.stops
-                        : stops.empty() || checkpoints[stops.back()].replayed == 0 ? 1
-                                                                                   : 0)) {
+    std::size_t mostStops = limits.stops;
+    if (tooLarge) {
+        mostStops = stops.empty() || checkpoints[stops.back()].replayed == 0 ? 1 : 0;
+    }
+    if (stops.size() > mostStops) {
         return stops.front();
     }
     if (assigned.size() > kMostAssigned) {

@@ -86,10 +86,13 @@ QStringList takeOutputFiles(LauncherCommand& command) {
                                                  QRegularExpression::CaseInsensitiveOption);
     QStringList files;
     rewriteOptions(command, [&](const GivenOption& option) -> std::optional<QStringList> {
-        if ((command.kind == LauncherKind::Srun   ? kOfSrun
-             : command.kind == LauncherKind::Flux ? kOfFlux
-                                                  : kOfOthers)
-                .contains(option.name) ||
+        const QStringList* fileOptions = &kOfOthers;
+        if (command.kind == LauncherKind::Srun) {
+            fileOptions = &kOfSrun;
+        } else if (command.kind == LauncherKind::Flux) {
+            fileOptions = &kOfFlux;
+        }
+        if (fileOptions->contains(option.name) ||
             (option.name.endsWith(u"mca") && option.values.first() == u"orte_output_filename")) {
             files << option.values.last();
         } else if (const auto to = kDestination.match(option.values.first());

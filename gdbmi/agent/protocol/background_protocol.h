@@ -10,8 +10,6 @@ namespace stopline::seek {
 /// progress nor trust. An empty one serves to cancel its predecessor.
 struct BackgroundRequest {
     static constexpr std::string_view kName = "background";
-    /// The error of a query that was dropped.
-    static constexpr std::string_view kGaveWay = "has given way to another query";
     Query inner = {}; ///< it gets the mark and the libraries of the outer query
     auto fields() { return std::tie(inner); }
 };

@@ -66,7 +66,10 @@ struct SectionValues {
 /// All zeros are equal, and so are all NaNs.
 [[nodiscard]] inline std::uint64_t canonicalBits(double value) {
     constexpr std::uint64_t kNan = 0x7ff8'0000'0000'0000;
-    return value == 0 ? 0 : value != value ? kNan : std::bit_cast<std::uint64_t>(value);
+    if (value == 0) {
+        return 0;
+    }
+    return value != value ? kNan : std::bit_cast<std::uint64_t>(value);
 }
 
 } // namespace stopline::seek

@@ -225,6 +225,15 @@ struct Operand {
         Index,    ///< it has only flowed into an address
         Result,   ///< of a call that is not replayed, so it cannot be followed
     };
+    enum class RemarkKind : std::uint8_t {
+        None,
+        InTerm, ///< of a sum
+        BeforeFirstTerm,
+        BeforeLine, ///< which updates the same variable
+        PreviousIteration,
+        PreviousValue, ///< of the memory that the link writes
+        Other,
+    };
     Role role = Role::Value;
     Cell cell = {};        ///< in the replays of `moment`; the address can be a flow::Location in a register
     Mark moment = {};      ///< when it was read
@@ -236,9 +245,10 @@ struct Operand {
     bool decides = false;    ///< it belongs to a branch that has chosen the value
     int argument = 0;        ///< its position in the link's call, from 1
     bool isNullHandle = false;
+    RemarkKind remarkKind = RemarkKind::None;
     auto fields() {
         return std::tie(role, cell, moment, real, copied, atLink, name, remark, decides, argument,
-                        isNullHandle);
+                        isNullHandle, remarkKind);
     }
 };
 
@@ -278,6 +288,12 @@ struct PayloadPart {
 };
 
 struct Answer {
+    /// The errors that say nothing about the rank's history.
+    enum class Dropped : std::uint8_t {
+        No,
+        GaveWay, ///< to other work, so the query can be asked again
+        NoProcess,
+    };
     std::string error;               ///< completes "rank N ...", as the next ones
     std::vector<std::string> doubts; ///< why the result may not be exact
     Spot spot;
@@ -292,9 +308,10 @@ struct Answer {
     std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
     std::string data;              ///< encoded as the request says
     bool partial = false;          ///< further answers to this query follow
+    Dropped dropped = Dropped::No;
     auto fields() {
         return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
-                        partial, computation, nextSegment);
+                        partial, computation, nextSegment, dropped);
     }
 };
 

@@ -25,13 +25,20 @@ bool startsWithEscape(std::string_view text) {
            isContinuation(text[3]);
 }
 
+std::size_t bytesAnnouncedBy(unsigned lead) {
+    if (lead < 0xe0) {
+        return 2;
+    }
+    return lead < 0xf0 ? 3 : 4;
+}
+
 /// Of the first character; 0 if the text does not start with valid UTF-8.
 std::size_t characterBytes(std::string_view text) {
     const unsigned lead = byteAt(text, 0);
     if (lead < 0x80) {
         return 1;
     }
-    const std::size_t length = lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;
+    const std::size_t length = bytesAnnouncedBy(lead);
     if (lead < 0xc2 || lead > 0xf4 || text.size() < length ||
         !std::ranges::all_of(text.substr(1, length - 1), isContinuation)) {
         return 0;

@@ -179,7 +179,8 @@ void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek
     if (queryPriority.exchange(Priority::Command) == Priority::Overtaken ||
         inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
         answer = {};
-        answer.error = seek::BackgroundRequest::kGaveWay;
+        answer.error = "has given way to another query";
+        answer.dropped = seek::Answer::Dropped::GaveWay;
     }
     sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, wire::encode(answer));
 }

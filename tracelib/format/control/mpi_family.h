@@ -22,17 +22,24 @@ template <typename Defines>
         return defines("PMPI_Abi_get_fortran_booleans") ? MpiFamily::StandardAbi : MpiFamily::Unknown;
     }
     // Each family's mpi.h refers to its symbol.
-    return defines("ompi_mpi_comm_world") ? MpiFamily::OpenMpi
-           : defines("MPIR_Dup_fn")       ? MpiFamily::Mpich
-                                          : MpiFamily::Unknown;
+    if (defines("ompi_mpi_comm_world")) {
+        return MpiFamily::OpenMpi;
+    }
+    return defines("MPIR_Dup_fn") ? MpiFamily::Mpich : MpiFamily::Unknown;
 }
 
 /// As in the module's file name. Empty for an unknown MPI.
 [[nodiscard]] constexpr const char* moduleNameOf(MpiFamily family) {
-    return family == MpiFamily::OpenMpi       ? "openmpi"
-           : family == MpiFamily::Mpich       ? "mpich"
-           : family == MpiFamily::StandardAbi ? "abi"
-                                              : "";
+    switch (family) {
+    case MpiFamily::OpenMpi:
+        return "openmpi";
+    case MpiFamily::Mpich:
+        return "mpich";
+    case MpiFamily::StandardAbi:
+        return "abi";
+    default:
+        return "";
+    }
 }
 
 } // namespace stopline::trace

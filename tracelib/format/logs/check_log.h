@@ -65,10 +65,16 @@ enum class PlaceUse : std::uint8_t {
 
 /// "statuses" and so on, for the uses from Statuses to Displacements.
 [[nodiscard]] constexpr const char* arrayName(PlaceUse use) {
-    return use == PlaceUse::Statuses   ? "statuses"
-           : use == PlaceUse::Requests ? "requests"
-           : use == PlaceUse::Counts   ? "counts"
-                                       : "displacements";
+    switch (use) {
+    case PlaceUse::Statuses:
+        return "statuses";
+    case PlaceUse::Requests:
+        return "requests";
+    case PlaceUse::Counts:
+        return "counts";
+    default:
+        return "displacements";
+    }
 }
 
 /// Of a function's name, in either case. A Fortran binding may call other functions besides its own.

@@ -67,10 +67,14 @@ class LogOutput {
             const std::uint64_t toBoundary = -offset % kDirectAlignment;
             const bool direct = rest >= WriteRoute::kLeastBytes && m_route.isDirect() &&
                                 (reinterpret_cast<std::uintptr_t>(bytes) - offset) % kDirectAlignment == 0;
-            const long written = !direct ? writeCached(bytes, std::min(rest, kCachedPiece), offset)
-                                 : toBoundary != 0
-                                     ? writeCached(bytes, toBoundary, offset)
-                                     : writeDirectly(bytes, rest - rest % kDirectAlignment, offset);
+            long written = 0;
+            if (!direct) {
+                written = writeCached(bytes, std::min(rest, kCachedPiece), offset);
+            } else if (toBoundary != 0) {
+                written = writeCached(bytes, toBoundary, offset);
+            } else {
+                written = writeDirectly(bytes, rest - rest % kDirectAlignment, offset);
+            }
             if (written > 0) {
                 bytes += written;
                 offset += static_cast<std::uint64_t>(written);

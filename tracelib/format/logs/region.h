@@ -20,7 +20,10 @@ struct Region {
     [[nodiscard]] std::int64_t end() const { return block(count - 1) + bytes; }
     /// The first block that ends after an address; `count` or more if none does.
     [[nodiscard]] std::int64_t firstAfter(std::int64_t address) const {
-        return address < begin + bytes ? 0 : stride == 0 ? count : (address - begin - bytes) / stride + 1;
+        if (address < begin + bytes) {
+            return 0;
+        }
+        return stride == 0 ? count : (address - begin - bytes) / stride + 1;
     }
 
     /// The same blocks, for a stride that may be negative.

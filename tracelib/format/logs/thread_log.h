@@ -59,10 +59,19 @@ struct ThreadStep {
     }
     /// The words that follow.
     [[nodiscard]] constexpr std::uint64_t operands() const {
-        return kind == Kind::Value                            ? 1 + paddedTo8(number) / 8
-               : kind == Kind::Spawned || kind == Kind::Began ? 2
-               : kind == Kind::Calls || kind == Kind::Input || kind == Kind::Atomic ? 1
-                                                                                    : 0;
+        switch (kind) {
+        case Kind::Value:
+            return 1 + paddedTo8(number) / 8;
+        case Kind::Spawned:
+        case Kind::Began:
+            return 2;
+        case Kind::Calls:
+        case Kind::Input:
+        case Kind::Atomic:
+            return 1;
+        default:
+            return 0;
+        }
     }
 };
 static_assert(sizeof(ThreadStep) == sizeof(std::uint64_t));

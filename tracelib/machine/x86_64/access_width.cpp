@@ -12,7 +12,11 @@ static int vectorOperandBytes(std::uint8_t opcode, std::uint8_t prefix, int whol
         return std::ranges::find(all, opcode) != all.end();
     };
     if (among({0x10, 0x11, 0x28, 0x29, 0x2b, 0x51, 0x58, 0x59, 0x5c, 0x5d, 0x5e, 0x5f})) {
-        return prefix == 0xf3 ? 4 : prefix == 0xf2 ? 8 : whole; // moves and arithmetic of reals
+        // Moves and arithmetic of reals.
+        if (prefix == 0xf3) {
+            return 4;
+        }
+        return prefix == 0xf2 ? 8 : whole;
     }
     if ((prefix == 0x66 && among({0x6f, 0x7f, 0xe7, 0xd4, 0xfa, 0xfb, 0xfe})) ||
         (prefix == 0xf3 && among({0x6f, 0x7f}))) {
@@ -44,7 +48,13 @@ AccessWidth accessWidth(const std::uint8_t* code) {
         return {integer ? 1 : vectorOperandBytes(code[1], prefix, 16), !integer};
     }
     const bool moves = code[0] == 0x89 || code[0] == 0x8b || code[0] == 0xc7;
-    return {!moves ? 1 : (rex & 8) != 0 ? 8 : prefix == 0x66 ? 2 : 4, false};
+    if (!moves) {
+        return {1, false};
+    }
+    if ((rex & 8) != 0) {
+        return {8, false};
+    }
+    return {prefix == 0x66 ? 2 : 4, false};
 }
 
 } // namespace stopline::machine

@@ -167,10 +167,16 @@ class BodyWriter {
 /// Calls `use` with a zero of the operand's type.
 template <typename Use>
 std::uint64_t withOperandType(const AtomicInstruction& instruction, Use use) {
-    return instruction.bytes == 8   ? use(std::uint64_t{})
-           : instruction.bytes == 4 ? use(std::uint32_t{})
-           : instruction.bytes == 2 ? use(std::uint16_t{})
-                                    : use(std::uint8_t{});
+    switch (instruction.bytes) {
+    case 8:
+        return use(std::uint64_t{});
+    case 4:
+        return use(std::uint32_t{});
+    case 2:
+        return use(std::uint16_t{});
+    default:
+        return use(std::uint8_t{});
+    }
 }
 
 std::uint64_t operandMask(const AtomicInstruction& instruction) {
@@ -204,10 +210,16 @@ const DetourBody& AtomicVisit::body() const {
 
 std::intptr_t AtomicVisit::address(const AtomicInstruction& instruction) const {
     const auto valueOf = [this](std::uint8_t number) -> std::uint64_t {
-        return number == AtomicInstruction::kNoRegister        ? 0
-               : number == AtomicInstruction::kNextInstruction ? static_cast<std::uint64_t>(body().pad.resume)
-               : number == kStackRegister ? reinterpret_cast<std::uintptr_t>(this) + sizeof *this + kAfterPush
-                                          : m_registers[number];
+        switch (number) {
+        case AtomicInstruction::kNoRegister:
+            return 0;
+        case AtomicInstruction::kNextInstruction:
+            return static_cast<std::uint64_t>(body().pad.resume);
+        case kStackRegister:
+            return reinterpret_cast<std::uintptr_t>(this) + sizeof *this + kAfterPush;
+        default:
+            return m_registers[number];
+        }
     };
     const AtomicInstruction::Operand& memory = instruction.memory;
     return static_cast<std::intptr_t>(valueOf(memory.base) + (valueOf(memory.index) << memory.shift) +
@@ -251,9 +263,12 @@ void AtomicVisit::failWith(const AtomicInstruction& instruction, std::uint64_t v
 
 void AtomicVisit::take(Route route) {
     using Kind = DetourBody::Stage::Kind;
-    const Kind kind = route == Route::Copy         ? Kind::Copy
-                      : route == Route::LockedCopy ? Kind::LockedCopy
-                                                   : Kind::After;
+    Kind kind = Kind::After;
+    if (route == Route::Copy) {
+        kind = Kind::Copy;
+    } else if (route == Route::LockedCopy) {
+        kind = Kind::LockedCopy;
+    }
     m_return = body().addressOf(kind);
 }
 

@@ -64,9 +64,10 @@ struct Encoding {
     [[nodiscard]] RegisterUse useOf(int number) const {
         const int inOpcode = (opcode & 7) | (rex & 1) << 3;
         if ((opcode & ~15) == 0x50 || (opcode & ~15) == 0xb0) { // push, pop, and a move of a constant
-            return inOpcode != number ? RegisterUse::None
-                   : opcode < 0x58    ? RegisterUse::Read
-                                      : RegisterUse::Replaced;
+            if (inOpcode != number) {
+                return RegisterUse::None;
+            }
+            return opcode < 0x58 ? RegisterUse::Read : RegisterUse::Replaced;
         }
         if (shape.modRmOffset == 0 || opcode == 0x11f) {
             const bool takesRax = (opcode < 0x40 && (opcode & 6) == 4) || is({0x98, 0x99, 0xa8, 0xa9});
@@ -85,9 +86,10 @@ struct Encoding {
         const bool reads = (memory && (memory->base == number || memory->index == number)) ||
                            (isFirst && !is({0x63, 0x8a, 0x8b, 0x8d, 0x1b6, 0x1b7, 0x1be, 0x1bf})) ||
                            (isSecond && !sets && !is({0x88, 0x89, 0xc6, 0xc7}));
-        return reads && !clears      ? RegisterUse::Read
-               : isFirst || isSecond ? RegisterUse::Replaced
-                                     : RegisterUse::None;
+        if (reads && !clears) {
+            return RegisterUse::Read;
+        }
+        return isFirst || isSecond ? RegisterUse::Replaced : RegisterUse::None;
     }
 
     InstructionShape shape;
@@ -212,6 +214,19 @@ class Listing {
     std::span<const std::uint32_t> m_starts;
 };
 
+std::uint8_t integerOperandBytes(const Encoding& one) {
+    if (one.opcode % 2 == 0) {
+        return 1;
+    }
+    if ((one.rex & 8) != 0) {
+        return 8;
+    }
+    if (one.narrow) {
+        return 2;
+    }
+    return 4;
+}
+
 } // namespace
 
 std::optional<AtomicInstruction::Operand> memoryOperandOf(Code code) {
@@ -229,9 +244,13 @@ std::optional<AtomicInstruction::Operand> memoryOperandOf(Code code) {
         operand.shift = std::uint8_t(one.byte(at) >> 6);
     }
     const bool lacksBase = mode == 0 && (one.byte(at) & 7) == kRbp;
-    operand.base = !lacksBase     ? std::uint8_t((one.byte(at) & 7) | (one.rex & 1) << 3)
-                   : hasIndexByte ? AtomicInstruction::kNoRegister
-                                  : AtomicInstruction::kNextInstruction;
+    if (!lacksBase) {
+        operand.base = std::uint8_t((one.byte(at) & 7) | (one.rex & 1) << 3);
+    } else if (hasIndexByte) {
+        operand.base = AtomicInstruction::kNoRegister;
+    } else {
+        operand.base = AtomicInstruction::kNextInstruction;
+    }
     operand.displacement = mode != 0 || lacksBase ? one.number(at + 1, mode == 1 ? 1 : 4) : 0;
     return operand;
 }
@@ -244,16 +263,19 @@ std::optional<AtomicInstruction> decodeAtomic(Code code) {
         return std::nullopt;
     }
     const auto memory = memoryOperandOf(code);
-    const auto bytes = std::uint8_t(one.opcode % 2 == 0 ? 1 : (one.rex & 8) != 0 ? 8 : one.narrow ? 2 : 4);
+    const std::uint8_t bytes = integerOperandBytes(one);
     const auto source = std::uint8_t(one.extension() | (one.rex & 4) << 1);
     const bool isHighByte = bytes == 1 && one.rex == 0 && source >= 4;
     if (!memory || source == kRsp || isHighByte) {
         return std::nullopt;
     }
-    return AtomicInstruction{exchanges             ? Kind::Exchange
-                             : one.opcode >= 0x1c0 ? Kind::Add
-                                                   : Kind::CompareExchange,
-                             bytes, source, *memory};
+    Kind kind = Kind::CompareExchange;
+    if (exchanges) {
+        kind = Kind::Exchange;
+    } else if (one.opcode >= 0x1c0) {
+        kind = Kind::Add;
+    }
+    return AtomicInstruction{kind, bytes, source, *memory};
 }
 
 bool mayHaveAtomics(Code code, bool exchangesToo) {

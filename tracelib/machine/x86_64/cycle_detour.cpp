@@ -77,7 +77,10 @@ std::size_t readingLength(Code code) {
     if (code.size() < 2 || code[0] != 0x0f) {
         return 0;
     }
-    return code[1] == 0x31 ? 2 : code.size() > 2 && code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
+    if (code[1] == 0x31) {
+        return 2;
+    }
+    return code.size() > 2 && code[1] == 0x01 && code[2] == 0xf9 ? 3 : 0;
 }
 
 } // namespace

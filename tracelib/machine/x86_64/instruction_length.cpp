@@ -72,10 +72,16 @@ class LengthDecoder {
         switch (opcode) {
         case 0x0f:
             opcode = take();
-            return opcode == 0x78 && (m_shortOperand || m_code.front() == 0xf2) ? 'W'
-                   : opcode == 0x38                                             ? formInMap(2, 0)
-                   : opcode == 0x3a                                             ? formInMap(3, 0)
-                                                                                : kAfterTwoBytes[opcode];
+            if (opcode == 0x78 && (m_shortOperand || m_code.front() == 0xf2)) {
+                return 'W';
+            }
+            if (opcode == 0x38) {
+                return formInMap(2, 0);
+            }
+            if (opcode == 0x3a) {
+                return formInMap(3, 0);
+            }
+            return kAfterTwoBytes[opcode];
         case 0xc5: // VEX
             return formInMap(1, 1);
         case 0xc4:
@@ -93,9 +99,15 @@ class LengthDecoder {
         m_used += prefixBytes;
         const std::uint8_t opcode = take();
         if (map == 1) {
-            return opcode == 0x77 ? '.' : kAfterTwoBytes[opcode] == 'B' ? 'B' : 'm';
+            if (opcode == 0x77) {
+                return '.';
+            }
+            return kAfterTwoBytes[opcode] == 'B' ? 'B' : 'm';
         }
-        return map == 3 ? 'B' : map == 2 || map == 5 || map == 6 ? 'm' : 'x';
+        if (map == 3) {
+            return 'B';
+        }
+        return map == 2 || map == 5 || map == 6 ? 'm' : 'x';
     }
 
     /// Returns the field that extends the opcode.
@@ -104,7 +116,11 @@ class LengthDecoder {
         const std::uint8_t modRm = take();
         const int mode = modRm >> 6;
         const int base = mode != 3 && (modRm & 7) == 4 ? take() & 7 : modRm & 7;
-        m_used += mode == 1 ? 1U : mode == 2 || (mode == 0 && base == 5) ? 4U : 0U;
+        if (mode == 1) {
+            m_used += 1;
+        } else if (mode == 2 || (mode == 0 && base == 5)) {
+            m_used += 4;
+        }
         return modRm >> 3 & 7;
     }
 
@@ -139,7 +155,9 @@ class LengthDecoder {
             break;
         case 't':
         case 'T':
-            m_used += !isTest ? 0 : form == 't' ? 1 : sized;
+            if (isTest) {
+                m_used += form == 't' ? 1 : sized;
+            }
             break;
         default:
             return form == '.' || form == 'm';

@@ -133,7 +133,10 @@ Fault faultOf(const void* context) {
     constexpr greg_t kStore = 2;
     constexpr greg_t kFetch = 16;
     const greg_t error = registersOf(context)[REG_ERR];
-    return (error & kFetch) != 0 ? Fault::Fetch : (error & kStore) != 0 ? Fault::Store : Fault::Load;
+    if ((error & kFetch) != 0) {
+        return Fault::Fetch;
+    }
+    return (error & kStore) != 0 ? Fault::Store : Fault::Load;
 }
 
 SystemCallArguments systemCallArguments(const void* context) {

@@ -5,6 +5,28 @@
 
 namespace stopline::agent {
 
+namespace {
+
+/// Null for a channel that is not logged.
+const char* loggedNameOf(Channel channel) {
+    switch (channel) {
+    case Channel::Config:
+        return "config";
+    case Channel::Command:
+        return "command";
+    case Channel::Rewind:
+        return "rewind";
+    case Channel::State:
+        return "state";
+    case Channel::Fault:
+        return "fault";
+    default:
+        return nullptr;
+    }
+}
+
+} // namespace
+
 void connectDiagnostics(Connection& window, const Fields& config) {
     diagnostics::setAssertionHandler([&window](const std::string& text) {
         window.send(Channel::Fault,
@@ -19,12 +41,7 @@ void connectDiagnostics(Connection& window, const Fields& config) {
 }
 
 void logFrame(const char* direction, Channel channel, std::string_view body) {
-    const char* name = channel == Channel::Config    ? "config"
-                       : channel == Channel::Command ? "command"
-                       : channel == Channel::Rewind  ? "rewind"
-                       : channel == Channel::State   ? "state"
-                       : channel == Channel::Fault   ? "fault"
-                                                     : nullptr;
+    const char* name = loggedNameOf(channel);
     if (diagnostics::logIsOn && name != nullptr) {
         std::string text;
         for (const auto& [field, value] : decodeFields(body)) {

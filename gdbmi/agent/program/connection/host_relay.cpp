@@ -108,7 +108,11 @@ class HostRelay {
             }
             const bool answersPeek = isPeekFrame(frame);
             agent.openPeeks -= answersPeek ? 1 : 0;
-            m_due = !answersPeek ? 0 : m_merger.bytes() == 0 ? monotonicNs() + kMergeNs : m_due;
+            if (!answersPeek) {
+                m_due = 0;
+            } else if (m_merger.bytes() == 0) {
+                m_due = monotonicNs() + kMergeNs;
+            }
             m_merger.add(number, frame.channel(), frame.body);
         }
         if (!open && agent.admitted) {

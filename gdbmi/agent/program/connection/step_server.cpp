@@ -44,7 +44,11 @@ class StepGdb {
     bool relay() {
         if (!m_queue.empty()) {
             const ssize_t sent = ::send(m_gdb.mi, m_queue.data(), m_queue.size(), MSG_NOSIGNAL);
-            m_queue.erase(0, sent >= 0 ? std::size_t(sent) : errno == EAGAIN ? 0 : m_queue.size());
+            if (sent >= 0) {
+                m_queue.erase(0, std::size_t(sent));
+            } else if (errno != EAGAIN) {
+                m_queue.clear();
+            }
         }
         std::array<char, 65536> buffer;
         while (::read(m_gdb.errors, buffer.data(), buffer.size()) > 0) {

@@ -66,11 +66,12 @@ void LogSpace::measure(std::uint64_t logBytes, std::uint64_t memoryRoom) {
     const std::uint64_t free = memoryLimits ? memoryRoom : room.free;
     const std::uint64_t ownFree = free / m_localRanks;
     m_holdsLog.raise();
-    m_shortage = m_needsRoom.isRaised()                ? ENOSPC
-                 : ownFree >= logBytes / kLastFraction ? 0
-                 : !memoryLimits                       ? ENOSPC
-                 : logBytes > kNegligibleMemory        ? ENOMEM
-                                                       : 0;
+    const bool isNearlyFull = ownFree < logBytes / kLastFraction;
+    if (m_needsRoom.isRaised() || (isNearlyFull && !memoryLimits)) {
+        m_shortage = ENOSPC;
+    } else {
+        m_shortage = isNearlyFull && logBytes > kNegligibleMemory ? ENOMEM : 0;
+    }
     // Small changes are ignored, because every new share is reported to the debugger.
     const std::uint64_t half = std::min((ownFree + logBytes) / 2, m_largestShare);
     if (!m_chosen && (half < m_share - m_share / 8 || half > m_share + m_share / 8)) {

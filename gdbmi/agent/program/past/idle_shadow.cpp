@@ -72,7 +72,10 @@ void IdleShadow::startNext(const ShadowPlan::History& history, const trace::Mapp
 }
 
 std::uint64_t IdleShadow::neededCopies() const {
-    return !occupiesMemory() ? 0 : m_task.kind == trace::ShadowKind::Approaches ? 2 : 1;
+    if (!occupiesMemory()) {
+        return 0;
+    }
+    return m_task.kind == trace::ShadowKind::Approaches ? 2 : 1;
 }
 
 bool IdleShadow::occupiesMemory() const {

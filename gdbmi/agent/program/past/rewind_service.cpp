@@ -661,9 +661,10 @@ void RewindService::startPast(std::uint32_t number, const Fields& config, pid_t 
     wanted.mark.build = m_pastBuild = static_cast<int>(numberField(config, "build", 0));
     std::string obstacle = selectDebugBuild(wanted);
     obstacle = obstacle.empty() ? shortageForPast(unsignedField(config, "event", 0)) : obstacle;
-    auto process = !obstacle.empty()  ? nullptr
-                   : m_pastBuild != 0 ? m_debugBuild->prepareReplay(m_files.flush())
-                                      : prepareReplay();
+    std::unique_ptr<ReplayProcess> process;
+    if (obstacle.empty()) {
+        process = m_pastBuild != 0 ? m_debugBuild->prepareReplay(m_files.flush()) : prepareReplay();
+    }
     m_past.reset();
     m_destinationUntil = 0;
     m_gdb.stopIfOutdated(sampleOfRank(live));

@@ -20,8 +20,9 @@ VerifyService::~VerifyService() {
     }
 }
 
-void VerifyService::refuse(std::uint64_t number, const std::string& why) {
+void VerifyService::refuse(std::uint64_t number, const std::string& why, seek::Answer::Dropped dropped) {
     seek::Answer answer;
+    answer.dropped = dropped;
     answer.error = why;
     m_refusals.push_back(encodeData({DataHeader::Kind::Answer, number}, wire::encode(answer)));
 }
@@ -32,14 +33,16 @@ void VerifyService::ask(const seek::QueryContext& context, const seek::Query& qu
     const auto request = query.as<verify::Request>();
     // One replay runs at a time, and the bytes that differ take up to an eighth of its size.
     const std::uint64_t bytes = budget.rankBytes() + budget.rankBytes() / 8;
-    const std::string problem =
-        !request           ? "cancelled"
-        : request->awaited ? budget.shortage(bytes, verify::kMostRanksAtOnce)
-        : bytes > spareBytes || !budget.hasAmpleProcesses()
-            ? "has no room for that in the background (raise --checkpoint-memory, or use `verify`)"
-            : budget.shortage(bytes, verify::kMostRanksAtOnce);
+    std::string problem;
+    if (!request) {
+        problem = "cancelled";
+    } else if (!request->awaited && (bytes > spareBytes || !budget.hasAmpleProcesses())) {
+        problem = "has no room for that in the background (raise --checkpoint-memory, or use `verify`)";
+    } else {
+        problem = budget.shortage(bytes, verify::kMostRanksAtOnce);
+    }
     if (!problem.empty()) {
-        refuse(context.number, problem);
+        refuse(context.number, problem, request ? seek::Answer::Dropped::No : seek::Answer::Dropped::GaveWay);
         return;
     }
     m_number = context.number;
@@ -54,7 +57,7 @@ bool VerifyService::cancel() {
     if (!m_verifier) {
         return false;
     }
-    refuse(m_number, "cancelled");
+    refuse(m_number, "cancelled", seek::Answer::Dropped::GaveWay);
     m_verifier->abandon(); // it may wait long for a processor, even to die
     m_verifier.reset();
     return true;

@@ -33,7 +33,7 @@ class VerifyService {
     [[nodiscard]] std::vector<pid_t> checkpoints() const;
 
   private:
-    void refuse(std::uint64_t number, const std::string& why);
+    void refuse(std::uint64_t number, const std::string& why, seek::Answer::Dropped dropped);
 
     trace::DataControl& m_control;
     int m_controlDescriptor;

@@ -9,7 +9,10 @@ std::size_t namedCallBytes(std::string_view code) {
         return 0;
     }
     code.remove_suffix(kOffsetBytes);
-    return code.ends_with("\xff\x15") ? kOffsetBytes + 2 : code.ends_with('\xe8') ? kOffsetBytes + 1 : 0;
+    if (code.ends_with("\xff\x15")) {
+        return kOffsetBytes + 2;
+    }
+    return code.ends_with('\xe8') ? kOffsetBytes + 1 : 0;
 }
 
 } // namespace stopline::processor

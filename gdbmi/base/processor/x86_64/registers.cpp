@@ -29,7 +29,8 @@ std::vector<Word> Registers::inDwarfOrder() const {
 
 Word Registers::argument(unsigned index) const {
     STOPLINE_ASSERT(index < 3, "functions and system calls share only three registers of arguments");
-    return words[index == 0 ? RDI : index == 1 ? RSI : RDX];
+    constexpr std::size_t kArguments[] = {RDI, RSI, RDX};
+    return words[kArguments[index]];
 }
 
 long Registers::systemCall() const {

@@ -1,5 +1,7 @@
 #include "replay/seeker/mechanisms/expression/assignments.h"
 
+#include "gdbmi/source/brackets.h"
+
 #include <algorithm>
 #include <cctype>
 
@@ -33,7 +35,7 @@ std::size_t readDesignator(const source::Statement& statement, std::size_t at, A
     for (int depth = 0; ++at < statement.tokens.size();) {
         const std::string word = wordAt(statement, at);
         if (word == "(" || word == "[" || depth > 0) {
-            depth += word == "(" || word == "[" ? 1 : word == ")" || word == "]" ? -1 : 0;
+            depth += source::depthChange(word, "()[]");
             name.indirect = true;
         } else if (selectsPart(word, statement.ignoresCase)) {
             name.part = wordAt(statement, ++at);

@@ -135,10 +135,13 @@ class DwarfMachine {
         const Term left = pop();
         const NumberType type = left->type;
         const bool isUnsigned = atom == DW_OP_shr || (atom == DW_OP_mod && type.bytes == 8);
-        const NumberType read{isUnsigned           ? NumberType::Kind::Unsigned
-                              : atom == DW_OP_shra ? NumberType::Kind::Signed
-                                                   : type.kind,
-                              type.bytes};
+        NumberType::Kind kind = type.kind;
+        if (isUnsigned) {
+            kind = NumberType::Kind::Unsigned;
+        } else if (atom == DW_OP_shra) {
+            kind = NumberType::Kind::Signed;
+        }
+        const NumberType read{kind, type.bytes};
         const bool compares = atom >= DW_OP_eq;
         push(left.convertedTo(read).apply(found->second, right).convertedTo(compares ? NumberType() : type));
         return true;

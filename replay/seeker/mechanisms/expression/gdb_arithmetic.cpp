@@ -33,9 +33,10 @@ Term unaryTerm(const Syntax& syntax, const Term& operand, bool fortran) {
         return unclearOrder();
     }
     const Term zero = Term::constant(Number::ofInteger(0, {NumberType::Kind::Signed, 4}));
-    return syntax.text == "!"   ? operand.apply("==", zero)
-           : syntax.text == "-" ? promotedTerm(operand, fortran).negated()
-                                : operand;
+    if (syntax.text == "!") {
+        return operand.apply("==", zero);
+    }
+    return syntax.text == "-" ? promotedTerm(operand, fortran).negated() : operand;
 }
 
 Term binaryTerm(const std::string& operation, const Syntax& first, const Syntax& second, const Term& left,

@@ -13,14 +13,24 @@ namespace stopline::expression {
 
 namespace {
 
+const char* operatorOfReduction(std::string_view intrinsic) {
+    if (intrinsic == "maxval") {
+        return ">";
+    }
+    if (intrinsic == "minval") {
+        return "<";
+    }
+    if (intrinsic == "sum") {
+        return "+";
+    }
+    return "|";
+}
+
 /// The result of a reduction so far, as Fortran defines it.
 class Accumulator {
   public:
     Accumulator(std::string_view intrinsic, NumberType type)
-        : m_type(type), m_operation(intrinsic == "maxval"   ? ">"
-                                    : intrinsic == "minval" ? "<"
-                                    : intrinsic == "sum"    ? "+"
-                                                            : "|") {}
+        : m_type(type), m_operation(operatorOfReduction(intrinsic)) {}
 
     void add(const Number& element) {
         if (m_result && !isExtreme()) {
@@ -37,8 +47,10 @@ class Accumulator {
         }
         const double huge = m_type.bytes == 4 ? FLT_MAX : DBL_MAX;
         const std::int64_t largest = INT64_MAX >> (64 - 8 * m_type.bytes);
-        return m_type.isReal() ? Number::ofReal(m_operation == "<" ? huge : -huge, m_type.bytes)
-                               : Number::ofInteger(m_operation == "<" ? largest : ~largest, m_type);
+        if (m_type.isReal()) {
+            return Number::ofReal(m_operation == "<" ? huge : -huge, m_type.bytes);
+        }
+        return Number::ofInteger(m_operation == "<" ? largest : ~largest, m_type);
     }
 
   private:

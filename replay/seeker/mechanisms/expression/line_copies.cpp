@@ -23,9 +23,13 @@ std::uint64_t bytesStoredBy(const flow::Instruction& instruction) {
             (one.base == flow::generalRegister(processor::kFramePointer) && std::int64_t(one.constant) < 0);
         return one.kind == flow::Argument::Kind::Memory && one.writes && (one.index != 0 || !isSlot);
     });
-    return !isData             ? 0
-           : instruction.lanes ? instruction.lanes->count * instruction.lanes->bytes
-                               : instruction.arguments.front().size;
+    if (!isData) {
+        return 0;
+    }
+    if (instruction.lanes) {
+        return instruction.lanes->count * instruction.lanes->bytes;
+    }
+    return instruction.arguments.front().size;
 }
 
 bool isArithmetic(const flow::Flow& one) {
@@ -84,11 +88,22 @@ void LineCopies::findWork(const Scope& scope) {
         const bool tests = isFork(step.instruction) ||
                            std::ranges::count(flows, flow::Operation::Compare, &flow::Flow::operation) != 0;
         Work work{step.row.line != scope.line || step.row.file != m_order.file(), Other, step.row.line};
-        work.kind = step.calls ? Call : stored != 0 ? Store : tests ? Test : lanes != 0 ? Arithmetic : Other;
-        work.detail = work.kind == Call ? step.instruction.target()
-                      : work.kind == Arithmetic
-                          ? std::uint64_t(std::ranges::find_if(flows, isArithmetic)->operation)
-                          : std::uint64_t(isFork(step.instruction));
+        if (step.calls) {
+            work.kind = Call;
+        } else if (stored != 0) {
+            work.kind = Store;
+        } else if (tests) {
+            work.kind = Test;
+        } else if (lanes != 0) {
+            work.kind = Arithmetic;
+        }
+        if (work.kind == Call) {
+            work.detail = step.instruction.target();
+        } else if (work.kind == Arithmetic) {
+            work.detail = std::uint64_t(std::ranges::find_if(flows, isArithmetic)->operation);
+        } else {
+            work.detail = std::uint64_t(isFork(step.instruction));
+        }
         dwarf_linecol(dwarf_getsrc_die(&unit, address - scope.point.bias), &work.column);
         m_work.emplace(address, work);
         if (accessesLanes(step.instruction) || lanes > (m_text.assignsComplex ? 2 : 1) ||

@@ -41,22 +41,54 @@ std::uint64_t integerResult(std::string_view operation, const Number& left, cons
         return static_cast<std::uint64_t>(operation == "/" ? left.integer / right.integer
                                                            : left.integer % right.integer);
     }
-    return operation == "+"   ? a + b
-           : operation == "-" ? a - b
-           : operation == "*" ? a * b
-           : operation == "&" ? a & b
-           : operation == "|" ? a | b
-           : operation == "^" ? a ^ b
-                              : integerPower(left.integer, right.integer);
+    if (operation == "+") {
+        return a + b;
+    }
+    if (operation == "-") {
+        return a - b;
+    }
+    if (operation == "*") {
+        return a * b;
+    }
+    if (operation == "&") {
+        return a & b;
+    }
+    if (operation == "|") {
+        return a | b;
+    }
+    if (operation == "^") {
+        return a ^ b;
+    }
+    return integerPower(left.integer, right.integer);
 }
 
 double realResult(std::string_view operation, double a, double b) {
-    return operation == "+"   ? a + b
-           : operation == "-" ? a - b
-           : operation == "*" ? a * b
-           : operation == "/" ? a / b
-           : operation == "%" ? std::fmod(a, b)
-                              : std::pow(a, b);
+    if (operation == "+") {
+        return a + b;
+    }
+    if (operation == "-") {
+        return a - b;
+    }
+    if (operation == "*") {
+        return a * b;
+    }
+    if (operation == "/") {
+        return a / b;
+    }
+    if (operation == "%") {
+        return std::fmod(a, b);
+    }
+    return std::pow(a, b);
+}
+
+std::partial_ordering compareAs(NumberType type, const Number& a, const Number& b) {
+    if (type.isReal()) {
+        return a.real <=> b.real;
+    }
+    if (type.kind == NumberKind::Signed) {
+        return a.integer <=> b.integer;
+    }
+    return static_cast<std::uint64_t>(a.integer) <=> static_cast<std::uint64_t>(b.integer);
 }
 
 } // namespace
@@ -99,9 +131,13 @@ Number Number::decode(std::string_view bytes, NumberType type) {
 }
 
 std::uint64_t Number::bits() const {
-    return !type.isReal()    ? static_cast<std::uint64_t>(integer)
-           : type.bytes == 4 ? std::bit_cast<std::uint32_t>(static_cast<float>(real))
-                             : std::bit_cast<std::uint64_t>(real);
+    if (!type.isReal()) {
+        return static_cast<std::uint64_t>(integer);
+    }
+    if (type.bytes == 4) {
+        return std::bit_cast<std::uint32_t>(static_cast<float>(real));
+    }
+    return std::bit_cast<std::uint64_t>(real);
 }
 
 std::string Number::encode() const {
@@ -111,14 +147,19 @@ std::string Number::encode() const {
 
 Number Number::convertedTo(NumberType wanted) const {
     if (wanted.isReal()) {
-        return ofReal(type.isReal() ? real
-                      : type.kind == NumberKind::Signed
+        if (type.isReal()) {
+            return ofReal(real, wanted.bytes);
+        }
+        return ofReal(type.kind == NumberKind::Signed
                           ? static_cast<double>(integer)
                           : static_cast<double>(static_cast<std::uint64_t>(integer)),
                       wanted.bytes);
     }
     const bool fits = std::fabs(real) < 0x1p63;
-    return ofInteger(!type.isReal() ? integer : fits ? static_cast<std::int64_t>(real) : INT64_MIN, wanted);
+    if (!type.isReal()) {
+        return ofInteger(integer, wanted);
+    }
+    return ofInteger(fits ? static_cast<std::int64_t>(real) : INT64_MIN, wanted);
 }
 
 Number apply(std::string_view operation, const Number& left, const Number& right) {
@@ -130,11 +171,7 @@ Number apply(std::string_view operation, const Number& left, const Number& right
                    ? Number::ofReal(realResult(operation, a.real, b.real), type.bytes)
                    : Number::ofInteger(static_cast<std::int64_t>(integerResult(operation, a, b)), type);
     }
-    const std::partial_ordering order =
-        type.isReal() ? a.real <=> b.real
-        : type.kind == NumberKind::Signed
-            ? a.integer <=> b.integer
-            : static_cast<std::uint64_t>(a.integer) <=> static_cast<std::uint64_t>(b.integer);
+    const std::partial_ordering order = compareAs(type, a, b);
     const bool holds = operation == "!=" ? !std::is_eq(order)
                                          : (std::is_eq(order) && operation.ends_with('=')) ||
                                                (std::is_lt(order) && operation[0] == '<') ||

@@ -72,9 +72,13 @@ std::vector<Dimension> dimensionsOf(Dwarf_Die type, const Term& array, const Cod
             one.upper = *upper;
         }
         const auto stride = property(DW_AT_byte_stride);
-        one.stride = stride               ? ifDescriptorIsComplete(*stride, type, array)
-                     : dimensions.empty() ? Term::word(std::int64_t(sizeOfType(typeOf(type))))
-                                          : dimensions.back().stride.apply("*", dimensions.back().extent());
+        if (stride) {
+            one.stride = ifDescriptorIsComplete(*stride, type, array);
+        } else if (dimensions.empty()) {
+            one.stride = Term::word(std::int64_t(sizeOfType(typeOf(type))));
+        } else {
+            one.stride = dimensions.back().stride.apply("*", dimensions.back().extent());
+        }
         dimensions.push_back(one);
     }
     return dimensions;

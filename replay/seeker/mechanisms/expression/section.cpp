@@ -65,10 +65,13 @@ class Section::Reader {
     [[nodiscard]] std::int64_t bound(const Term& term) const {
         constexpr std::int64_t kLargest = std::int64_t{1} << 40;
         const Number number = term(m_view);
-        return number.type.isReal() ? throw NoValue("a bound is no integer")
-               : number.integer > kLargest || number.integer < -kLargest
-                   ? throw NoValue("a bound is far too large")
-                   : number.integer;
+        if (number.type.isReal()) {
+            throw NoValue("a bound is no integer");
+        }
+        if (number.integer > kLargest || number.integer < -kLargest) {
+            throw NoValue("a bound is far too large");
+        }
+        return number.integer;
     }
 
     void readLoop(std::size_t depth) {

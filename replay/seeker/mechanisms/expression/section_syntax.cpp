@@ -1,5 +1,6 @@
 #include "replay/seeker/mechanisms/expression/section_syntax.h"
 
+#include "gdbmi/source/brackets.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
 
 #include <algorithm>
@@ -16,9 +17,7 @@ std::string withoutBlanks(std::string_view text) {
                : std::string(text.substr(first, text.find_last_not_of(" \t") - first + 1));
 }
 
-int depthChange(char c) {
-    return c == '(' || c == '[' ? 1 : c == ')' || c == ']' ? -1 : 0;
-}
+constexpr std::string_view kSubscriptBrackets = "()[]";
 
 /// True at the colons of `mesh::n`, but not at those of `1::n` and `i::2`.
 bool isScopeAt(std::string_view text, std::size_t at) {
@@ -39,7 +38,7 @@ std::vector<std::string> splitOutside(std::string_view text, std::string_view se
     std::size_t start = 0;
     int depth = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
-        depth += depthChange(text[at]);
+        depth += source::depthChange(text[at], kSubscriptBrackets);
         if (text.substr(at).starts_with(kStd)) {
             at += kStd.size() - 1;
         } else if (keepsScopes && isScopeAt(text, at)) {
@@ -70,15 +69,20 @@ void addSubscripts(SectionSyntax& section, const std::vector<std::string>& subsc
     const std::string array = section.element;
     const auto outer = std::ssize(section.loops);
     for (std::size_t i = 0; i < subscripts.size(); ++i) {
-        section.element += i > 0 ? ',' : fortran ? '(' : '[';
+        const char opening = fortran ? '(' : '[';
+        section.element += i > 0 ? ',' : opening;
         if (splitOutside(subscripts[i], ":").size() == 1) {
             section.element += subscripts[i];
             continue;
         }
         SectionLoop loop = loopOf("range_" + std::to_string(section.loops.size()) + "_", subscripts[i]);
         const std::string dimension = array + "," + std::to_string(i + 1) + ")";
-        loop.first = !loop.first.empty() ? loop.first : fortran ? "lbound(" + dimension : "0";
-        loop.end = !loop.end.empty() ? loop.end : fortran ? "ubound(" + dimension : array + ".size()";
+        if (loop.first.empty()) {
+            loop.first = fortran ? "lbound(" + dimension : "0";
+        }
+        if (loop.end.empty()) {
+            loop.end = fortran ? "ubound(" + dimension : array + ".size()";
+        }
         section.element += loop.counter;
         section.loops.insert(section.loops.begin() + outer, loop); // Fortran's first subscript runs fastest
     }
@@ -125,7 +129,8 @@ SectionSyntax parseSection(const std::string& text, bool fortran) {
     bool computes = false;
     for (std::size_t at = 0; at < element.size(); ++at) {
         std::size_t end = at;
-        for (int depth = depthChange(element[at]); depth > 0; depth += depthChange(element[end])) {
+        for (int depth = source::depthChange(element[at], kSubscriptBrackets); depth > 0;
+             depth += source::depthChange(element[end], kSubscriptBrackets)) {
             if (++end == element.size()) {
                 throw Unsupported("a bracket is not closed");
             }

@@ -66,12 +66,26 @@ std::vector<double> operandsOf(const Flow& flow) {
     return {valueOf(flow.from.front().value), valueOf(flow.from.size() == 2 ? flow.from[1].value : constant)};
 }
 
+const char* infixOf(Operation operation) {
+    switch (operation) {
+    case Operation::Add:
+        return " + ";
+    case Operation::Subtract:
+        return " - ";
+    case Operation::Multiply:
+        return " * ";
+    default:
+        return " / ";
+    }
+}
+
 } // namespace
 
 double realOf(std::string_view bytes) {
-    return bytes.size() == 4   ? double(fromBytes<float>(bytes))
-           : bytes.size() == 8 ? fromBytes<double>(bytes)
-                               : 0;
+    if (bytes.size() == 4) {
+        return double(fromBytes<float>(bytes));
+    }
+    return bytes.size() == 8 ? fromBytes<double>(bytes) : 0;
 }
 
 double integerOf(std::string_view bytes) {
@@ -80,16 +94,23 @@ double integerOf(std::string_view bytes) {
 }
 
 std::string resultOf(const Flow& flow) {
-    return !flow.real          ? ""
-           : flow.to.size == 4 ? compute<float>(flow)
-           : flow.to.size == 8 ? compute<double>(flow)
-                               : "";
+    if (!flow.real) {
+        return "";
+    }
+    if (flow.to.size == 4) {
+        return compute<float>(flow);
+    }
+    if (flow.to.size == 8) {
+        return compute<double>(flow);
+    }
+    return "";
 }
 
 std::size_t chosenSource(const Flow& flow) {
     const double a = sourceValue(flow, 0);
     const double b = sourceValue(flow, 1);
-    return (flow.operation == Operation::Minimum ? a < b : a > b) ? 0 : 1;
+    const bool choosesFirst = flow.operation == Operation::Minimum ? a < b : a > b;
+    return choosesFirst ? 0 : 1;
 }
 
 std::uint32_t exceptionOf(const Flow& flow) {
@@ -127,12 +148,7 @@ std::string formulaOf(const Flow& flow) {
         text << (flow.negatesProduct ? -a : a) << " * " << b << (flow.negatesAddend ? " - " : " + ")
              << sourceValue(flow, 2);
     } else {
-        text << a
-             << (flow.operation == Operation::Add        ? " + "
-                 : flow.operation == Operation::Subtract ? " - "
-                 : flow.operation == Operation::Multiply ? " * "
-                                                         : " / ")
-             << b;
+        text << a << infixOf(flow.operation) << b;
     }
     return text.str();
 }

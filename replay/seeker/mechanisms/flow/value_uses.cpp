@@ -13,9 +13,12 @@ class PathMachine final : public Machine {
 
     [[nodiscard]] std::string read(Location at, std::uint64_t size) const override {
         const auto changed = m_vectors.find(at - at % kRegisterBytes);
-        std::string bytes = changed == m_vectors.end() ? m_start->read(at, size)
-                            : changed->second          ? changed->second->substr(at % kRegisterBytes, size)
-                                                       : "";
+        std::string bytes;
+        if (changed == m_vectors.end()) {
+            bytes = m_start->read(at, size);
+        } else if (changed->second) {
+            bytes = changed->second->substr(at % kRegisterBytes, size);
+        }
         bytes.resize(size);
         return bytes;
     }

@@ -1,5 +1,7 @@
 #include "replay/seeker/mechanisms/names/block_extent.h"
 
+#include "gdbmi/source/brackets.h"
+
 #include <algorithm>
 
 namespace stopline::names {
@@ -16,7 +18,7 @@ const source::Token* staticDeclarator(std::span<const source::Token> tokens, std
         if (depth == 0 && !inInitialiser && text == name && tokens[i + 1].text.find_first_of("=;,[{") == 0) {
             return &tokens[i];
         }
-        depth += text.find_first_of("([{") == 0 ? 1 : text.find_first_of(")]}") == 0 ? -1 : 0;
+        depth += source::depthChange(text.substr(0, 1), "()[]{}");
         inInitialiser = depth == 0 && (text == "=" || text == ",") ? text == "=" : inInitialiser;
         if (depth < 0 || (depth == 0 && text == "}" && tokens[i + 1].text != ",")) {
             // as in schedule(static), or after a function's body
@@ -67,8 +69,8 @@ std::optional<int> lastLineOfScope(std::span<const source::Token> tokens, int li
             }
             continue;
         }
-        braces += text == "{" ? 1 : text == "}" ? -1 : 0;
-        parentheses += text == "(" ? 1 : text == ")" ? -1 : 0;
+        braces += source::depthChange(text, "{}");
+        parentheses += source::depthChange(text, "()");
         const bool endsBody = parentheses < 0 && braces == 0 && (text == ";" || text == "}") &&
                               (token + 1 == tokens.end() || token[1].text != "else");
         if (braces < 0 || endsBody) {

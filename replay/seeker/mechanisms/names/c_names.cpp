@@ -139,9 +139,10 @@ class CLookup {
         for (const Entries* scopes : {&m_from.blocks, &m_from.outer}) {
             for (const Dwarf_Die scope : m_rooted ? Entries() : *scopes) {
                 const auto kind = scopes == &m_from.blocks ? Meaning::Kind::Local : Meaning::Kind::Host;
-                if (const auto found = tagOf(scope) == DW_TAG_namespace ? std::nullopt
-                                       : isClass(scope)                 ? inClass(scope)
-                                                                        : inBlock(scope, kind)) {
+                if (tagOf(scope) == DW_TAG_namespace) {
+                    continue;
+                }
+                if (const auto found = isClass(scope) ? inClass(scope) : inBlock(scope, kind)) {
                     return *found;
                 }
             }

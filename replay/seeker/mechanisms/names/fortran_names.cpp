@@ -62,9 +62,13 @@ class FortranLookup {
                 blocks.push_back(scope);
                 const bool isLast = m_from.outer.empty();
                 const bool isProcedure = isFunction(scope) && (isLast || !isRegion(scope));
-                if (const auto found = tagOf(scope) == DW_TAG_module ? inModule(scope, name)
-                                       : isProcedure ? inProcedure(std::exchange(blocks, {}), name)
-                                                     : std::nullopt) {
+                std::optional<Meaning> found;
+                if (tagOf(scope) == DW_TAG_module) {
+                    found = inModule(scope, name);
+                } else if (isProcedure) {
+                    found = inProcedure(std::exchange(blocks, {}), name);
+                }
+                if (found) {
                     return *found;
                 }
             }
@@ -137,9 +141,10 @@ class FortranLookup {
             std::ranges::copy(found, std::back_inserter(m_doubtful));
             return std::nullopt;
         }
-        return !found.empty() ? std::optional(besideDoubtful(found))
-               : m_isPromised ? std::optional(Meaning{Meaning::Kind::Dropped})
-                              : std::nullopt;
+        if (!found.empty()) {
+            return besideDoubtful(found);
+        }
+        return m_isPromised ? std::optional(Meaning{Meaning::Kind::Dropped}) : std::nullopt;
     }
 
     [[nodiscard]] Meaning besideDoubtful(Entries found) const {
@@ -171,11 +176,13 @@ class FortranLookup {
             const Entries named = entitiesNamed(block, name);
             if (const auto one = std::ranges::find_if(named, accepts); one != named.end()) {
                 const bool isOwn = std::ranges::count(m_from.blocks, block.addr, &Dwarf_Die::addr) != 0;
-                return !m_doubtful.empty() ? besideDoubtful({*one})
-                                           : Meaning{!isVariable(*one) ? Meaning::Kind::Other
-                                                     : isOwn           ? Meaning::Kind::Local
-                                                                       : Meaning::Kind::Host,
-                                                     *one};
+                if (!m_doubtful.empty()) {
+                    return besideDoubtful({*one});
+                }
+                if (!isVariable(*one)) {
+                    return Meaning{Meaning::Kind::Other, *one};
+                }
+                return Meaning{isOwn ? Meaning::Kind::Local : Meaning::Kind::Host, *one};
             }
         }
         return std::nullopt;

@@ -42,9 +42,10 @@ std::optional<Dwarf_Die> definitionIn(Dwarf_Die scope, Dwarf_Die global, std::st
 } // namespace
 
 Meaning resolve(const Viewpoint& from, std::string_view name) {
-    const Meaning meaning = from.blocks.empty() ? Meaning()
-                            : from.fortran      ? resolveInFortran(from, name)
-                                                : resolveInC(from, name);
+    Meaning meaning{};
+    if (!from.blocks.empty()) {
+        meaning = from.fortran ? resolveInFortran(from, name) : resolveInC(from, name);
+    }
     const bool isLocal = meaning.kind == Meaning::Kind::Local || meaning.kind == Meaning::Kind::Host;
     return isLocal ? withTrueAddress(from, meaning) : meaning;
 }
@@ -74,9 +75,11 @@ Meaning meaningOfGlobals(const Entries& found) {
         if (!isVariable(one) && tagOf(one) != DW_TAG_enumerator && tagOf(one) != DW_TAG_member) {
             continue;
         }
-        const std::string_view owner = attributeOf(one, DW_AT_external)      ? ""
-                                       : attributeOf(one, DW_AT_const_value) ? debuginfo::declaredFileOf(one)
-                                                                             : nameOf(unitOf(one));
+        std::string_view owner;
+        if (!attributeOf(one, DW_AT_external)) {
+            owner =
+                attributeOf(one, DW_AT_const_value) ? debuginfo::declaredFileOf(one) : nameOf(unitOf(one));
+        }
         Dwarf_Die& known =
             distinct.try_emplace({qualifiedNameOf(one), std::string(owner)}, one).first->second;
         known = hasValue(known) || !hasValue(one) ? known : one;

@@ -1,5 +1,7 @@
 #include "replay/seeker/mechanisms/names/scoping_units.h"
 
+#include "gdbmi/source/brackets.h"
+
 #include <algorithm>
 
 namespace stopline::names {
@@ -15,7 +17,7 @@ std::size_t findOutside(std::string_view text, std::string_view wanted) {
         if (depth == 0 && text.substr(at).starts_with(wanted)) {
             return at;
         }
-        depth += text[at] == '(' || text[at] == '[' ? 1 : text[at] == ')' || text[at] == ']' ? -1 : 0;
+        depth += source::depthChange(text[at], "()[]");
     }
     return kNowhere;
 }

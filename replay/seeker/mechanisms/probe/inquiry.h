@@ -24,6 +24,29 @@ struct Divergence : SearchError {
     using SearchError::SearchError;
 };
 
+/// A probe has left the way of the log or of an earlier probe. It may have been changed on purpose.
+struct OtherPath : SearchError {
+    using SearchError::SearchError;
+};
+
+/// A probe has not come to a place. That proves no divergence: threads may share a loop's work in another
+/// way.
+struct MissedPlace : SearchError {
+    using SearchError::SearchError;
+};
+
+/// A stop in a loop cannot be told from those in other iterations.
+struct UnknownIteration : SearchError {
+    using SearchError::SearchError;
+};
+
+/// Two doubts about the iteration of a stop.
+inline constexpr const char* kEndlessWait =
+    "stood in a loop or a wait that had not ended after 5 seconds of a replay, so the "
+    "search may have begun in an earlier wait";
+inline constexpr const char* kAlikeIterations =
+    "stood in a loop whose iterations look alike, so the search may have begun in another one";
+
 /// A doubt.
 inline constexpr const char* kOtherValue =
     "has another value there in the replay: it is uninitialised, or comes from a "

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/host/fork_request.h"
+#include "gdbmi/agent/protocol/end_reason.h"
 
 #include <algorithm>
 #include <chrono>
@@ -188,13 +189,16 @@ void Probe::fail() const {
     const trace::PastEnd end = replay().ended.load();
     const std::string reason(replay().reason, ::strnlen(replay().reason, sizeof replay().reason));
     if (end <= trace::PastEnd::Present && m_tracee && m_tracee->hasThreads()) {
-        throw SearchError("takes another path in the replay after event " + std::to_string(event()) +
+        throw MissedPlace("takes another path in the replay after event " + std::to_string(event()) +
                           kUnevenThreads);
     }
-    throw SearchError(end == trace::PastEnd::None
-                          ? "takes another path in the replay after event " + std::to_string(event())
-                      : end == trace::PastEnd::Present ? "has no history from where it " + reason
-                                                       : reason);
+    if (end == trace::PastEnd::None) {
+        throw OtherPath("takes another path in the replay after event " + std::to_string(event()));
+    }
+    if (agent::endCauseOf(reason) != agent::EndCause::Other) {
+        throw OtherPath(reason);
+    }
+    throw SearchError(end == trace::PastEnd::Present ? "has no history from where it " + reason : reason);
 }
 
 void Probe::returnTo(Registers interrupted) {

@@ -43,10 +43,13 @@ std::vector<ProcessMemory::Region> ProcessMemory::regions() const {
     for (const debuginfo::Mapping& mapping : debuginfo::mapsOf(m_pid)) {
         // The kernel can merge .bss with a neighbour that malloc has mapped, so it counts as heap.
         if (mapping.writable && !mapping.shared) {
-            all.push_back({mapping.begin, mapping.end,
-                           mapping.path == "[stack]" ? Region::Kind::Stack
-                           : mapping.isFile()        ? Region::Kind::Static
-                                                     : Region::Kind::Heap});
+            Region::Kind kind = Region::Kind::Heap;
+            if (mapping.path == "[stack]") {
+                kind = Region::Kind::Stack;
+            } else if (mapping.isFile()) {
+                kind = Region::Kind::Static;
+            }
+            all.push_back({mapping.begin, mapping.end, kind});
         }
     }
     return all;

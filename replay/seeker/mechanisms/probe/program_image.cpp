@@ -18,9 +18,12 @@ namespace {
 /// Fortran procedures are named without their module.
 std::string readableName(const std::string& symbol) {
     const std::string name = debuginfo::readableFunctionName(symbol.substr(0, symbol.find('@', 1)));
-    const std::size_t module = symbol.starts_with("_Q")                    ? name.rfind("::")
-                               : symbol.find("_MOD_") != std::string::npos ? name.find("::")
-                                                                           : std::string::npos;
+    std::size_t module = std::string::npos;
+    if (symbol.starts_with("_Q")) {
+        module = name.rfind("::");
+    } else if (symbol.find("_MOD_") != std::string::npos) {
+        module = name.find("::");
+    }
     return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
 }
 

@@ -427,9 +427,11 @@ void Tracee::resume(const Resumption& how) {
         m_registers.passHardwareBreakpoint();
         transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
     }
-    m_request = runsToStepEnd                      ? PTRACE_CONT
-                : steps || (patched && !m_counter) ? PTRACE_SINGLESTEP
-                                                   : m_request;
+    if (runsToStepEnd) {
+        m_request = PTRACE_CONT;
+    } else if (steps || (patched && !m_counter)) {
+        m_request = PTRACE_SINGLESTEP;
+    }
     restartThread(m_request, m_followed);
 }
 
@@ -569,9 +571,12 @@ void Tracee::follow(int thread) {
 Trap Tracee::followEnded() {
     const auto [thread, kind] = m_ended.back();
     m_ended.pop_back();
-    const std::uint64_t counted = m_filter.isInserted() ? m_filter.takePassed(m_registers.threadPointer())
-                                  : m_counter           ? m_counter->count()
-                                                        : 0;
+    std::uint64_t counted = 0;
+    if (m_filter.isInserted()) {
+        counted = m_filter.takePassed(m_registers.threadPointer());
+    } else if (m_counter) {
+        counted = m_counter->count();
+    }
     const std::uint64_t beside = m_filter.isInserted() ? m_filter.passedBeside() : 0;
     follow(thread);
     return {kind, m_registers.pc(), {}, counted, 0, {}, beside};

@@ -292,9 +292,10 @@ bool Walk::isWorthLogging(const Resumption& how) const {
         how.follow != 0 || sharedGoal() || (isGoal(hot) && m_hops.front().count < kWorthCopy)) {
         return false;
     }
-    return hot.kind == Trigger::Kind::Code ? m_observed.samples.contains(hot.address)
-           : observes(hot)                 ? m_observed.skims || m_observed.onLogged
-                                           : isGoal(hot);
+    if (hot.kind == Trigger::Kind::Code) {
+        return m_observed.samples.contains(hot.address);
+    }
+    return observes(hot) ? m_observed.skims || m_observed.onLogged : isGoal(hot);
 }
 
 bool Walk::advanceInCopy(const Resumption& how) {

@@ -78,10 +78,13 @@ std::string Array::elementAt(Address address) const {
 std::string Array::shape() const {
     std::string text(debuginfo::nameOf(declaration));
     for (const verify::Axis& axis : axes) {
-        text += !fortran ? "[" + std::to_string(axis.length) + "]"
-                         : (&axis == axes.data() ? "(" : ",") +
-                               (axis.first != 1 ? std::to_string(axis.first) + ":" : "") +
-                               std::to_string(axis.first + axis.length - 1);
+        if (fortran) {
+            const std::string lower = axis.first != 1 ? std::to_string(axis.first) + ":" : "";
+            text += &axis == axes.data() ? "(" : ",";
+            text += lower + std::to_string(axis.first + axis.length - 1);
+        } else {
+            text += "[" + std::to_string(axis.length) + "]";
+        }
     }
     return fortran ? text + ")" : text;
 }
@@ -111,9 +114,10 @@ class ArrayFinder::Collector {
             return;
         }
         object.axes = verify::axesOf(type, 0, around);
-        const verify::Axis outer = object.axes.empty() ? verify::Axis()
-                                   : around.fortran    ? object.axes.back()
-                                                       : object.axes.front();
+        verify::Axis outer{};
+        if (!object.axes.empty()) {
+            outer = around.fortran ? object.axes.back() : object.axes.front();
+        }
         object.range.end = object.range.begin + Address(outer.stride) * Address(outer.length);
         if (outer.length == 0) {
             return;

@@ -22,10 +22,13 @@ std::optional<std::int64_t> frameBaseOf(Dwarf_Die function) {
     const auto base =
         debuginfo::LocationExpression::of(debuginfo::attributeOf(function, DW_AT_frame_base)).direct();
     constexpr std::int64_t kCaller = sizeof(Address);
-    return base == debuginfo::Anchor{debuginfo::Anchor::Kind::FromFrameAddress} ? std::optional(kCaller)
-           : base.isRegister(processor::kFramePointer)
-               ? std::optional(kCaller - std::int64_t(processor::kFrameRecord))
-               : std::nullopt;
+    if (base == debuginfo::Anchor{debuginfo::Anchor::Kind::FromFrameAddress}) {
+        return std::optional(kCaller);
+    }
+    if (base.isRegister(processor::kFramePointer)) {
+        return std::optional(kCaller - std::int64_t(processor::kFrameRecord));
+    }
+    return std::nullopt;
 }
 
 } // namespace
@@ -95,9 +98,12 @@ void PointerTypes::addLocation(Dwarf_Die variable, Range code, const debuginfo::
     using Kind = debuginfo::Anchor::Kind;
     const bool isReference = location.indirect().kind != Kind::None;
     const debuginfo::Anchor at = isReference ? location.indirect() : location.direct();
-    const Address start = isListed                                     ? code.begin + m_file.bias()
-                          : tagOf(variable) == DW_TAG_formal_parameter ? m_context.entry
-                                                                       : 0;
+    Address start = 0;
+    if (isListed) {
+        start = code.begin + m_file.bias();
+    } else if (tagOf(variable) == DW_TAG_formal_parameter) {
+        start = m_context.entry;
+    }
     const bool pointsToIt = at.kind == Kind::FromRegister && !isReference && at.offset == 0;
     if ((at.kind == Kind::Register || pointsToIt) && at.number < processor::kGeneralCount) {
         m_inRegisters.insert({start, {unsigned(at.number), {variable, pointsToIt}}});
@@ -118,18 +124,23 @@ void PointerTypes::addLocation(Dwarf_Die variable, Range code, const debuginfo::
 std::optional<Pointee> PointerTypes::targetOf(const Local& local, std::uint64_t offset) const {
     const Dwarf_Die type = expression::typeOf(local.variable);
     const std::string name(nameOf(local.variable));
-    return !local.isReference ? pointerIn(type, offset, name)
-           : offset == 0      ? std::optional(Pointee{type, name + (m_fortran ? "%" : ".")})
-                              : std::nullopt;
+    if (!local.isReference) {
+        return pointerIn(type, offset, name);
+    }
+    if (offset == 0) {
+        return std::optional(Pointee{type, name + (m_fortran ? "%" : ".")});
+    }
+    return std::nullopt;
 }
 
 std::optional<Pointee> PointerTypes::pointerIn(Dwarf_Die type, std::uint64_t offset,
                                                const std::string& name) const {
     const int tag = tagOf(type);
-    const std::string prefix = name.empty() || name == "this" ? ""
-                                                              : name + (m_fortran                    ? "%"
-                                                                        : tag == DW_TAG_pointer_type ? "->"
-                                                                                                     : ".");
+    std::string prefix;
+    if (!name.empty() && name != "this") {
+        const char* const jointInC = tag == DW_TAG_pointer_type ? "->" : ".";
+        prefix = name + (m_fortran ? "%" : jointInC);
+    }
     if (isRecord(type)) {
         return memberPointer({type, prefix}, offset);
     }

@@ -60,7 +60,10 @@ bool FlowContext::hasEscaped(Slot slot) const {
 /// A word from elsewhere may be a pointer or a number. Beside a certain pointer, it is a number.
 Value FlowContext::sum(Value one, Value other) const {
     const auto certainty = [this](const Value& value) {
-        return value.base == kNumber ? 0 : bases[value.base].kind >= Base::Kind::Argument ? 1 : 2;
+        if (value.base == kNumber) {
+            return 0;
+        }
+        return bases[value.base].kind >= Base::Kind::Argument ? 1 : 2;
     };
     if (certainty(one) < certainty(other)) {
         std::swap(one, other);

@@ -15,6 +15,34 @@ std::uint64_t checkedItemCount(std::uint64_t count) {
     return count;
 }
 
+Dependence::Kind kindOfGnuObject(std::uint64_t kind) {
+    using enum Dependence::Kind;
+    switch (kind) {
+    case 1:
+        return In;
+    case 4:
+        return Mutex;
+    case 5:
+        return Set;
+    default:
+        return Out;
+    }
+}
+
+Dependence::Kind kindOfLlvmFlags(std::uint64_t flags) {
+    using enum Dependence::Kind;
+    switch (flags) {
+    case 1:
+        return In;
+    case 4:
+        return Mutex;
+    case 8:
+        return Set;
+    default:
+        return Out;
+    }
+}
+
 } // namespace
 
 /// The short list has the number of all items and that of the writers. The long one has 0, all, the writers,
@@ -30,10 +58,14 @@ std::vector<Dependence> gnuDependences(const seek::ProcessMemory& memory, Addres
     for (std::uint64_t i = 0; i < items.size(); ++i) {
         const Address item = word(i + (isLong ? 5 : 2));
         if (i < plain) {
-            items[i] = {item, i < writers ? Out : i < exclusive ? Mutex : In};
+            if (i < writers) {
+                items[i] = {item, Out};
+            } else {
+                items[i] = {item, i < exclusive ? Mutex : In};
+            }
         } else {
             const std::uint64_t kind = memory.word(item + sizeof(Address));
-            items[i] = {memory.word(item), kind == 1 ? In : kind == 4 ? Mutex : kind == 5 ? Set : Out};
+            items[i] = {memory.word(item), kindOfGnuObject(kind)};
         }
     }
     return items;
@@ -41,7 +73,6 @@ std::vector<Dependence> gnuDependences(const seek::ProcessMemory& memory, Addres
 
 /// An item has an address, a size and flags.
 std::vector<Dependence> llvmDependences(const seek::ProcessMemory& memory, const std::uint64_t* words) {
-    using enum Dependence::Kind;
     constexpr std::uint64_t kAllMemoryFlag = 0x80;
     std::vector<Dependence> items;
     for (const std::uint64_t* list : {words, words + 2}) {
@@ -51,10 +82,7 @@ std::vector<Dependence> llvmDependences(const seek::ProcessMemory& memory, const
             const std::uint64_t flags = memory.word(item + 2 * sizeof(Address), 1);
             items.push_back(
                 {flags == kAllMemoryFlag || address == UINT64_MAX ? Dependence::kAllMemory : address,
-                 flags == 1   ? In
-                 : flags == 4 ? Mutex
-                 : flags == 8 ? Set
-                              : Out});
+                 kindOfLlvmFlags(flags)});
         }
     }
     return items;

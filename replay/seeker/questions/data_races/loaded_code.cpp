@@ -28,11 +28,15 @@ LoadedCode::LoadedCode(int pid, const trace::MemoryControl& control) : m_pid(pid
         if (one.address == 0 || one.size >= trace::CheckedFunction::kOneByte) {
             continue;
         }
-        m_functions[one.address] = one.reads[0] == 0 ? Function{{Meaning::Fill, one.size}, "memset"}
-                                   : one.writes != 0 ? Function{{Meaning::Copy, one.size}, "memcpy"}
-                                   : one.reads[1] != 0
-                                       ? Function{{Meaning::Compare, one.size}, "memcmp"}
-                                       : Function{{Meaning::Read, one.size, one.reads[0]}, {}};
+        if (one.reads[0] == 0) {
+            m_functions[one.address] = Function{{Meaning::Fill, one.size}, "memset"};
+        } else if (one.writes != 0) {
+            m_functions[one.address] = Function{{Meaning::Copy, one.size}, "memcpy"};
+        } else if (one.reads[1] != 0) {
+            m_functions[one.address] = Function{{Meaning::Compare, one.size}, "memcmp"};
+        } else {
+            m_functions[one.address] = Function{{Meaning::Read, one.size, one.reads[0]}, {}};
+        }
     }
 }
 

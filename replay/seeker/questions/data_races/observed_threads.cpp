@@ -58,7 +58,11 @@ Address ObservedThreads::open(std::uint32_t thread, Address stackBegin, Address 
 
 void ObservedThreads::adopt(int id, std::uint16_t slot, translation::Registers& registers) {
     m_nextThread = std::max<std::uint32_t>(m_nextThread, slot);
-    const Address stream = open(id == m_pid ? 0 : slot > 1 ? slot - 1U : m_nextUnlogged++, 0, registers.sp());
+    std::uint32_t thread = 0;
+    if (id != m_pid) {
+        thread = slot > 1 ? slot - 1U : m_nextUnlogged++;
+    }
+    const Address stream = open(thread, 0, registers.sp());
     m_streams->setThreadId(stream, id);
     CodeCache::setStream(registers, stream);
 }

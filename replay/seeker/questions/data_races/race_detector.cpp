@@ -294,14 +294,18 @@ void RaceDetector::onConflict(const Access& earlier, const Access& later, Addres
         (m_conflicts[entry->second].isPossible() || m_conflicts[entry->second].teamSize == task.team->size)) {
         return;
     }
-    (isNew ? m_conflicts.emplace_back() : m_conflicts[entry->second]) =
-        Conflict{earlier,
-                 later,
-                 address,
-                 task.team ? task.team->code : 0,
-                 earlier.chain != later.chain,
-                 m_isScalar,
-                 isOneThread ? task.team->size : nullptr};
+    const Conflict conflict{earlier,
+                            later,
+                            address,
+                            task.team ? task.team->code : 0,
+                            earlier.chain != later.chain,
+                            m_isScalar,
+                            isOneThread ? task.team->size : nullptr};
+    if (isNew) {
+        m_conflicts.push_back(conflict);
+    } else {
+        m_conflicts[entry->second] = conflict;
+    }
 }
 
 std::set<std::string> RaceDetector::omissions() const {

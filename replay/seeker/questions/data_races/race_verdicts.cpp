@@ -72,9 +72,10 @@ Pattern patternOf(const std::vector<Verdict>& group, const SiteTable& sites) {
     if (group.front().conflict.region == 0 || std::ranges::none_of(group, isCommonStore)) {
         return Pattern::Other;
     }
-    return !first.facts.reads                    ? Pattern::Temporary
-           : std::ranges::any_of(group, updates) ? Pattern::Accumulator
-                                                 : Pattern::Other;
+    if (!first.facts.reads) {
+        return Pattern::Temporary;
+    }
+    return std::ranges::any_of(group, updates) ? Pattern::Accumulator : Pattern::Other;
 }
 
 /// Optimised code reads only some of the elements that a line stores.

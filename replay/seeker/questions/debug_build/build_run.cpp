@@ -24,7 +24,10 @@ namespace {
 int fatalSignalOf(Probe& probe) {
     siginfo_t info{};
     seek::checkedPtrace({PTRACE_GETSIGINFO, probe.tracee().followed(), &info});
-    return info.si_signo == SIGTRAP ? 0 : info.si_signo == SIGSYS ? SIGABRT : info.si_signo;
+    if (info.si_signo == SIGTRAP) {
+        return 0;
+    }
+    return info.si_signo == SIGSYS ? SIGABRT : info.si_signo;
 }
 
 std::shared_ptr<trace::SendSamples> mapSamples(int descriptor) {
@@ -166,7 +169,13 @@ void BuildRun::noteEnd(Probe& probe, const Trap& trap) {
         const auto message = m_output.lastWords();
         report.signal = signal;
         report.tool = message ? message->tool : "";
-        report.text = message ? message->text : signal == SIGABRT ? m_output.lastLine() : "";
+        if (message) {
+            report.text = message->text;
+        } else if (signal == SIGABRT) {
+            report.text = m_output.lastLine();
+        } else {
+            report.text = "";
+        }
     } else if (replay.ended.load() > trace::PastEnd::Present) {
         m_run.obstacle.assign(replay.reason, ::strnlen(replay.reason, sizeof replay.reason));
     } else if (replay.ended.load() == trace::PastEnd::None && replay.calls.load() < replay.end.calls) {

@@ -93,7 +93,10 @@ class MessageScan {
         // An old address in unused memory reads as a subnormal number.
         const bool areTiny = areFinite && !std::isnormal(one) && !std::isnormal(two);
         const bool areAlike = one == two || areTiny || (std::isnan(one) && std::isnan(two));
-        const double apart = areAlike ? 0 : areFinite ? std::abs(double{one} - double{two}) : HUGE_VAL;
+        double apart = 0;
+        if (!areAlike) {
+            apart = areFinite ? std::abs(double{one} - double{two}) : HUGE_VAL;
+        }
         // Other members of a structure can look like huge numbers.
         if (areFinite && !(isGuess && areAlike)) {
             scale = std::max({scale, double{std::abs(one)}, double{std::abs(two)}});

@@ -61,7 +61,12 @@ Want FoldedGraph::pass(const Execution& execution, Want want) {
 void FoldedGraph::noteRead(const Execution& execution, Address at, std::uint64_t size, Want want,
                            const User& user) {
     constexpr std::uint32_t kRareReads = 64;
-    const std::uint64_t element = want.realWords != 0 ? want.realWords * 4UL : size <= 8 ? size : 4;
+    std::uint64_t element = 4;
+    if (want.realWords != 0) {
+        element = want.realWords * 4UL;
+    } else if (size <= 8) {
+        element = size;
+    }
     for (Address one = at; one + element <= at + size; one += element) {
         Read& slot = slotOf(one);
         const bool isSame = slot.want && slot.at == one;

@@ -16,11 +16,17 @@ Owner SiteTable::ownerAt(Address code) {
     if (isNew) {
         using enum seek::Module;
         const seek::Module module = m_image.moduleAt(code);
-        known->second = module == Stopline || module == Loader   ? Owner::Runtime
-                        : seek::isParallelRuntime(m_image, code) ? Owner::Threads
-                        : module == C                            ? Owner::Libc
-                        : m_image.files().fileAt(code).empty()   ? Owner::Generated
-                                                                 : Owner::Library;
+        if (module == Stopline || module == Loader) {
+            known->second = Owner::Runtime;
+        } else if (seek::isParallelRuntime(m_image, code)) {
+            known->second = Owner::Threads;
+        } else if (module == C) {
+            known->second = Owner::Libc;
+        } else if (m_image.files().fileAt(code).empty()) {
+            known->second = Owner::Generated;
+        } else {
+            known->second = Owner::Library;
+        }
     }
     return known->second;
 }

@@ -199,7 +199,9 @@ void Sweep::passFlow(const Taken& taken, Sample sample) {
     for (std::uint64_t offset = (taken.size + 3) / 4 * 4; stores && offset > 0;) {
         user = m_graph.noteStore(at + (offset -= 4), isResult ? want : Want());
     }
-    user = bytewise ? user : isOwn ? m_now : User();
+    if (!bytewise) {
+        user = isOwn ? m_now : User();
+    }
     if (stores) {
         wantAddressOf(one.to, want);
     }

@@ -68,9 +68,10 @@ class FunctionDescriber {
         }
         const int tag = type ? tagOf(*type) : 0;
         const std::string name(type ? nameOf(*type) : "void");
-        return jsonText(tag == DW_TAG_base_type                                  ? name
-                        : tag == DW_TAG_pointer_type || tag == DW_TAG_array_type ? "*"
-                                                                                 : '=' + name);
+        if (tag == DW_TAG_base_type) {
+            return jsonText(name);
+        }
+        return jsonText(tag == DW_TAG_pointer_type || tag == DW_TAG_array_type ? "*" : '=' + name);
     }
 
     void addScope(Dwarf_Die scope, const std::string& owner, int depth) {

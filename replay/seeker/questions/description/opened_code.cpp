@@ -34,9 +34,11 @@ std::optional<expression::Scope> OpenedCode::scopeAt(const std::string& file, in
     const expression::CodePoint point{
         .address = address + bias, .bias = bias, .knowsEntry = true, .asGdb = true, .hasInputs = true};
     const auto unit = root.addr != nullptr ? debuginfo::contentOf(root) : std::nullopt;
-    auto scope = !unit           ? std::nullopt
-                 : callLine != 0 ? expression::Scope::ofFrame(point, *unit, callLine, file, line)
-                                 : expression::Scope::at(point, *unit, file, line);
+    if (!unit) {
+        return std::nullopt;
+    }
+    auto scope = callLine != 0 ? expression::Scope::ofFrame(point, *unit, callLine, file, line)
+                               : expression::Scope::at(point, *unit, file, line);
     if (scope) {
         scope->dwarf = dwarf();
     }

@@ -37,6 +37,12 @@ Json describeName(const expression::Scope& scope, const std::string& name) {
     const Dwarf_Die entry = meaning.kind == Global && scope.fortran
                                 ? names::definitionOf(scope, meaning.entry).value_or(meaning.entry)
                                 : meaning.entry;
+    std::uint64_t code = 0;
+    if (isDisplaced) {
+        code = scope.nearbyCode;
+    } else if (hasEntry) {
+        code = codeAround(entry, scope.point.bias);
+    }
     return jsonObject({{"kind", jsonText(kKinds.at(std::size_t(meaning.kind)))},
                        {"spellings", jsonTexts(meaning.spellings)},
                        {"in_scope", jsonFlag(meaning.inScope)},
@@ -44,9 +50,7 @@ Json describeName(const expression::Scope& scope, const std::string& name) {
                        {"linkage", jsonText(hasEntry ? names::symbolOf(entry) : "")},
                        {"address", jsonNumber(meaning.address != 0 ? meaning.address + scope.point.bias : 0)},
                        {"displaced", jsonFlag(isDisplaced)},
-                       {"code", jsonNumber(isDisplaced ? scope.nearbyCode
-                                           : hasEntry  ? codeAround(entry, scope.point.bias)
-                                                       : 0)}});
+                       {"code", jsonNumber(code)}});
 }
 
 Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file, int line) {

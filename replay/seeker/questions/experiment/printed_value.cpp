@@ -87,11 +87,15 @@ std::vector<seek::Operand> numberArguments(const std::string& name, const flow::
         const std::uint64_t size =
             std::min<std::uint64_t>(machine.number(argument(2), sizeof(int)), sizeof(double));
         const flow::Location data = machine.number(argument(1));
-        for (unsigned i = 0; i < (has("array")       ? kMostArguments
-                                  : has("complex")   ? 2
-                                  : has("character") ? 0
-                                                     : 1);
-             ++i) {
+        unsigned count = 1;
+        if (has("array")) {
+            count = kMostArguments;
+        } else if (has("complex")) {
+            count = 2;
+        } else if (has("character")) {
+            count = 0;
+        }
+        for (unsigned i = 0; i < count; ++i) {
             add((has("array") ? machine.number(data) : data) + i * size, size, !has("integer"));
         }
     } else if (name == kPythonFormatter) {
@@ -183,7 +187,11 @@ std::optional<seek::Operand> lastPassed(const seek::HistorySearch& search, const
         const std::vector<seek::Operand> values = offer(call, probe.tracee().machine());
         const auto exact = valueLike(text, values, false);
         // A rounded value replaces an exact one only when the same statement prints again.
-        exactCall = exact ? call : exactCall == call ? 0 : exactCall;
+        if (exact) {
+            exactCall = call;
+        } else if (exactCall == call) {
+            exactCall = 0;
+        }
         if (const auto one = exactCall != 0 ? exact : valueLike(text, values, true)) {
             found = one;
             found->moment = hit.position.at;

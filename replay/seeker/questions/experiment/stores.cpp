@@ -12,10 +12,11 @@ seek::Window windowAfter(const Setup& setup, const seek::Mark& from, std::uint64
     for (const seek::Root& root : setup.search.replays().roots()) {
         last = root.firstSegment > from.calls ? std::min(last, root.firstSegment - 1) : last;
     }
-    return {seek::Position::on(from), last > from.calls ? seek::Mark::endOf(last)
-                                      : from.endsWith(seek::Trigger::Kind::End)
-                                          ? from
-                                          : from.then({seek::Trigger::Kind::End})};
+    if (last > from.calls) {
+        return {seek::Position::on(from), seek::Mark::endOf(last)};
+    }
+    return {seek::Position::on(from),
+            from.endsWith(seek::Trigger::Kind::End) ? from : from.then({seek::Trigger::Kind::End})};
 }
 
 std::vector<seek::Hit> firstVisits(const Setup& setup, const seek::Window& window,

@@ -120,10 +120,16 @@ class TrialRunner {
 
     Outcome observe(FreeReplay& replay) {
         const Request::Kind kind = m_setup.request.kind;
-        return kind == Request::Kind::ToWitness    ? readWitness(replay)
-               : kind == Request::Kind::ToStore    ? readStore(replay)
-               : kind == Request::Kind::ToNextCall ? findCall(replay)
-                                                   : finish(replay);
+        switch (kind) {
+        case Request::Kind::ToWitness:
+            return readWitness(replay);
+        case Request::Kind::ToStore:
+            return readStore(replay);
+        case Request::Kind::ToNextCall:
+            return findCall(replay);
+        default:
+            return finish(replay);
+        }
     }
 
     /// Marks do not hold after a change. So the control counts the visits of the witness's instruction.
@@ -220,7 +226,10 @@ class TrialRunner {
     }
 
     static Ending endingOf(Stop stop) {
-        return stop == Stop::Crash ? Ending::Crash : stop == Stop::EndOfLog ? Ending::EndOfLog : Ending::Lost;
+        if (stop == Stop::Crash) {
+            return Ending::Crash;
+        }
+        return stop == Stop::EndOfLog ? Ending::EndOfLog : Ending::Lost;
     }
 
     const Setup& m_setup;

@@ -24,9 +24,13 @@ class MessageSurvey {
         trace::forEachEffect(trace::effectsOf(record), [this](const trace::Effect& effect) {
             if (const trace::TypeSignature type = trace::signatureOf(effect); type.uniform()) {
                 const trace::ValueClass values = type.runs[0].basic().values;
-                m_width = values == trace::ValueClass::Real      ? type.runs[0].bytes
-                          : values == trace::ValueClass::Complex ? type.runs[0].bytes / 2U
-                                                                 : 0U;
+                if (values == trace::ValueClass::Real) {
+                    m_width = type.runs[0].bytes;
+                } else if (values == trace::ValueClass::Complex) {
+                    m_width = type.runs[0].bytes / 2U;
+                } else {
+                    m_width = 0U;
+                }
             }
         });
         Sample place{.call = record.call};

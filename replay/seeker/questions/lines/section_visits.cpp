@@ -35,9 +35,13 @@ std::string encodedValues(const Section& section, const expression::ThreadView& 
     }
     section.read(thread, [&](const Section::Run& run) {
         tick();
-        values.kind = run.type.isReal()               ? SectionValues::Kind::Real
-                      : run.type.kind == Kind::Signed ? SectionValues::Kind::Signed
-                                                      : SectionValues::Kind::Unsigned;
+        if (run.type.isReal()) {
+            values.kind = SectionValues::Kind::Real;
+        } else if (run.type.kind == Kind::Signed) {
+            values.kind = SectionValues::Kind::Signed;
+        } else {
+            values.kind = SectionValues::Kind::Unsigned;
+        }
         values.bytes = run.type.bytes;
         if (run.startsRow) {
             values.rows.push_back({{run.counters.begin(), run.counters.end()}, run.step, 0, {}, run.stride});

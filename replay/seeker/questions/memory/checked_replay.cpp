@@ -187,18 +187,18 @@ void CheckedReplay::sendOrder(bool hasOldBlocks) {
                                                                  : "";
     const std::vector<trace::UnsetRuns> received = receivedRuns();
     const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.isCutOff();
-    const trace::MemoryOrder order{
-        std::clamp(m_stretch.root.info.bytes, kLeastQuarantine, kMostQuarantine),
-        received.size(),
-        hasOldBlocks ? 1U : 0U,
-        std::uint32_t(keys.size()),
-        selection.from,
-        selection.to,
-        m_setup.coarse ? 1U : 0U,
-        m_setup.expected != nullptr ? 1U : 0U,
-        digests.size() / sizeof(std::uint32_t),
-        std::min(m_setup.until != nullptr ? m_setup.until->observations + 1 : UINT64_MAX,
-                 hangs ? m_setup.expected->ending.observations : UINT64_MAX)};
+    const std::uint64_t afterEffect = m_setup.until != nullptr ? m_setup.until->observations + 1 : UINT64_MAX;
+    const std::uint64_t atHang = hangs ? m_setup.expected->ending.observations : UINT64_MAX;
+    const trace::MemoryOrder order{std::clamp(m_stretch.root.info.bytes, kLeastQuarantine, kMostQuarantine),
+                                   received.size(),
+                                   hasOldBlocks ? 1U : 0U,
+                                   std::uint32_t(keys.size()),
+                                   selection.from,
+                                   selection.to,
+                                   m_setup.coarse ? 1U : 0U,
+                                   m_setup.expected != nullptr ? 1U : 0U,
+                                   digests.size() / sizeof(std::uint32_t),
+                                   std::min(afterEffect, atHang)};
     const std::uint64_t from = std::min(selection.from, MemoryArea::kFrameBytes);
     const std::uint64_t to = std::ranges::none_of(selection.sources, &Source::isFrame)
                                  ? from
@@ -393,10 +393,10 @@ std::optional<Pause> CheckedReplay::onLibraryTrap() {
     trace::ReplayControl& replay = m_probe.replay();
     const trace::PastEnd ended = replay.ended.load();
     if (ended == trace::PastEnd::None) {
-        return std::exchange(replay.probe.trap, trace::ProbeTrap::None) != trace::ProbeTrap::AfterCall
-                   ? end(Ending::Kind::Crash)
-               : m_setup.until != nullptr ? end(Ending::Kind::Enough)
-                                          : Pause{Pause::Kind::AfterCalls};
+        if (std::exchange(replay.probe.trap, trace::ProbeTrap::None) != trace::ProbeTrap::AfterCall) {
+            return end(Ending::Kind::Crash);
+        }
+        return m_setup.until != nullptr ? end(Ending::Kind::Enough) : Pause{Pause::Kind::AfterCalls};
     }
     const std::string reason(replay.reason, ::strnlen(replay.reason, sizeof replay.reason));
     if (ended != trace::PastEnd::Present) {

@@ -63,10 +63,9 @@ translation::CodeFacts CodeLayout::factsAt(Address address) {
     const seek::Module module = initial != nullptr ? m_image.moduleAt(address) : seek::Module::Other;
     const bool isUnchecked = module == seek::Module::Stopline || module == seek::Module::Loader ||
                              (initial != nullptr && initial->path == "[vdso]");
-    return {isUnchecked                 ? CodeKind::Unchecked
-            : module == seek::Module::C ? CodeKind::Libc
-                                        : CodeKind::Library,
-            initial == nullptr, 0, initial != nullptr ? initial->end : address + kUnknownExtent};
+    const CodeKind checkedKind = module == seek::Module::C ? CodeKind::Libc : CodeKind::Library;
+    return {isUnchecked ? CodeKind::Unchecked : checkedKind, initial == nullptr, 0,
+            initial != nullptr ? initial->end : address + kUnknownExtent};
 }
 
 races::SiteTable::Program CodeLayout::program() {

@@ -22,10 +22,16 @@ std::chrono::nanoseconds timeLimitFor(const seek::Inquiry& inquiry, bool endsByI
     const trace::CheckpointSlot& exit = inquiry.control.ends[trace::kAtExit];
     const bool hasExit = exit.state.load() == trace::CheckpointSlot::State::Ready;
     // The time of a checkpoint is that of the clock, and the rank may have had many threads.
-    return !endsByItself ? 12 * live + 2s
-           : live != 0ns ? 60 * live + 10s
-           : hasExit     ? 200 * std::chrono::nanoseconds(exit.info.time) + 10s
-                         : 24h;
+    if (!endsByItself) {
+        return 12 * live + 2s;
+    }
+    if (live != 0ns) {
+        return 60 * live + 10s;
+    }
+    if (hasExit) {
+        return 200 * std::chrono::nanoseconds(exit.info.time) + 10s;
+    }
+    return 24h;
 }
 
 /// The agent has admitted the query for three copies of the rank.

@@ -27,14 +27,25 @@ Address entryOf(CodeLayout& layout, const seek::StackFrame& frame) {
 Effect::Kind effectOf(const Ending& filled, const Ending& baseline) {
     using enum Ending::Kind;
     const auto either = [&](Ending::Kind kind) { return filled.kind == kind || baseline.kind == kind; };
-    return filled.kind == OtherMessage        ? Effect::Kind::Message
-           : filled.kind == OtherOutput       ? Effect::Kind::Output
-           : filled.kind == OtherFile         ? Effect::Kind::File
-           : either(Hang)                     ? Effect::Kind::Hang
-           : either(Crash) || either(Swollen) ? Effect::Kind::Crash
-           : either(Failed) || filled.calls != baseline.calls || filled.lastCall != baseline.lastCall
-               ? Effect::Kind::Calls
-               : Effect::Kind::Output; // some of it is missing
+    if (filled.kind == OtherMessage) {
+        return Effect::Kind::Message;
+    }
+    if (filled.kind == OtherOutput) {
+        return Effect::Kind::Output;
+    }
+    if (filled.kind == OtherFile) {
+        return Effect::Kind::File;
+    }
+    if (either(Hang)) {
+        return Effect::Kind::Hang;
+    }
+    if (either(Crash) || either(Swollen)) {
+        return Effect::Kind::Crash;
+    }
+    if (either(Failed) || filled.calls != baseline.calls || filled.lastCall != baseline.lastCall) {
+        return Effect::Kind::Calls;
+    }
+    return Effect::Kind::Output; // some of it is missing
 }
 
 } // namespace
@@ -237,9 +248,14 @@ Selection UnsetSearch::narrowBytes(Source source, const std::vector<Read>& reads
         }
     }
     // In units: the shortest start of the memory that has an effect, and then the shortest end of that.
-    const std::uint64_t bytes = source.isFrame()                    ? kFrameBytes
-                                : source.kind == Source::Kind::Heap ? m_largestBlock
-                                                                    : m_stretch.received.at(source.key).bytes;
+    std::uint64_t bytes = 0;
+    if (source.isFrame()) {
+        bytes = kFrameBytes;
+    } else if (source.kind == Source::Kind::Heap) {
+        bytes = m_largestBlock;
+    } else {
+        bytes = m_stretch.received.at(source.key).bytes;
+    }
     const auto shortest = [](std::uint64_t enough, bool isLikelyShort,
                              const std::function<bool(std::uint64_t)>& suffices) {
         for (std::uint64_t tooShort = 0; enough - tooShort > 1;) {
@@ -280,9 +296,13 @@ void UnsetSearch::describeSource(CheckedReplay& replay, const Selection& culprit
 void UnsetSearch::report(const Selection& culprit) {
     const Source source = culprit.sources.front();
     const bool isReceived = source.kind == Source::Kind::Message;
-    Problem problem{isReceived         ? Problem::Kind::UnsetMessage
-                    : source.isFrame() ? Problem::Kind::UnsetStack
-                                       : Problem::Kind::UnsetHeap};
+    Problem::Kind kind = Problem::Kind::UnsetHeap;
+    if (isReceived) {
+        kind = Problem::Kind::UnsetMessage;
+    } else if (source.isFrame()) {
+        kind = Problem::Kind::UnsetStack;
+    }
+    Problem problem{kind};
     problem.function = source.isFrame() ? m_stretch.layout.functionName(source.key) : "";
     CheckedReplay replay(m_stretch, setupFor(culprit, true));
     bool isExact = false;

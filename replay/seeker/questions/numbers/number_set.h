@@ -18,10 +18,18 @@ namespace stopline::numbers {
     return std::bit_cast<std::uint64_t>(std::abs(value));
 }
 
+/// How many low bits of a double do not count for its cell in a Grid.
+constexpr int droppedGridBits(bool isSingle, bool isCoarse) {
+    if (isSingle) {
+        return isCoarse ? 39 : 33;
+    }
+    return isCoarse ? 26 : 14;
+}
+
 /// Divides the magnitudes into cells, whose width is relative to their size.
 class Grid {
   public:
-    Grid(bool isSingle, bool isCoarse) : m_dropped(isSingle ? (isCoarse ? 39 : 33) : (isCoarse ? 26 : 14)) {}
+    Grid(bool isSingle, bool isCoarse) : m_dropped(droppedGridBits(isSingle, isCoarse)) {}
 
     /// Round numbers lie in the middle of their cells.
     [[nodiscard]] std::uint64_t cellOf(double value) const {

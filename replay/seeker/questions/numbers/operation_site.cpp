@@ -66,8 +66,10 @@ class PartLayout {
         if (start == m_offsets.end()) {
             return {};
         }
-        return {part.size == 8 ? (isReal ? Double : Int64) : (isReal ? Float : Int32),
-                start->second + std::uint32_t(offsetIn(part)), holderOf(part) + offsetIn(part)};
+        const Field::Type wide = isReal ? Double : Int64;
+        const Field::Type narrow = isReal ? Float : Int32;
+        return {part.size == 8 ? wide : narrow, start->second + std::uint32_t(offsetIn(part)),
+                holderOf(part) + offsetIn(part)};
     }
 
   private:
@@ -89,9 +91,13 @@ seek::Cell OperationSite::Field::cellOf(double value, seek::Address address) con
     const auto bytesOf = [](auto number) {
         return std::string(reinterpret_cast<const char*>(&number), sizeof number);
     };
-    return {flow::isRegister(at) ? at : address + at, type == Type::Double  ? bytesOf(value)
-                                                      : type == Type::Float ? bytesOf(float(value))
-                                                                            : std::string()};
+    std::string content;
+    if (type == Type::Double) {
+        content = bytesOf(value);
+    } else if (type == Type::Float) {
+        content = bytesOf(float(value));
+    }
+    return {flow::isRegister(at) ? at : address + at, content};
 }
 
 std::optional<OperationSite> OperationSite::of(flow::Instruction instruction) {

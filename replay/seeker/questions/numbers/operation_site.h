@@ -22,11 +22,18 @@ struct OperationSite {
                 std::memcpy(&value, parts + offset, sizeof value);
                 return double(value);
             };
-            return type == Type::Double  ? read(0.0)
-                   : type == Type::Float ? read(0.0F)
-                   : type == Type::Int32 ? read(std::int32_t{0})
-                   : type == Type::Int64 ? read(std::int64_t{0})
-                                         : 0;
+            switch (type) {
+            case Type::Double:
+                return read(0.0);
+            case Type::Float:
+                return read(0.0F);
+            case Type::Int32:
+                return read(std::int32_t{0});
+            case Type::Int64:
+                return read(std::int64_t{0});
+            default:
+                return 0;
+            }
         }
         /// Without bytes unless it is a floating-point number.
         [[nodiscard]] seek::Cell cellOf(double value, seek::Address memory) const;

@@ -46,7 +46,10 @@ flow::Operation familyOf(const flow::Flow& flow, std::size_t source) {
     using enum flow::Operation;
     const bool adds =
         (flow.operation == Subtract && source == 0) || (flow.operation == MultiplyAdd && source == 2);
-    return !flow.real ? Other : adds ? Add : flow.operation;
+    if (!flow.real) {
+        return Other;
+    }
+    return adds ? Add : flow.operation;
 }
 
 double weightOf(flow::Operation operation, double old, double result) {
@@ -115,7 +118,12 @@ Accumulation AccumulationSearch::collect(const std::vector<Window>& windows, boo
                                          std::uint64_t size, std::uint64_t wanted, const Scan& scan) const {
     constexpr std::uint64_t kMostStops = 100'000;
     using Purpose = TermCollector::Purpose;
-    const Purpose purpose = seeksNan ? Purpose::Nan : m_compares ? Purpose::Comparison : Purpose::Largest;
+    Purpose purpose = Purpose::Largest;
+    if (seeksNan) {
+        purpose = Purpose::Nan;
+    } else if (m_compares) {
+        purpose = Purpose::Comparison;
+    }
     std::vector<std::uint64_t> counts; // after each window
     const auto pass = [&](const std::function<std::uint64_t(std::size_t)>& wantedIn) {
         TermCollector terms(purpose, size);

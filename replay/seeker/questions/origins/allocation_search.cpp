@@ -128,9 +128,13 @@ std::optional<Allocation> AllocationSearch::lastIn(const Window& window, const T
     const bool inAnyThread = write && write->moment().endsWith(Trigger::Kind::Store);
     if (write) {
         // The moment of a store in any thread is no place on the way to the window's end.
-        rest.from = write->hit.inCall ? Position::on({write->moment().calls + 1})
-                    : inAnyThread     ? Position::on({write->moment().calls})
-                                      : write->hit.position;
+        if (write->hit.inCall) {
+            rest.from = Position::on({write->moment().calls + 1});
+        } else if (inAnyThread) {
+            rest.from = Position::on({write->moment().calls});
+        } else {
+            rest.from = write->hit.position;
+        }
     }
     if (m_watch == 0 || (write && write->hit.threadPc != 0) || rest.from.at == rest.to ||
         (write && whole && whole->record.count == 0)) {

@@ -17,10 +17,10 @@ MathCode mathCodeAt(ProgramImage& image, Address pc) {
     const std::string path = image.files().fileAt(pc);
     const std::string_view file = std::string_view(path).substr(path.rfind('/') + 1);
     const std::string symbol = image.hasLines() ? image.files().symbolAt(pc) : "";
-    return file.starts_with("libmvec") || file.starts_with("libsvml") || symbol.starts_with("__svml_")
-               ? MathCode::Vector
-           : symbol.starts_with("__libm_") ? MathCode::Scalar
-                                           : MathCode::None;
+    if (file.starts_with("libmvec") || file.starts_with("libsvml") || symbol.starts_with("__svml_")) {
+        return MathCode::Vector;
+    }
+    return symbol.starts_with("__libm_") ? MathCode::Scalar : MathCode::None;
 }
 
 std::vector<flow::Part> vectorArguments(const flow::Machine& machine, const std::string& symbol) {
@@ -34,7 +34,9 @@ std::vector<flow::Part> vectorArguments(const flow::Machine& machine, const std:
     const auto has = [&symbol](const char* part) { return symbol.find(part) != std::string::npos; };
     if (has("__svml_") && has("_mask")) {
         const bool isWidest = has("16_mask") || has("erf8_mask") || (has("8_mask") && !has("f8_mask"));
-        all.erase(all.begin(), all.begin() + (!isWidest ? 0 : has("sincos") ? 2 : 1));
+        if (isWidest) {
+            all.erase(all.begin(), all.begin() + (has("sincos") ? 2 : 1));
+        }
         all.resize(std::ranges::any_of(std::array{"pow", "atan2", "hypot", "fmod", "div", "rem"}, has) ? 2
                                                                                                        : 1);
     }

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/origins/merged_stores.h"
 
+#include "gdbmi/source/brackets.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/constructs.h"
@@ -19,7 +20,7 @@ std::string assignedText(const source::Statement& statement) {
     for (std::size_t i = 0; i < statement.tokens.size(); ++i) {
         const std::string word =
             source::Statement{statement.tokens.subspan(i, 1), statement.ignoresCase}.code();
-        depth += word == "(" ? 1 : word == ")" ? -1 : 0;
+        depth += source::depthChange(word, "()");
         const bool opens = word == "if" || word == "where";
         if (opens || word == "else" || inCondition) {
             first = i + 1;
@@ -78,9 +79,13 @@ class StoreSource {
         const auto loop =
             std::ranges::find(constructs, expression::Construct::Kind::Loop, &expression::Construct::kind);
         const std::string target = assignedText(own);
-        return target.empty()             ? std::vector{line}
-               : loop != constructs.end() ? assignmentsIn(loop->firstLine, loop->lastLine, target)
-                                          : assignmentsIn(line - kMostLines, line + kMostLines, target);
+        if (target.empty()) {
+            return std::vector{line};
+        }
+        if (loop != constructs.end()) {
+            return assignmentsIn(loop->firstLine, loop->lastLine, target);
+        }
+        return assignmentsIn(line - kMostLines, line + kMostLines, target);
     }
 
     [[nodiscard]] bool areAlternatives(int line, int other) const {

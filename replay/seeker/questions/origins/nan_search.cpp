@@ -26,13 +26,22 @@ bool isFlooded(std::uint64_t repeats, const Answer& found, const NanRange& range
     return repeats > kFlood && !found.links.empty() && !range.toTheEnd;
 }
 
+const char* nameOfException(std::uint32_t exception) {
+    switch (exception) {
+    case flow::kInvalid:
+        return "invalid operation";
+    case flow::kOverflow:
+        return "overflow";
+    default:
+        return "division by zero";
+    }
+}
+
 } // namespace
 
 std::string describeOperation(ProgramImage& image, const Stack& stack, const flow::Flow& flow) {
     const std::uint32_t exception = flow::exceptionOf(flow);
-    const std::string kind = exception == flow::kInvalid    ? "invalid operation"
-                             : exception == flow::kOverflow ? "overflow"
-                                                            : "division by zero";
+    const std::string kind = nameOfException(exception);
     const StackFrame* caller = programFrame(stack);
     if (mathCodeAt(image, stack.front().pc) != MathCode::None) {
         return kind + " in the math library";

@@ -137,12 +137,16 @@ Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool 
             const auto& [open, later] = pending.front();
             std::vector<flow::Part> parts;
             std::ranges::transform(open.wants, std::back_inserter(parts), &Slice::Want::part);
-            const auto next =
-                traces >= mostTraces ? std::nullopt
-                : open.inside != 0   ? std::optional(open.moment)
-                : flow::isRegister(parts.front().at)
-                    ? std::optional(m_tracer.afterLastWriter(later, parts, slice.countingSteps()))
-                    : lastSpill(open);
+            std::optional<Mark> next;
+            if (traces < mostTraces) {
+                if (open.inside != 0) {
+                    next = open.moment;
+                } else if (flow::isRegister(parts.front().at)) {
+                    next = m_tracer.afterLastWriter(later, parts, slice.countingSteps());
+                } else {
+                    next = lastSpill(open);
+                }
+            }
             trace = next ? m_tracer.before(*next, open.inside) : InstructionTrace();
             if (trace.steps.empty()) {
                 std::ranges::for_each(open.wants, [&slice](const Slice::Want& one) { slice.giveUp(one); });
@@ -185,6 +189,7 @@ void OperandSearch::addTerm(const Term& term, bool real, const std::string& rema
             (operand.cell.address != term.carried.at || operand.cell.bytes != term.carried.value)) {
             operand.copied = false;
             operand.remark = remark;
+            operand.remarkKind = remark.empty() ? Operand::RemarkKind::None : Operand::RemarkKind::InTerm;
             addOperand(computation, std::move(operand));
         }
     }
@@ -194,22 +199,30 @@ void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool mult
                                    Computation& computation) {
     // The terms of several sums are numbered in a row. The other run can have more of them.
     const std::uint64_t earlier = computation.terms;
-    const std::uint64_t term = m_term <= earlier      ? 0
-                               : m_compares && isLast ? std::min(m_term - earlier, sum.count)
-                                                      : m_term - earlier;
+    std::uint64_t term = m_term <= earlier ? 0 : m_term - earlier;
+    if (m_compares && isLast) {
+        term = std::min(term, sum.count);
+    }
     const KeptTerm* chosen = term != 0 ? sum.at(term - 1) : nullptr;
-    const std::vector<KeptTerm> listed = chosen != nullptr           ? std::vector{*chosen}
-                                         : m_compares && m_term != 0 ? std::vector<KeptTerm>()
-                                                                     : sum.largest();
+    std::vector<KeptTerm> listed;
+    if (chosen != nullptr) {
+        listed.push_back(*chosen);
+    } else if (!m_compares || m_term == 0) {
+        listed = sum.largest();
+    }
     for (const KeptTerm& one : listed) {
         addTerm(accumulations().termAt(one), real,
                 "in term " + std::to_string((m_compares ? earlier : 0) + one.position + 1), computation);
     }
+    std::string selection;
+    if (chosen != nullptr) {
+        selection = "; term " + std::to_string(earlier + term) + " is listed";
+    } else if (sum.count > listed.size()) {
+        selection = "; the largest are listed";
+    }
     computation.summary = (multiplies ? "a product of " : "a sum of ") +
                           std::string(sum.isWhole ? "" : "at least ") + std::to_string(sum.count) + " terms" +
-                          (chosen != nullptr ? "; term " + std::to_string(earlier + term) + " is listed"
-                           : sum.count > listed.size() ? "; the largest are listed"
-                                                       : "");
+                          selection;
     computation.terms += sum.count;
     for (std::uint64_t position = 0; const KeptTerm* one = sum.at(position); ++position) {
         const std::string_view bytes = bytesIn(one->update.result, one->stopped->result.size);
@@ -360,14 +373,12 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
         summary.replace(0, std::string_view("a sum").size(), "a series");
     }
     if (m_compares || first.carried.value.find_first_not_of('\0') != std::string::npos) {
-        addOperand(result.computation, {Operand::Role::Value,
-                                        {cell.address, first.carried.value},
-                                        first.before,
-                                        real,
-                                        false,
-                                        true,
-                                        old->operand.name,
-                                        "before the first term"});
+        addOperand(result.computation, {.cell = Cell{cell.address, first.carried.value},
+                                        .moment = first.before,
+                                        .real = real,
+                                        .name = old->operand.name,
+                                        .remark = "before the first term",
+                                        .remarkKind = Operand::RemarkKind::BeforeFirstTerm});
     }
     return result;
 }

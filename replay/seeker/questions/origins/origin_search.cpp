@@ -478,7 +478,10 @@ void OriginSearch::addPythonOperands(const Found& write, const Operand& result,
     for (Operand operand : own.operands) {
         operand.real = operand.real || (operand.copied && result.real);
         operand.copied = operand.copied && result.copied;
-        operand.remark = operand.remark.empty() ? result.remark : operand.remark;
+        if (operand.remark.empty()) {
+            operand.remark = result.remark;
+            operand.remarkKind = result.remarkKind;
+        }
         const bool inMemory = operand.role == Operand::Role::Value && !flow::isRegister(operand.cell.address);
         const Window segment{Position::on({operand.moment.calls}), operand.moment};
         const auto earlier =
@@ -577,6 +580,7 @@ void OriginSearch::passLibraryBuffers(const Found& line) {
         for (Operand& one : inner.operands) {
             one.real = one.real || (std::exchange(one.copied, false) && own.real);
             one.remark = own.remark;
+            one.remarkKind = own.remarkKind;
         }
         operands.insert(operands.erase(operands.begin() + std::ptrdiff_t(i)), inner.operands.begin(),
                         inner.operands.end());

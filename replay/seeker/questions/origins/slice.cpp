@@ -151,9 +151,13 @@ void Slice::giveUp(const Want& want) {
                 meansOtherVariable(m_image.files(), m_frames.front().pc, name, want.pc, holder);
             const Function* owner = m_image.functionAt(want.pc);
             const bool isElsewhere = misleads && owner != nullptr && owner != m_frames.front().function;
-            leaf.operand.name = isElsewhere ? name + " in " + debuginfo::functionLabel(owner->name())
-                                : misleads  ? ""
-                                            : name;
+            if (isElsewhere) {
+                leaf.operand.name = name + " in " + debuginfo::functionLabel(owner->name());
+            } else if (misleads) {
+                leaf.operand.name = "";
+            } else {
+                leaf.operand.name = name;
+            }
         }
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
@@ -348,7 +352,10 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
             const Part& carried = reader->flow.from[reader->input.source];
             Operand operand{
                 Operand::Role::Value, {carried.at, carried.value}, reader->before, reader->flow.real};
-            operand.remark = reader == one ? "from the previous iteration" : "";
+            if (reader == one) {
+                operand.remark = "from the previous iteration";
+                operand.remarkKind = Operand::RemarkKind::PreviousIteration;
+            }
             giveUp({carried, {operand, reader}, reader->input.pc, true});
             const Part& counter = one->flow.to;
             if (m_compares && m_cycles.back().passages.size() == 1 && flow::isGeneral(counter.at) &&
@@ -417,6 +424,7 @@ void Slice::remarkOnUpdate(const Step& step, Want& want) {
     }
     if (m_updates->contains(load->line)) {
         want.leaf.operand.remark = "before line " + std::to_string(load->line);
+        want.leaf.operand.remarkKind = Operand::RemarkKind::BeforeLine;
     }
 }
 

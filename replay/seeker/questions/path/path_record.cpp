@@ -79,7 +79,11 @@ seek::Mark PathRecord::markOf(std::size_t record) const {
             !keys.empty() && keys.back() != SIZE_MAX && m_sites[keys.back()].address == site.address;
         const bool counts =
             site.kind == kinds[site.address] && (!repeats || site.kind == Site::Kind::Decision);
-        keys.push_back(!counts ? SIZE_MAX : repeats ? keys.back() : keys.size());
+        if (counts) {
+            keys.push_back(repeats ? keys.back() : keys.size());
+        } else {
+            keys.push_back(SIZE_MAX);
+        }
     }
     const Address goal = m_sites[m_records[record]].address;
     std::size_t own = 0;

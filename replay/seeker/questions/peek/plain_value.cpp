@@ -76,9 +76,13 @@ std::string objectText(const expression::Object& object, const expression::Threa
         return realText(object.storage.load({Kind::Unsigned, value.type.bytes})(thread).bits(),
                         value.type.bytes == sizeof(float));
     case DW_ATE_boolean:
-        return value.integer == 0   ? (fortran ? ".FALSE." : "false")
-               : value.integer == 1 ? (fortran ? ".TRUE." : "true")
-                                    : "";
+        if (value.integer == 0) {
+            return fortran ? ".FALSE." : "false";
+        }
+        if (value.integer == 1) {
+            return fortran ? ".TRUE." : "true";
+        }
+        return "";
     case DW_ATE_signed:
     case DW_ATE_unsigned:
         if (value.type.bytes == 1 || debuginfo::nameOf(object.type) == "wchar_t") {

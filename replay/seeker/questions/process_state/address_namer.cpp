@@ -52,9 +52,8 @@ std::vector<AddressNamer::Slot> AddressNamer::readSlots(Piece piece) {
     if (size > kPieceBytes) {
         const TypedPath first = m_names.name(piece.object, begin).path;
         const bool skips = first.array.holds(begin) && first.array.end - begin > kPieceBytes;
-        size = std::min(size, skips           ? first.array.end - begin
-                              : piece.isTable ? kTableBytes
-                                              : kPieceBytes - begin % sizeof begin);
+        const std::uint64_t usualBytes = piece.isTable ? kTableBytes : kPieceBytes - begin % sizeof begin;
+        size = std::min(size, skips ? first.array.end - begin : usualBytes);
         if (piece.begin += size; piece.begin < piece.end) {
             skips ? m_queue.push_front(piece) : m_queue.push_back(piece);
         }
@@ -150,9 +149,12 @@ AddressNamer::Pointee AddressNamer::follow(const Piece& piece, Slot slot, Addres
     const bool isTable =
         first.extent == sizeof(Address) && isPointer(first.path) && first.path.text.ends_with(']');
     const std::uint64_t offset = slot.value - block.begin;
-    Address end = !heap                                 ? endOfArrayVariable(slot.value, first.extent)
-                  : isTable || offset <= kMostAlignment ? block.end
-                                                        : slot.value + first.extent;
+    Address end = slot.value + first.extent;
+    if (!heap) {
+        end = endOfArrayVariable(slot.value, first.extent);
+    } else if (isTable || offset <= kMostAlignment) {
+        end = block.end;
+    }
     end = std::min({end, block.end, piece.isTable && next > slot.value ? next : end});
     m_reached.insert({key, {slot.value, Object::kNone}});
     m_queue.push_back({number, offset, end - block.begin, piece.depth + 1, isTable});

@@ -48,11 +48,12 @@ std::vector<Axis> axesOf(Dwarf_Die type, std::uint64_t address, const Surroundin
         }
         const auto bound = [&](unsigned attribute) { return boundOf(range, attribute, address, around); };
         const std::optional<std::int64_t> lower = bound(DW_AT_lower_bound);
-        const std::int64_t first = lower ? *lower
-                                   : debuginfo::attributeOf(range, DW_AT_lower_bound)
-                                       ? lostLowerBound(type, address, around)
-                                   : around.fortran ? 1
-                                                    : 0;
+        std::int64_t first = around.fortran ? 1 : 0;
+        if (lower) {
+            first = *lower;
+        } else if (debuginfo::attributeOf(range, DW_AT_lower_bound)) {
+            first = lostLowerBound(type, address, around);
+        }
         const std::int64_t length =
             bound(DW_AT_count).value_or(bound(DW_AT_upper_bound).value_or(first - 1) - first + 1);
         axes.push_back({first, std::max<std::int64_t>(length, 0), bound(DW_AT_byte_stride).value_or(0)});
@@ -76,7 +77,10 @@ std::uint64_t bytesOf(Dwarf_Die type, std::uint64_t address, const Surroundings&
         return size.value_or(0);
     }
     const std::vector<Axis> axes = axesOf(type, address, around);
-    const Axis outer = axes.empty() ? Axis() : around.fortran ? axes.back() : axes.front();
+    Axis outer{};
+    if (!axes.empty()) {
+        outer = around.fortran ? axes.back() : axes.front();
+    }
     return std::uint64_t(outer.stride) * std::uint64_t(outer.length);
 }
 
@@ -108,7 +112,9 @@ std::string subscriptsAt(const std::vector<Axis>& axes, std::int64_t& offset, bo
     }
     std::string text;
     for (const std::int64_t index : indices) {
-        text += (text.empty() ? fortran ? "(" : "[" : fortran ? "," : "][") + std::to_string(index);
+        const char* const opening = fortran ? "(" : "[";
+        const char* const separator = fortran ? "," : "][";
+        text += (text.empty() ? opening : separator) + std::to_string(index);
     }
     return text + (fortran ? ")" : "]");
 }

@@ -68,10 +68,16 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
                    ? "what an address has left in unset memory, such as the unused part of a union"
                    : "";
     }
-    return isPython                         ? "the private state of Python"
-           : differences.areCounters(false) ? "counters of a library without debug information"
-           : differences.areCounters(true)  ? "an unset value that code without debug information has copied"
-                                            : "";
+    if (isPython) {
+        return "the private state of Python";
+    }
+    if (differences.areCounters(false)) {
+        return "counters of a library without debug information";
+    }
+    if (differences.areCounters(true)) {
+        return "an unset value that code without debug information has copied";
+    }
+    return "";
 }
 
 bool startsOwnThreads(const LoadedFiles& files) {

@@ -128,10 +128,13 @@ std::string LoadedFiles::collector() const {
 }
 
 std::string LoadedFiles::blindSpot() const {
-    return !hasGlibcMalloc() ? "uses the malloc of " + m_otherAllocator + ", whose blocks cannot be compared"
-           : !m_unreadable.empty()
-               ? "has loaded " + m_unreadable + ", which has been replaced or removed since"
-               : std::string();
+    if (!hasGlibcMalloc()) {
+        return "uses the malloc of " + m_otherAllocator + ", whose blocks cannot be compared";
+    }
+    if (!m_unreadable.empty()) {
+        return "has loaded " + m_unreadable + ", which has been replaced or removed since";
+    }
+    return std::string();
 }
 
 const LoadedFile* LoadedFiles::at(Address address) const {

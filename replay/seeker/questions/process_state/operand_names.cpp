@@ -104,9 +104,10 @@ class OperandNames {
     };
 
     [[nodiscard]] Owner ownerOf(const Root& root) const {
-        return root.kind == Root::Kind::Data ? Owner::File
-               : root.frame > m_frame        ? Owner::Caller
-                                             : Owner::Frame;
+        if (root.kind == Root::Kind::Data) {
+            return Owner::File;
+        }
+        return root.frame > m_frame ? Owner::Caller : Owner::Frame;
     }
 
     [[nodiscard]] bool allHave(bool Findings::*what) const {
@@ -181,15 +182,14 @@ class OperandNames {
         cell.hasCertain = cell.hasCertain || !isGuess;
         cell.hasWritten = cell.hasWritten || (!isGuess && owner != Owner::Caller &&
                                               (isWritten || (isDirect && !cell.isInSight)));
+        const auto distance = isBackwards ? -offset : offset;
         const Rank rank{isGuess,
                         indexesNumbers && cell.isInSight,
                         !isWritten || owner == Owner::Caller,
                         owner,
                         isBackwards,
                         one.depth,
-                        isDirect      ? 0
-                        : isBackwards ? -offset
-                                      : offset,
+                        isDirect ? 0 : distance,
                         std::ranges::count_if(name, [](char c) { return c == '.' || c == '>' || c == '%'; })};
         cell.candidates.emplace(rank, std::move(one));
     }

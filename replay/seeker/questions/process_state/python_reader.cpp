@@ -37,10 +37,25 @@ std::optional<NumberType> numberTypeOfKind(char kind, std::uint64_t bytes) {
         (kind == 'f' && bytes < 4)) {
         return std::nullopt;
     }
-    return NumberType{kind == 'f'   ? NumberType::Kind::Real
-                      : kind == 'i' ? NumberType::Kind::Signed
-                                    : NumberType::Kind::Unsigned,
-                      unsigned(bytes)};
+    if (kind == 'f') {
+        return NumberType{NumberType::Kind::Real, unsigned(bytes)};
+    }
+    return NumberType{kind == 'i' ? NumberType::Kind::Signed : NumberType::Kind::Unsigned, unsigned(bytes)};
+}
+
+/// The width of an index in a dictionary with `size` slots.
+std::uint64_t dictionaryIndexBytes(std::uint64_t size) {
+    if (size <= 0xff) {
+        return 1;
+    }
+    return size <= 0xffff ? 2 : 4;
+}
+
+Address sharedKeysOffset(int minor) {
+    if (minor == 11) {
+        return 872;
+    }
+    return minor < 15 ? 880 : 888;
 }
 
 } // namespace
@@ -67,9 +82,9 @@ std::string PythonReader::stringAt(Address object) {
     constexpr std::uint64_t kCompact = 1 << 5;
     constexpr std::uint64_t kAscii = 1 << 6;
     const std::uint64_t state = word(object + kState);
-    const Address header = (state & kAscii) != 0 ? m_layout.minor < 12 ? 48 : 40
-                           : m_layout.minor < 12 ? 72
-                                                 : 56;
+    const Address asciiHeader = m_layout.minor < 12 ? 48 : 40;
+    const Address unicodeHeader = m_layout.minor < 12 ? 72 : 56;
+    const Address header = (state & kAscii) != 0 ? asciiHeader : unicodeHeader;
     return (flagsOf(object) & IsString) == 0 || (state & kCompact) == 0
                ? std::string()
                : m_space.read(object + header,
@@ -98,15 +113,13 @@ std::string PythonReader::integerAt(Address object) {
 PythonReader::Items PythonReader::itemsOf(Address keys, Address values) {
     const bool old = m_layout.minor < 11;
     const std::uint64_t size = word(keys + 8);
-    const Address entries = old ? keys + 40 +
-                                      size * (size <= 0xff     ? 1
-                                              : size <= 0xffff ? 2
-                                                               : 4)
-                                : keys + 32 + (Address{1} << (size >> 8 & 63));
+    const Address entries =
+        old ? keys + 40 + size * dictionaryIndexBytes(size) : keys + 32 + (Address{1} << (size >> 8 & 63));
     const bool hasHashes = old || (size >> 16 & 0xff) == 0;
     Items items;
-    const std::uint64_t count =
-        keys != 0 ? fitting(entries, word(keys + (old ? 32 : 24)), hasHashes ? 24 : 16) : 0;
+    const Address countField = keys + (old ? 32 : 24);
+    const std::uint64_t entryBytes = hasHashes ? 24 : 16;
+    const std::uint64_t count = keys != 0 ? fitting(entries, word(countField), entryBytes) : 0;
     for (std::uint64_t i = 0; i < count; ++i) {
         const Address key = hasHashes ? entries + 24 * i + 8 : entries + 16 * i;
         if (const Address value =
@@ -131,14 +144,18 @@ PythonReader::Items PythonReader::attributesOf(Address object) {
         return offset > 0 ? itemsOf(word(object + Address(offset))) : Items();
     }
     const Address dictionary = word(object - 24);
-    const Address sharedKeys = word(type + (m_layout.minor == 11 ? 872 : m_layout.minor < 15 ? 880 : 888));
+    const Address sharedKeys = word(type + sharedKeysOffset(m_layout.minor));
     if (dictionary != 0 && dictionary % 2 == 0) {
         return itemsOf(dictionary);
     }
-    const Address values = m_layout.minor == 11                    ? word(object - 32)
-                           : m_layout.minor == 12                  ? dictionary + dictionary % 2
-                           : (flagsOf(object) & InlineValues) != 0 ? object + kObjectBody
-                                                                   : 0;
+    Address values = 0;
+    if (m_layout.minor == 11) {
+        values = word(object - 32);
+    } else if (m_layout.minor == 12) {
+        values = dictionary + dictionary % 2;
+    } else if ((flagsOf(object) & InlineValues) != 0) {
+        values = object + kObjectBody;
+    }
     return values != 0 ? itemsOf(sharedKeys, values) : Items();
 }
 
@@ -246,7 +263,13 @@ std::vector<PythonObject::Part> PythonReader::localsOf(Address frame) {
 }
 
 Address PythonReader::globalsOf(Address frame) {
-    return word(frame + (m_layout.minor < 11 ? 48 : m_layout.minor == 11 ? 8 : 24));
+    Address offset = 24;
+    if (m_layout.minor < 11) {
+        offset = 48;
+    } else if (m_layout.minor == 11) {
+        offset = 8;
+    }
+    return word(frame + offset);
 }
 
 std::vector<PythonObject::Part> PythonReader::variablesIn(Address dictionary) {

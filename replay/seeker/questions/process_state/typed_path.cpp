@@ -122,7 +122,8 @@ TypedPath PathFinder::member(const TypedPath& whole, Address target, std::uint8_
             part.internal = true;
             part.owner = name == "_M_head_impl" || name == "_M_ptr";
         } else if (!name.empty() && !(whole.internal && name.starts_with('_'))) {
-            const char* joint = m_around.fortran ? "%" : whole.pointee ? "->" : ".";
+            const char* jointInC = whole.pointee ? "->" : ".";
+            const char* joint = m_around.fortran ? "%" : jointInC;
             part.text = whole.text == "this" && whole.pointee ? name : (whole.text + joint).append(name);
             part.pointee = part.internal = false;
         }

@@ -5,6 +5,7 @@
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/function_names.h"
+#include "gdbmi/source/brackets.h"
 #include "replay/seeker/mechanisms/names/entries.h"
 
 #include <charconv>
@@ -33,7 +34,7 @@ std::string withoutSubscripts(const Variable& variable) {
     std::string key = variable.function + ' ';
     int depth = 0;
     for (const char letter : variable.name) {
-        depth += letter == '[' || letter == '(' ? 1 : letter == ']' || letter == ')' ? -1 : 0;
+        depth += source::depthChange(letter, "()[]");
         if (depth == 0 || letter < ',' || letter > '9') {
             key += letter;
         }
@@ -57,12 +58,14 @@ std::string numberText(std::string_view bytes, expression::NumberType type) {
     const expression::Number number = expression::Number::decode(bytes, type);
     std::array<char, 32> text{};
     char* const end = text.data() + text.size();
-    return {text.data(), !type.isReal()
-                             ? (type.kind == expression::NumberType::Kind::Signed
-                                    ? std::to_chars(text.data(), end, number.integer).ptr
-                                    : std::to_chars(text.data(), end, std::uint64_t(number.integer)).ptr)
-                         : type.bytes == 4 ? std::to_chars(text.data(), end, float(number.real)).ptr
-                                           : std::to_chars(text.data(), end, number.real).ptr};
+    const auto print = [&](auto value) {
+        return std::string(text.data(), std::to_chars(text.data(), end, value).ptr);
+    };
+    if (type.isReal()) {
+        return type.bytes == 4 ? print(float(number.real)) : print(number.real);
+    }
+    return type.kind == expression::NumberType::Kind::Signed ? print(number.integer)
+                                                             : print(std::uint64_t(number.integer));
 }
 
 std::string qualifierOf(Dwarf_Die variable) {
@@ -212,9 +215,13 @@ VariableNames::Named VariableNames::name(std::size_t object, Address target, std
         reachedBlindly = !path.type;
         named.extent = finder.bytesWithPointers(path);
     }
-    named.variable.name = reachedBlindly ? kReachedPrefix + path.text
-                          : path.pointee ? "*" + path.text
-                                         : path.text;
+    if (reachedBlindly) {
+        named.variable.name = kReachedPrefix + path.text;
+    } else if (path.pointee) {
+        named.variable.name = "*" + path.text;
+    } else {
+        named.variable.name = path.text;
+    }
     return named;
 }
 

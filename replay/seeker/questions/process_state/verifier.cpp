@@ -101,10 +101,9 @@ void passEndOfThread(seek::Probe& probe) {
     }
 }
 
-/// True if a replay has not found the live rank's place, and that lies in the OpenMP runtime.
-bool missesOpenMpWait(std::string_view error, const Mark& present, int live) {
-    if (present.pending().empty() ||
-        !(error.starts_with("does not pass") || error.ends_with(seek::kUnevenThreads))) {
+/// True if the live rank's place lies in the OpenMP runtime.
+bool standsInOpenMp(const Mark& present, int live) {
+    if (present.pending().empty()) {
         return false;
     }
     AddressSpace space(live);
@@ -218,33 +217,42 @@ Verdict Verifier::run() {
     for (auto truth = next;; ++truth) {
         const bool isLive = truth == all.end();
         const bool isExit = !isLive && truth->slot == &m_inquiry.control.ends[trace::kAtExit];
+        std::uint64_t lastSegment = m_present.calls;
+        if (!isLive) {
+            lastSegment = isExit ? UINT64_MAX : truth->firstSegment - 1;
+        }
         verdict = {State::Impossible,
                    {},
                    start.firstSegment,
-                   isLive   ? m_present.calls
-                   : isExit ? UINT64_MAX
-                            : truth->firstSegment - 1,
+                   lastSegment,
                    start.info.event,
                    isLive ? 0 : truth->info.event,
                    isLive};
+        bool isInLoop = false;
         try {
             if (judge(from, isLive ? nullptr : &*truth, verdict)) {
                 return verdict;
             }
             if (isLive || isExit || truth - next + 1 == kMostTruths) {
-                return isLive ? judgeAroundRegion(from, verdict) : verdict;
+                return isLive ? judgeAroundRegion(from, verdict, false) : verdict;
             }
+            continue;
         } catch (const Divergence& error) {
             verdict.state = State::Differs;
             verdict.reason = error.what();
             return verdict;
-        } catch (const SearchError& error) {
-            verdict.reason = isLive && missesOpenMpWait(error.what(), m_present, m_inquiry.context.live)
+        } catch (const seek::MissedPlace& error) {
+            verdict.reason = isLive && standsInOpenMp(m_present, m_inquiry.context.live)
                                  ? "was paused inside the OpenMP runtime, whose waits differ in each replay; "
                                    "run on to a breakpoint or an MPI call first"
                                  : error.what();
-            return isLive && m_request.noPresent.empty() ? judgeAroundRegion(from, verdict) : verdict;
+        } catch (const seek::UnknownIteration& error) {
+            verdict.reason = error.what();
+            isInLoop = true;
+        } catch (const SearchError& error) {
+            verdict.reason = error.what();
         }
+        return isLive && m_request.noPresent.empty() ? judgeAroundRegion(from, verdict, isInLoop) : verdict;
     }
 }
 
@@ -274,13 +282,13 @@ void Verifier::excusePassing(const seek::Root& start, MemoryDifferences& differe
     }
 }
 
-Verdict Verifier::judgeAroundRegion(const seek::Root& start, const Verdict& failed) {
+Verdict Verifier::judgeAroundRegion(const seek::Root& start, const Verdict& failed, bool isInLoop) {
     std::shared_ptr<void> limit = limitTime();
     Verdict verdict = failed;
     try {
         m_inquiry.doubts.clear();
         m_region = PausedRegion::find(m_search, *viewOfLive(), m_present);
-        if (!m_region && failed.reason.starts_with("stands in a loop")) {
+        if (!m_region && isInLoop) {
             m_region = PausedRegion::ofLoop(m_search, m_present);
         }
         limit.reset();
@@ -330,15 +338,8 @@ std::unique_ptr<seek::Probe> Verifier::runTo(const seek::Root& start, const Mark
         if (control.ended.load() > trace::PastEnd::Present) {
             probe->fail();
         }
-    } catch (const SearchError& error) {
-        const std::string_view why = error.what();
-        // A place in a thread's loop is found by counting, and threads may share the loop's work in another
-        // way.
-        if (why.starts_with("diverged") ||
-            (why.starts_with("takes another path") && !why.ends_with(seek::kUnevenThreads))) {
-            throw Divergence(error.what());
-        }
-        throw;
+    } catch (const seek::OtherPath& error) {
+        throw Divergence(error.what());
     }
     return probe;
 }
@@ -362,7 +363,14 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         return true;
     }
     trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
-    const Mark end = m_region ? m_region->start : truth == nullptr ? findPresent() : momentOf(*truth);
+    Mark end;
+    if (m_region) {
+        end = m_region->start;
+    } else if (truth == nullptr) {
+        end = findPresent();
+    } else {
+        end = momentOf(*truth);
+    }
     m_presentCalls = truth == nullptr && changesThread(end) ? m_present.calls : 0;
     RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
@@ -439,11 +447,11 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     verdict.moreVariables = verdict.variables.size() > VariableNames::kMostVariables;
     verdict.variables.resize(std::min(verdict.variables.size(), VariableNames::kMostVariables));
 
-    const auto unsure = std::ranges::find_if(
-        m_inquiry.doubts, [](const std::string& one) { return one.starts_with("stood in a loop"); });
-    if (!verdict.variables.empty() && unsure != m_inquiry.doubts.end()) {
+    const bool isUnsure =
+        m_inquiry.doubts.contains(seek::kEndlessWait) || m_inquiry.doubts.contains(seek::kAlikeIterations);
+    if (!verdict.variables.empty() && isUnsure) {
         verdict.variables.clear();
-        throw SearchError(
+        throw seek::UnknownIteration(
             "stands in a loop whose iterations look alike, so its replay may have stopped in another one");
     }
     if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
@@ -466,18 +474,25 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         verdict.moreVariables = false;
         throw SearchError("has other bytes in " + first + ", which may be " + owner);
     }
-    verdict.reason = !verdict.variables.empty()
-                         ? (hasThreads && startsOwnThreads(view.files)
-                                ? "has several threads, so look for a data race with `check-threads`"
-                                : "")
-                     : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
-                                     : view.files.blindSpot();
+    if (!verdict.variables.empty()) {
+        verdict.reason = hasThreads && startsOwnThreads(view.files)
+                             ? "has several threads, so look for a data race with `check-threads`"
+                             : "";
+    } else if (!sign.empty()) {
+        verdict.reason = "ends the interval with equal variables, but on the way it " + sign;
+    } else {
+        verdict.reason = view.files.blindSpot();
+    }
     if (isUnordered && !verdict.variables.empty()) {
         verdict.reason = trace::kBusyAtomic;
     }
-    verdict.state = !verdict.variables.empty() ? State::Differs
-                    : verdict.reason.empty()   ? State::Verified
-                                               : State::Impossible;
+    if (!verdict.variables.empty()) {
+        verdict.state = State::Differs;
+    } else if (verdict.reason.empty()) {
+        verdict.state = State::Verified;
+    } else {
+        verdict.state = State::Impossible;
+    }
     if (verdict.state == State::Verified && hasOtherData) {
         verdict.reason = firstSign; // unset bytes explain it, also in a past process
     }

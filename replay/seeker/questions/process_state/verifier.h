@@ -28,7 +28,7 @@ class Verifier {
     /// of the rank have kept it from a result.
     bool judge(const seek::Root& start, const seek::Root* truth, Verdict& verdict);
     /// For a live rank that judge() could not compare at its very place.
-    [[nodiscard]] Verdict judgeAroundRegion(const seek::Root& start, const Verdict& failed);
+    [[nodiscard]] Verdict judgeAroundRegion(const seek::Root& start, const Verdict& failed, bool isInLoop);
     [[nodiscard]] std::unique_ptr<ProcessView> viewOfLive() const;
     [[nodiscard]] std::unique_ptr<seek::Probe> fork(const seek::Root& checkpoint);
     /// While the result lives, a search that takes too long throws. The paused code may never end.

@@ -156,9 +156,10 @@ void FrameRecorder::addStep(const Probe& probe, const ThreadMachine& machine, co
                 held->moment = moment;
                 m_lastBytes[part] = held->bytes;
                 std::optional<FramePath::Sighting>& last = path.sightings[part];
-                const auto other = !last                             ? std::nullopt
-                                   : last->held.bytes == held->bytes ? last->otherValueAt
-                                                                     : last->step;
+                std::optional<std::size_t> other;
+                if (last) {
+                    other = last->held.bytes == held->bytes ? last->otherValueAt : last->step;
+                }
                 last = {path.steps.size(), view, *std::move(held), other};
                 break;
             }

@@ -228,6 +228,7 @@ class HeldValueSearch {
                 operand.copied = false;
                 operand.decides = true;
                 operand.remark = "condition in line " + std::to_string(line);
+                operand.remarkKind = Operand::RemarkKind::Other;
                 all.operands.push_back(std::move(operand));
                 all.summary = "the operands are those of the last branches before it";
             }

@@ -80,9 +80,10 @@ int selectDescriptors(int count, std::initializer_list<fd_set*> sets, timeval* l
     InputCall input("select");
     const int result = awaitReady(input.of(count), count, call);
     // A replay takes as many bytes as were logged.
-    const std::size_t bytes = result < 0 || !input.active() ? 0
-                              : input.replayed()            ? static_cast<std::size_t>(count + 7) / 8
-                                                            : bytesOfSet(count);
+    std::size_t bytes = 0;
+    if (result >= 0 && input.active()) {
+        bytes = input.replayed() ? static_cast<std::size_t>(count + 7) / 8 : bytesOfSet(count);
+    }
     for (fd_set* set : sets) {
         input.exchange(set, set != nullptr ? bytes : 0);
     }

@@ -50,11 +50,15 @@ __attribute__((noinline)) void* loadAlone(const LoggedLibrary& logged, const Vie
 void* loadLogged(const char* name, const char* path, int flags) {
     const LoggedLibrary logged(name, path);
     const View* view = View::instance();
-    void* library =
-        logged.isKnown() && isPast() ? loadInPast(logged, path, flags)
-        : (logged.isKnown() || logged.wasLoaded()) && !rank.dataControl->descendsFromLive() && view != nullptr
-            ? loadAlone(logged, *view, name, path, flags)
-            : STOPLINE_NEXT(dlopen)(path, flags);
+    void* library = nullptr;
+    if (logged.isKnown() && isPast()) {
+        library = loadInPast(logged, path, flags);
+    } else if ((logged.isKnown() || logged.wasLoaded()) && !rank.dataControl->descendsFromLive() &&
+               view != nullptr) {
+        library = loadAlone(logged, *view, name, path, flags);
+    } else {
+        library = STOPLINE_NEXT(dlopen)(path, flags);
+    }
     logged.finish(library);
     return library;
 }

@@ -175,7 +175,11 @@ STOPLINE_EXPORT void* memalign(std::size_t alignment, std::size_t bytes) noexcep
 }
 
 STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {
-    return libraryHeap.owns(pointer) ? LibraryHeap::usableSize(pointer)
-           : isCheckedBlock(pointer) ? CheckedHeap::sizeOf(pointer)
-                                     : STOPLINE_NEXT(malloc_usable_size)(pointer);
+    if (libraryHeap.owns(pointer)) {
+        return LibraryHeap::usableSize(pointer);
+    }
+    if (isCheckedBlock(pointer)) {
+        return CheckedHeap::sizeOf(pointer);
+    }
+    return STOPLINE_NEXT(malloc_usable_size)(pointer);
 }

@@ -77,7 +77,12 @@ STOPLINE_EXPORT int ioctl(int fd, unsigned long request, ...) noexcept {
     va_end(arguments);
     const auto call = [&] { return STOPLINE_NEXT(ioctl)(fd, request, argument); };
     // The effects of other requests are unknown, so they end a past process.
-    const std::size_t bytes = request == TIOCGWINSZ ? sizeof(winsize) : request == FIONREAD ? sizeof(int) : 0;
+    std::size_t bytes = 0;
+    if (request == TIOCGWINSZ) {
+        bytes = sizeof(winsize);
+    } else if (request == FIONREAD) {
+        bytes = sizeof(int);
+    }
     return bytes != 0 || request == FIONBIO
                ? loggedDescriptors.ask("ioctl", fd, static_cast<long>(request), call, {argument, bytes})
                : call();

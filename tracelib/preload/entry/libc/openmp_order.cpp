@@ -64,10 +64,16 @@ int shareChunk(const void* caller, Call<> call, int* isLast, Number* lower, Numb
     const bool hasChunk = threadOrder.share(caller, [&] { return hasEnded ? 0 : call(); }) != 0;
     endedLoops &= hasEnded ? ~bitOfLevel() : ~0U;
     enum Outcome : std::uint8_t { None, Chunk, LastChunk };
-    std::int64_t outcome = !hasChunk ? None : isLast != nullptr && *isLast != 0 ? LastChunk : Chunk;
+    std::int64_t outcome = None;
+    if (hasChunk) {
+        outcome = isLast != nullptr && *isLast != 0 ? LastChunk : Chunk;
+    }
     Number chunk[] = {hasChunk ? *lower : 0, hasChunk ? *upper : 0,
                       hasChunk && stride != nullptr ? *stride : 1};
-    const std::size_t used = !hasChunk ? 0 : chunk[2] == 1 ? 2 : 3;
+    std::size_t used = 0;
+    if (hasChunk) {
+        used = chunk[2] == 1 ? 2 : 3;
+    }
     if (!exchangeThreadValue(kChunkValue, outcome, std::as_writable_bytes(std::span(chunk)),
                              used * sizeof(Number))) {
         return hasChunk;

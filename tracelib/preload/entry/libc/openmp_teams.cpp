@@ -330,9 +330,10 @@ Handler handlerOf(unsigned number, const void* caller) {
     if (taskContext.isFinal && number != kYield) {
         return Handler::Runtime;
     }
-    return !isInTaskRegion() || (number >= kFirstOfTasks && !hasOnlyPlainTasks(caller)) ? Handler::Runtime
-           : taskContext.member != nullptr                                              ? Handler::TaskTeam
-                                                                                        : Handler::TaskLog;
+    if (!isInTaskRegion() || (number >= kFirstOfTasks && !hasOnlyPlainTasks(caller))) {
+        return Handler::Runtime;
+    }
+    return taskContext.member != nullptr ? Handler::TaskTeam : Handler::TaskLog;
 }
 
 void noteUnloggedTask(const void* caller, Handler handler) {

@@ -49,9 +49,13 @@ bool replayValue(trace::ValueKind kind, std::int64_t& value, std::span<std::byte
     } else if (valueRoute != ValueRoute::Thread || !rank.replays()) {
         return rank.replays();
     } else if (!replayThreadValue(static_cast<std::uint8_t>(kind), value, bytes)) {
-        value = isClock(kind)   ? toProgramClock(kind, system)
-                : bytes.empty() ? system
-                                : kernel(SYS_getrandom, bytes.data(), bytes.size(), 0);
+        if (isClock(kind)) {
+            value = toProgramClock(kind, system);
+        } else if (bytes.empty()) {
+            value = system;
+        } else {
+            value = kernel(SYS_getrandom, bytes.data(), bytes.size(), 0);
+        }
         return true;
     }
     if (kind != trace::ValueKind::Pid) { // getpid() also changes those that are not logged

@@ -589,15 +589,24 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;
     info.kind = kind;
-    info.replayed = !rank.replays()                                            ? 0
-                    : m_replay->follows != 0 || leadsOtherBuild()              ? trace::kStandsInForLive
-                    : m_replay->laysCheckpoints == trace::ShadowKind::FillsGap ? trace::kFillsGap
-                                                                               : 1;
+    if (!rank.replays()) {
+        info.replayed = 0;
+    } else if (m_replay->follows != 0 || leadsOtherBuild()) {
+        info.replayed = trace::kStandsInForLive;
+    } else if (m_replay->laysCheckpoints == trace::ShadowKind::FillsGap) {
+        info.replayed = trace::kFillsGap;
+    } else {
+        info.replayed = 1;
+    }
     info.inexact = dataLog.replayer.differs() ? 1 : 0;
     info.event = dataLog.state.event;
-    info.stop = kind != CheckpointKind::AtStop ? 0
-                : isProbe()                    ? m_replay->probe.stop
-                                               : m_control->stop.load();
+    if (kind != CheckpointKind::AtStop) {
+        info.stop = 0;
+    } else if (isProbe()) {
+        info.stop = m_replay->probe.stop;
+    } else {
+        info.stop = m_control->stop.load();
+    }
     const std::uint32_t assigned = m_assignments.count();
     const bool afterCall = kind == CheckpointKind::AtEvent || kind == CheckpointKind::AfterLocalCall;
     const std::uint64_t segment = dataLog.state.position.calls - (afterCall ? 1 : 0);

@@ -74,9 +74,13 @@ DataLimit exceededLimit(const trace::DataControl& control, const trace::Checkpoi
             ++processes;
         }
     }
-    return std::max(bytes, info.bytes) > control.memoryBytes.load()           ? DataLimit::Budget
-           : std::max<std::uint64_t>(processes, 1) > control.processes.load() ? DataLimit::Fork
-                                                                              : DataLimit::None;
+    if (std::max(bytes, info.bytes) > control.memoryBytes.load()) {
+        return DataLimit::Budget;
+    }
+    if (std::max<std::uint64_t>(processes, 1) > control.processes.load()) {
+        return DataLimit::Fork;
+    }
+    return DataLimit::None;
 }
 
 /// Of the calling thread and another process.
@@ -154,9 +158,10 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     info.bytes = privateBytes() + rank.mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
     awaitOwnDescriptors();
     DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
-    CheckpointSlot* slot = refusal != DataLimit::None ? nullptr
-                           : ownSlot != nullptr       ? ownSlot
-                                                      : claimSlot(control);
+    CheckpointSlot* slot = nullptr;
+    if (refusal == DataLimit::None) {
+        slot = ownSlot != nullptr ? ownSlot : claimSlot(control);
+    }
     const bool signalled = info.kind == trace::CheckpointKind::AtStop && slot != &trace::crashSlot(control);
     if (slot == nullptr) {
         refusal = refusal != DataLimit::None ? refusal : DataLimit::Budget;
@@ -261,9 +266,12 @@ ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot
         if (!std::exchange(hasForked, true)) {
             prepareCopyAhead(privateBytes());
         }
-        const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0     ? control.seeker
-                           : (descriptor & CheckpointSlot::kFromVerifier) != 0 ? control.verifier
-                                                                               : agent;
+        long owner = agent;
+        if ((descriptor & CheckpointSlot::kFromSeeker) != 0) {
+            owner = control.seeker;
+        } else if ((descriptor & CheckpointSlot::kFromVerifier) != 0) {
+            owner = control.verifier;
+        }
         const bool asLive = (descriptor & CheckpointSlot::kAsLive) != 0;
         const std::size_t bytes = asLive ? trace::kBlockOffset : sizeof(trace::PastControl);
         const long file = reopenDescriptor(owner, descriptor % CheckpointSlot::kAsLive, O_RDWR);

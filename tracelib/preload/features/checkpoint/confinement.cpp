@@ -192,7 +192,10 @@ class TrappedCall {
             m_words[0] = rank.programThreads.currentId(integer(0));
             return processors();
         case SYS_prlimit64:
-            return integer(0) != 0 ? refuse() : integer(1) == RLIMIT_CORE ? coreLimit() : perform();
+            if (integer(0) != 0) {
+                return refuse();
+            }
+            return integer(1) == RLIMIT_CORE ? coreLimit() : perform();
         case SYS_select:
         case SYS_pselect6:
             return integer(0) == 0 ? sleep() : awaitOutside();
@@ -375,11 +378,13 @@ void onMemoryFault(int, siginfo_t* info, void*) {
     const auto address = static_cast<std::uint64_t>(toWord(info->si_addr));
     const bool dropped = std::any_of(droppedMemory.data(), droppedMemory.data() + droppedCount,
                                      [address](AddressRange one) { return address - one.begin < one.bytes; });
-    dataLog.replayer.end(trace::PastEnd::Failed, "%s",
-                         dropped ? "uses shared memory that a checkpoint does not keep"
-                         : info->si_code == SEGV_ACCERR
-                             ? "accesses a protected page, and a replay does not run its handler of SIGSEGV"
-                             : "got SIGSEGV in the replay");
+    const char* reason = "got SIGSEGV in the replay";
+    if (dropped) {
+        reason = "uses shared memory that a checkpoint does not keep";
+    } else if (info->si_code == SEGV_ACCERR) {
+        reason = "accesses a protected page, and a replay does not run its handler of SIGSEGV";
+    }
+    dataLog.replayer.end(trace::PastEnd::Failed, "%s", reason);
 }
 
 } // namespace

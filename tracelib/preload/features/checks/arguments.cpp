@@ -166,14 +166,20 @@ class ArgumentCheck {
         const auto name = [&](Role send, Role receive, const char* shared, const char* sent,
                               const char* received) {
             if (m_call.spec->action == Action::Access) {
-                return send == Role::SendType    ? "datatype"
-                       : send == Role::SendCount ? "count"
-                                                 : "origin_addr or result_addr";
+                switch (send) {
+                case Role::SendType:
+                    return "datatype";
+                case Role::SendCount:
+                    return "count";
+                default:
+                    return "origin_addr or result_addr";
+                }
             }
             const bool oneWay = m_call.spec->action == Action::Message && m_call.has(Role::Count);
-            return oneWay || (m_call.has(send) && m_call.argument(send) == m_call.argument(receive)) ? shared
-                   : one.output() ? received
-                                  : sent;
+            if (oneWay || (m_call.has(send) && m_call.argument(send) == m_call.argument(receive))) {
+                return shared;
+            }
+            return one.output() ? received : sent;
         };
         const char* const type = name(Role::SendType, Role::RecvType, "datatype", "sendtype", "recvtype");
         MPI_Aint start = 0;

@@ -51,9 +51,13 @@ void logSummands(const CheckedCall& call, bool result, TypeCatalog& types, const
         int ranks = 1;
         mpi.real.Comm_size(call.get<MPI_Comm>(Role::Comm), &ranks);
         NumberList& list = reporter.numbers();
-        (width == 2   ? listLargeElements<std::int16_t>
-         : width == 4 ? listLargeElements<std::int32_t>
-                      : listLargeElements<std::int64_t>)(data.begin, data.bytes / width, ranks, list);
+        if (width == 2) {
+            listLargeElements<std::int16_t>(data.begin, data.bytes / width, ranks, list);
+        } else if (width == 4) {
+            listLargeElements<std::int32_t>(data.begin, data.bytes / width, ranks, list);
+        } else {
+            listLargeElements<std::int64_t>(data.begin, data.bytes / width, ranks, list);
+        }
         if (!list.text().empty()) {
             reporter.writeBulk(CheckRecord::Kind::Summands, call.mark, result ? 1 : 0, list.text());
         }

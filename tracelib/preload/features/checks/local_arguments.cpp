@@ -78,9 +78,12 @@ class LocalCheck {
 
     bool group(LocalRule rule) {
         const auto handle = fromWord<MPI_Group>(m_call.words[0]);
-        const char* const name = rule == LocalRule::GroupRanges  ? "ranges"
-                                 : rule == LocalRule::GroupRanks ? "ranks"
-                                                                 : "ranks1";
+        const char* name = "ranks1";
+        if (rule == LocalRule::GroupRanges) {
+            name = "ranges";
+        } else if (rule == LocalRule::GroupRanks) {
+            name = "ranks";
+        }
         if (handle == mpi.predefined.groupNull) {
             return reject(rule == LocalRule::TranslatedRanks ? "group1" : "group", -1, "is MPI_GROUP_NULL");
         }

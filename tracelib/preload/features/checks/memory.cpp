@@ -33,7 +33,10 @@ bool ProcessMemory::onMainStack(Word address) const {
 }
 
 bool ProcessMemory::isOneObject(Word begin, Word end) const {
-    return end <= (isStatic(begin) ? m_staticEnd : onMainStack(begin) ? m_stackTop : blockAt(begin).end);
+    if (isStatic(begin)) {
+        return end <= m_staticEnd;
+    }
+    return end <= (onMainStack(begin) ? m_stackTop : blockAt(begin).end);
 }
 
 bool ProcessMemory::readable(const Region& region) const {

@@ -51,9 +51,12 @@ std::uint8_t realBytesOf(const trace::TypeSignature& signature) {
     const trace::TypeSignature::Run element = signature.runs[0];
     const trace::ValueClass values =
         element.basic().matchesAnything ? trace::ValueClass::Raw : element.basic().values;
-    const std::uint8_t width = values == trace::ValueClass::Real      ? element.bytes
-                               : values == trace::ValueClass::Complex ? element.bytes / 2
-                                                                      : 0;
+    std::uint8_t width = 0;
+    if (values == trace::ValueClass::Real) {
+        width = element.bytes;
+    } else if (values == trace::ValueClass::Complex) {
+        width = element.bytes / 2;
+    }
     return signature.uniform() && (width == sizeof(double) || width == sizeof(float)) ? width : 0;
 }
 

@@ -73,9 +73,13 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
     const std::int64_t period = std::min(elapsed, std::max(kLongestGapNs, m_lastPeriod));
     m_lastSample = now;
     m_lastPeriod = elapsed;
-    m_stride = period < kSamplePeriodNs ? 2 * m_stride
-               : gap < kSamplePeriodNs  ? std::max<std::uint64_t>(1, m_stride / 2)
-                                        : 1;
+    if (period < kSamplePeriodNs) {
+        m_stride = 2 * m_stride;
+    } else if (gap < kSamplePeriodNs) {
+        m_stride = std::max<std::uint64_t>(1, m_stride / 2);
+    } else {
+        m_stride = 1;
+    }
     m_nextSample += m_stride;
 
     // Moving averages, because an interrupt or a context switch distorts single samples.
@@ -83,7 +87,12 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
     const bool slept = gap > 4 * used + 10 * kSpinWorkNs;
     const bool napped = countSleeps() != m_sleeps; // however briefly
     m_sleepShare += ((slept || napped ? 1000 : 0) - m_sleepShare) / kWeight;
-    const std::int64_t limit = slept ? kSleepWorkNs : napped ? kNapWorkNs : kSpinWorkNs;
+    std::int64_t limit = kSpinWorkNs;
+    if (slept) {
+        limit = kSleepWorkNs;
+    } else if (napped) {
+        limit = kNapWorkNs;
+    }
     m_workShare += ((used > limit ? 1000 : 0) - m_workShare) / kWeight;
     const std::uint64_t variables = hashOfVariables(frame);
     m_changeShare +=
@@ -93,9 +102,13 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
                loggedBytes() != m_logBytes;
     m_idleNs = m_workShare > 500 || used > 4 * kSamplePeriodNs ? 0 : m_idleNs + period;
     using enum trace::PollState;
-    const auto state = m_idleNs >= (m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs) ? Hangs
-                       : m_idleNs >= kIdleNs                                       ? Idles
-                                                                                   : Works;
+    const auto patienceNs = m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs;
+    trace::PollState state = Works;
+    if (m_idleNs >= patienceNs) {
+        state = Hangs;
+    } else if (m_idleNs >= kIdleNs) {
+        state = Idles;
+    }
     if (std::exchange(m_reported, state) != state) {
         Reporter::write(CheckRecord::Kind::Polling, {rank.recorder.lastEvent(), poll.thread, 0, false},
                         std::uint64_t(state));

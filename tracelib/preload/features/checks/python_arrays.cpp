@@ -37,12 +37,19 @@ ValueClass valuesOfFormat(const char* format) {
     if (format[0] == '\0' || format[format[0] == 'Z' ? 2 : 1] != '\0') {
         return ValueClass::Raw;
     }
-    return format[0] == 'Z'                             ? ValueClass::Complex
-           : std::strchr("fdg", format[0]) != nullptr   ? ValueClass::Real
-           : std::strchr("hilqn", format[0]) != nullptr ? ValueClass::Signed
-           : std::strchr("HILQN", format[0]) != nullptr
-               ? ValueClass::Unsigned
-               : ValueClass::Raw; // bytes serve as storage for anything
+    if (format[0] == 'Z') {
+        return ValueClass::Complex;
+    }
+    if (std::strchr("fdg", format[0]) != nullptr) {
+        return ValueClass::Real;
+    }
+    if (std::strchr("hilqn", format[0]) != nullptr) {
+        return ValueClass::Signed;
+    }
+    if (std::strchr("HILQN", format[0]) != nullptr) {
+        return ValueClass::Unsigned;
+    }
+    return ValueClass::Raw; // bytes serve as storage for anything
 }
 
 int getBufferOfArray(void* object, PythonBuffer* buffer, int flags) {
@@ -66,6 +73,19 @@ void* withArrayTypes(std::string_view symbol) {
     return symbol == "PyObject_GetBuffer" ? reinterpret_cast<void*>(getBufferOfArray) : nullptr;
 }
 
+const char* numpyNameOf(ValueClass values) {
+    switch (values) {
+    case ValueClass::Complex:
+        return "complex";
+    case ValueClass::Real:
+        return "float";
+    case ValueClass::Signed:
+        return "int";
+    default:
+        return "uint";
+    }
+}
+
 } // namespace
 
 void watchPythonArrays() {
@@ -87,10 +107,7 @@ void checkPythonArray(const CheckedCall& call, Word buffer, const trace::TypeSig
         return;
     }
     const std::string_view type = signature.runs[0].basic().name;
-    const char* elements = array.values == ValueClass::Complex  ? "complex"
-                           : array.values == ValueClass::Real   ? "float"
-                           : array.values == ValueClass::Signed ? "int"
-                                                                : "uint";
+    const char* elements = numpyNameOf(array.values);
     reporter.report(RankProblem::BufferType, call.mark, {}, "%s uses %.*s for an array of %s%d.",
                     call.spec->name, int(type.size()), type.data(), elements, 8 * array.elementBytes);
 }

@@ -160,7 +160,12 @@ void OwnWrite::finish(long result, std::size_t expected) {
     const KeepErrno keep;
     constexpr std::size_t kLargestTransfer = 0x7ffff000; // of one system call
     const auto bytes = static_cast<std::uint64_t>(std::max(result, 0L));
-    const int error = result < 0 ? errno : bytes < std::min(expected, kLargestTransfer) ? ENOSPC : 0;
+    int error = 0;
+    if (result < 0) {
+        error = errno;
+    } else if (bytes < std::min(expected, kLargestTransfer)) {
+        error = ENOSPC;
+    }
     if (const View* view = isDataLoss(error) ? View::redirecting() : nullptr;
         view != nullptr && classify(*view, m_fd) != Type::Ignored) {
         view->noteWriteError(error);

@@ -246,9 +246,10 @@ void InputCall::log(long result, Filled filled) const {
     record.result = result;
     record.error = errno;
     record.byOtherThread = m_query.mainThread ? 0 : 1;
-    const std::size_t bytes = filled.data == nullptr ? 0
-                              : filled.upToResult ? std::min(filled.bytes, static_cast<std::size_t>(result))
-                                                  : filled.bytes;
+    std::size_t bytes = 0;
+    if (filled.data != nullptr) {
+        bytes = filled.upToResult ? std::min(filled.bytes, static_cast<std::size_t>(result)) : filled.bytes;
+    }
     // A signal handler that logged a clock reading now would wait for this thread's lock on the log.
     const bool wasBusy = isMainThread() && std::exchange(valueLog.busy, true);
     const std::uint64_t position =

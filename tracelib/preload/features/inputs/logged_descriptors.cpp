@@ -304,9 +304,13 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     enum class Peers : std::uint8_t { None, OfFile, OfMemory } peers = Peers::None; ///< that may change it
     if (shared && S_ISREG(status.st_mode) && InputCall::isCurrentLog()) {
         const bool mayChange = (protection & PROT_WRITE) != 0 || hasChangedInRun(status);
-        peers = isSharedMemory(files::pathOfDescriptor(fd).view()) ? Peers::OfMemory
-                : mayChange && length <= kMostFollowedFileBytes    ? Peers::OfFile
-                                                                   : Peers::None;
+        if (isSharedMemory(files::pathOfDescriptor(fd).view())) {
+            peers = Peers::OfMemory;
+        } else if (mayChange && length <= kMostFollowedFileBytes) {
+            peers = Peers::OfFile;
+        } else {
+            peers = Peers::None;
+        }
     }
     input.exchange(&peers, shared && InputCall::isCurrentLog() ? sizeof peers : 0);
     const bool large = kindOf(fd) == Kind::LargeFile;

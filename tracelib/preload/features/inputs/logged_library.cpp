@@ -109,7 +109,12 @@ LoggedLibrary::File LoggedLibrary::examine() const {
     }
     File file{status.st_size, files::sys::nanoseconds(status.st_mtim)};
     const bool generated = loggedDescriptors.hasChangedInRun(status);
-    const std::int64_t most = generated ? kMostGeneratedBytes : isInstalled(m_name) ? 0 : kMostCachedBytes;
+    std::int64_t most = kMostCachedBytes;
+    if (generated) {
+        most = kMostGeneratedBytes;
+    } else if (isInstalled(m_name)) {
+        most = 0;
+    }
     file.generated = generated ? 1 : 0;
     file.kept = S_ISREG(status.st_mode) && file.bytes > 0 && file.bytes <= most ? 1 : 0;
     return file;

@@ -56,7 +56,10 @@ class Operand : public Resolved {
     }
     [[nodiscard]] bool fails() const { return error != 0 && m_view.redirects(); }
     [[nodiscard]] const char* argument() const {
-        return !m_view.redirects() ? m_given : m_private.view().empty() ? path.c_str() : m_private.c_str();
+        if (!m_view.redirects()) {
+            return m_given;
+        }
+        return m_private.view().empty() ? path.c_str() : m_private.c_str();
     }
     long perform(Call<const char*> call) const {
         const long result = fails() ? failWith(error) : call(argument());
@@ -134,10 +137,14 @@ int performOnBoth(const Operand& source, const Operand& target, Call<const char*
 int flagsOfMode(std::string_view mode) {
     mode = takeField(mode, ',');
     const auto has = [mode](char letter) { return mode.find(letter) != std::string_view::npos; };
-    const int creation = mode.starts_with('w')   ? O_CREAT | O_TRUNC
-                         : mode.starts_with('a') ? O_CREAT | O_APPEND
-                                                 : 0;
-    return creation | (has('+') ? O_RDWR : creation != 0 ? O_WRONLY : O_RDONLY) | (has('x') ? O_EXCL : 0);
+    int creation = 0;
+    if (mode.starts_with('w')) {
+        creation = O_CREAT | O_TRUNC;
+    } else if (mode.starts_with('a')) {
+        creation = O_CREAT | O_APPEND;
+    }
+    const int oneWay = creation != 0 ? O_WRONLY : O_RDONLY;
+    return creation | (has('+') ? O_RDWR : oneWay) | (has('x') ? O_EXCL : 0);
 }
 
 /// libstdc++ opens with fopen, but reads and writes the descriptor.
@@ -175,7 +182,13 @@ Watch prepareOpen(View& view, Operand& file, int flags, Access access) {
         node.state.size >= kDeferFromBytes) {
         return Watch::Deferred;
     }
-    file.prepareChange(truncates ? Change::Truncate : updates ? Change::Update : Change::Keep);
+    Change change = Change::Keep;
+    if (truncates) {
+        change = Change::Truncate;
+    } else if (updates) {
+        change = Change::Update;
+    }
+    file.prepareChange(change);
     return Watch::None;
 }
 

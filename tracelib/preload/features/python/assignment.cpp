@@ -51,7 +51,13 @@ bool runPythonAssignment(std::span<char> script) {
     constexpr char kBlocks = 'b';
     const auto rehearse = [script](std::span<char> text) {
         const bool made = runAssigningScript(script.data(), text.subspan(1));
-        text[0] = !made ? kFails : hasCopyAwaitedThread() ? kBlocks : kSucceeds;
+        if (!made) {
+            text[0] = kFails;
+        } else if (hasCopyAwaitedThread()) {
+            text[0] = kBlocks;
+        } else {
+            text[0] = kSucceeds;
+        }
         return 0;
     };
     char rehearsal[4096];

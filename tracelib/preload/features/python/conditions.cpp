@@ -118,9 +118,13 @@ void PythonConditions::decide(trace::PythonRule& rule) {
     evaluate(false, answer);
     const bool answered =
         answer[0] != '?' || runInCopy([&](std::span<char> out) { return evaluate(true, out); }, answer);
-    rule.outcome = !answered || answer[0] == '2' ? Outcome::Failed
-                   : answer[0] == '1'            ? Outcome::Hit
-                                                 : Outcome::None;
+    if (!answered || answer[0] == '2') {
+        rule.outcome = Outcome::Failed;
+    } else if (answer[0] == '1') {
+        rule.outcome = Outcome::Hit;
+    } else {
+        rule.outcome = Outcome::None;
+    }
     std::snprintf(rule.text, sizeof rule.text, "%s", answer + (answered ? 1 : 0));
 }
 

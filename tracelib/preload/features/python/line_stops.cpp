@@ -138,8 +138,10 @@ void LineStops::refresh() {
     m_generation = m_control.generation;
     const bool stops = m_control.step != PythonStep::None || m_control.wanted.length > 0 ||
                        std::ranges::any_of(m_control.rules, &PythonRule::line);
-    m_events.update(m_isProbe ? Everything : stops ? Some : Nothing);
-    if (!m_isProbe) {
+    if (m_isProbe) {
+        m_events.update(Everything);
+    } else {
+        m_events.update(stops ? Some : Nothing);
         m_routes.loseCount();
     }
 }

@@ -245,11 +245,14 @@ bool runInCopy(Call<std::span<char>> work, std::span<char> reply) {
     while (child > 0 && kernel(SYS_wait4, child, &status, __WALL, 0) == -EINTR) {
     }
     const bool done = child > 0 && status == 0;
-    copyText(done ? fromWord<const char*>(shared)
-             : child > 0
-                 ? failureOfCopy(status)
-                 : "Python values are read in a copy of the rank, but there is no memory or process for it.",
-             reply);
+    if (done) {
+        copyText(fromWord<const char*>(shared), reply);
+    } else if (child > 0) {
+        copyText(failureOfCopy(status), reply);
+    } else {
+        copyText("Python values are read in a copy of the rank, but there is no memory or process for it.",
+                 reply);
+    }
     kernel(SYS_munmap, shared, reply.size());
     return done;
 }

@@ -136,9 +136,10 @@ AtomicOrder::Route AtomicOrder::visit(machine::AtomicVisit& visit) {
     if (m_ended || !attempt.isOrdered()) {
         return passUnordered(attempt.site);
     }
-    const std::optional<Route> route = rank.replays()     ? std::nullopt
-                                       : attempt.isLoad() ? Route::Copy
-                                                          : log(attempt);
+    if (rank.replays()) {
+        return follow(attempt);
+    }
+    const std::optional<Route> route = attempt.isLoad() ? Route::Copy : log(attempt);
     return route ? *route : follow(attempt);
 }
 
@@ -188,7 +189,11 @@ std::optional<AtomicOrder::Route> AtomicOrder::log(Attempt& attempt) {
         }
         if (!attempt.wouldFail()) {
             const bool isPaid = pay(attempt.site, machine::readCycleCounter());
-            if (putStep(attempt, isPaid ? End::None : attempt.mayBeLock() ? End::OfAll : End::OfSite)) {
+            End ending = End::None;
+            if (!isPaid) {
+                ending = attempt.mayBeLock() ? End::OfAll : End::OfSite;
+            }
+            if (putStep(attempt, ending)) {
                 return Route::LockedCopy;
             }
         }

@@ -35,9 +35,10 @@ StallWatch::Activity StallWatch::activityOf(int tid) {
     readText(path, text, sizeof text);
     const char* name = std::strrchr(text, ')');
     if (const char state = name != nullptr ? name[2] : 'Z'; state != 'S') {
-        return state == 'Z'                   ? Activity::Blocked
-               : state == 't' || state == 'T' ? Activity::Stopped
-                                              : Activity::Running;
+        if (state == 'Z') {
+            return Activity::Blocked;
+        }
+        return state == 't' || state == 'T' ? Activity::Stopped : Activity::Running;
     }
     std::snprintf(path, sizeof path, "/proc/self/task/%d/syscall", tid);
     readText(path, text, sizeof text);
@@ -47,7 +48,10 @@ StallWatch::Activity StallWatch::activityOf(int tid) {
         word = std::strtoull(rest, &rest, 0);
     }
     const bool endless = (call[0] == SYS_futex && call[4] == 0) || (call[0] == SYS_ppoll && call[3] == 0);
-    return text[0] == 'r' ? Activity::Running : endless ? Activity::Blocked : Activity::Sleeping;
+    if (text[0] == 'r') {
+        return Activity::Running;
+    }
+    return endless ? Activity::Blocked : Activity::Sleeping;
 }
 
 StallWatch::Activity StallWatch::busiestOther() const {
@@ -79,11 +83,17 @@ bool StallWatch::isStalled(std::uint64_t progress, bool impatient) {
         const Activity activity = busiestOther();
         m_looks = activity == Activity::Stopped ? 0 : m_looks + 1;
         const unsigned before = m_idleness;
-        m_idleness = activity == Activity::Stopped    ? 0
-                     : activity == Activity::Blocked  ? before + kWhenBlocked
-                     : impatient                      ? before + kWhenImpatient
-                     : activity == Activity::Sleeping ? before + kWhenSleeping
-                                                      : before - std::min(before, kWhenImpatient);
+        if (activity == Activity::Stopped) {
+            m_idleness = 0;
+        } else if (activity == Activity::Blocked) {
+            m_idleness = before + kWhenBlocked;
+        } else if (impatient) {
+            m_idleness = before + kWhenImpatient;
+        } else if (activity == Activity::Sleeping) {
+            m_idleness = before + kWhenSleeping;
+        } else {
+            m_idleness = before - std::min(before, kWhenImpatient);
+        }
     }
     return m_idleness >= kStalled;
 }

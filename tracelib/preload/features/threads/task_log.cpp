@@ -74,8 +74,10 @@ void TaskLog::yield() {
 
 std::optional<TaskBegin> TaskLog::next(TaskPoint point) {
     StepCursor cursor = stepCursor;
-    const std::optional<ThreadStep> step = !threadLog.servesProgram() ? std::nullopt
-                                           : point == TaskPoint::Yield
+    if (!threadLog.servesProgram()) {
+        return std::nullopt;
+    }
+    const std::optional<ThreadStep> step = point == TaskPoint::Yield
                                                ? threadLog.next(cursor)
                                                : threadOrder.peek(cursor, point == TaskPoint::Wait);
     if (!step || step->kind != ThreadStep::Kind::Began || step->site != static_cast<std::uint16_t>(point)) {

@@ -409,12 +409,17 @@ void ThreadOrder::mark(const char* cause) const {
                       slash != nullptr ? slash + 1 : program_invocation_short_name,
                       static_cast<unsigned long>(toWord(expectingCode) - module.base));
     }
-    dataLog.replayer.noteDifference("%s%s%s", cause, place,
-                                    hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks
-                                    : m_hasNestedTeams && !SerialTeam::isEnabled()  ? kNested
-                                    : hasLostTasks()                                ? kAmongTasks
-                                    : m_hasLoggedTasks                              ? kRacesOrTasks
-                                                                                    : kRaces);
+    const char* advice = kRaces;
+    if (hasUnorderedTasks() && !SerialTeam::isEnabled()) {
+        advice = kTasks;
+    } else if (m_hasNestedTeams && !SerialTeam::isEnabled()) {
+        advice = kNested;
+    } else if (hasLostTasks()) {
+        advice = kAmongTasks;
+    } else if (m_hasLoggedTasks) {
+        advice = kRacesOrTasks;
+    }
+    dataLog.replayer.noteDifference("%s%s%s", cause, place, advice);
 }
 
 bool ThreadOrder::awaitNumber(const ThreadStep& step) {

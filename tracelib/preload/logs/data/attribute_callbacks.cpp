@@ -99,9 +99,9 @@ Callback AttributeCallbacks::describe(MPI_Fint object, MPI_Fint key, const void*
 int AttributeCallbacks::invokeFortran(Functions functions, const Callback& callback, void* copy, int* flag) {
     static_assert(std::endian::native == std::endian::little);
     void* state = std::exchange(givenFortranState, nullptr);
-    state = state != nullptr     ? state
-            : kKeepsStateAddress ? fromWord<void*>(functions.state)
-                                 : &functions.state;
+    if (state == nullptr) {
+        state = kKeepsStateAddress ? fromWord<void*>(functions.state) : &functions.state;
+    }
     const auto object = static_cast<MPI_Fint>(callback.object);
     const Word value = callback.value;
     MPI_Fint error = MPI_SUCCESS;

@@ -599,10 +599,14 @@ void CallLogger::transfer(const LoggedCall& call) {
     EffectList* const transfers = m_transfers.of(call);
     if (transfers == nullptr) {
         const Timing timing = call.spec->timing;
-        return timing == Timing::Now ? interrupt(GapCause::Datatype)
-               : timing == Timing::Request && !call.has(Role::Window)
-                   ? interruptCompletion(call, GapCause::Datatype)
-                   : end(DataLimit::Datatype);
+        if (timing == Timing::Now) {
+            interrupt(GapCause::Datatype);
+        } else if (timing == Timing::Request && !call.has(Role::Window)) {
+            interruptCompletion(call, GapCause::Datatype);
+        } else {
+            end(DataLimit::Datatype);
+        }
+        return;
     }
     if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
         annotateNeighbors(call, m_record);
@@ -622,10 +626,13 @@ void CallLogger::transfer(const LoggedCall& call) {
         examineStart(call.words[effect.base] + effect.offset +
                      (effect.runs != 0 ? trace::runsOf(effect).front().offset : 0));
         if (number == 0) {
-            number = m_pending.add(timing == Timing::FileEnd ? keyOf(call.get<MPI_File>(Role::File))
-                                   : timing == Timing::Epoch
-                                       ? ~HandleKey{m_state->position.calls} // no handle
-                                       : keyOf(*call.get<const MPI_Request*>(Role::Request)));
+            if (timing == Timing::FileEnd) {
+                number = m_pending.add(keyOf(call.get<MPI_File>(Role::File)));
+            } else if (timing == Timing::Epoch) {
+                number = m_pending.add(~HandleKey{m_state->position.calls}); // no handle
+            } else {
+                number = m_pending.add(keyOf(*call.get<const MPI_Request*>(Role::Request)));
+            }
             if (number != 0 && call.has(Role::Window)) {
                 m_pending.awaitEpoch(number, keyOf(call.get<MPI_Win>(Role::Window)),
                                      call.get<int>(Role::Target));

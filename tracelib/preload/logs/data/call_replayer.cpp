@@ -304,9 +304,11 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         }
     } else if (m_next->function != function) {
         const char* other = loggedFunctionName(m_next->function);
-        recorded = other != nullptr                             ? other
-                   : m_next->function == trace::kCallbackRecord ? recorded
-                                                                : kValueFunction;
+        if (other != nullptr) {
+            recorded = other;
+        } else if (m_next->function != trace::kCallbackRecord) {
+            recorded = kValueFunction;
+        }
     } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
         recorded = otherBuild.isOn() ? "other arguments" : "other arguments or another call site";
     } else {
@@ -491,20 +493,22 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
         return kernel(SYS_getrandom, buffer.data(), buffer.size(), 0);
     }
     std::int64_t result = current;
-    trace::forEachEffect(
-        !extra            ? nextEffects(kValueFunction, kind, kind + 1)
-        : last != nullptr ? std::span(last->effects, last->size)
-                          : std::span<const std::byte>(),
-        [&](const Effect& effect) {
-            if (effect.kind == EffectKind::Result) {
-                result = toWord(effect.value);
-            } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
-                std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
-            } else {
-                end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
-                    m_state->event);
-            }
-        });
+    std::span<const std::byte> effects;
+    if (!extra) {
+        effects = nextEffects(kValueFunction, kind, kind + 1);
+    } else if (last != nullptr) {
+        effects = std::span(last->effects, last->size);
+    }
+    trace::forEachEffect(effects, [&](const Effect& effect) {
+        if (effect.kind == EffectKind::Result) {
+            result = toWord(effect.value);
+        } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
+            std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
+        } else {
+            end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
+                m_state->event);
+        }
+    });
     if (extra) {
         noteDifference("reads a clock more often than it did live");
     } else {
@@ -696,18 +700,20 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
                            call.spec->name);
             return;
         }
+        const char* advice = "";
+        if (verdict == SendJudge::Verdict::Departs && hasOtherThreads()) {
+            advice =
+                ". Two replays agree on that data, so its threads raced in the recorded run, or an input "
+                "that is not logged has changed";
+        } else if (verdict == SendJudge::Verdict::Departs) {
+            advice = ". Two replays agree on that data, so the environment, "
+                     "a library or another input that is not "
+                     "logged has changed";
+        } else if (m_data->alone != 0) {
+            advice = ". If only unset bytes or addresses differ, use --ignore-sends";
+        }
         end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run%s",
-            m_state->event + 1, call.spec->name,
-            verdict == SendJudge::Verdict::Departs && hasOtherThreads()
-                ? ". Two replays agree on that data, so its threads raced in the recorded run, or an input "
-                  "that "
-                  "is not logged has changed"
-            : verdict == SendJudge::Verdict::Departs
-                ? ". Two replays agree on that data, so the environment, "
-                  "a library or another input that is not "
-                  "logged has changed"
-            : m_data->alone != 0 ? ". If only unset bytes or addresses differ, use --ignore-sends"
-                                 : "");
+            m_state->event + 1, call.spec->name, advice);
     }
     if (m_control->sendsDescriptor != 0) {
         const trace::SentMessage message{hash, effect.value};

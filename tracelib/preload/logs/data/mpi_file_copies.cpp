@@ -123,9 +123,12 @@ void MpiFileCopies::use(File& file, std::string_view name, const LoggedCall& cal
         const bool isNative = strcasecmp(fromWord<const char*>(words[4]), "native") == 0;
         file.tile = isNative && file.unit != 0 && file.displacement >= 0 ? m_types.find(words[3]) : 0;
     } else if (name == "seek") {
-        const std::int64_t from = words[2] == MPI_SEEK_SET   ? 0
-                                  : words[2] == MPI_SEEK_CUR ? file.position
-                                                             : -1;
+        std::int64_t from = -1;
+        if (words[2] == MPI_SEEK_SET) {
+            from = 0;
+        } else if (words[2] == MPI_SEEK_CUR) {
+            from = file.position;
+        }
         file.position = from < 0 ? from : from + words[1] * file.unit;
     } else if (name == "sync") {
         noteFileStep(file.copy, {FileStep::Kind::Epoch});

@@ -120,9 +120,11 @@ trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool 
                              handle != mpi.predefined.datatypeNull;
         // A thread that was inside MPICH at the checkpoint has left it without releasing its lock.
         const bool mayBeLocked = kMpiFamily != trace::MpiFamily::OpenMpi && state.isShared();
-        if (const TypeLayout* layout = !askable      ? nullptr
-                                       : mayBeLocked ? dataLog.layouts.known(handle)
-                                                     : dataLog.layouts.of(handle)) {
+        const TypeLayout* layout = nullptr;
+        if (askable) {
+            layout = mayBeLocked ? dataLog.layouts.known(handle) : dataLog.layouts.of(handle);
+        }
+        if (layout != nullptr) {
             found.bytes =
                 layout->runs.empty() ? static_cast<std::uint64_t>(call.get(count) * layout->size) : 0;
             found.signature = layout->signature;

@@ -171,7 +171,8 @@ class TransferWalk {
         mpi.real.Comm_rank(comm, &self);
         (inter != 0 ? mpi.real.Comm_remote_size : mpi.real.Comm_size)(comm, &peers);
         const int root = m_call.get<int>(Role::Root);
-        const int asRoot = root == (inter != 0 ? MPI_ROOT : self) ? 1 : 0;
+        const int ownRoot = inter != 0 ? MPI_ROOT : self;
+        const int asRoot = root == ownRoot ? 1 : 0;
         const int asLeaf = root != MPI_ROOT && root != MPI_PROC_NULL ? 1 : 0;
         switch (m_call.spec->action) {
         case Action::Bcast:

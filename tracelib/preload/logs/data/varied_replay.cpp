@@ -87,7 +87,13 @@ std::int64_t VariedReplay::reading(trace::ValueKind kind, std::int64_t logged, s
     if (kind == Wtime) {
         return std::bit_cast<std::int64_t>(std::bit_cast<double>(logged) + 1e-9 * double(ns));
     }
-    return logged + ns / (kind == Time ? 1'000'000'000 : kind == Day || kind == Processor ? 1000 : 1);
+    std::int64_t nsPerUnit = 1;
+    if (kind == Time) {
+        nsPerUnit = 1'000'000'000;
+    } else if (kind == Day || kind == Processor) {
+        nsPerUnit = 1000;
+    }
+    return logged + ns / nsPerUnit;
 }
 
 // No descriptor stays open, because the program's get their logged numbers.

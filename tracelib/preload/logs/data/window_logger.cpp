@@ -407,10 +407,13 @@ void WindowLogger::logChanges(const LoggedCall& call) {
     const bool endsEpoch = !failed && (action == WindowAction::Fence || action == WindowAction::Wait);
     const bool catchesUp = std::exchange(m_afterCheckpoint, false);
     if (catchesUp || !onlyStarts(*call.spec)) {
-        logAnnounced(catchesUp ? Occasion::EpochEnd
-                     : polls   ? Occasion::Poll
-                               : Occasion::Ordinary,
-                     endsEpoch ? windowOf(call) : nullptr);
+        Occasion occasion = Occasion::Ordinary;
+        if (catchesUp) {
+            occasion = Occasion::EpochEnd;
+        } else if (polls) {
+            occasion = Occasion::Poll;
+        }
+        logAnnounced(occasion, endsEpoch ? windowOf(call) : nullptr);
         scan(failed ? Urgency::FailedPoll : urgencyOf(call),
              call.events == Events::Call && onlyReceives(call));
     }

@@ -41,9 +41,10 @@ std::size_t sourceOf(ValueKind kind) {
 }
 
 std::int64_t unitNs(ValueKind kind) {
-    return kind == ValueKind::Time                                  ? kSecondNs
-           : kind == ValueKind::Day || kind == ValueKind::Processor ? 1000
-                                                                    : 1;
+    if (kind == ValueKind::Time) {
+        return kSecondNs;
+    }
+    return kind == ValueKind::Day || kind == ValueKind::Processor ? 1000 : 1;
 }
 
 std::int64_t shiftOf(ValueKind kind) {

@@ -20,7 +20,10 @@ int reserveAt(std::uintptr_t address, std::size_t bytes, int protection) {
     const long mapped =
         kernel(SYS_mmap, address, bytes, protection, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     kernel(SYS_madvise, mapped, bytes, MADV_NOHUGEPAGE);
-    return mapped == toWord(address) ? 0 : mapped < 0 ? static_cast<int>(-mapped) : EEXIST;
+    if (mapped == toWord(address)) {
+        return 0;
+    }
+    return mapped < 0 ? static_cast<int>(-mapped) : EEXIST;
 }
 
 std::uint64_t addressOf(const auto* pointer) {

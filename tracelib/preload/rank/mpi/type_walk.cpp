@@ -8,15 +8,25 @@ using trace::TypeSignature;
 
 namespace {
 
+/// Fortran's parameterised types go by the name of their combiner.
+const char* basicNameOf(int combiner, const char* name) {
+    if (combiner == MPI_COMBINER_F90_INTEGER) {
+        return "MPI_COMBINER_F90_INTEGER";
+    }
+    if (combiner == MPI_COMBINER_F90_REAL) {
+        return "MPI_COMBINER_F90_REAL";
+    }
+    if (combiner == MPI_COMBINER_F90_COMPLEX) {
+        return "MPI_COMBINER_F90_COMPLEX";
+    }
+    return name;
+}
+
 TypeSignature basicSignature(MPI_Datatype type, int combiner) {
     char name[MPI_MAX_OBJECT_NAME] = {};
     int length = 0;
     STOPLINE_LOCAL_MPI(Type_get_name)(type, name, &length);
-    const std::uint8_t index =
-        trace::basicTypeIndex(combiner == MPI_COMBINER_F90_INTEGER   ? "MPI_COMBINER_F90_INTEGER"
-                              : combiner == MPI_COMBINER_F90_REAL    ? "MPI_COMBINER_F90_REAL"
-                              : combiner == MPI_COMBINER_F90_COMPLEX ? "MPI_COMBINER_F90_COMPLEX"
-                                                                     : name);
+    const std::uint8_t index = trace::basicTypeIndex(basicNameOf(combiner, name));
     const auto bytes = std::uint8_t(index != 0 ? TypeBounds(type).size : 0);
     return {1, false, {bytes != 0 ? TypeSignature::Run{index, bytes, 1} : TypeSignature::Run{0, 1, 1}}};
 }

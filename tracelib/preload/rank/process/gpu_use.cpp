@@ -23,7 +23,13 @@ GpuSetting gpuSetting() {
     if (setting.load() == GpuSetting::Unread) {
         const char* text = std::getenv("STOPLINE_USES_GPU");
         const std::string_view value = text != nullptr ? text : "";
-        setting = value == "0" ? GpuSetting::Unused : value == "1" ? GpuSetting::Used : GpuSetting::Detect;
+        if (value == "0") {
+            setting = GpuSetting::Unused;
+        } else if (value == "1") {
+            setting = GpuSetting::Used;
+        } else {
+            setting = GpuSetting::Detect;
+        }
     }
     return setting.load();
 }
@@ -36,9 +42,10 @@ GpuDevice gpuDeviceAt(std::string_view path) {
         path.remove_suffix(1);
     }
     const auto matches = [path](std::string_view device) { return path.ends_with(device); };
-    return std::ranges::any_of(kNvidia, matches)   ? GpuDevice::Nvidia
-           : std::ranges::any_of(kOthers, matches) ? GpuDevice::Other
-                                                   : GpuDevice::None;
+    if (std::ranges::any_of(kNvidia, matches)) {
+        return GpuDevice::Nvidia;
+    }
+    return std::ranges::any_of(kOthers, matches) ? GpuDevice::Other : GpuDevice::None;
 }
 
 GpuDevice gpuDeviceOf(int descriptor) {

@@ -83,7 +83,13 @@ long ProgramSignals::changeMask(int how, const SignalMask* change, SignalMask* o
         if (how != SIG_BLOCK && how != SIG_UNBLOCK && how != SIG_SETMASK) {
             return -EINVAL;
         }
-        mask = how == SIG_BLOCK ? seen | *change : how == SIG_UNBLOCK ? seen & ~*change : *change;
+        if (how == SIG_BLOCK) {
+            mask = seen | *change;
+        } else if (how == SIG_UNBLOCK) {
+            mask = seen & ~*change;
+        } else {
+            mask = *change;
+        }
         blockedByProgram = 0;
         unblockReserved(mask);
     }

@@ -150,7 +150,10 @@ bool ProgramThreads::holdSleeper(int tid) {
 
 long ProgramThreads::currentId(long id) const {
     const Renamed* renamed = std::ranges::find(m_renamed, id, &Renamed::known);
-    return id == rank.pid ? kernel(SYS_getpid) : renamed != std::end(m_renamed) ? renamed->current : id;
+    if (id == rank.pid) {
+        return kernel(SYS_getpid);
+    }
+    return renamed != std::end(m_renamed) ? renamed->current : id;
 }
 
 void ProgramThreads::lock() {

@@ -38,6 +38,17 @@ void normalise(char* path) {
     *out = '\0';
 }
 
+/// In UTF-8.
+unsigned continuationBytes(std::uint32_t point) {
+    if (point < 0x80) {
+        return 0;
+    }
+    if (point < 0x800) {
+        return 1;
+    }
+    return point < 0x10000 ? 2 : 3;
+}
+
 } // namespace
 
 bool isInstalledPath(const char* path) {
@@ -77,8 +88,9 @@ PythonObject FrameReader::variableOf(PythonObject frameObject, std::size_t index
 
 const char* FrameReader::charactersOf(PythonObject text) {
     const bool ascii = (member<unsigned>(text, kStateOffset) & kAsciiBit) != 0;
-    return static_cast<const char*>(text) +
-           (python.layout.minor < 12 ? (ascii ? 48 : 72) : (ascii ? 40 : 56));
+    const int asciiHeader = python.layout.minor < 12 ? 48 : 40;
+    const int unicodeHeader = python.layout.minor < 12 ? 72 : 56;
+    return static_cast<const char*>(text) + (ascii ? asciiHeader : unicodeHeader);
 }
 
 void FrameReader::encode(PythonObject text, std::span<char> utf8) {
@@ -88,7 +100,7 @@ void FrameReader::encode(PythonObject text, std::span<char> utf8) {
     for (std::size_t i = 0; i < member<std::size_t>(text, kLengthOffset) && used + 5 < utf8.size(); ++i) {
         const auto point = unsigned(read(std::uint64_t(toWord(characters + i * width)), width));
         const bool isRawByte = point >= 0xdc80 && point <= 0xdcff; // of a file name that is not UTF-8
-        const unsigned further = point < 0x80 || isRawByte ? 0 : point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
+        const unsigned further = isRawByte ? 0 : continuationBytes(point);
         utf8[used++] = char(further == 0 ? point : 0xff80U >> further | point >> (6 * further));
         for (unsigned rest = further; rest-- > 0;) {
             utf8[used++] = char(0x80U | (point >> (6 * rest) & 0x3fU));

@@ -112,11 +112,19 @@ std::vector<Flow> FlowBuilder::finish() {
 }
 
 std::uint64_t elementBytes(std::string_view suffix) {
-    return suffix.ends_with("ss") || suffix.ends_with("ps") || suffix == "d"   ? 4
-           : suffix.ends_with("sd") || suffix.ends_with("pd") || suffix == "q" ? 8
-           : suffix == "w"                                                     ? 2
-           : suffix == "b"                                                     ? 1
-                                                                               : 0;
+    if (suffix.ends_with("ss") || suffix.ends_with("ps") || suffix == "d") {
+        return 4;
+    }
+    if (suffix.ends_with("sd") || suffix.ends_with("pd") || suffix == "q") {
+        return 8;
+    }
+    if (suffix == "w") {
+        return 2;
+    }
+    if (suffix == "b") {
+        return 1;
+    }
+    return 0;
 }
 
 } // namespace stopline::flow

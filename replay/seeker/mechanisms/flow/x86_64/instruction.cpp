@@ -72,9 +72,13 @@ Argument argumentOf(const ZydisDecodedInstruction& decoded, const ZydisDecodedOp
         const auto displacement = std::uint64_t(memory.disp.value);
         one.kind = Argument::Kind::Memory;
         one.base = locationOf(memory.base);
-        one.constant = memory.base == ZYDIS_REGISTER_RIP   ? displacement + next
-                       : memory.base == ZYDIS_REGISTER_EIP ? std::uint32_t(displacement + next)
-                                                           : displacement;
+        if (memory.base == ZYDIS_REGISTER_RIP) {
+            one.constant = displacement + next;
+        } else if (memory.base == ZYDIS_REGISTER_EIP) {
+            one.constant = std::uint32_t(displacement + next);
+        } else {
+            one.constant = displacement;
+        }
         one.index = locationOf(memory.index);
         one.scale = std::max<std::uint64_t>(memory.scale, 1);
         one.threadLocal = memory.segment == ZYDIS_REGISTER_FS;
@@ -83,9 +87,13 @@ Argument argumentOf(const ZydisDecodedInstruction& decoded, const ZydisDecodedOp
     } else {
         const bool fillsHalf = decoded.mnemonic == ZYDIS_MNEMONIC_MOV && decoded.operand_width == 32;
         one.kind = Argument::Kind::Immediate;
-        one.constant = operand.imm.is_relative != 0 ? next + operand.imm.value.u
-                       : fillsHalf                  ? std::uint32_t(operand.imm.value.u)
-                                                    : operand.imm.value.u;
+        if (operand.imm.is_relative != 0) {
+            one.constant = next + operand.imm.value.u;
+        } else if (fillsHalf) {
+            one.constant = std::uint32_t(operand.imm.value.u);
+        } else {
+            one.constant = operand.imm.value.u;
+        }
     }
     return one;
 }
@@ -113,7 +121,13 @@ void addFlags(const ZydisDecodedInstruction& decoded, Instruction& result) {
     const bool reads = (flags.tested & kConditionFlags) != 0 ||
                        isAmong(decoded.meta.category, {ZYDIS_CATEGORY_SYSCALL, ZYDIS_CATEGORY_INTERRUPT});
     const bool hasCount = result.repeated || decoded.meta.category == ZYDIS_CATEGORY_SHIFT; // it can be 0
-    result.flags = reads ? Read : changed == kConditionFlags && !hasCount ? Replaced : Kept;
+    if (reads) {
+        result.flags = Read;
+    } else if (changed == kConditionFlags && !hasCount) {
+        result.flags = Replaced;
+    } else {
+        result.flags = Kept;
+    }
     if (reads) {
         result.implicitReads.push_back({.base = kFlags, .size = 8, .reads = true});
     }
@@ -158,17 +172,22 @@ Encoding encodingOf(const ZydisDecodedInstruction& decoded) {
     const bool isLegacy = decoded.encoding == ZYDIS_INSTRUCTION_ENCODING_LEGACY;
     const auto rex = isLegacy && has(ZYDIS_ATTRIB_HAS_REX) ? raw.rex : ZydisDecodedInstructionRawRex{};
     const bool rmIsMemory = has(ZYDIS_ATTRIB_HAS_MODRM) && raw.modrm.mod != 3;
+    int opcode = -1;
+    if (isLegacy && decoded.opcode_map <= ZYDIS_OPCODE_MAP_0F) {
+        opcode = decoded.opcode | (decoded.opcode_map == ZYDIS_OPCODE_MAP_0F ? Encoding::kTwoByteMap : 0);
+    }
+    std::uint8_t segment = 0;
+    if (has(ZYDIS_ATTRIB_HAS_SEGMENT_FS)) {
+        segment = 0x64;
+    } else if (has(ZYDIS_ATTRIB_HAS_SEGMENT_GS)) {
+        segment = 0x65;
+    }
     return {.opcodeOffset = raw.prefix_count,
             .modRmOffset = has(ZYDIS_ATTRIB_HAS_MODRM) ? raw.modrm.offset : 0U,
-            .opcode = !isLegacy || decoded.opcode_map > ZYDIS_OPCODE_MAP_0F
-                          ? -1
-                          : decoded.opcode |
-                                (decoded.opcode_map == ZYDIS_OPCODE_MAP_0F ? Encoding::kTwoByteMap : 0),
+            .opcode = opcode,
             .regField = std::uint8_t(raw.modrm.reg | rex.R << 3),
             .rmField = std::uint8_t(raw.modrm.rm | rex.B << 3),
-            .segment = std::uint8_t(has(ZYDIS_ATTRIB_HAS_SEGMENT_FS)   ? 0x64
-                                    : has(ZYDIS_ATTRIB_HAS_SEGMENT_GS) ? 0x65
-                                                                       : 0),
+            .segment = segment,
             .rmIsMemory = rmIsMemory,
             .isRelative = rmIsMemory && raw.modrm.mod == 0 && raw.modrm.rm == 5,
             .wide = rex.W != 0,
@@ -180,10 +199,16 @@ Encoding encodingOf(const ZydisDecodedInstruction& decoded) {
 
 Instruction::Branch branchOf(const std::string& name) {
     using enum Instruction::Branch;
-    return name == "call"                                      ? Call
-           : name == "ret"                                     ? Return
-           : name.starts_with('j') || name.starts_with("loop") ? Jump
-                                                               : None;
+    if (name == "call") {
+        return Call;
+    }
+    if (name == "ret") {
+        return Return;
+    }
+    if (name.starts_with('j') || name.starts_with("loop")) {
+        return Jump;
+    }
+    return None;
 }
 
 } // namespace

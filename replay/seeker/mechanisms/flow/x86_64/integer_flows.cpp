@@ -108,16 +108,28 @@ std::vector<Part> arithmeticSources(const FlowBuilder& b) {
     return b.inputs();
 }
 
+Operation integerOperationOf(const FlowBuilder& b) {
+    if (b.is({"add"})) {
+        return Operation::Add;
+    }
+    if (b.is({"sub"})) {
+        return Operation::Subtract;
+    }
+    if (b.is({"imul"})) {
+        return Operation::Multiply;
+    }
+    if (b.is({"and", "or", "xor", "not"})) {
+        return Operation::Bitwise;
+    }
+    return Operation::Other;
+}
+
 void addIntegerArithmetic(FlowBuilder& b) {
     const bool hasDestination = b.count() > 0 && b.instruction().arguments.front().writes;
     const std::vector<Part> sources = arithmeticSources(b);
     const auto constant = std::int64_t(b.immediate().value_or(0));
     if (hasDestination) {
-        const Operation operation = b.is({"add"})                       ? Operation::Add
-                                    : b.is({"sub"})                     ? Operation::Subtract
-                                    : b.is({"imul"})                    ? Operation::Multiply
-                                    : b.is({"and", "or", "xor", "not"}) ? Operation::Bitwise
-                                                                        : Operation::Other;
+        const Operation operation = integerOperationOf(b);
         b.add({.to = b.part(0), .operation = operation, .from = sources, .constant = constant});
     }
     if (b.is({"mulx"})) {

@@ -189,9 +189,10 @@ bool addElementMoves(FlowBuilder& b, std::uint64_t bits) {
     if (b.is({"insertps"})) {
         const std::uint64_t from = isVector(b.part(b.second()).at) ? field(bits, 3, 2) : 0;
         return permute(b, 4, [&](std::uint64_t i) {
-            return field(bits, i, 1) != 0   ? kZeroLane
-                   : i == field(bits, 2, 2) ? Pick{b.second(), from}
-                                            : Pick{b.first(), i};
+            if (field(bits, i, 1) != 0) {
+                return kZeroLane;
+            }
+            return i == field(bits, 2, 2) ? Pick{b.second(), from} : Pick{b.first(), i};
         });
     }
     return b.startsWith({"insert", "pinsr"}) && permute(b, size, [&](std::uint64_t i) {
@@ -220,12 +221,10 @@ bool addSelections(FlowBuilder& b) {
     }
     return b.startsWith({"maskmovp", "pmaskmov"}) && permute(b, size, [&](std::uint64_t i) {
                const Part sign = b.lane(1, i, size);
-               return Pick{isNegative(b, sign)      ? 2
-                           : isVector(b.part(0).at) ? kZeroLane.argument
-                                                    : 0,
-                           i,
-                           {},
-                           sign};
+               if (isNegative(b, sign)) {
+                   return Pick{2, i, {}, sign};
+               }
+               return Pick{isVector(b.part(0).at) ? kZeroLane.argument : 0, i, {}, sign};
            });
 }
 

@@ -6,16 +6,22 @@ namespace stopline::flow {
 
 namespace {
 
+std::uint8_t binaryTruthTable(const FlowBuilder& b) {
+    if (b.startsWith({"andn", "pandn"})) {
+        return 0b0010;
+    }
+    if (b.startsWith({"and", "pand"})) {
+        return 0b1000;
+    }
+    return b.startsWith({"or", "por"}) ? 0b1110 : 0b0110;
+}
+
 bool addBitwise(FlowBuilder& b) {
     if (!b.startsWith({"andp", "andnp", "orp", "xorp", "pand", "por", "pxor", "pternlog"})) {
         return false;
     }
     const bool isTernary = b.startsWith({"pternlog"});
-    const auto table = std::uint8_t(isTernary                         ? b.immediate().value_or(0)
-                                    : b.startsWith({"andn", "pandn"}) ? 0b0010
-                                    : b.startsWith({"and", "pand"})   ? 0b1000
-                                    : b.startsWith({"or", "por"})     ? 0b1110
-                                                                      : 0b0110);
+    const auto table = isTernary ? std::uint8_t(b.immediate().value_or(0)) : binaryTruthTable(b);
     const bool clears = isTernary ? table == 0 || table == 0xff : b.hasEqualInputs() && table < 0b1000;
     const std::uint64_t size = b.name().ends_with("pd") || b.name().ends_with('q') ? 8 : 4;
     const bool byLanes = b.instruction().mask != 0 || b.part(b.second()).size < b.part(0).size;
@@ -33,11 +39,19 @@ bool addBitwise(FlowBuilder& b) {
 
 /// `type` is one side of a name such as cvtdq2pd.
 std::uint64_t convertedBytes(std::string_view type, const Part& part) {
-    return type.ends_with("si")   ? part.size
-           : type.ends_with("dq") ? 4
-           : type.ends_with("qq") ? 8
-           : type.ends_with("ph") ? 2
-                                  : elementBytes(type);
+    if (type.ends_with("si")) {
+        return part.size;
+    }
+    if (type.ends_with("dq")) {
+        return 4;
+    }
+    if (type.ends_with("qq")) {
+        return 8;
+    }
+    if (type.ends_with("ph")) {
+        return 2;
+    }
+    return elementBytes(type);
 }
 
 bool addConversion(FlowBuilder& b) {

@@ -60,13 +60,24 @@ std::string component(const std::string& area, unsigned number, std::size_t inde
                                                                          : std::string(size, '\0');
 }
 
+/// The component of the XSAVE area that holds a byte of a vector register, and the offset in it.
+auto placeOfVectorByte(std::size_t number, std::size_t offset) {
+    if (number >= 16) {
+        return std::pair(kHighZmm, (number - 16) * 64 + offset);
+    }
+    if (offset < 16) {
+        return std::pair(kSse, number * 16 + offset);
+    }
+    if (offset < 32) {
+        return std::pair(kUpperYmm, number * 16 + offset - 16);
+    }
+    return std::pair(kUpperZmm, number * 32 + offset - 32);
+}
+
 bool writeVector(int thread, std::size_t number, std::size_t offset, const std::string& bytes) {
     constexpr std::size_t kLargestArea = 16 << 10;
     constexpr std::size_t kComponentsInUse = 512; // a bit for each; the kernel ignores the data of the others
-    const auto [part, at] = number >= 16  ? std::pair(kHighZmm, (number - 16) * 64 + offset)
-                            : offset < 16 ? std::pair(kSse, number * 16 + offset)
-                            : offset < 32 ? std::pair(kUpperYmm, number * 16 + offset - 16)
-                                          : std::pair(kUpperZmm, number * 32 + offset - 32);
+    const auto [part, at] = placeOfVectorByte(number, offset);
     std::string area(kLargestArea, '\0');
     iovec buffer{area.data(), area.size()};
     if (offsetOfComponent(part) == 0 || offset % 16 + bytes.size() > 16 ||
@@ -137,10 +148,14 @@ std::string ThreadMachine::read(flow::Location at, std::uint64_t size) const {
 std::string ThreadMachine::wholeRegister(flow::Location start) const {
     const auto numberFrom = [start](flow::Location first) { return (start - first) / flow::kRegisterBytes; };
     if (start < flow::kFirstMask) {
-        const std::uint64_t word = start == flow::kFlags ? m_registers.words[EFLAGS]
-                                   : start == flow::kThreadPointer
-                                       ? m_registers.threadPointer()
-                                       : m_registers.inDwarfOrder().at(numberFrom(flow::kRegisters));
+        std::uint64_t word = 0;
+        if (start == flow::kFlags) {
+            word = m_registers.words[EFLAGS];
+        } else if (start == flow::kThreadPointer) {
+            word = m_registers.threadPointer();
+        } else {
+            word = m_registers.inDwarfOrder().at(numberFrom(flow::kRegisters));
+        }
         return {reinterpret_cast<const char*>(&word), sizeof word};
     }
     if (m_vectors.empty()) {
@@ -151,11 +166,14 @@ std::string ThreadMachine::wholeRegister(flow::Location start) const {
         }
     }
     const std::size_t number = numberFrom(flow::vectorRegister(0));
-    return !flow::isVector(start) ? component(m_vectors, kMasks, numberFrom(flow::kFirstMask), 8)
-           : number >= 16
-               ? component(m_vectors, kHighZmm, number - 16, 64)
-               : component(m_vectors, kSse, number, 16) + component(m_vectors, kUpperYmm, number, 16) +
-                     component(m_vectors, kUpperZmm, number, 32);
+    if (!flow::isVector(start)) {
+        return component(m_vectors, kMasks, numberFrom(flow::kFirstMask), 8);
+    }
+    if (number >= 16) {
+        return component(m_vectors, kHighZmm, number - 16, 64);
+    }
+    return component(m_vectors, kSse, number, 16) + component(m_vectors, kUpperYmm, number, 16) +
+           component(m_vectors, kUpperZmm, number, 32);
 }
 
 bool FloatTraps::differs(int thread, std::uint32_t exceptions) const {

@@ -66,10 +66,13 @@ class BreakpointSearch {
             }
             if (found) {
                 answer.site = entryOf(found->hit).site->id;
-                answer.spot = found->hit.trigger.kind == Trigger::Kind::Code ? spotOf(*found)
-                              : m_python.covers(found->stack)
-                                  ? m_python.next(found->moment())
-                                  : authorsSpot(m_search.image(), beforeChange(*found));
+                if (found->hit.trigger.kind == Trigger::Kind::Code) {
+                    answer.spot = spotOf(*found);
+                } else if (m_python.covers(found->stack)) {
+                    answer.spot = m_python.next(found->moment());
+                } else {
+                    answer.spot = authorsSpot(m_search.image(), beforeChange(*found));
+                }
                 return;
             }
         }

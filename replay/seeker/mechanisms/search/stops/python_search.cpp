@@ -92,7 +92,7 @@ Mark PythonSearch::endOf(const PythonLine& line, std::uint64_t segment) const {
     const auto probe = m_search.replays().reach(start);
     writeControl(probe->memory(), offsetof(PythonControl, wanted), &wanted);
     if (!Walk(*probe, Position::on(start), Mark::endOf(segment), {{m_arrivalFunction}}).next()) {
-        throw SearchError(
+        throw MissedPlace(
             "does not pass its present line with the same numbers in a replay; continue to a later "
             "stop first");
     }
@@ -129,9 +129,13 @@ PythonSearch::Frames PythonSearch::framesAt(const Mark& moment) const {
     frames.atLine = probe->registers().pc() == m_lineFunction;
     const auto current = readControl<PythonVisit>(memory, offsetof(PythonControl, current));
     frames.inLibrary = frames.atLine && current != lastLineOfUser(*probe);
-    frames.moment = current.number == 0 || current.calls != moment.calls ? Mark{moment.calls}
-                    : frames.atLine                                      ? momentOf(current)
-                                    : momentOf(current).then(Trigger::code(m_passedFunction));
+    if (current.number == 0 || current.calls != moment.calls) {
+        frames.moment = Mark{moment.calls};
+    } else if (frames.atLine) {
+        frames.moment = momentOf(current);
+    } else {
+        frames.moment = momentOf(current).then(Trigger::code(m_passedFunction));
+    }
     std::ranges::transform(pythonFramesOf(memory), std::back_inserter(frames.firstLines),
                            &PythonFrame::firstLine);
     return frames;

@@ -59,9 +59,7 @@ std::optional<Hit> nextUnlessBlocked(Inquiry& inquiry, Walk& walk) {
     try {
         return walk.next();
     } catch (const Blocked&) {
-        inquiry.doubts.insert(
-            "stood in a loop or a wait that had not ended after 5 seconds of a replay, so the "
-            "search may have begun in an earlier wait");
+        inquiry.doubts.insert(kEndlessWait);
         return std::nullopt;
     }
 }
@@ -118,7 +116,7 @@ class StopResolver {
         const bool hasEnded = early && !worker.existsInLastSegment();
         const auto late = hasEnded ? std::nullopt : closestVisit(inThread(calls, thread), stop);
         if (!early && !late && m_search.image().functionAt(stop.pc) != nullptr) {
-            throw SearchError(
+            throw MissedPlace(
                 "does not pass its present place in a replay. A thread that replaces an ended one can get "
                 "another stack there, as after a change of the OpenMP team's size. Go back from a "
                 "stop of the main thread, or use `rollback`");
@@ -151,7 +149,7 @@ class StopResolver {
         };
         for (std::uint64_t count = 0; const auto hit = visits.settled() ? std::nullopt : next();) {
             if (++count > m_inquiry.mostVisits) {
-                throw SearchError(
+                throw UnknownIteration(
                     "stands in a loop with too many iterations to find its place in a replay; run on to a "
                     "breakpoint or an MPI call first");
             }
@@ -170,12 +168,11 @@ class StopResolver {
 
     Mark accept(const std::optional<Match>& closest) {
         if (!closest) {
-            throw SearchError(
+            throw MissedPlace(
                 "does not pass its present place in a replay; step to a line of the program first");
         }
         if (!closest->certain) {
-            m_inquiry.doubts.insert(
-                "stood in a loop whose iterations look alike, so the search may have begun in another one");
+            m_inquiry.doubts.insert(kAlikeIterations);
         }
         return closest->moment;
     }
@@ -319,7 +316,7 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
     }
     const auto moment = mark.isTraceable() ? resolver.followClues(mark) : std::nullopt;
     if (!moment && !hasState) {
-        throw SearchError("does not pass that stop in a replay");
+        throw MissedPlace("does not pass that stop in a replay");
     }
     return moment ? *moment : resolver.matchState(resolver.inMainThread(counted), stop);
 }

@@ -123,8 +123,11 @@ std::optional<ThreadHit> ThreadSearch::lastThatHolds(const Window& window, const
         }
         number -= count;
     }
-    throw SearchError(std::string("takes another path in each replay") +
-                      (m_inquiry.sawThreads ? kUnevenThreads : ""));
+    const std::string why = "takes another path in each replay";
+    if (m_inquiry.sawThreads) {
+        throw MissedPlace(why + kUnevenThreads);
+    }
+    throw OtherPath(why);
 }
 
 std::optional<Found> ThreadSearch::confirm(const Hit& hit, const std::string& sites) const {

@@ -53,7 +53,10 @@ void Assembler::withMemory(bool wide, Bytes opcode, int reg, const MemoryOperand
         return;
     }
     const bool isShort = memory.base != NoRegister && memory.displacement == std::int8_t(memory.displacement);
-    const int mode = memory.base == NoRegister ? 0 : isShort ? 0x40 : 0x80;
+    int mode = 0;
+    if (memory.base != NoRegister) {
+        mode = isShort ? 0x40 : 0x80;
+    }
     if (memory.index == NoRegister && memory.base != NoRegister && (memory.base & 7) != kHasSib) {
         emit({mode | field | (memory.base & 7)});
     } else {

@@ -13,6 +13,14 @@ MemoryOperand sampleField(std::size_t offset) {
     return {NoRegister, std::int64_t(offset), NoRegister, 0, MemoryOperand::kGs};
 }
 
+/// The length field of a VEX or EVEX prefix.
+int vectorLengthCode(std::uint32_t bytes) {
+    if (bytes <= 16) {
+        return 0;
+    }
+    return bytes <= 32 ? 1 : 2;
+}
+
 } // namespace
 
 Sampling::Part flagsPart() {
@@ -114,7 +122,7 @@ void SampleWriter::writeMemory(std::uint32_t bytes) {
 
 /// It stores at least 16 bytes. The next part overwrites the surplus.
 void SampleWriter::writeVector(int number, std::uint32_t bytes) {
-    const int length = bytes <= 16 ? 0 : bytes <= 32 ? 1 : 2;
+    const int length = vectorLengthCode(bytes);
     if (length == 0 && number < 16 &&
         (m_instruction.opcode >= 0 || m_instruction.bytes[m_instruction.opcodeOffset] == 0x0f)) {
         m_code.withMemory(false, {0x0f, 0x11}, number, next()); // movups

@@ -39,26 +39,42 @@ Flow flowOf(const SourceInstruction& one, const flow::Instruction& decoded) {
         if (decoded.fallsThrough) {
             return one.opcode >> 2 == 0xe0 >> 2 ? Flow::CountBranch : Flow::Branch;
         }
-        return isFar ? Flow::Unknown : isDirect ? Flow::Jump : Flow::IndirectJump;
+        if (isFar) {
+            return Flow::Unknown;
+        }
+        return isDirect ? Flow::Jump : Flow::IndirectJump;
     case flow::Instruction::Branch::Call:
-        return isFar ? Flow::Unknown : isDirect ? Flow::Call : Flow::IndirectCall;
+        if (isFar) {
+            return Flow::Unknown;
+        }
+        return isDirect ? Flow::Call : Flow::IndirectCall;
     case flow::Instruction::Branch::Return:
         return isFar ? Flow::Unknown : Flow::Return;
     case flow::Instruction::Branch::None:
         break;
     }
-    return decoded.name == "syscall"                         ? Flow::SystemCall
-           : startsWithAny(decoded.name, {"ud2", "hlt"})     ? Flow::Halt
-           : startsWithAny(decoded.name, {"iret", "xbegin"}) ? Flow::Unknown
-                                                             : Flow::Plain;
+    if (decoded.name == "syscall") {
+        return Flow::SystemCall;
+    }
+    if (startsWithAny(decoded.name, {"ud2", "hlt"})) {
+        return Flow::Halt;
+    }
+    if (startsWithAny(decoded.name, {"iret", "xbegin"})) {
+        return Flow::Unknown;
+    }
+    return Flow::Plain;
 }
 
 /// The target of a jump may read the flags, but they do not pass from one function to another.
 SourceInstruction::Flags flagsOf(const flow::Instruction& decoded) {
     using Branch = flow::Instruction::Branch;
-    return decoded.branch == Branch::None   ? decoded.flags
-           : decoded.branch == Branch::Jump ? SourceInstruction::Flags::Read
-                                            : SourceInstruction::Flags::Replaced;
+    if (decoded.branch == Branch::None) {
+        return decoded.flags;
+    }
+    if (decoded.branch == Branch::Jump) {
+        return SourceInstruction::Flags::Read;
+    }
+    return SourceInstruction::Flags::Replaced;
 }
 
 void findAccess(SourceInstruction& one, const flow::Instruction& decoded) {
@@ -167,10 +183,13 @@ std::uint64_t frameBytesOf(std::string_view function) {
         if ((one.opcode == 0x81 || one.opcode == 0x83) && one.direct == Rsp) {
             // A compiler adds -128, because 128 would need a longer instruction.
             const std::int64_t value = one.immediate(one.opcode == 0x81 ? 4 : 1);
-            reserved += std::max<std::int64_t>((one.reg & 7) == kSubtract ? value
-                                               : (one.reg & 7) <= kAnd    ? -value
-                                                                          : 0,
-                                               0);
+            std::int64_t growth = 0;
+            if ((one.reg & 7) == kSubtract) {
+                growth = value;
+            } else if ((one.reg & 7) <= kAnd) {
+                growth = -value;
+            }
+            reserved += std::max<std::int64_t>(growth, 0);
         } else if (one.opcode >> 3 == 0x50 >> 3) {
             pushed += 8;
         } else if (one.memory && (one.memory->base == Rsp || one.memory->base == Rbp)) {

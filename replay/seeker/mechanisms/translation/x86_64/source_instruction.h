@@ -56,7 +56,16 @@ struct SourceInstruction : flow::Encoding {
     [[nodiscard]] bool copiesBlock() const { return repeats && (opcode | 1) == 0xa5; }
     [[nodiscard]] bool fillsBlock() const { return repeats && (opcode | 1) == 0xab; }
     [[nodiscard]] std::uint8_t elementBits() const {
-        return opcode % 2 == 0 ? 0 : wide ? 3 : shortOperand ? 1 : 2;
+        if (opcode % 2 == 0) {
+            return 0;
+        }
+        if (wide) {
+            return 3;
+        }
+        if (shortOperand) {
+            return 1;
+        }
+        return 2;
     }
     /// The signed number in its last bytes.
     [[nodiscard]] std::int64_t immediate(std::size_t size) const;

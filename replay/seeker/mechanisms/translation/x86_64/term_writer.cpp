@@ -22,6 +22,20 @@ int scalarPrefix(NumberType type) {
     return type.bytes == 4 ? 0xf3 : 0xf2;
 }
 
+/// The second byte of the opcode of setcc.
+int setOpcodeFor(const std::string& operation, bool isSigned) {
+    if (operation == "==") {
+        return 0x94;
+    }
+    if (operation == "!=") {
+        return 0x95;
+    }
+    if (operation == "<") {
+        return isSigned ? 0x9c : 0x92;
+    }
+    return isSigned ? 0x9e : 0x96;
+}
+
 } // namespace
 
 std::int64_t TermWriter::temporaryBytes(const Term& term) {
@@ -169,17 +183,15 @@ void TermWriter::combineIntegers(const std::string& operation, NumberType type) 
     } else if (operation == "*") {
         m_out.withRegisters({0x0f, 0xaf}, Rax, Rcx);
     } else if (operation == "<<" || operation == ">>") {
-        m_out.withRegisters({0xd3}, operation == "<<" ? 4 : isSigned ? 7 : 5, Rax);
+        const int shiftRight = isSigned ? 7 : 5;
+        m_out.withRegisters({0xd3}, operation == "<<" ? 4 : shiftRight, Rax);
     } else if (operation == "/" || operation == "%") {
         const int width = type.bytes == 8 ? 0x48 : 0x40;        // a narrow division is much faster
         isSigned ? m_out.emit({width, 0x99, width, 0xf7, 0xf9}) // cqo, idiv rcx
                  : m_out.emit({0x31, 0xd2, width, 0xf7, 0xf1}); // xor edx, edx; div rcx
         m_out.move(Rax, operation == "/" ? Rax : Rdx);
     } else {
-        const int set = operation == "=="   ? 0x94
-                        : operation == "!=" ? 0x95
-                        : operation == "<"  ? (isSigned ? 0x9c : 0x92)
-                                            : (isSigned ? 0x9e : 0x96);
+        const int set = setOpcodeFor(operation, isSigned);
         m_out.withRegisters({0x3b}, Rax, Rcx);           // cmp
         m_out.emit({0x0f, set, 0xc0, 0x0f, 0xb6, 0xc0}); // setcc al; movzx eax, al
         return;

@@ -116,10 +116,16 @@ class ValueState::Step {
         if (operand.kind == Argument::Kind::Immediate) {
             return constantValue(operand.constant, m_context);
         }
-        return operand.size != 8                        ? Value::index()
-               : operand.kind == Argument::Kind::Memory ? load(addressIn(operand, m_state, m_context))
-               : numberOf(operand.base) != NoNumber     ? m_registers[numberOf(operand.base)]
-                                                        : Value();
+        if (operand.size != 8) {
+            return Value::index();
+        }
+        if (operand.kind == Argument::Kind::Memory) {
+            return load(addressIn(operand, m_state, m_context));
+        }
+        if (numberOf(operand.base) != NoNumber) {
+            return m_registers[numberOf(operand.base)];
+        }
+        return Value();
     }
 
     void store(const Value& address, std::int64_t bytes, const std::optional<Value>& value) {
@@ -139,9 +145,13 @@ class ValueState::Step {
         } else if (number == Sp) {
             m_registers[Sp] = value.isExact() ? value : Value();
         } else if (number != NoNumber) {
-            m_registers[number] = operand.size == 8 || (operand.size == 4 && value.isExact()) ? value
-                                  : operand.size == 4 || m_registers[number].base == kNumber  ? Value::index()
-                                                                                              : Value();
+            if (operand.size == 8 || (operand.size == 4 && value.isExact())) {
+                m_registers[number] = value;
+            } else if (operand.size == 4 || m_registers[number].base == kNumber) {
+                m_registers[number] = Value::index();
+            } else {
+                m_registers[number] = Value();
+            }
             if (m_context.isFrame(value.base) && value.isExact()) {
                 m_context.escape(value);
             }

@@ -194,10 +194,11 @@ std::span<const flow::Flow> Site::flowsIn(Sample sample, std::uint64_t threadPoi
     }
     for (const Moving& one : m_moving) {
         flow::Flow& moved = m_flows[one.flow];
-        (one.source < 0 ? moved.to : moved.from[std::size_t(one.source)]).at =
-            (one.offset + (one.base < 0 ? 0 : sample[one.base]) +
-             (one.index < 0 ? 0 : sample[one.index] * one.scale) + (one.threadLocal ? threadPointer : 0)) &
-            ~flow::kRegisters;
+        const auto base = one.base < 0 ? 0 : sample[one.base];
+        const auto scaled = one.index < 0 ? 0 : sample[one.index] * one.scale;
+        const auto segment = one.threadLocal ? threadPointer : 0;
+        flow::Part& part = one.source < 0 ? moved.to : moved.from[std::size_t(one.source)];
+        part.at = (one.offset + base + scaled + segment) & ~flow::kRegisters;
     }
     return m_flows;
 }

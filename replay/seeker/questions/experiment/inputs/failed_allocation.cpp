@@ -33,10 +33,12 @@ FailedAllocation refusedBy(const seek::HistorySearch& search, const seek::Found&
     const auto examine = [&](const seek::Hit& hit, seek::Probe& probe) {
         const seek::Registers& registers = probe.registers();
         const bool multiplies = name == "calloc";
-        const unsigned index =
-            name == "malloc" || (multiplies && registers.argument(0) > registers.argument(1)) ? 0
-            : returnsError                                                                    ? 2
-                                                                                              : 1;
+        unsigned index = 1;
+        if (name == "malloc" || (multiplies && registers.argument(0) > registers.argument(1))) {
+            index = 0;
+        } else if (returnsError) {
+            index = 2;
+        }
         const std::uint64_t bytes =
             registers.argument(index) * (multiplies ? registers.argument(1 - index) : 1);
         if (bytes >= kLargeBytes) {
@@ -59,7 +61,8 @@ FailedAllocation refusedBy(const seek::HistorySearch& search, const seek::Found&
     }
     const auto after = search.replays().reach(found.moment.then(seek::Trigger::code(caller)));
     const std::uint64_t result = after->tracee().machine().number(flow::resultRegisters().front().at);
-    return (returnsError ? int(result) != 0 : result == 0) ? found : FailedAllocation();
+    const bool failed = returnsError ? int(result) != 0 : result == 0;
+    return failed ? found : FailedAllocation();
 }
 
 /// The C++ library tests a length before it calls the allocator.

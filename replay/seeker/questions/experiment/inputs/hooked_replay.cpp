@@ -96,9 +96,13 @@ HookedReplay::Stop HookedReplay::advance(std::uint64_t segment, seek::Address vi
 }
 
 int HookedReplay::descriptorIn(std::uint64_t word) const {
-    return !m_call.hook.hasStream ? int(word)
-           : word == 0            ? -1
-                       : int(m_replay.probe().memory().word(word + offsetof(FILE, _fileno), sizeof(int)));
+    if (!m_call.hook.hasStream) {
+        return int(word);
+    }
+    if (word == 0) {
+        return -1;
+    }
+    return int(m_replay.probe().memory().word(word + offsetof(FILE, _fileno), sizeof(int)));
 }
 
 void HookedReplay::enter(seek::Address entry) {

@@ -159,8 +159,10 @@ void RankInputs::addTextMessages(std::uint64_t segment) {
         using enum trace::EffectKind;
         const std::uint64_t size =
             effect.runs == 0 && effect.value <= kLongestText ? std::min(effect.value, most) : 0;
-        return effect.kind == Store ? std::string(reinterpret_cast<const char*>(&effect + 1), size)
-               : effect.kind == Received || effect.kind == Produced
+        if (effect.kind == Store) {
+            return std::string(reinterpret_cast<const char*>(&effect + 1), size);
+        }
+        return effect.kind == Received || effect.kind == Produced
                    ? log.contents(trace::payloadOf(effect).position, size)
                    : "";
     };
