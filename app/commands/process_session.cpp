@@ -1,5 +1,7 @@
 #include "app/commands/process_session.h"
 
+#include "tracelib/format/process_stat.h"
+
 #include <QDir>
 #include <QFile>
 
@@ -17,17 +19,6 @@ namespace {
 /// Start times and process ids, so parents come before their children.
 using SessionMembers = std::set<std::pair<quint64, pid_t>>;
 
-/// Indices into /proc/PID/stat, counted from the state.
-constexpr int kParentField = 1;
-constexpr int kStartTimeField = 19;
-
-/// 0 if the process has gone.
-quint64 statField(pid_t pid, int index) {
-    QFile file(u"/proc/%1/stat"_s.arg(pid));
-    const QByteArray text = file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
-    return text.mid(text.lastIndexOf(')') + 2).split(' ').value(index).toULongLong();
-}
-
 bool runsStopline(pid_t pid) {
     return QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)) == QFile::symLinkTarget(u"/proc/self/exe"_s);
 }
@@ -38,7 +29,7 @@ SessionMembers membersOfSession(pid_t session) {
         // A session outside our namespace has the number 0.
         if (const pid_t pid = name.toInt();
             pid > 0 && session > 0 && ::getsid(pid) == session && !runsStopline(pid)) {
-            members.emplace(statField(pid, kStartTimeField), pid);
+            members.emplace(trace::statOfProcess(pid).numberOrZero(trace::StatField::StartTime), pid);
         }
     }
     return members;
@@ -76,7 +67,7 @@ void killProcessSessions(const std::vector<pid_t>& sessions) {
 
 std::vector<pid_t> sessionsBelowStopline() {
     std::vector<pid_t> sessions{::getsid(0)};
-    for (pid_t pid = ::getppid(); pid > 0; pid = pid_t(statField(pid, kParentField))) {
+    for (pid_t pid = ::getppid(); pid > 0; pid = trace::statOfProcess(pid).parent()) {
         const pid_t session = ::getsid(pid);
         if (runsStopline(pid)) {
             std::erase(sessions, session); // that one has the user's shell

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/process_census.h"
 #include "gdbmi/debuginfo/process_maps.h"
+#include "tracelib/format/process_stat.h"
 
 #include <array>
 #include <cerrno>
@@ -52,17 +53,6 @@ std::string readFile(const std::string& path) {
 
 std::string procPath(pid_t pid, const char* file) {
     return "/proc/" + std::to_string(pid) + "/" + file;
-}
-
-/// Fields of a stat file after the command's name, which may hold anything.
-std::string_view afterName(const std::string& stat) {
-    const std::size_t end = stat.rfind(')');
-    return end == std::string::npos || end + 2 > stat.size() ? std::string_view()
-                                                             : std::string_view(stat).substr(end + 2);
-}
-
-bool isEndedState(char state) {
-    return state == 'Z' || state == 'X' || state == 'x';
 }
 
 /// Calls `handler` with each name in the directory that is a number; false when there is no such directory.
@@ -222,9 +212,7 @@ std::string descriptorPath(int fd) {
 bool hasEnded(pid_t pid) {
     const std::string tasks = procPath(pid, "task");
     const auto lives = [&tasks](pid_t thread) {
-        const std::string stat = readFile(tasks + "/" + std::to_string(thread) + "/stat");
-        const std::string_view fields = afterName(stat);
-        return !fields.empty() && !isEndedState(fields[0]);
+        return !trace::statInFolder(tasks + "/" + std::to_string(thread)).hasEnded();
     };
     bool alive = lives(pid);
     if (!alive) {
@@ -234,20 +222,9 @@ bool hasEnded(pid_t pid) {
 }
 
 int zombieStatus(pid_t pid) {
-    const std::string stat = readFile(procPath(pid, "stat"));
-    const std::string_view fields = afterName(stat);
-    if (fields.empty() || !isEndedState(fields[0])) {
-        return -1;
-    }
-    // exit_code is the last field.
-    std::size_t end = fields.find_last_not_of(" \n");
-    if (end == std::string_view::npos) {
-        return -1;
-    }
-    const std::size_t begin = fields.find_last_of(' ', end);
-    int status = -1;
-    std::from_chars(fields.data() + begin + 1, fields.data() + end + 1, status);
-    return status;
+    const trace::ProcessStat stat = trace::statOfProcess(pid);
+    const auto status = stat.find(trace::StatField::ExitStatus);
+    return stat.hasEnded() && status ? static_cast<int>(*status) : -1;
 }
 
 int pidfdStatus(int pidfd) {
@@ -268,13 +245,7 @@ pid_t tracerOf(pid_t pid) {
 }
 
 pid_t parentOf(pid_t pid) {
-    const std::string stat = readFile(procPath(pid, "stat"));
-    const std::string_view fields = afterName(stat);
-    pid_t parent = 0;
-    if (fields.size() > 2) {
-        std::from_chars(fields.data() + 2, fields.data() + fields.size(), parent);
-    }
-    return parent;
+    return trace::statOfProcess(pid).parent();
 }
 
 bool isDescendant(pid_t pid) {

@@ -2,13 +2,13 @@
 
 #include "gdbmi/agent/host/process_census.h"
 #include "tracelib/format/mapping.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <set>
-#include <sstream>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -27,16 +27,11 @@ bool hasRankEnvironment(const std::filesystem::path& process) {
 
 /// A new checkpoint has not always left the agent's process group yet. It blocks all signals but SIGSYS,
 /// whereas a shell that starts a command blocks that one too. gdb makes a fork take one step before it
-/// detaches, which unblocks SIGTRAP. `fields` follow the name in /proc/PID/stat.
-bool hasCheckpointMask(const std::string& fields) {
-    constexpr int kBlockedField = 32;
+/// detaches, which unblocks SIGTRAP.
+bool hasCheckpointMask(const trace::ProcessStat& stat) {
     constexpr unsigned long kAllButKillStopAndSys = 0x3ffb'feff;
-    std::istringstream stream(fields);
-    std::string field;
-    for (int number = 3; number <= kBlockedField; ++number) {
-        stream >> field;
-    }
-    return (std::strtoul(field.c_str(), nullptr, 10) | 1UL << (SIGTRAP - 1)) == kAllButKillStopAndSys;
+    return (stat.numberOrZero(trace::StatField::BlockedSignals) | 1UL << (SIGTRAP - 1)) ==
+           kAllButKillStopAndSys;
 }
 
 /// Whether the process has the agent's standard output open under a number above 2.
@@ -66,13 +61,9 @@ std::vector<BackgroundProcess> programChildren() {
         if (session < 0 || (!inOwnSession && ::getpgid(pid) != ::getpgrp())) {
             continue;
         }
-        std::string stat;
-        std::getline(std::ifstream(process / "stat"), stat, '\0');
-        const std::size_t open = stat.find('(');
-        const std::size_t close = stat.rfind(')');
-        if (close != std::string::npos && (inOwnSession || !hasCheckpointMask(stat.substr(close + 1))) &&
-            hasRankEnvironment(process)) {
-            found.push_back({pid, stat.substr(open + 1, close - open - 1), inOwnSession});
+        const trace::ProcessStat stat = trace::statOfProcess(pid);
+        if (stat.exists() && (inOwnSession || !hasCheckpointMask(stat)) && hasRankEnvironment(process)) {
+            found.push_back({pid, std::string(stat.name()), inOwnSession});
         }
     }
     return found;

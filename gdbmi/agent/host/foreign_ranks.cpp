@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/launcher_variables.h"
 #include "gdbmi/debuginfo/process_maps.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <charconv>
@@ -28,14 +29,7 @@ std::string_view foreignVariable(std::string_view environment, const char* name)
 
 /// In ticks since the host's start.
 unsigned long long startTimeOf(int pid) {
-    constexpr int kFieldsAfterName = 20;
-    const std::string stat = foreignFile("/proc/" + std::to_string(pid) + "/stat");
-    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-    std::string field;
-    for (int i = 0; i < kFieldsAfterName; ++i) {
-        fields >> field;
-    }
-    return std::strtoull(field.c_str(), nullptr, 10);
+    return trace::statOfProcess(pid).numberOrZero(trace::StatField::StartTime);
 }
 
 } // namespace

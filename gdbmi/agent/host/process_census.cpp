@@ -1,9 +1,10 @@
 #include "gdbmi/agent/host/process_census.h"
 
+#include "tracelib/format/process_stat.h"
+
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <sstream>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -26,23 +27,6 @@ std::vector<pid_t> numberedEntriesOf(const std::string& directory) {
     }
     return numbers;
 }
-
-struct ProcessIdentity {
-    std::string name;
-    pid_t parent = 0;
-    unsigned flags = 0;
-
-    explicit ProcessIdentity(pid_t pid) {
-        std::string line;
-        std::getline(std::ifstream(procEntry(pid, "stat")), line, '\0');
-        if (const std::size_t end = line.rfind(')'); end != std::string::npos) {
-            name = line.substr(0, end).substr(line.find('(') + 1);
-            std::string skipped;
-            std::istringstream(line.substr(end + 1)) >> skipped >> parent >> skipped >> skipped >> skipped >>
-                skipped >> flags;
-        }
-    }
-};
 
 /// The directory has a link for each thread, and two more.
 std::uint64_t threadsIn(const struct stat& taskDirectory) {
@@ -85,7 +69,7 @@ std::vector<pid_t> childrenOf(pid_t pid) {
     std::vector<pid_t> children;
     if (!kernelListsChildren) {
         children = numberedEntriesOf("/proc");
-        std::erase_if(children, [pid](pid_t other) { return ProcessIdentity(other).parent != pid; });
+        std::erase_if(children, [pid](pid_t other) { return trace::statOfProcess(other).parent() != pid; });
         return children;
     }
     for (const pid_t thread : numberedEntriesOf(procEntry(pid, "task"))) {
@@ -100,17 +84,18 @@ bool isCopyOfRank(pid_t pid) {
     constexpr int kExpendable = 1000;
     int adjustment = 0;
     std::ifstream(procEntry(pid, "oom_score_adj")) >> adjustment;
-    return adjustment == kExpendable && (ProcessIdentity(pid).flags & kForkedWithoutExec) != 0;
+    return adjustment == kExpendable &&
+           (trace::statOfProcess(pid).numberOrZero(trace::StatField::Flags) & kForkedWithoutExec) != 0;
 }
 
 pid_t ancestorNamed(const char* name) {
     pid_t pid = ::getppid();
     while (pid > 0) {
-        const ProcessIdentity identity(pid);
-        if (identity.name == name) {
+        const trace::ProcessStat ancestor = trace::statOfProcess(pid);
+        if (ancestor.name() == name) {
             break;
         }
-        pid = identity.parent;
+        pid = ancestor.parent();
     }
     return pid;
 }

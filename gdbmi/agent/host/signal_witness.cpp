@@ -3,14 +3,13 @@
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/host/host_limits.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <fstream>
 #include <span>
-#include <sstream>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -31,18 +30,10 @@ struct WitnessMessage {
 
 /// The memory that /proc/PID/cmdline shows.
 std::span<char> argumentArea() {
-    constexpr int kFieldsBefore = 45; // between the name and arg_start
-    std::string stat;
-    std::getline(std::ifstream("/proc/self/stat"), stat, '\0');
-    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-    std::string skipped;
-    for (int i = 0; i < kFieldsBefore; ++i) {
-        fields >> skipped;
-    }
-    std::uintptr_t begin = 0;
-    std::uintptr_t end = 0;
-    return fields >> begin >> end && begin < end ? std::span(reinterpret_cast<char*>(begin), end - begin)
-                                                 : std::span<char>();
+    const trace::ProcessStat stat = trace::statInFolder("/proc/self");
+    const std::uintptr_t begin = stat.numberOrZero(trace::StatField::ArgumentsBegin);
+    const std::uintptr_t end = stat.numberOrZero(trace::StatField::ArgumentsEnd);
+    return begin < end ? std::span(reinterpret_cast<char*>(begin), end - begin) : std::span<char>();
 }
 
 bool takePending(int signal, long waitNs) {

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/host/foreign_ranks.h"
 #include "gdbmi/agent/protocol/launcher_variables.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "tracelib/format/process_stat.h"
 
 #include <QDir>
 #include <QFile>
@@ -43,15 +44,14 @@ debuginfo::ElfFile::Kind elfKindOf(const QString& path) {
 
 Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots) {
     for (const qint64 pid : roots) {
-        if (processFile(pid, "stat").isEmpty()) {
+        if (!trace::statOfProcess(pid).exists()) {
             return Error{ErrorCode::Unavailable,
                          u"There is no process %1. Give the pid of mpirun or mpiexec."_s.arg(pid)};
         }
     }
     std::map<qint64, QList<qint64>> children;
     for (const QString& name : QDir(u"/proc"_s).entryList({u"[0-9]*"_s}, QDir::Dirs)) {
-        const QByteArray stat = processFile(name.toLongLong(), "stat");
-        children[stat.mid(stat.lastIndexOf(')')).split(' ').value(2).toLongLong()] << name.toLongLong();
+        children[trace::statOfProcess(name.toLongLong()).parent()] << name.toLongLong();
     }
     ExternalRanks job;
     for (QList<qint64> queue = roots; !queue.isEmpty();) {

@@ -4,6 +4,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/job/job.h"
+#include "tracelib/format/process_stat.h"
 
 #include <QFile>
 #include <QRegularExpression>
@@ -67,10 +68,8 @@ QString slurmStepOf(const QString& word) {
         return {};
     }
     // srun has a helper process of the same name, which `pgrep -n` finds.
-    QFile stat(u"/proc/%1/stat"_s.arg(word));
-    const QString parent = stat.open(QIODevice::ReadOnly)
-                               ? QString::fromLatin1(stat.readAll()).section(u')', -1).section(u' ', 2, 2)
-                               : word;
+    const trace::ProcessStat stat = trace::statOfProcess(word.toInt());
+    const QString parent = stat.exists() ? QString::number(stat.parent()) : word;
     const Result<QByteArray> steps = describeSteps({});
     for (const QByteArray& line : steps ? steps.value().split('\n') : QByteArrayList()) {
         const QStringList srun = stepField(line, u"SrunHost:Pid"_s).split(u':');

@@ -6,6 +6,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/base/processor/registers.h"
 #include "tracelib/format/control/timeout_report.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <array>
@@ -43,12 +44,8 @@ std::map<pid_t, char> threadStates(pid_t pid) {
     std::error_code error;
     std::filesystem::directory_iterator it("/proc/" + std::to_string(pid) + "/task", error);
     for (; it != std::filesystem::directory_iterator(); it.increment(error)) {
-        std::string stat;
-        std::getline(std::ifstream(it->path() / "stat"), stat, '\0');
-        const std::size_t name = stat.rfind(") ");
-        if (const char state = name != std::string::npos ? stat[name + 2] : 'X';
-            state != 'Z' && state != 'X') {
-            states[std::stoi(it->path().filename())] = state;
+        if (const trace::ProcessStat stat = trace::statInFolder(it->path()); !stat.hasEnded()) {
+            states[std::stoi(it->path().filename())] = stat.state();
         }
     }
     return states;

@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/probe/rest_watch.h"
 
 #include "gdbmi/debuginfo/process_maps.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -33,14 +34,12 @@ struct ThreadStatus {
     std::int64_t workNs = 0;
 
     explicit ThreadStatus(int thread) {
-        constexpr std::size_t kUserTime = 11;
         constexpr std::int64_t kShareOfKernel = 8; // most of that time goes to the seeker's breakpoints
-        const std::string text = textOfThread(thread, "stat");
-        const std::vector<std::string> words = wordsIn(text.substr(text.rfind(')') + 1));
-        if (words.size() > kUserTime + 1) {
-            state = words[0][0];
-            workNs = (std::stoll(words[kUserTime]) + std::stoll(words[kUserTime + 1]) / kShareOfKernel) *
-                     (std::nano::den / ::sysconf(_SC_CLK_TCK));
+        if (const trace::ProcessStat stat = trace::statOfThread(thread); stat.exists()) {
+            const auto userTicks = std::int64_t(stat.numberOrZero(trace::StatField::UserTime));
+            const auto kernelTicks = std::int64_t(stat.numberOrZero(trace::StatField::SystemTime));
+            state = stat.state();
+            workNs = (userTicks + kernelTicks / kShareOfKernel) * (std::nano::den / ::sysconf(_SC_CLK_TCK));
         }
     }
     [[nodiscard]] bool hasEnded() const { return state == 'Z' || state == 'X'; }

@@ -1,7 +1,8 @@
 #include "replay/seeker/mechanisms/probe/resting_threads.h"
 
+#include "tracelib/format/process_stat.h"
+
 #include <algorithm>
-#include <fstream>
 #include <sys/syscall.h>
 #include <thread>
 
@@ -10,10 +11,7 @@ namespace stopline::seek {
 namespace {
 
 bool isAsleep(int thread) {
-    const std::string id = std::to_string(thread);
-    std::string status;
-    return std::getline(std::ifstream("/proc/" + id + "/task/" + id + "/stat"), status) &&
-           status.substr(status.rfind(')') + 1).starts_with(" S");
+    return trace::statOfThread(thread).state() == 'S';
 }
 
 bool allOthers(const Tracee& tracee, const std::function<bool(int)>& holds) {

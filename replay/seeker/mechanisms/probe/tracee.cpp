@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/seeker/mechanisms/probe/inquiry.h"
 #include "replay/seeker/mechanisms/probe/ptrace_calls.h"
+#include "tracelib/format/process_stat.h"
 
 #include <algorithm>
 #include <csignal>
@@ -440,10 +441,8 @@ namespace {
 bool sleepsInFutex(int thread) {
     const std::string folder = "/proc/" + std::to_string(thread) + "/task/" + std::to_string(thread);
     long call = -1;
-    std::string status;
     return std::ifstream(folder + "/syscall") >> call && call == SYS_futex &&
-           std::getline(std::ifstream(folder + "/stat"), status) &&
-           status.substr(status.rfind(')') + 1).starts_with(" S");
+           trace::statOfThread(thread).state() == 'S';
 }
 
 } // namespace

@@ -1,14 +1,13 @@
 #include "replay/seeker/questions/process_state/address_space.h"
 
 #include "replay/seeker/questions/process_state/loaded_files.h"
+#include "tracelib/format/process_stat.h"
 #include "tracelib/machine/checked_code.h"
 #include "tracelib/machine/machine.h"
 
 #include <algorithm>
 #include <cstring>
 #include <fcntl.h>
-#include <fstream>
-#include <sstream>
 #include <unistd.h>
 #include <unordered_set>
 
@@ -28,15 +27,7 @@ constexpr std::uint64_t kFastBinsOffset = 16;
 constexpr std::uint64_t kFastBins = 10;
 
 Address startOfBreak(int pid) {
-    constexpr int kField = 47;
-    std::string text;
-    std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), text, '\0');
-    std::istringstream fields(text.substr(text.rfind(')') + 1));
-    std::string field;
-    for (int number = 3; number <= kField; ++number) {
-        fields >> field;
-    }
-    return std::strtoull(field.c_str(), nullptr, 10);
+    return trace::statOfProcess(pid).numberOrZero(trace::StatField::HeapBegin);
 }
 
 /// MPI's heap and mappings, and those of the preloaded library.

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/stall_watch.h"
 
+#include "tracelib/format/process_stat.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
@@ -33,11 +34,11 @@ StallWatch::Activity StallWatch::activityOf(int tid) {
     char text[256];
     std::snprintf(path, sizeof path, "/proc/self/task/%d/stat", tid);
     readText(path, text, sizeof text);
-    const char* name = std::strrchr(text, ')');
-    if (const char state = name != nullptr ? name[2] : 'Z'; state != 'S') {
-        if (state == 'Z') {
-            return Activity::Blocked;
-        }
+    const trace::ProcessStatView stat(text);
+    if (!stat.exists() || stat.state() == 'Z') {
+        return Activity::Blocked;
+    }
+    if (const char state = stat.state(); state != 'S') {
         return state == 't' || state == 'T' ? Activity::Stopped : Activity::Running;
     }
     std::snprintf(path, sizeof path, "/proc/self/task/%d/syscall", tid);

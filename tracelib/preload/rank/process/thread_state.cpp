@@ -1,6 +1,7 @@
 #include "tracelib/preload/rank/process/thread_state.h"
 
 #include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/format/process_stat.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <cstdio>
@@ -35,19 +36,14 @@ bool takesSignal(int tid) {
 } // namespace
 
 bool hasLeftProgram(int tid) {
-    constexpr int kFieldsToFlags = 7;     // after the name
     constexpr unsigned long kExiting = 4; // PF_EXITING
     char path[64];
     char text[256];
     std::snprintf(path, sizeof path, "/proc/self/task/%d/stat", tid);
     readText(path, text, sizeof text);
-    const char* field = std::strrchr(text, ')');
-    for (int passed = 0; passed < kFieldsToFlags && field != nullptr; ++passed) {
-        field = std::strchr(field + 1, ' ');
-    }
+    const auto flags = trace::ProcessStatView(text).find(trace::StatField::Flags);
     const long pid = kernel(SYS_getpid);
-    return tid != pid && (field != nullptr ? (std::strtoul(field, nullptr, 10) & kExiting) != 0
-                                           : kernel(SYS_tgkill, pid, tid, 0) == -ESRCH);
+    return tid != pid && (flags ? (*flags & kExiting) != 0 : kernel(SYS_tgkill, pid, tid, 0) == -ESRCH);
 }
 
 bool canInterrupt(int tid) {

@@ -2,9 +2,9 @@
 
 #include "gdbmi/source/input_text.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
+#include "tracelib/format/process_stat.h"
 
 #include <fnmatch.h>
-#include <fstream>
 #include <sstream>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -20,19 +20,6 @@ bool belongsToSystem(const std::string& path) {
                "@(/@(proc|sys|etc|lib|lib64|usr/lib*|usr/share/locale*|usr/share/zoneinfo)/*|/dev/*random|"
                "*.@(so|so.*|debug|py|pyc))",
                path.c_str(), FNM_EXTMATCH) == 0;
-}
-
-/// `number` is as in proc(5).
-std::uint64_t statusField(int pid, int number) {
-    std::string word;
-    std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), word);
-    std::istringstream fields(word.substr(word.rfind(')') + 1));
-    for (int i = 3; i < number; ++i) {
-        fields >> word;
-    }
-    std::uint64_t value = 0;
-    fields >> value;
-    return value;
 }
 
 std::string lineAround(std::string_view text, std::size_t offset) {
@@ -189,13 +176,13 @@ void RankInputs::addTextMessages(std::uint64_t segment) {
 }
 
 void RankInputs::addCommandLine(std::uint64_t segment) {
-    constexpr int kArgumentsField = 48;
     const seek::Root& root = m_setup.search.replays().rootOf(segment);
     const int pid = root.slot->pid.load();
-    const seek::Address begin = statusField(pid, kArgumentsField);
-    const seek::Address environment = statusField(pid, kArgumentsField + 2);
+    const trace::ProcessStat stat = trace::statOfProcess(pid);
+    const seek::Address begin = stat.numberOrZero(trace::StatField::ArgumentsBegin);
+    const seek::Address environment = stat.numberOrZero(trace::StatField::EnvironmentBegin);
     std::istringstream words(
-        seek::ProcessMemory(pid).read(begin, statusField(pid, kArgumentsField + 3) - begin));
+        seek::ProcessMemory(pid).read(begin, stat.numberOrZero(trace::StatField::EnvironmentEnd) - begin));
     seek::Address at = begin;
     std::uint64_t number = 0;
     std::string option;
@@ -223,7 +210,7 @@ std::string RankInputs::contentsOf(const std::string& name) const {
 }
 
 bool RankInputs::isMadeByJob(const std::string& name) const {
-    constexpr int kStartField = 22;
+    const trace::ProcessStat agentStat = trace::statOfProcess(m_setup.inquiry.control.agent);
     const auto seconds = [](const timespec& time) {
         return double(time.tv_sec) + 1e-9 * double(time.tv_nsec);
     };
@@ -233,7 +220,7 @@ bool RankInputs::isMadeByJob(const std::string& name) const {
     ::clock_gettime(CLOCK_BOOTTIME, &sinceBoot);
     const double start =
         seconds(now) - seconds(sinceBoot) +
-        double(statusField(m_setup.inquiry.control.agent, kStartField)) / double(::sysconf(_SC_CLK_TCK));
+        double(agentStat.numberOrZero(trace::StatField::StartTime)) / double(::sysconf(_SC_CLK_TCK));
     const std::string directory =
         "/proc/" + std::to_string(m_setup.search.replays().roots().back().slot->pid.load()) + "/cwd/";
     struct stat status {};
