@@ -1,6 +1,13 @@
 // The file store: one directory, shared by all processes of a job, that holds the original state of the files
 // that the job changed and the private files of each replay. See resources/docs/files.md.
 //
+// Running a program again must neither damage its output nor let it read its own later results. The first run
+// works on the real files, and the Journal saves what a replay will need before each file's first change. A
+// replay sees those original states, and its writes go to private files. When a re-execution has come further
+// than every earlier run, the Publisher replaces the real files with its private ones. It does so only where
+// the write log shows that the job itself wrote the real file, so the changes of other programs survive. The
+// exact rules are in resources/docs/internals/files.md.
+//
 // The store consists of tables that map a canonical path to an entry: <table>/<hash of directory>/<name>.
 // directories/<hash> is a symbolic link to "<host>:<directory>". Most entries are symbolic links whose target
 // is a FileState. Creating one is atomic on every file system and the first writer wins, so ranks on several

@@ -5,6 +5,8 @@
 
 #include "tracelib/files/store.h"
 
+#include <type_traits>
+
 namespace stopline::files {
 
 /// The directory of the logs. A store whose replays never publish has none, and logs nothing.
@@ -47,6 +49,8 @@ struct WriteRecord {
                                         std::int64_t timeNs);
     void end(const FileState& state);
 };
+static_assert(std::has_unique_object_representations_v<WriteRecord>,
+              "records are written as bytes, so they have no padding");
 
 /// Tells apart the local files of different hosts, whose inode numbers may be equal. An empty name, which
 /// stands for shared files, gives 0.

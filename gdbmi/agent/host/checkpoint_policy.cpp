@@ -1,5 +1,6 @@
 #include "gdbmi/agent/host/checkpoint_policy.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "tracelib/format/control/checkpoint_control.h"
 
 #include <algorithm>
@@ -16,6 +17,7 @@ namespace {
 /// Removing a checkpoint leaves a gap. The smallest gap relative to its age goes, so that gaps grow
 /// exponentially into the past. The first and the last checkpoint stay.
 std::size_t leastMissed(std::span<const CheckpointInfo> all, std::span<const std::size_t> periodic) {
+    STOPLINE_ASSERT(periodic.size() >= 3, "thinning spares the first and the last checkpoint");
     std::size_t best = 1;
     double bestLoss = std::numeric_limits<double>::infinity();
     for (std::size_t i = 1; i + 1 < periodic.size(); ++i) {
@@ -33,8 +35,10 @@ std::size_t leastMissed(std::span<const CheckpointInfo> all, std::span<const std
 /// The oldest checkpoint whose end helps. Those from the start of a run are often tiny, and reach all of it.
 std::size_t oldestOfWeight(std::span<const CheckpointInfo> all, std::span<const std::size_t> counted,
                            std::uint64_t bytes) {
-    return *std::ranges::find_if(counted,
-                                 [&](std::size_t i) { return all[i].bytes >= bytes / counted.size() / 4; });
+    const auto oldest = std::ranges::find_if(
+        counted, [&](std::size_t i) { return all[i].bytes >= bytes / counted.size() / 4; });
+    STOPLINE_ASSERT(oldest != counted.end(), "some checkpoint has at least the average size");
+    return *oldest;
 }
 
 /// Keeps the newest checkpoint, the newest one that is `recentNs` older, and its successors at half that

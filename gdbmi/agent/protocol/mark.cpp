@@ -112,12 +112,14 @@ std::vector<Hop> Mark::after(const Mark& passed) const {
         }
         skip -= std::min(skip, hop.count);
     }
+    STOPLINE_ASSERT(skip == 0, "the hops cover all occurrences that have been passed");
     return rest;
 }
 
 std::string Mark::text() const {
     constexpr const char* kTriggerNames[] = {"code",      "write",  "output",       "end",
                                              "exception", "thread", "shared write", "store"};
+    static_assert(std::size(kTriggerNames) == std::size_t(Trigger::Kind::Store) + 1);
     std::ostringstream out;
     out << "call " << calls;
     for (const Hop& hop : hops) {

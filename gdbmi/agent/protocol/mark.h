@@ -1,4 +1,11 @@
 // The position of a rank, in a form that every replay can reach. See resources/docs/internals/positions.md.
+//
+// A position is stored as directions for getting there, because no hardware counts instructions for us. A
+// replay first completes a number of logged calls. It then follows hops, each of which counts occurrences of
+// one trigger: "the 40th visit of this address, then the 2nd write to that cell". When gdb stops the rank,
+// nobody has counted the visits, so the mark gets a pending Stop with the facts that tell this visit from
+// others. The seeker later recognises that stop in a replay and turns it into hops. A hop can be added only
+// when no stop is pending.
 #pragma once
 
 #include <cstdint>

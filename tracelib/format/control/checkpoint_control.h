@@ -84,6 +84,8 @@ struct CheckpointSlot {
     CheckpointInfo info;
 };
 static_assert(offsetof(CheckpointSlot, info) == 16, "stored images have this layout");
+static_assert(sizeof(CheckpointSlot::request) == 4, "a futex word has 32 bits");
+static_assert(std::atomic<CheckpointSlot::State>::is_always_lock_free, "several processes share a slot");
 
 /// Tells the periodic checkpoints of the live rank apart. 0 for one at a stop.
 [[nodiscard]] constexpr std::uint32_t lineageOf(const CheckpointInfo& info) {

@@ -1,5 +1,11 @@
 // The data log: the effects of every MPI call on a rank's memory (Maruyama et al., section 3.2).
 //
+// The log lets one rank run again without its peers. After each call, the live rank appends what the call has
+// stored and returned. It writes into shared chunks of memory, which the agent moves to files. A replay runs
+// the program's own code again, but does not communicate: at each call it takes the next record, checks that
+// the function and the arguments match, and applies the effects. Sent data is logged as a hash, which reveals
+// a replay that has computed something else.
+//
 // A log has two byte streams. The call stream holds records: a CallRecord followed by its effects. The
 // content stream holds the bytes that those effects deliver. Addresses are relative to the call's arguments,
 // because the heap of a replay differs from the recorded one. A call that makes no event and repeats the
@@ -98,7 +104,6 @@ struct Effect {
     std::int64_t offset;
     std::uint64_t value;
 };
-static_assert(sizeof(Effect) == 24);
 
 struct Payload {
     std::uint64_t hash;     ///< XXH3 of the packed bytes
@@ -113,6 +118,12 @@ struct Run {
     std::int64_t count;
     std::int64_t stride;
 };
+
+static_assert(sizeof(CallRecord) == 32 && sizeof(Effect) == 24 && sizeof(Payload) == 24 && sizeof(Run) == 32,
+              "stored logs have these sizes, which keep every part of a record aligned to 8");
+static_assert(offsetof(CallRecord, checksum) == 0, "the checksum covers everything after it");
+static_assert(int(EffectKind::Sent) == 10 && int(EffectKind::PeerCount) == 32,
+              "stored logs have these numbers, so a new kind goes at the end");
 
 [[nodiscard]] std::uint64_t contentHash(const void* bytes, std::size_t size);
 /// Extends a running hash by the contentHash() of further bytes.

@@ -1,5 +1,6 @@
 #include "gdbmi/agent/program/logs/data_log_files.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "tracelib/format/logs/log_file.h"
 
 #include <algorithm>
@@ -57,6 +58,7 @@ void DataLogFiles::fail(int error) {
 }
 
 void DataLogFiles::adopt(std::size_t stream, int file) {
+    STOPLINE_ASSERT(stream < trace::kDataStreams, "each file belongs to a stream");
     m_control.streams[stream].descriptor = m_files[stream] = file;
     if (file < 0) {
         fail(errno);
@@ -105,6 +107,7 @@ void DataLogFiles::write(std::size_t stream, std::uint64_t position, std::string
 }
 
 void DataLogFiles::writeAt(std::size_t stream, std::uint64_t position, std::string_view bytes) {
+    STOPLINE_ASSERT(!wraps() || position + bytes.size() <= m_ringBytes, "a write stays inside the ring");
     if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && position + bytes.size() > limit.rlim_cur) {
         fail(EFBIG);
     }

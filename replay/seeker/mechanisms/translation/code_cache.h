@@ -1,5 +1,12 @@
 // Runs a probe on an instrumented copy of its code. The folder of the processor implements this file.
 // See resources/docs/internals/memory.md.
+//
+// Code is translated when a thread first needs it. The seeker decodes a trace, which is a short run of
+// consecutive instructions, and copies it into a reserved area of the probe, adding the checks or counters of
+// the Plan. A jump to code that has no translation yet leads to a breakpoint instruction. serve() then
+// translates the target and turns that breakpoint into a jump, so a loop soon runs without traps. Indirect
+// jumps find their targets through a hash table of landing pads. original() maps a thread in the copy back to
+// the program's own code. The seeker keeps the master copy, and reuses it for later probes.
 #pragma once
 
 #include "gdbmi/base/processor/registers.h"

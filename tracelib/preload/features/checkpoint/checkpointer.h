@@ -1,5 +1,12 @@
 // Takes checkpoints. A checkpoint is a frozen fork, a child of the agent, that forks a past process on
 // request.
+//
+// The rank claims a CheckpointSlot in memory that it shares with the agent, notes its position in the data
+// log there, and forks. The copy sleeps on the slot's futex and never runs the program, so it can be used any
+// number of times. Its cost is mainly the pages that the rank changes afterwards. To go back, the agent or
+// the seeker puts a request into the slot. The checkpoint then forks again, and that child returns from
+// take(), restores the other threads, and replays the log from the noted position. The agent decides which
+// checkpoints to keep; see chooseVictim() and resources/docs/internals/checkpoints.md.
 #pragma once
 
 #include "tracelib/preload/features/checkpoint/schedule.h"

@@ -65,6 +65,7 @@ class CodeCache::State {
     }
 
     void install() {
+        STOPLINE_ASSERT(host.memory != nullptr, "the code is installed in a probe");
         for (const auto& [address, site] : translation.traps) {
             if (site.alarm.bypass != 0) { // only its own host can serve it
                 change(site.alarm.bypass, bytesOf(kSkip, 1));
@@ -90,6 +91,7 @@ class CodeCache::State {
         if (!m_pads.contains(source)) {
             translateFrom({source, true});
         }
+        STOPLINE_ASSERT(m_pads.contains(source), "a target that has been looked up has a landing pad");
     }
 
     void link(Address openLink, Address target) {
@@ -110,6 +112,7 @@ class CodeCache::State {
     }
 
     void flush() {
+        STOPLINE_ASSERT(m_written <= translation.code.here(), "code that a probe has is never taken back");
         write(std::exchange(m_written, translation.code.here()));
         for (const auto& [address, size] : std::exchange(m_changes, {})) {
             write(address, size);
