@@ -30,7 +30,7 @@ static void oddity(const char* name) {
         sum += getenv("RING_OTHER") != NULL;
     } else if (strcmp(name, "overrun") == 0) {
         volatile char* block = malloc((size_t)step);
-        block[step] = 1; /* OVERRUN */
+        block[step] = 1; /* NOLINT(clang-analyzer-security.ArrayBound) */ /* OVERRUN */
     } else if (strcmp(name, "crash") == 0 && rank == 1) {
         *(volatile long*)spins = 1; /* CRASH */
     }
@@ -76,6 +76,6 @@ int main(int argc, char** argv) {
             oddity(argv[3]);
         }
     }
-    printf("rank %d sum %ld\n", rank, sum); /* LATE */
+    printf("rank %d sum %ld\n", rank, sum); /* NOLINT(clang-analyzer-unix.Malloc) */ /* LATE */
     return MPI_Finalize();
 }

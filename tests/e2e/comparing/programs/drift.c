@@ -32,10 +32,10 @@ int main(int argc, char** argv) {
     words = argv;
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &size);
-    for (int i = 0; i < 4; ++i) {
+    for (int i = 0; i < 4; ++i)
         u[i] = 10 * rank + i;
-    }
-    for (int step = 0; step < (has("huge") ? 1000000 : has("long") ? 250000 : 6); ++step) {
+    const int steps = has("long") ? 250000 : 6;
+    for (int step = 0; step < (has("huge") ? 1000000 : steps); ++step) {
         MPI_Request request;
         const int count = has("size") && rank == 2 && step == 2 ? 3 : 4;
         const int tag = has("call") && rank == 2 && step == 4 ? 8 : 7;

@@ -52,7 +52,7 @@ NOINLINE void chain(void) {
 NOINLINE void gather(void) {
     total += find(wanted)->mass;
     total += blocks[stride].mass;
-    total += room / parts;
+    total += room / parts; /* NOLINT(bugprone-integer-division) */
 }
 
 NOINLINE void check(void) {

@@ -7,7 +7,7 @@
 #ifdef BAD
 #define PLUS -
 #else
-#define PLUS +
+#define PLUS + /* NOLINT(bugprone-macro-parentheses) */
 #endif
 
 double widths[CELLS], weights[CELLS], masses[CELLS], density = 2, margin = 0.25, mine, total;

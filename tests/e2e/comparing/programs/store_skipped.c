@@ -15,7 +15,7 @@ int main(int argc, char **argv) {
   int rank;
   MPI_Init(&argc, &argv);
   MPI_Comm_rank(MPI_COMM_WORLD, &rank);
-  double *u = malloc(N * sizeof *u), *ghost = (double *)malloc(8192 * sizeof *ghost) + 4096, message[N], sum = 0, total;
+  double *u = malloc(N * sizeof *u), *ghost = (double *)malloc(8192 * sizeof *ghost) + 4096, message[N], sum = 0, total; /* NOLINT(bugprone-misplaced-pointer-arithmetic-in-alloc) */
   for (int i = 0; i < N; i++)
     u[i] = 1 + rank + 0.25 * i;
   MPI_Sendrecv(u, N, MPI_DOUBLE, 1 - rank, 0, message, N, MPI_DOUBLE, 1 - rank, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);

@@ -37,7 +37,7 @@ __attribute__((noinline)) static void visit(struct cell* cell, int k, unsigned u
     for (int i = 0; i < 3; i++) {
         sum += cell->history[i] * f; /* SITE */
         grid[u % 4][i] ^= k;         /* SITE */
-        switch ((u + i) % 6) {
+        switch ((u + i) % 6) { /* NOLINT(bugprone-switch-missing-default-case) */
         case 0:
             seen++; /* SITE */
             __attribute__((fallthrough));

@@ -19,7 +19,7 @@ static void spin(long count) {
     for (long i = 0; i < count; i++)
         x += 1;
     for (int k = 0; k < 9; k++) MPI_Barrier(MPI_COMM_WORLD);
-    x = -1;
+    x = -1; /* NOLINT(clang-analyzer-deadcode.DeadStores) */
 }
 int main(int argc, char** argv) {
     int rank = 0, step = 0;

@@ -125,7 +125,7 @@ static void owns_memory(void) {
 #pragma omp for schedule(dynamic)
         for (int i = 0; i < N; i++) {
             memset(scratch, i, width);
-            chain[i] = scratch[i];
+            chain[i] = scratch[i]; /* NOLINT(bugprone-signed-char-misuse) */
         }
         free(scratch);
     }

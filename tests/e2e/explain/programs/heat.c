@@ -20,8 +20,8 @@ static void relax(void) {
 }
 
 static void advance(void) {
-    double time = 0;
-    double limit = has("stands") && rank == 1 ? 0 : has("slow") ? 1e-9 : 0.25; // LIMIT
+    double time = 0, usual = has("slow") ? 1e-9 : 0.25;
+    double limit = has("stands") && rank == 1 ? 0 : usual;                     // LIMIT
     while (time < 1) {                                                         // TIME
         double step;
         MPI_Allreduce(&limit, &step, 1, MPI_DOUBLE, MPI_MIN, MPI_COMM_WORLD);

@@ -71,7 +71,7 @@ static void statuses(void) {
     MPI_Request requests[2] = {MPI_REQUEST_NULL, MPI_REQUEST_NULL};
     MPI_Status* one = malloc(sizeof *one);
     MPI_Waitall(2, requests, one); /* statuses */
-    MPI_Abort(WORLD, 1);
+    MPI_Abort(WORLD, 1); /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
 static void combine(void* in, void* inout, int* count, MPI_Datatype* type) {

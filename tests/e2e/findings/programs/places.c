@@ -48,7 +48,7 @@ static void parallel(void) {
 
 static void on_fault(int number) {
     (void)number;
-    MPI_Abort(MPI_COMM_WORLD, 9); /* handler */
+    MPI_Abort(MPI_COMM_WORLD, 9); /* NOLINT(bugprone-signal-handler) */ /* handler */
     calls++;
 }
 

@@ -39,7 +39,7 @@ static void fail(const char* how, long index, int step) {
         abort(); /* NAN_SEEN */
     } else if (strcmp(how, "overrun") == 0) {
         long* block = malloc(4 * sizeof *block);
-        block[4] = index; /* OVERRUN */
+        block[4] = index; /* NOLINT(clang-analyzer-security.ArrayBound) */ /* OVERRUN */
         abort();
     } else if (strcmp(how, "timer") == 0) {
         timer_settime(timer, 0, &(struct itimerspec){.it_value.tv_nsec = 1}, NULL);
@@ -106,7 +106,7 @@ int main(int argc, char** argv) {
             fflush(stdout);
         }
     }
-    printf("rank %d total %ld\n", rank, total + ballast[0]);
+    printf("rank %d total %ld\n", rank, total + ballast[0]); /* NOLINT(clang-analyzer-unix.Malloc) */
     MPI_Finalize();
     return 0;
 }

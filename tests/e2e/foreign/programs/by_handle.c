@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 static void* look_up(void* library, const char* name) {
-    dlsym(library, "an_earlier_failure");
+    dlsym(library, "an_earlier_failure"); /* NOLINT(bugprone-unused-return-value) */
     errno = EDOM;
     void* function = dlsym(library, name);
     const int kept = errno == EDOM;
@@ -18,8 +18,8 @@ static void* look_up(void* library, const char* name) {
 int main(int argc, char** argv) {
     int rank, value = 0;
     void* library = dlopen(argv[1], RTLD_NOW);
-    __typeof__(MPI_Recv)* receive = look_up(library, "MPI_Recv");
-    __typeof__(MPI_Send)* send = look_up(library, "PMPI_Send");
+    __typeof__(MPI_Recv)* receive = look_up(library, "MPI_Recv"); /* NOLINT(readability-redundant-parentheses) */
+    __typeof__(MPI_Send)* send = look_up(library, "PMPI_Send"); /* NOLINT(readability-redundant-parentheses) */
     look_up(library, "MPI_Missing");
     look_up(dlopen("libc.so.6", RTLD_NOW), "MPI_Recv");
     printf("result: same %d\n", receive == MPI_Recv);

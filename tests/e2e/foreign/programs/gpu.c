@@ -109,7 +109,7 @@ static void start_device(const char* where) {
     if (is("opened") || is("mapped")) { /* `where` names a device file */
         const int file = open(where, O_RDONLY);
         if (is("mapped")) {
-            mmap(NULL, PAGE, PROT_NONE, MAP_SHARED, file, 0);
+            mmap(NULL, PAGE, PROT_NONE, MAP_SHARED, file, 0); /* NOLINT(bugprone-unused-return-value) */
             close(file);
         }
     }

@@ -44,7 +44,7 @@ void device_copy(void* to, const void* from, size_t bytes) {
 
 #define NEXT(name) ((__typeof__(PMPI_##name)*)dlsym(RTLD_NEXT, "PMPI_" #name))
 #define LAYER(name, parameters, arguments)                       \
-    int PMPI_##name parameters { return NEXT(name) arguments; } \
+    int PMPI_##name parameters { return NEXT(name) arguments; } /* NOLINT(bugprone-macro-parentheses) */ \
     int MPI_##name parameters __attribute__((alias("PMPI_" #name)));
 
 /* As UCX's call of cuInit does, MPI_Init opens the device file $DRIVER and maps its registers. */

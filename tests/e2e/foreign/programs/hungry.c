@@ -23,6 +23,6 @@ int main(int argc, char** argv) {
     getrlimit(RLIMIT_AS, &limit);
     fscanf(fopen("/proc/self/statm", "r"), "%ld", &pages);
     printf("room: %ld MiB\n", (long)(limit.rlim_cur >> 20) - (pages >> 8));
-    printf("result: sum %ld, %s\n", sum, malloc(atol(argv[1]) << 20) != NULL ? "allocated" : "no memory");
+    printf("result: sum %ld, %s\n", sum, malloc(atol(argv[1]) << 20) != NULL ? "allocated" : "no memory"); /* NOLINT(clang-analyzer-unix.Malloc) */
     return MPI_Finalize(); /* END */
 }

@@ -35,7 +35,7 @@ int main(int argc, char** argv) {
     three[1] = 2 * table[7]; // KEPT
     store(three, strcmp(fault, "mask") ? 5 : 13, 1.5);
 #pragma omp parallel num_threads(2)
-    store(four, omp_get_thread_num() ? 5 : strcmp(fault, "race") ? 10 : 14, omp_get_thread_num());
+    store(four, omp_get_thread_num() ? 5 : 10 | (strcmp(fault, "race") ? 0 : 4), omp_get_thread_num());
     move(four, strcmp(fault, "index") ? 7 : 8);
     MPI_Barrier(MPI_COMM_WORLD); // END
     free(three), free(four);

@@ -35,10 +35,10 @@ static void workers(void) {
 }
 
 int main(int argc, char** argv) {
-    if (argc != 3) {
+    if (argc != 3)
         return 2;
-    }
-    void (*pattern)(void) = strcmp(argv[1], "ring") == 0 ? ring : strcmp(argv[1], "solver") == 0 ? solver : workers;
+    void (*pattern)(void) = strcmp(argv[1], "solver") == 0 ? solver : workers;
+    if (strcmp(argv[1], "ring") == 0) pattern = ring;
     const long rounds = strtol(argv[2], NULL, 10);
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);

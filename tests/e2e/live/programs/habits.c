@@ -135,13 +135,13 @@ static void fillsScratch(void) {
     FILE* file = fopen(name, "w+");
     const struct iovec parts[] = {{data, 1000}, {data + 1000, size - 2000}, {data + size - 1000, 1000}};
     const int way = atoi(numbers[2]), fd = fileno(file);
-    const int whole = way == 0   ? fwrite(data, size, 1, file) == 1
-                      : way == 1 ? write(fd, data, size) == (ssize_t)size
-                      : way == 2 ? pwritev(fd, parts, 3, 0) == (ssize_t)size
-                                 : posix_fallocate(fd, 0, (off_t)size) == 0 && pwrite(fd, data, size, 0) == (ssize_t)size;
+    int whole = way == 0 && fwrite(data, size, 1, file) == 1;
+    if (way == 1) whole = write(fd, data, size) == (ssize_t)size;
+    if (way == 2) whole = pwritev(fd, parts, 3, 0) == (ssize_t)size;
+    if (way > 2) whole = posix_fallocate(fd, 0, (off_t)size) == 0 && pwrite(fd, data, size, 0) == (ssize_t)size;
     int equal = fflush(file) == 0 && !ferror(file);
     for (size_t i = 0; equal && i < size; i += 512) equal = pread(fd, received, 1, (off_t)i) == 1 && received[0] == data[i];
-    printf("whole %d equal %d\n", whole, equal);
+    printf("whole %d equal %d\n", whole, equal); /* NOLINT(clang-analyzer-unix.Malloc) */
     unlink(name);
 }
 
@@ -161,7 +161,7 @@ static void fillsMemory(void) {
     exchange(atoi(numbers[0]));
     for (int i = 0; rank == 0 && i < atoi(numbers[1]); ++i) {
         memset(malloc(1 << 20), 1, 1 << 20);
-        usleep(8000);
+        usleep(8000); /* NOLINT(clang-analyzer-unix.Malloc) */
     }
     MPI_Barrier(MPI_COMM_WORLD);
     if (rank == 0) puts("allocated");

@@ -178,7 +178,7 @@ static long callTestLock(void) {
 }
 
 static long callLockf(void) { return lockf(descriptor(), draw(4) ? F_TLOCK : F_TEST, 0); }
-static long callFlock(void) { return flock(descriptor(), LOCK_NB | (draw(2) ? LOCK_EX : draw(2) ? LOCK_SH : LOCK_UN)); }
+static int sharedOrUnlock(void) { return draw(2) ? LOCK_SH : LOCK_UN; } static long callFlock(void) { return flock(descriptor(), LOCK_NB | (draw(2) ? LOCK_EX : sharedOrUnlock())); }
 
 /* --- Streams --- */
 
@@ -188,9 +188,9 @@ static long callFopen(void) {
     const char* mode = ANY(modes);
     say(" %s", mode);
     if (*stream == NULL) return (*stream = fopen(name(), mode)) == NULL ? -1 : 0;
-    FILE* old = *stream;
-    *stream = NULL;
-    return draw(2) ? fclose(old) : (*stream = freopen(draw(3) ? name() : NULL, mode, old)) == NULL ? -1 : 0;
+    FILE* old = *stream; *stream = NULL;
+    if (draw(2)) return fclose(old);
+    return (*stream = freopen(draw(3) ? name() : NULL, mode, old)) == NULL ? -1 : 0;
 }
 
 static long callStream(void) {
@@ -216,7 +216,7 @@ static long callRandomDevice(void) {
 
 static long callRename(void) { return renameat2(AT_FDCWD, name(), home, name(), draw(4) ? 0 : 1 + draw(2)); }
 static long callLink(void) { return draw(2) ? link(name(), name()) : symlink(name(), name()); }
-static long callRemove(void) { return draw(2) ? unlink(name()) : draw(2) ? remove(name()) : rmdir(name()); }
+static long callRemove(void) { if (draw(2)) return unlink(name()); return draw(2) ? remove(name()) : rmdir(name()); }
 static long callMkdir(void) { return mkdir(name(), 0755); }
 static long callTruncate(void) { return truncate(name(), (off_t)length()); }
 static long callAccess(void) { return access(name(), draw(2) ? W_OK : X_OK); }
@@ -289,7 +289,7 @@ static long callChild(void) {
     pid_t child = 0;
     if (draw(2)) {
         if (posix_spawnp(&child, draw(4) ? "sh" : "no such program", NULL, NULL, command, environ) != 0) return -1;
-    } else if ((child = fork()) == 0) {
+    } else if ((child = fork()) == 0) { /* NOLINT(bugprone-assignment-in-if-condition) */
         _exit(write(slots[0], "fork", 4) == 4);
     }
     waitpid(child, &status, 0);

@@ -25,7 +25,7 @@ APART static double at(const double* row, int index) {
 }
 
 APART static void release(void* block) {
-    free(block); /* release */
+    free(block); /* NOLINT(clang-analyzer-unix.Malloc) */ /* release */
     kept = NULL;
 }
 
@@ -75,9 +75,9 @@ APART static void afterFree(const char* how) {
     }
     release(old);
     if (rank == 1 && strcmp(how, "twice") == 0) {
-        free(old); /* again */
+        free(old); /* NOLINT(clang-analyzer-unix.Malloc) */ /* again */
     }
-    sink = rank == 1 && strcmp(how, "freed") == 0 ? at(old, 5) : 0;
+    sink = rank == 1 && strcmp(how, "freed") == 0 ? at(old, 5) : 0; /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
 /* The store damages the pointer in the next block. */
@@ -86,7 +86,7 @@ APART static void crash(void) {
     double** next = malloc(3 * sizeof *next);
     *next = row;
     fill(row, rank == 1 ? (double*)next - row + 1 : 3);
-    sink = at(*next, 0);
+    sink = at(*next, 0); /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
 APART static void unsetHeap(void) {
@@ -106,7 +106,7 @@ APART static void setIfFirst(int* value) {
 APART static void unsetStack(void) {
     int count; /* count */
     setIfFirst(&count);
-    printf("%d\n", count + 1); /* print */
+    printf("%d\n", count + 1); /* NOLINT(clang-analyzer-core.UndefinedBinaryOperatorResult) */ /* print */
     fflush(stdout);
 }
 

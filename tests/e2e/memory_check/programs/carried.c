@@ -66,7 +66,7 @@ static void sendFreed(void) {
     char* volatile halo = calloc(kBytes, 1); /* halo */
     if (rank == 0) {
         free(halo);                                          /* release */
-        MPI_Send(halo, 100, MPI_CHAR, 1, 0, MPI_COMM_WORLD); /* freed */
+        MPI_Send(halo, 100, MPI_CHAR, 1, 0, MPI_COMM_WORLD); /* NOLINT(clang-analyzer-unix.Malloc) */ /* freed */
     } else {
         MPI_Recv(halo, 100, MPI_CHAR, 0, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
     }

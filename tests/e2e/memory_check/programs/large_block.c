@@ -16,7 +16,7 @@ int main(int argc, char** argv) {
     }
     double sum = 0;
     for (long i = 0; i < count; ++i) {
-        sum += values[i]; /* sum */
+        sum += values[i]; /* NOLINT(clang-analyzer-core.uninitialized.Assign) */ /* sum */
     }
     MPI_Allreduce(MPI_IN_PLACE, &sum, 1, MPI_DOUBLE, MPI_SUM, MPI_COMM_WORLD); /* reduce */
     free(values);

@@ -27,7 +27,7 @@ int main(int argc, char** argv) {
             for (int i = 0; i < 40; ++i) {
                 await_all_threads(&used);
             }
-            done = 1;
+            done = 1; /* NOLINT(clang-analyzer-deadcode.DeadStores) */
         }
     }
     printf("sums %d %d %d %d; threads in the taskloop: %d\n", sums[0], sums[1], sums[2], sums[3],

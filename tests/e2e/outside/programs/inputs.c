@@ -99,7 +99,7 @@ static void mappings(void) {
         close(in);
         close(out);
     }
-    see(*input);
+    see(*input); /* NOLINT(clang-analyzer-core.NullDereference) */
     see(*total += step);
 }
 
@@ -195,7 +195,7 @@ static void children(void) {
     see_stream(clock);
     see(pclose(clock));
     see(pipe(ends));
-    const pid_t child = step % 2 ? fork() : vfork();
+    const pid_t child = step % 2 ? fork() : vfork(); /* NOLINT(clang-analyzer-unix.Vfork) */
     if (child == 0) {
         dup2(ends[1], STDOUT_FILENO);
         close(ends[0]);

@@ -24,7 +24,7 @@ static void see(long value) {
     digest = digest * 1000003 + value; /* SEE */
 }
 
-static void die(int number) { MPI_Abort(MPI_COMM_WORLD, number); }
+static void die(int number) { MPI_Abort(MPI_COMM_WORLD, number); } /* NOLINT(bugprone-signal-handler) */
 
 static void on_alarm(int number) {
     usleep(1);

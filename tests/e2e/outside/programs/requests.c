@@ -46,7 +46,7 @@ static void use_addresses(int relative) {
     MPI_Type_commit(&type);
     MPI_Bcast(relative ? small : MPI_BOTTOM, 1, type, 1, MPI_COMM_WORLD);
     MPI_Bcast(relative ? small : MPI_BOTTOM, 1, type, 0, MPI_COMM_WORLD);
-    digest += *small + large[8] + *(volatile int*)&on_stack;
+    digest += *small + large[8] + *(volatile int*)&on_stack; /* NOLINT(clang-analyzer-unix.Malloc) */
 }
 
 /* MPI has used the stack of this frame, and the padding keeps its bytes. */

@@ -50,7 +50,7 @@ static long* map_for_both(const char* kind) {
 static long* map_own_program(const char* path) {
     char* pages = mmap(NULL, kBytes, PROT_NONE, MAP_PRIVATE, open(path, O_RDONLY), 0);
     mprotect(pages, kBytes, PROT_READ);
-    digest = pages[1];
+    digest = pages[1]; /* NOLINT(bugprone-signed-char-misuse) */
     mprotect(pages + 4096, 4096, PROT_READ | PROT_WRITE);
     munmap(pages, 4096);
     ((long*)pages)[kCell] = 0;
@@ -61,10 +61,10 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     const int by_child = strcmp(argv[1], "child") == 0, is_private = strcmp(argv[1], "private") == 0;
-    volatile long* table =
-        by_child     ? mmap(NULL, kBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)
-        : is_private ? map_own_program(argv[0])
-                     : map_for_both(argv[1]);
+    volatile long* table;
+    if (by_child) table = mmap(NULL, kBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    else if (is_private) table = map_own_program(argv[0]);
+    else table = map_for_both(argv[1]);
     for (step = 1; step <= 12; step++) {
         if (by_child && fork() == 0) {
             table[kCell] += 100;

@@ -20,7 +20,7 @@ static long truePid(void) {
 static void fail(const char* how) {
     volatile int* nowhere = NULL;
     if (strcmp(how, "crash") == 0 || strcmp(how, "diverge") == 0) {
-        *nowhere = 1; /* CRASH */
+        *nowhere = 1; /* NOLINT(clang-analyzer-core.NullDereference) */ /* CRASH */
     } else if (strcmp(how, "exit") == 0) {
         exit(3); /* EXIT */
     } else if (strcmp(how, "spin") == 0) {

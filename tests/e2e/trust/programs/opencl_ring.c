@@ -18,7 +18,7 @@ int main(int argc, char **argv) {
     if (clBuildProgram(program, 1, &device, "-g -cl-opt-disable", 0, 0)) MPI_Abort(MPI_COMM_WORLD, 3);
     cl_kernel kernel = clCreateKernel(program, "grow", 0);
     cl_mem buffer = clCreateBuffer(context, CL_MEM_READ_WRITE, sizeof u, 0, 0);
-    clSetKernelArg(kernel, 0, sizeof buffer, &buffer);
+    clSetKernelArg(kernel, 0, sizeof buffer, &buffer); /* NOLINT(bugprone-sizeof-expression) */
     for (int i = 0; i < N; i++) u[i] = rank + i;
     for (int step = 0; step < 300; step++) {
         clEnqueueWriteBuffer(queue, buffer, CL_TRUE, 0, sizeof u, u, 0, 0, 0);

@@ -4,7 +4,7 @@
 static unsigned weigh(int step) {
     unsigned weight;
     if (step != 3) weight = 2;
-    unsigned used = 7 * weight + step;
+    unsigned used = 7 * weight + step; /* NOLINT(clang-analyzer-core.UndefinedBinaryOperatorResult) */
     return used;
 }
 

@@ -26,7 +26,7 @@ int main(int argc, char **argv) {
   MPI_Comm_rank(MPI_COMM_WORLD, &rank);
   MPI_Comm_size(MPI_COMM_WORLD, &ranks);
   const char *fault = argv[1];
-  if (rank == 0) {
+  if (rank == 0) { /* NOLINT(bugprone-branch-clone) */
     share(&side);
   } else {
     share(&side);
@@ -37,7 +37,7 @@ int main(int argc, char **argv) {
   if (strcmp(fault, "unset") != 0) source[1000] = 0;
   if (strcmp(fault, "overflow") == 0) side *= 100;
   field[3] = side * side; /* AREA */
-  field[4] = 1 + source[1000];
+  field[4] = 1 + source[1000]; /* NOLINT(clang-analyzer-core.UndefinedBinaryOperatorResult) */
   for (int step = 0; step < 30; ++step) {
     for (int i = 1; i < kCells - 1; ++i) next[i] = (field[i - 1] + field[i] + field[i + 1]) / 3;
     memcpy(field, next, sizeof field);

@@ -7,7 +7,7 @@
 
 enum { kRedZone = 48 };
 
-void* __libc_calloc(size_t count, size_t size);
+void* __libc_calloc(size_t count, size_t size); /* NOLINT(bugprone-reserved-identifier) */
 
 static size_t* sizeOf(const void* block) {
     return (size_t*)block - 1;
