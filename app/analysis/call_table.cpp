@@ -84,10 +84,16 @@ QString CallTable::messagesText(CallRef ref, Column column) const {
     for (const MessageIndex index : timeline.messagesOf(ref)) {
         const Message message = timeline.messages()[index.value()];
         bytes += message.bytes;
-        const QString part = column == Tag                ? tagArgumentText(message.tag)
-                             : message.sender == ref.rank ? tr("to %1").arg(rankText(message.receiver))
-                             : message.sender.value() < 0 ? tr("from any")
-                                                          : tr("from %1").arg(rankText(message.sender));
+        QString part;
+        if (column == Tag) {
+            part = tagArgumentText(message.tag);
+        } else if (message.sender == ref.rank) {
+            part = tr("to %1").arg(rankText(message.receiver));
+        } else if (message.sender.value() < 0) {
+            part = tr("from any");
+        } else {
+            part = tr("from %1").arg(rankText(message.sender));
+        }
         if (parts.size() <= kMostListed && !parts.contains(part)) {
             parts << (parts.size() < kMostListed ? part : u"…"_s);
         }

@@ -16,11 +16,19 @@ QJsonObject errorObject(const QString& code, const QString& message) {
     return {{u"code"_s, code}, {u"message"_s, message}};
 }
 
+QString errorCodeName(ErrorCode code) {
+    switch (code) {
+    case ErrorCode::TimedOut:
+        return u"timeout"_s;
+    case ErrorCode::Cancelled:
+        return u"cancelled"_s;
+    default:
+        return u"failed"_s;
+    }
+}
+
 QJsonObject errorObject(const Error& error) {
-    return errorObject(error.code == ErrorCode::TimedOut    ? u"timeout"_s
-                       : error.code == ErrorCode::Cancelled ? u"cancelled"_s
-                                                            : u"failed"_s,
-                       error.text);
+    return errorObject(errorCodeName(error.code), error.text);
 }
 
 } // namespace

@@ -24,7 +24,13 @@ QString readStretch(const QString& text, replay::FlightOptions& options) {
 
 QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
     using Ranks = replay::FlightOptions::Ranks;
-    options.ranks = text == u"suspects" ? Ranks::Suspects : text == u"all" ? Ranks::All : Ranks::Listed;
+    if (text == u"suspects") {
+        options.ranks = Ranks::Suspects;
+    } else if (text == u"all") {
+        options.ranks = Ranks::All;
+    } else {
+        options.ranks = Ranks::Listed;
+    }
     for (const QString& part : options.ranks == Ranks::Listed ? text.split(u',') : QStringList()) {
         const auto bounds = QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6}))?\\z"_s).match(part);
         const int first = bounds.captured(1).toInt();

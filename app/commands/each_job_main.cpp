@@ -164,10 +164,17 @@ int reportJobs(const CommandLine& line, const JobExchange& exchange, int code, b
         say(u"%1 recorded in %2."_s.arg(jobCountText(counts.done), line.recordFile));
         return code;
     }
-    say(u"%1%2 checked: %3.%4%5"_s.arg(
-        interrupted ? u"interrupted; so far "_s : QString(), jobCountText(counts.done), report.totals(),
-        counts.missed != 0 ? u" Some jobs were not checked."_s : QString(),
-        code != 0 ? u" %1 exited with code %2."_s.arg(name, QString::number(code)) : QString()));
+    QString summary = u"%1 checked: %2."_s.arg(jobCountText(counts.done), report.totals());
+    if (interrupted) {
+        summary.prepend(u"interrupted; so far "_s);
+    }
+    if (counts.missed != 0) {
+        summary += u" Some jobs were not checked."_s;
+    }
+    if (code != 0) {
+        summary += u" %1 exited with code %2."_s.arg(name, QString::number(code));
+    }
+    say(summary);
     const bool html = writeReport(line.check.html, [&report] { return report.html(); });
     const bool sarif = writeReport(line.check.sarif, [&report] { return report.sarif(); });
     if (!html || !sarif || interrupted || counts.missed != 0 || counts.done == 0) {

@@ -115,10 +115,16 @@ int runExplain(replay::UsesAll session, const CommandLine& line) {
                      [&] { return htmlPage(result, publicCommandOf(session.job().launch())); })) {
         return kScriptWrong;
     }
-    return run.interrupted()               ? kScriptWrong
-           : result.hasSymptom()           ? kScriptFailed
-           : result.interruption.isEmpty() ? kScriptOk
-                                           : kScriptWrong;
+    if (run.interrupted()) {
+        return kScriptWrong;
+    }
+    if (result.hasSymptom()) {
+        return kScriptFailed;
+    }
+    if (result.interruption.isEmpty()) {
+        return kScriptOk;
+    }
+    return kScriptWrong;
 }
 
 } // namespace stopline::app

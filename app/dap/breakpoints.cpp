@@ -133,9 +133,12 @@ Task<> Breakpoints::setExceptions(Context& c, Request& request) {
     for (const auto& [filter, condition] : std::as_const(filters)) {
         Entry& entry = wanted.emplace_back(Entry{.spec = {}});
         if (filter == u"throw" || filter == u"raise" || filter == u"mpi") {
-            const QString calls = filter != u"mpi"      ? (filter + u' ' + condition).trimmed()
-                                  : condition.isEmpty() ? u"message"_s
-                                                        : condition;
+            QString calls = condition;
+            if (filter != u"mpi") {
+                calls = (filter + u' ' + condition).trimmed();
+            } else if (condition.isEmpty()) {
+                calls = u"message"_s;
+            }
             const auto spec = parseBreakpoint(u"catch"_s, calls, c.session.groups());
             entry.spec = spec ? spec.value() : BreakpointSpec();
             entry.problem = spec.error().text;
@@ -258,10 +261,15 @@ QJsonObject Breakpoints::describe(const Entry& entry, const QVector<UserBreakpoi
     bool pending = false;
     if (found != known.end()) {
         pending = found->pending && found->refused.isEmpty() && found->enabled;
-        problem = !found->enabled                         ? u"Disabled in the debug console."_s
-                  : !pending                              ? found->refused
-                  : m_adapter.session.ranks().jobExists() ? u"No loaded code has this location yet."_s
-                                                          : u"It is set when the ranks start."_s;
+        if (!found->enabled) {
+            problem = u"Disabled in the debug console."_s;
+        } else if (!pending) {
+            problem = found->refused;
+        } else if (m_adapter.session.ranks().jobExists()) {
+            problem = u"No loaded code has this location yet."_s;
+        } else {
+            problem = u"It is set when the ranks start."_s;
+        }
     } else if (entry.sessionId != 0) {
         problem = entry.spec.kind == BreakpointKind::Watch ? u"The watchpoint has ended."_s
                                                            : u"Deleted in the debug console."_s;

@@ -24,6 +24,14 @@ Result<ScriptLine> parseVerb(const Dispatcher& dispatcher, const QString& text) 
     return line ? line : failure(QString(line.error().text).replace(u"stopline --batch --help"_s, u"help"_s));
 }
 
+Variables::Purpose purposeOfContext(const QString& context) {
+    using enum Variables::Purpose;
+    if (context == u"hover") {
+        return Hover;
+    }
+    return context == u"clipboard" ? Copy : Look;
+}
+
 } // namespace
 
 Console::Console(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle, const Frames& frames,
@@ -178,15 +186,12 @@ Task<> Console::evaluate(Context& c, Request& request) {
             body = co_await interpret(c, request, line.trimmed());
         }
     } else {
-        using enum Variables::Purpose;
         const RankFrame frame = co_await m_frames.find(request[u"frameId"]);
         if (languageOf(frame.id).assigns(text)) {
             co_return failure(u"This expression would change the program. Type it in the debug console."_s);
         }
         const Variables::Place place{frame, text};
-        const Variables::Purpose purpose = context == u"hover"       ? Hover
-                                           : context == u"clipboard" ? Copy
-                                                                     : Look;
+        const Variables::Purpose purpose = purposeOfContext(context);
         body = co_await m_variables.evaluate(c, place, purpose);
     }
     for (const QString& key : {u"result"_s, u"type"_s, u"variablesReference"_s, u"indexedVariables"_s}) {
@@ -221,9 +226,10 @@ Task<> Console::completions(Context& c, Request& request) {
         }
     }
     QStringList words = completeLine(c.dispatcher.registry(), typed.left(wordStart), [&](ArgumentKind kind) {
-        return kind == arg::Ranks        ? m_session.groups().all().keys() << u"all"_s
-               : kind == arg::Expression ? names
-                                         : QStringList();
+        if (kind == arg::Ranks) {
+            return m_session.groups().all().keys() << u"all"_s;
+        }
+        return kind == arg::Expression ? names : QStringList();
     });
     words += wordStart == 0 ? names : QStringList();
     words.removeDuplicates();

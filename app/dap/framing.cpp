@@ -47,7 +47,10 @@ std::optional<Incoming> MessageReader::next() {
             return problem;
         }
     }
-    return m_state == State::Body ? readBody() : m_state == State::Skipping ? skipBody() : std::nullopt;
+    if (m_state == State::Body) {
+        return readBody();
+    }
+    return m_state == State::Skipping ? skipBody() : std::nullopt;
 }
 
 std::optional<Incoming> MessageReader::readHeader() {

@@ -96,8 +96,14 @@ Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind ki
     const auto words = kind == StartKind::Attach ? attachWords(arguments) : launchWords(arguments);
     const auto environment = readPairs(arguments, u"env");
     const auto sourceMap = readPairs(arguments, u"sourceMap");
-    if (!words || !environment || !sourceMap) {
-        return !words ? words.error() : !environment ? environment.error() : sourceMap.error();
+    if (!words) {
+        return words.error();
+    }
+    if (!environment) {
+        return environment.error();
+    }
+    if (!sourceMap) {
+        return sourceMap.error();
     }
     config.line = parseCommandLine(textsOf(arguments[u"options"]) + words.value());
     if (config.line.mode == RunMode::Invalid) {

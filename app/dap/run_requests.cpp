@@ -63,9 +63,11 @@ Task<> RunRequests::resume(QString verb, Context& c, Request& request) {
     const QString why =
         c.dispatcher.whyNot(c.dispatcher.line(verb.section(u' ', 0, 0), verb.section(u' ', 1)));
     if (!why.isEmpty()) {
-        const QString remedy = !noJob                         ? QString()
-                               : m_lifecycle.jobHasFinished() ? u" Go back, or restart the job."_s
-                                                              : u" Continue replays the recording."_s;
+        QString remedy;
+        if (noJob) {
+            remedy = m_lifecycle.jobHasFinished() ? u" Go back, or restart the job."_s
+                                                  : u" Continue replays the recording."_s;
+        }
         co_return failure(
             u"Cannot %1: %2.%3"_s.arg(verb.startsWith(u"reverse") ? u"go back"_s : verb, why, remedy));
     }

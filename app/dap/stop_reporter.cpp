@@ -147,9 +147,10 @@ bool StopReporter::busy() const {
 
 bool StopReporter::moving(RankId rank) const {
     const RankPhase phase = m_session.ranks().rank(rank).phase;
-    return phase == RankPhase::Stopped      ? m_adapter.dispatcher.tracker().resuming(rank)
-           : phase == RankPhase::NotStarted ? m_session.ranks().jobExists()
-                                            : !hasEnded(phase);
+    if (phase == RankPhase::Stopped) {
+        return m_adapter.dispatcher.tracker().resuming(rank);
+    }
+    return phase == RankPhase::NotStarted ? m_session.ranks().jobExists() : !hasEnded(phase);
 }
 
 void StopReporter::announceThreads() {
@@ -251,10 +252,16 @@ int StopReporter::relevance(const RankView& view) const {
     if (view.phase != RankPhase::Stopped) {
         return kEnded;
     }
-    return stoppedByFailure(view) || view.why == StopWhy::Departure             ? kFailure
-           : deadlockOf(view) != nullptr                                        ? kDeadlock
-           : view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ? kBreakpoint
-                                                                                : kOrdinary;
+    if (stoppedByFailure(view) || view.why == StopWhy::Departure) {
+        return kFailure;
+    }
+    if (deadlockOf(view) != nullptr) {
+        return kDeadlock;
+    }
+    if (view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint) {
+        return kBreakpoint;
+    }
+    return kOrdinary;
 }
 
 std::optional<RankId> StopReporter::chooseLead(const QVector<RankView>& stops) {

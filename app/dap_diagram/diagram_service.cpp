@@ -108,10 +108,14 @@ Task<> DiagramService::paint(Context& c, Request& request) {
     scene.stopline = stopline ? &*stopline : nullptr;
     const int width = picture.plot().width();
     const viewer::AxisView whole = viewer::wholeView(m_model, axis, width);
-    scene.view = request[u"end"].isDouble()   ? chosenView(request, whole)
-                 : request[u"whole"].toBool() ? whole
-                                              : viewer::recentView(m_model, rows, scene.focus, axis, width)
-                                                    .value_or(viewer::workView(m_model, axis, width));
+    if (request[u"end"].isDouble()) {
+        scene.view = chosenView(request, whole);
+    } else if (request[u"whole"].toBool()) {
+        scene.view = whole;
+    } else {
+        scene.view = viewer::recentView(m_model, rows, scene.focus, axis, width)
+                         .value_or(viewer::workView(m_model, axis, width));
+    }
     picture.build(scene, diagramChain(m_session));
 
     const viewer::Palette palette(request[u"dark"].toBool() ? viewer::Palette::Theme::Dark

@@ -60,7 +60,8 @@ bool Command::acceptsCount(qsizetype words) const {
             return false;
         }
         least += argument.optional ? 0 : 1;
-        most += argument.repeats ? words : argument.keyword.isEmpty() ? 1 : 2;
+        const qsizetype wordsOfOne = argument.keyword.isEmpty() ? 1 : 2;
+        most += argument.repeats ? words : wordsOfOne;
     }
     return least <= words && words <= most;
 }

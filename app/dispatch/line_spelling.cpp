@@ -53,11 +53,19 @@ QString infoCommand(const QString& rest) {
     const auto abbreviates = [&rest](const QString& topic, qsizetype least) {
         return rest.size() >= least && topic.startsWith(rest);
     };
-    return abbreviates(u"locals"_s, 2)                                 ? u"locals"_s
-           : abbreviates(u"threads"_s, 2)                              ? u"threads"_s
-           : abbreviates(u"display"_s, 2)                              ? u"displays"_s
-           : rest.startsWith(u'b') || abbreviates(u"watchpoints"_s, 3) ? u"breakpoints"_s
-                                                                       : u"console info "_s + rest;
+    if (abbreviates(u"locals"_s, 2)) {
+        return u"locals"_s;
+    }
+    if (abbreviates(u"threads"_s, 2)) {
+        return u"threads"_s;
+    }
+    if (abbreviates(u"display"_s, 2)) {
+        return u"displays"_s;
+    }
+    if (rest.startsWith(u'b') || abbreviates(u"watchpoints"_s, 3)) {
+        return u"breakpoints"_s;
+    }
+    return u"console info "_s + rest;
 }
 
 /// Messages name these commands by their labels in the window.

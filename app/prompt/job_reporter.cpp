@@ -21,10 +21,16 @@ bool isAtRest(const RankView& view) {
 
 /// The prompt shows the rank with the most interesting stop.
 int interest(const RankView& view) {
-    return view.phase != RankPhase::Stopped                                     ? 0
-           : stoppedByFailure(view)                                             ? 3
-           : view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ? 2
-                                                                                : 1;
+    if (view.phase != RankPhase::Stopped) {
+        return 0;
+    }
+    if (stoppedByFailure(view)) {
+        return 3;
+    }
+    if (view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint) {
+        return 2;
+    }
+    return 1;
 }
 
 } // namespace
@@ -39,9 +45,12 @@ JobReporter::JobReporter(Access session) : m_session(session), m_output(session)
     findings.setWatching(true);
     connect(session.events(), &SessionEvents::findingsChanged, this,
             [this, &findings, last = QString()]() mutable {
-                const QString now = m_session.memory().offer() != nullptr ? kMemoryOffer.toString()
-                                    : findings.deadlock() != nullptr      ? findings.deadlock()->text
-                                                                          : QString();
+                QString now;
+                if (m_session.memory().offer() != nullptr) {
+                    now = kMemoryOffer.toString();
+                } else if (findings.deadlock() != nullptr) {
+                    now = findings.deadlock()->text;
+                }
                 if (std::exchange(last, now) != now && !now.isEmpty()) {
                     emit text(now);
                 }

@@ -10,6 +10,37 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+
+BreakpointKind breakpointKindOfVerb(const QString& verb) {
+    if (verb == u"log") {
+        return BreakpointKind::Log;
+    }
+    if (verb == u"watch") {
+        return BreakpointKind::Watch;
+    }
+    if (verb == u"catch") {
+        return BreakpointKind::Mpi;
+    }
+    return BreakpointKind::Line;
+}
+
+int& numberOfOption(BreakpointSpec& spec, const QString& key) {
+    if (key == u"ignore") {
+        return spec.ignore;
+    }
+    return key == u"peer" ? spec.peer : spec.tag;
+}
+
+QString lineBreakpointVerb(const BreakpointSpec& spec) {
+    if (spec.temporary) {
+        return u"tbreak"_s;
+    }
+    return spec.location.startsWith(u"raise ") ? u"catch"_s : u"break"_s;
+}
+
+} // namespace
+
 bool isBreakpointVerb(const QString& word) {
     return word == u"break" || word == u"tbreak" || word == u"log" || word == u"watch" || word == u"catch";
 }
@@ -33,10 +64,7 @@ Result<BreakpointSpec> parseBreakpoint(const QString& verb, QString text, const 
     const auto wrong = [](const QString& why) { return Error{ErrorCode::Unavailable, why}; };
     BreakpointSpec spec;
     spec.temporary = verb == u"tbreak";
-    spec.kind = verb == u"log"     ? BreakpointKind::Log
-                : verb == u"watch" ? BreakpointKind::Watch
-                : verb == u"catch" ? BreakpointKind::Mpi
-                                   : BreakpointKind::Line;
+    spec.kind = breakpointKindOfVerb(verb);
     if (spec.kind == BreakpointKind::Log) {
         static const QRegularExpression quoted(u"\\s\"([^\"]+)\""_s);
         const auto message = quoted.match(text);
@@ -62,7 +90,7 @@ Result<BreakpointSpec> parseBreakpoint(const QString& verb, QString text, const 
             spec.ranks = *ranks;
         } else {
             bool ok = false;
-            int& number = key == u"ignore" ? spec.ignore : key == u"peer" ? spec.peer : spec.tag;
+            int& number = numberOfOption(spec, key);
             number = value.toInt(&ok);
             if (!ok || number < 0) {
                 return wrong(u"`%1` needs a number of 0 or more, not `%2`"_s.arg(key, value));
@@ -101,10 +129,7 @@ QString breakpointCommand(const BreakpointSpec& spec) {
     QStringList words;
     switch (spec.kind) {
     case BreakpointKind::Line:
-        words = {spec.temporary                        ? u"tbreak"_s
-                 : spec.location.startsWith(u"raise ") ? u"catch"_s
-                                                       : u"break"_s,
-                 spec.location};
+        words = {lineBreakpointVerb(spec), spec.location};
         break;
     case BreakpointKind::Log:
         words = {u"log"_s, spec.location, u'"' + spec.message + u'"'};

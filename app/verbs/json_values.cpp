@@ -151,7 +151,10 @@ QJsonValue callJson(Uses<RecordingApi> session, MaybeCall call) {
 QString sideName(const Timeline& timeline, RankId rank, const Place& place) {
     const bool recorded = rank.value() < timeline.rankCount() && place.event <= timeline.lastEvent(rank);
     const bool begin = recorded && place.event.value() > 0 && timeline.isBegin(rank, place.event);
-    return !begin ? u"after"_s : place.inside ? u"inside"_s : u"before"_s;
+    if (!begin) {
+        return u"after"_s;
+    }
+    return place.inside ? u"inside"_s : u"before"_s;
 }
 
 QJsonObject placeJson(const Timeline& timeline, RankId rank, const Place& place) {

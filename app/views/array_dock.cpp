@@ -197,9 +197,14 @@ void ArrayDock::reload() {
         readMessage(m_expression.section(u' ', 1));
         return;
     }
-    const auto ranks = m_ranks.isEmpty() && !showsWhole()       ? QVector<RankId>{look().rank()}
-                       : m_ranks.isEmpty() || m_ranks == u"all" ? everyRank(m_session.ranks())
-                                                                : parseRanks(m_ranks, m_session.groups());
+    std::optional<QVector<RankId>> ranks;
+    if (m_ranks.isEmpty() && !showsWhole()) {
+        ranks = QVector<RankId>{look().rank()};
+    } else if (m_ranks.isEmpty() || m_ranks == u"all") {
+        ranks = everyRank(m_session.ranks());
+    } else {
+        ranks = parseRanks(m_ranks, m_session.groups());
+    }
     if (m_expression.isEmpty() || !ranks) {
         showArrays({}, {ranks ? tr("Type an array or a slice: grid, p[0:n], p[0:rows][0:columns], u(1,:,:)")
                               : tr("Ranks are all, a list like 0-3,7, or a group.")});

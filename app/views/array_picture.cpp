@@ -60,11 +60,16 @@ void ArrayPicture::colour() {
             if (!finite) {
                 m_nonFinite << QPoint(x, y);
             }
-            const QColor colour = cell.block == nullptr ? QColor(Qt::transparent)
-                                  : !finite             ? QColor(Qt::red)
-                                  : m_style.logarithmic && cell.value == 0
-                                      ? QColor(Qt::black)
-                                      : heatColour(axis.fraction(scaled(cell.value)));
+            QColor colour;
+            if (cell.block == nullptr) {
+                colour = QColor(Qt::transparent);
+            } else if (!finite) {
+                colour = QColor(Qt::red);
+            } else if (m_style.logarithmic && cell.value == 0) {
+                colour = QColor(Qt::black);
+            } else {
+                colour = heatColour(axis.fraction(scaled(cell.value)));
+            }
             m_image.setPixel(x, m_image.height() - 1 - y, colour.rgba());
         }
     }

@@ -44,10 +44,15 @@ QImage ArrayPlot::heatMap(const ArrayOverview& grid) const {
     for (int index = 0; index < std::ssize(grid.cells); ++index) {
         const ValueRange& cell = grid.cells[std::size_t(index)];
         const double largest = std::abs(cell.low) > std::abs(cell.high) ? cell.low : cell.high;
-        image.setPixelColor(index % image.width(), index / image.width(),
-                            cell.nonFinite ? QColor(Qt::red)
-                            : cell.empty() ? QColor(Qt::transparent)
-                                           : heatColour(m_axis.fraction(largest)));
+        QColor colour;
+        if (cell.nonFinite) {
+            colour = QColor(Qt::red);
+        } else if (cell.empty()) {
+            colour = QColor(Qt::transparent);
+        } else {
+            colour = heatColour(m_axis.fraction(largest));
+        }
+        image.setPixelColor(index % image.width(), index / image.width(), colour);
     }
     return image;
 }

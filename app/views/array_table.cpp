@@ -90,10 +90,13 @@ QVariant ArrayTable::headerData(int section, Qt::Orientation orientation, int ro
     const qsizetype which = arrayOf(section);
     const QString rank = tr("rank %1").arg(rankText(m_arrays[which]->rank()));
     const QString label = m_arrays[which]->layout().columnLabel(section - m_ends.value(which - 1));
-    return label.isEmpty() ? rank
-           : m_arrays.size() == 1
-               ? label
-               : (m_arrays[which]->layout().fortran ? u"%1 (%2)"_s : u"%1 [%2]"_s).arg(rank, label);
+    if (label.isEmpty()) {
+        return rank;
+    }
+    if (m_arrays.size() == 1) {
+        return label;
+    }
+    return (m_arrays[which]->layout().fortran ? u"%1 (%2)"_s : u"%1 [%2]"_s).arg(rank, label);
 }
 
 } // namespace stopline::app

@@ -212,9 +212,13 @@ void ComparisonDock::showSelected() {
     const compare::Difference* difference = selected();
     m_details->setText(difference != nullptr ? difference->details().join(u'\n') : QString());
     const bool isPaused = m_session.comparison().pausedRank().has_value();
-    m_go->setText(isPaused                           ? tr("Compare the paused rank")
-                  : m_list->currentIndex().row() > 0 ? tr("Go to this difference")
-                                                     : tr("Go to the first difference"));
+    if (isPaused) {
+        m_go->setText(tr("Compare the paused rank"));
+    } else if (m_list->currentIndex().row() > 0) {
+        m_go->setText(tr("Go to this difference"));
+    } else {
+        m_go->setText(tr("Go to the first difference"));
+    }
     m_go->setEnabled(difference != nullptr || isPaused);
     m_ignore->setEnabled(difference != nullptr);
 }

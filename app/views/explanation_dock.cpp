@@ -170,9 +170,12 @@ void ExplanationDock::reload() {
     const ExplainApi& explainer = m_session.explainer();
     const explain::Explanation* result = explainer.explanation();
     m_showsAllFacts = m_showsAllFacts && !explainer.explaining();
-    QString html = result != nullptr              ? briefText(*result, m_showsAllFacts) + u"<hr>"_s
-                   : explainer.facts() != nullptr ? richText(*explainer.facts(), explain::Part::Facts)
-                                                  : QString();
+    QString html;
+    if (result != nullptr) {
+        html = briefText(*result, m_showsAllFacts) + u"<hr>"_s;
+    } else if (explainer.facts() != nullptr) {
+        html = richText(*explainer.facts(), explain::Part::Facts);
+    }
     if (result != nullptr && result->kind == explain::Symptom::Unfinished && m_session.ranks().retired()) {
         html.prepend(tr("<p><i>The program has exited since this was found.</i></p>"));
     }

@@ -110,10 +110,13 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     connect(m_graph, &WaitGraphView::sideChosen, this, [this](int side) { showPlace(side, -1); });
     const auto showRow = [this](const QModelIndex& index) {
         const bool isFrame = index.parent().parent().isValid();
-        showPlace(isFrame                    ? index.parent().row()
-                  : index.parent().isValid() ? index.row()
-                                             : 0,
-                  isFrame ? index.row() : -1);
+        int side = 0;
+        if (isFrame) {
+            side = index.parent().row();
+        } else if (index.parent().isValid()) {
+            side = index.row();
+        }
+        showPlace(side, isFrame ? index.row() : -1);
     };
     connect(m_view, &QTreeView::clicked, this, showRow);
     connect(m_view->selectionModel(), &QItemSelectionModel::currentRowChanged, this,

@@ -15,9 +15,14 @@ QImage growthPicture(const explain::GrowthPlot& plot, const QWidget& owner) {
     const int width = std::clamp(owner.width() - kMargins, 280, 640);
     const auto colour = [&owner](Drawing::Ink ink) {
         const bool dark = isDark(owner.palette());
-        return ink == Drawing::Ink::Size    ? accent(Accent::Blue, dark)
-               : ink == Drawing::Ink::Start ? accent(Accent::Orange, dark)
-                                            : owner.palette().color(QPalette::PlaceholderText);
+        switch (ink) {
+        case Drawing::Ink::Size:
+            return accent(Accent::Blue, dark);
+        case Drawing::Ink::Start:
+            return accent(Accent::Orange, dark);
+        default:
+            return owner.palette().color(QPalette::PlaceholderText);
+        }
     };
     QImage image(QSize(width, Drawing::kHeight) * owner.devicePixelRatio(),
                  QImage::Format_ARGB32_Premultiplied);

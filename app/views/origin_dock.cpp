@@ -184,10 +184,13 @@ void OriginDock::reload() {
     const qsizetype selected = selectedLink();
     const bool atEnd = selected + 1 == chain.links.size();
     const QVector<OriginChoice> operands = atEnd ? chain.choices : origin.operandsOf(selected);
-    m_operands->headerItem()->setText(0, atEnd ? tr("Follow next")
-                                         : operands.isEmpty()
-                                             ? tr("Link %1 only passes the value on").arg(selected + 1)
-                                             : tr("Operands of link %1").arg(selected + 1));
+    if (atEnd) {
+        m_operands->headerItem()->setText(0, tr("Follow next"));
+    } else if (operands.isEmpty()) {
+        m_operands->headerItem()->setText(0, tr("Link %1 only passes the value on").arg(selected + 1));
+    } else {
+        m_operands->headerItem()->setText(0, tr("Operands of link %1").arg(selected + 1));
+    }
     for (const OriginChoice& choice : operands) {
         auto* item = new QTreeWidgetItem(
             m_operands, {choice.scalar.expression, shown(choice.scalar.text()), choice.comment()});

@@ -49,10 +49,13 @@ void RankPlot::paintEvent(QPaintEvent* /*event*/) {
     const double radius = std::clamp(slot / 3, 2.0, 4.0);
     for (const AnswerGroup& group : std::as_const(m_groups)) {
         const bool finite = std::isfinite(*group.number);
-        const QColor colour = accent(!finite         ? Accent::Red
-                                     : group.outlier ? Accent::Orange
-                                                     : Accent::Blue,
-                                     isDark(palette()));
+        Accent tone = Accent::Blue;
+        if (!finite) {
+            tone = Accent::Red;
+        } else if (group.outlier) {
+            tone = Accent::Orange;
+        }
+        const QColor colour = accent(tone, isDark(palette()));
         painter.setPen(colour);
         painter.setBrush(colour);
         for (const RankId rank : group.ranks) {

@@ -110,11 +110,14 @@ void SectionView::reload() {
     }
     m_start->setText(sections.comparing() ? tr("Cancel") : tr("Compare"));
     const compare::SectionReport* report = sections.report();
-    const QStringList lines = report != nullptr      ? report->lines()
-                              : sections.comparing() ? QStringList{m_session.control().operation()}
-                              : sections.error().isEmpty()
-                                  ? QStringList()
-                                  : QStringList{tr("Not compared: %1.").arg(sections.error())};
+    QStringList lines;
+    if (report != nullptr) {
+        lines = report->lines();
+    } else if (sections.comparing()) {
+        lines << m_session.control().operation();
+    } else if (!sections.error().isEmpty()) {
+        lines << tr("Not compared: %1.").arg(sections.error());
+    }
     if (std::exchange(m_listed, lines) != lines) {
         m_list->clear();
         m_details->setText((report != nullptr ? report->summary() + report->noteLines() : lines).join(u'\n'));

@@ -38,7 +38,13 @@ QList<GuideMatch> GuideIndex::find(const QString& query) const {
         GuideMatch match = section.start;
         match.position +=
             int(ofPhrase >= 0 ? ofPhrase : section.text.indexOf(words.first(), 0, Qt::CaseInsensitive));
-        byQuality[hasAllWords(match.heading) ? 0 : ofPhrase >= 0 ? 1 : 2] << match;
+        if (hasAllWords(match.heading)) {
+            byQuality[0] << match;
+        } else if (ofPhrase >= 0) {
+            byQuality[1] << match;
+        } else {
+            byQuality[2] << match;
+        }
     }
     return byQuality[0] + byQuality[1] + byQuality[2];
 }

@@ -88,9 +88,13 @@ void GuideSearch::search() {
                                ? match.heading
                                : tr("%1 › %2").arg(match.pageTitle, match.heading));
     }
-    m_count->setText(m_matches.isEmpty()     ? tr("No section has all these words.")
-                     : m_matches.size() == 1 ? tr("1 section")
-                                             : tr("%1 sections").arg(m_matches.size()));
+    if (m_matches.isEmpty()) {
+        m_count->setText(tr("No section has all these words."));
+    } else if (m_matches.size() == 1) {
+        m_count->setText(tr("1 section"));
+    } else {
+        m_count->setText(tr("%1 sections").arg(m_matches.size()));
+    }
     m_contents->setVisible(!active);
     m_count->setVisible(active);
     m_results->setVisible(active);

@@ -64,10 +64,13 @@ Task<> resizeVerb(Context& c) {
 Task<> axisVerb(Context& c) {
     const Actions* actions = windowScriptOf(c).window().actions();
     const QString& name = c.line.words.first();
-    (name == u"time"     ? actions->axisTime
-     : name == u"events" ? actions->axisEvents
-                         : actions->axisLogical)
-        ->trigger();
+    if (name == u"time") {
+        actions->axisTime->trigger();
+    } else if (name == u"events") {
+        actions->axisEvents->trigger();
+    } else {
+        actions->axisLogical->trigger();
+    }
     co_return Unit{};
 }
 

@@ -14,11 +14,13 @@ using namespace Qt::StringLiterals;
 namespace {
 
 QString intervalText(const Verdict& verdict) {
-    return verdict.lastSegment == UINT64_MAX && verdict.state != Verdict::State::Impossible
-               ? QObject::tr("between event %1 and the exit").arg(verdict.firstEvent)
-           : verdict.lastEvent <= verdict.firstEvent
-               ? QObject::tr("after event %1").arg(verdict.firstEvent)
-               : QObject::tr("between events %1 and %2").arg(verdict.firstEvent).arg(verdict.lastEvent);
+    if (verdict.lastSegment == UINT64_MAX && verdict.state != Verdict::State::Impossible) {
+        return QObject::tr("between event %1 and the exit").arg(verdict.firstEvent);
+    }
+    if (verdict.lastEvent <= verdict.firstEvent) {
+        return QObject::tr("after event %1").arg(verdict.firstEvent);
+    }
+    return QObject::tr("between events %1 and %2").arg(verdict.firstEvent).arg(verdict.lastEvent);
 }
 
 bool differsByRounding(const verify::Variable& variable) {

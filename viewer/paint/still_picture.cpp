@@ -21,9 +21,13 @@ void StillPicture::build(Scene scene, std::vector<ChainLink> chain) {
     m_content.axis = scene.axis;
     m_content.rows = scene.rows;
     m_content.ticks = rulerTicks(scene.view, scene.axis, QFontMetrics(m_font));
-    m_content.cornerText = m_model.empty()             ? QStringLiteral("No MPI call is recorded yet.")
-                           : m_geometry.messagesHidden ? QStringLiteral("Zoom in to see messages.")
-                                                       : QString();
+    if (m_model.empty()) {
+        m_content.cornerText = QStringLiteral("No MPI call is recorded yet.");
+    } else if (m_geometry.messagesHidden) {
+        m_content.cornerText = QStringLiteral("Zoom in to see messages.");
+    } else {
+        m_content.cornerText = QString();
+    }
     for (const RulerTick& tick : m_content.ticks) {
         m_geometry.grid.push_back(tick.pixel);
     }

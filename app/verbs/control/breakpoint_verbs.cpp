@@ -52,9 +52,10 @@ QString breakpointListText(const UserBreakpoint& b) {
     if (!b.enabled) {
         text += u" disabled"_s;
     }
-    return text + (!b.refused.isEmpty() ? QString(u" refused: "_s + b.refused)
-                   : b.pending          ? u" pending"_s
-                                        : u" hits %1"_s.arg(b.hits));
+    if (!b.refused.isEmpty()) {
+        return text + u" refused: "_s + b.refused;
+    }
+    return text + (b.pending ? u" pending"_s : u" hits %1"_s.arg(b.hits));
 }
 
 Task<> breakVerb(Context& c) {

@@ -98,10 +98,13 @@ Task<> comparedVerb(Context& c) {
             list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"difference"_s, text}};
         } else if (number < now.compared.size()) {
             const bool live = now.live.contains(rank);
-            c.print(rank, (!now.equal ? u"equal through event %1, as far as compared before the departure"_s
-                           : live     ? u"identical through event %1, live behind it"_s
-                                      : u"identical through event %1"_s)
-                              .arg(now.compared[number].value()));
+            QString outcome = u"identical through event %1"_s;
+            if (!now.equal) {
+                outcome = u"equal through event %1, as far as compared before the departure"_s;
+            } else if (live) {
+                outcome = u"identical through event %1, live behind it"_s;
+            }
+            c.print(rank, outcome.arg(now.compared[number].value()));
             list << QJsonObject{{u"rank"_s, toJson(rank)},
                                 {u"equalThrough"_s, toJson(now.compared[number])},
                                 {u"live"_s, live}};

@@ -19,7 +19,10 @@ namespace {
 
 Verb stepKind(const Context& c) {
     const QString how = c.line.words.value(0);
-    return how == u"into" ? Verb::StepInto : how == u"out" ? Verb::StepOut : Verb::StepOver;
+    if (how == u"into") {
+        return Verb::StepInto;
+    }
+    return how == u"out" ? Verb::StepOut : Verb::StepOver;
 }
 
 QString whyNotStep(const Context& c) {
@@ -75,9 +78,13 @@ Task<> stepVerb(Context& c) {
         c.session.inspector().selectFrame(c.session.ranks().shownRank(), std::nullopt);
     }
     const auto step = [&c, kind] {
-        kind == Verb::StepInto  ? c.session.control().stepInto()
-        : kind == Verb::StepOut ? c.session.control().stepOut()
-                                : c.session.control().stepOver();
+        if (kind == Verb::StepInto) {
+            c.session.control().stepInto();
+        } else if (kind == Verb::StepOut) {
+            c.session.control().stepOut();
+        } else {
+            c.session.control().stepOver();
+        }
     };
     co_await repeatStep(c, count, step);
     if (kind == Verb::StepOut) {

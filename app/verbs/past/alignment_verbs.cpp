@@ -16,9 +16,13 @@ using namespace replay;
 
 QString whyNoMove(const Context& c) {
     const QString operation = c.session.control().operation();
-    return c.session.ranks().isExternal() ? c.session.control().whyNot(Verb::Go)
-           : !operation.isEmpty()         ? u"an operation is under way (%1)"_s.arg(operation)
-                                          : whyNoHistory(c);
+    if (c.session.ranks().isExternal()) {
+        return c.session.control().whyNot(Verb::Go);
+    }
+    if (!operation.isEmpty()) {
+        return u"an operation is under way (%1)"_s.arg(operation);
+    }
+    return whyNoHistory(c);
 }
 
 namespace {
@@ -66,7 +70,12 @@ Task<> alignVerb(Context& c) {
 Task<> gotoIterationVerb(Context& c) {
     const QStringList& words = c.line.words;
     const std::uint32_t number = words.first().toUInt();
-    const std::size_t loop = words.size() == 1 ? 1 : words.value(1) == u"loop" ? words.value(2).toUInt() : 0;
+    std::size_t loop = 0;
+    if (words.size() == 1) {
+        loop = 1;
+    } else if (words.value(1) == u"loop") {
+        loop = words.value(2).toUInt();
+    }
     if (number == 0 || loop == 0) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }

@@ -7,6 +7,17 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+
+QJsonValue goodValueJson(const OriginChoice& choice) {
+    if (!choice.good) {
+        return QJsonValue();
+    }
+    return choice.good->value.isEmpty() ? choice.scalar.text() : choice.good->value;
+}
+
+} // namespace
+
 void printOriginChain(Context& c, qsizetype first) {
     const OriginChain& chain = c.session.origin().chain();
     for (const QString& line : chain.lines(first)) {
@@ -28,9 +39,7 @@ void printOriginChain(Context& c, qsizetype first) {
                                 {u"value"_s, choice.scalar.text()},
                                 {u"index"_s, choice.isIndex},
                                 {u"remark"_s, choice.remark},
-                                {u"good"_s, !choice.good                   ? QJsonValue()
-                                            : choice.good->value.isEmpty() ? choice.scalar.text()
-                                                                           : choice.good->value},
+                                {u"good"_s, goodValueJson(choice)},
                                 {u"suggested"_s, i == chain.likelyChoice()}};
     }
     c.reply.set(u"summary", chain.summary);

@@ -106,9 +106,12 @@ Task<> firstNanVerb(Context& c) {
     if (number < 1 && !word.isEmpty() && word != u"next" && word != u"all") {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
-    const NanList::Request request = word == u"next"  ? NanList::Request::Next
-                                     : word == u"all" ? NanList::Request::All
-                                                      : NanList::Request::First;
+    NanList::Request request = NanList::Request::First;
+    if (word == u"next") {
+        request = NanList::Request::Next;
+    } else if (word == u"all") {
+        request = NanList::Request::All;
+    }
     const Status begun = number > 0 ? origin.visitNan(number - 1) : origin.findNan(request);
     co_await awaitSearch(c, begun);
     printNans(c);

@@ -106,7 +106,12 @@ Task<> gotoTimeStepVerb(Context& c) {
     }
     const StepLoop loop = *steps->chosen(rank);
     const std::uint32_t now = steps->stepOf(c.session.ranks().rank(rank), before);
-    const std::uint32_t number = word == u"back" ? now - 1 : word == u"next" ? now + 1 : word.toUInt();
+    std::uint32_t number = word.toUInt();
+    if (word == u"back") {
+        number = now - 1;
+    } else if (word == u"next") {
+        number = now + 1;
+    }
     if (number == 0 || number > loop.steps->count()) {
         co_return failure(u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank))
                               .arg(loop.steps->count()));

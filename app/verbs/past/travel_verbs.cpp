@@ -15,13 +15,18 @@ QString whyNotGo(const Context& c) {
     const QString how = c.line.words.value(0);
     if (how == u"nearest") {
         const QString operation = c.session.control().operation();
-        return !operation.isEmpty()            ? c.session.control().whyNot(Verb::Go)
-               : c.session.stoplines().point() ? QString()
-                                               : u"there is no point: `point RANK EVENT before` picks one"_s;
+        if (!operation.isEmpty()) {
+            return c.session.control().whyNot(Verb::Go);
+        }
+        if (c.session.stoplines().point()) {
+            return {};
+        }
+        return u"there is no point: `point RANK EVENT before` picks one"_s;
     }
-    return how == u"alone"   ? travel.whyNotAlone()
-           : how == u"exact" ? travel.whyNotExact()
-                             : c.session.control().whyNot(Verb::Go);
+    if (how == u"alone") {
+        return travel.whyNotAlone();
+    }
+    return how == u"exact" ? travel.whyNotExact() : c.session.control().whyNot(Verb::Go);
 }
 
 Task<> goVerb(Context& c) {
@@ -36,7 +41,13 @@ Task<> goVerb(Context& c) {
     co_await performMove(c, [&c] {
         TravelApi& travel = c.session.travel();
         const QString how = c.line.words.value(0);
-        how == u"alone" ? travel.goAlone() : how == u"exact" ? travel.goExact() : travel.go();
+        if (how == u"alone") {
+            travel.goAlone();
+        } else if (how == u"exact") {
+            travel.goExact();
+        } else {
+            travel.go();
+        }
     });
     co_return Unit{};
 }

@@ -95,9 +95,11 @@ void reportOptimised(Context& c, RankId rank, const OptimisedVariables& found, c
     QJsonArray list;
     // Some values that gdb has lost are found in the caller's frame.
     const bool isLost = object[u"value"].toString().contains(u"<optimized out>");
-    for (const LastValue& last : !isLost          ? QVector<LastValue>()
-                                 : name.isEmpty() ? found.last
-                                                  : found.lastOf(name, hiddenBy)) {
+    QVector<LastValue> lastValues;
+    if (isLost) {
+        lastValues = name.isEmpty() ? found.last : found.lastOf(name, hiddenBy);
+    }
+    for (const LastValue& last : std::as_const(lastValues)) {
         const bool isWhole = name.isEmpty()
                                  ? object[u"value"] == u"<optimized out>"_s && found.last.size() == 1
                                  : last.name == name;

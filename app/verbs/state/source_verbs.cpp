@@ -89,10 +89,13 @@ Task<> listVerb(Context& c) {
         const int end = range.captured(2).toInt();
         named = std::min(location.line, std::numeric_limits<int>::max() / 4);
         wanted.file = location.file;
-        wanted.first = !range.hasMatch()            ? named - kListedAround
-                       : start.isEmpty() && end > 0 ? end - kPage + 1
-                                                    : named;
-        wanted.last = !range.hasMatch() ? named + kListedAround : end > 0 ? end : named + kPage - 1;
+        if (range.hasMatch()) {
+            wanted.first = start.isEmpty() && end > 0 ? end - kPage + 1 : named;
+            wanted.last = end > 0 ? end : named + kPage - 1;
+        } else {
+            wanted.first = named - kListedAround;
+            wanted.last = named + kListedAround;
+        }
         if (wanted.last < wanted.first) {
             co_return failure(u"the range ends before it begins"_s);
         }

@@ -56,15 +56,24 @@ QJsonObject printBlockCall(Context& c, RankId rank, const QString& heading, quin
     return {{u"event"_s, qint64(event)}, {u"frames"_s, frames}};
 }
 
+QString memoryKindName(seek::BlockFacts::Kind kind) {
+    switch (kind) {
+    case seek::BlockFacts::Kind::Frame:
+        return u"stack"_s;
+    case seek::BlockFacts::Kind::Static:
+        return u"static"_s;
+    default:
+        return u"heap"_s;
+    }
+}
+
 QJsonObject printPointerTarget(Context& c, const PointerTarget& target) {
     using Kind = seek::BlockFacts::Kind;
     const seek::BlockFacts& facts = target.facts;
     c.print(target.rank, target.summary());
     QJsonObject json{{u"rank"_s, toJson(target.rank)},
                      {u"address"_s, u"0x%1"_s.arg(target.address, 0, 16)},
-                     {u"memory"_s, facts.kind == Kind::Frame    ? u"stack"_s
-                                   : facts.kind == Kind::Static ? u"static"_s
-                                                                : u"heap"_s}};
+                     {u"memory"_s, memoryKindName(facts.kind)}};
     if (facts.kind == Kind::Heap || facts.kind == Kind::OldHeap) {
         json[u"bytes"] = qint64(facts.bytes);
         json[u"offset"] = qint64(facts.offset);

@@ -41,9 +41,12 @@ Result<QHash<QString, QString>> readClauses(const Context& c, const QStringList&
 
 Result<std::uint64_t> communicatorId(Uses<RankApi, RecordingApi> session, const QString& name) {
     bool ok = true;
-    const CommIndex index = name == u"world"  ? kCommWorld
-                            : name == u"self" ? kCommSelf
-                                              : CommIndex{name.toUInt(&ok)};
+    CommIndex index = kCommWorld;
+    if (name == u"self") {
+        index = kCommSelf;
+    } else if (name != u"world") {
+        index = CommIndex{name.toUInt(&ok)};
+    }
     const trace::CommInfo& info = session.recording().timeline().comm(session.ranks().shownRank(), index);
     if (!ok || info.members.empty()) {
         return failure(

@@ -49,6 +49,13 @@ bool namesCommunicator(const QString& expression) {
     return expression.trimmed().contains(name);
 }
 
+CommIndex communicatorOfSymbol(const QString& symbol) {
+    if (symbol == u"ompi_mpi_comm_world") {
+        return kCommWorld;
+    }
+    return symbol == u"ompi_mpi_comm_self" ? kCommSelf : kNoComm;
+}
+
 Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expression, QString value) {
     static const QRegularExpression python(u"^<(Comm|(Intra|Inter|Topo|Cart|Graph|Distgraph)comm)>$"_s);
     static const QRegularExpression modern(u"^\\( mpi_val = (-?\\d+) \\)$"_s);
@@ -78,9 +85,7 @@ Task<std::optional<CommHandle>> handleIn(Context& c, RankId rank, QString expres
         }
     } else if (number.hasCaptured(1)) {
         const QString symbol = number.captured(3);
-        handle = {number.captured(1).toULongLong(nullptr, 16), symbol == u"ompi_mpi_comm_world"  ? kCommWorld
-                                                               : symbol == u"ompi_mpi_comm_self" ? kCommSelf
-                                                                                                 : kNoComm};
+        handle = {number.captured(1).toULongLong(nullptr, 16), communicatorOfSymbol(symbol)};
     } else if (number.hasCaptured(2)) {
         constexpr std::uint32_t kFirstOfMpich = 1U << 30U;
         const auto bits = std::uint32_t(number.captured(2).toInt());
@@ -110,7 +115,10 @@ Task<CommIndex> predefinedCommunicator(Context& c, RankId rank, CommHandle handl
     const QString library = ofOpenMpi ? u"libstopline-mpi-openmpi"_s : u"libstopline-mpi-mpich"_s;
     const QString command = u"info sharedlibrary "_s + library;
     const QString loaded = co_await gdbOutput(c, rank, command);
-    co_return !loaded.contains(library) ? kNoComm : handle.number % 2 == 0 ? kCommWorld : kCommSelf;
+    if (!loaded.contains(library)) {
+        co_return kNoComm;
+    }
+    co_return handle.number % 2 == 0 ? kCommWorld : kCommSelf;
 }
 
 } // namespace

@@ -77,7 +77,13 @@ Senders collectiveSenders(const Timeline& timeline, CallRef post, const seek::Re
     int count = 1;
     if (reduces(element.movement)) {
         sent.sender = 0;
-        count = name.contains(u"exscan") ? self : name.contains(u"scan") ? self + 1 : int(peers.size());
+        if (name.contains(u"exscan")) {
+            count = self;
+        } else if (name.contains(u"scan")) {
+            count = self + 1;
+        } else {
+            count = int(peers.size());
+        }
     } else if (element.movement == Movement::Broadcast || element.movement == Movement::Scatter) {
         sent.sender = argumentsOf(timeline, post).root;
     } else if (element.peer < 0) {

@@ -59,10 +59,9 @@ bool isFiniteText(const QString& value) {
 } // namespace
 
 Scalar Scalar::fromJson(const QJsonValue& json) {
-    return {json[u"text"].toString(),
-            json[u"kind"].toString(),
-            {quint64(json[u"address"].toInteger()),
-             QByteArray::fromHex(json[u"bytes"].toString().toLatin1()).toStdString()},
+    return {json[u"text"].toString(), json[u"kind"].toString(),
+            seek::Cell{quint64(json[u"address"].toInteger()),
+                       QByteArray::fromHex(json[u"bytes"].toString().toLatin1()).toStdString()},
             !json[u"inArray"].toBool(true)};
 }
 
@@ -75,9 +74,9 @@ QString Scalar::format(const std::string& bytes) const {
     }
     const bool complex = kind == u"complex";
     const std::size_t size = bytes.size() / (complex ? 2 : 1);
-    const ValueType type = !complex && kind != u"real" ? trace::integerType(qint64(size), kind == u"signed")
-                           : size == 4                 ? ValueType::Float
-                                                       : ValueType::Double;
+    const ValueType realType = size == 4 ? ValueType::Float : ValueType::Double;
+    const ValueType type =
+        !complex && kind != u"real" ? trace::integerType(qint64(size), kind == u"signed") : realType;
     if (bytes.empty()) {
         return u"?"_s;
     }
@@ -86,9 +85,10 @@ QString Scalar::format(const std::string& bytes) const {
                QString::fromLatin1(QByteArray::fromStdString({bytes.rbegin(), bytes.rend()}).toHex());
     }
     const QString first = basicValueText(type, bytes.data());
-    return complex              ? u"(%1, %2)"_s.arg(first, basicValueText(type, bytes.data() + size))
-           : kind == u"pointer" ? u"0x%1"_s.arg(first.toULongLong(), 0, 16)
-                                : first;
+    if (complex) {
+        return u"(%1, %2)"_s.arg(first, basicValueText(type, bytes.data() + size));
+    }
+    return kind == u"pointer" ? u"0x%1"_s.arg(first.toULongLong(), 0, 16) : first;
 }
 
 bool Scalar::isFinite() const {
@@ -101,16 +101,18 @@ QString OriginChoice::comment() const {
 }
 
 QString OriginLink::placeText() const {
-    return location.known()              ? lineText(location)
-           : location.function.isEmpty() ? u"-"_s
-                                         : functionLabel(location.function);
+    if (location.known()) {
+        return lineText(location);
+    }
+    return location.function.isEmpty() ? u"-"_s : functionLabel(location.function);
 }
 
 OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& scalar) {
     const seek::Spot& spot = link.spot;
     return {rank,
             EventIndex(spot.event),
-            {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
+            SourceLocation{
+                QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
             scalar.format(link.value),
             linkText(rank, link),
             {},

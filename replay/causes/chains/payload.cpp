@@ -39,7 +39,13 @@ std::vector<ValueField> basicFieldsOf(const trace::TypeSignature::Run& run) {
     const int bytes = (run.bytes - (basic.shape == Shape::WithIndex ? int(sizeof(int)) : 0)) / count;
     ValueType type = trace::integerType(bytes, basic.values != ValueClass::Unsigned);
     if (basic.values == ValueClass::Real || basic.values == ValueClass::Complex) {
-        type = basic.longDouble ? ValueType::LongDouble : bytes == 4 ? ValueType::Float : ValueType::Double;
+        if (basic.longDouble) {
+            type = ValueType::LongDouble;
+        } else if (bytes == 4) {
+            type = ValueType::Float;
+        } else {
+            type = ValueType::Double;
+        }
     } else if (basic.values == ValueClass::Character && bytes == 1) {
         type = ValueType::Char;
     } else if (basic.values == ValueClass::Raw) {
@@ -94,9 +100,13 @@ QString basicTypeName(ValueType type) {
 }
 
 std::optional<ValueType> basicTypeNamed(const QString& name) {
-    const qsizetype index = basicTypeNames().indexOf(name == u"int"    ? u"int32"_s
-                                                     : name == u"long" ? u"int64"_s
-                                                                       : name);
+    QString sizedName = name;
+    if (name == u"int") {
+        sizedName = u"int32"_s;
+    } else if (name == u"long") {
+        sizedName = u"int64"_s;
+    }
+    const qsizetype index = basicTypeNames().indexOf(sizedName);
     return index < 0 ? std::nullopt : std::optional(ValueType(index));
 }
 

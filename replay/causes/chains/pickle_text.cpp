@@ -53,7 +53,9 @@ class PicklePrinter {
         QString all;
         for (std::size_t i = 0; i < items.size(); ++i) {
             const bool isValue = pairs && i % 2 == 1;
-            all += i == 0 ? QString() : isValue ? u": "_s : u", "_s;
+            if (i > 0) {
+                all += isValue ? u": "_s : u", "_s;
+            }
             if (m_left <= 0 && !isValue) {
                 return all + u'…';
             }
@@ -141,9 +143,12 @@ class PicklePrinter {
         const qsizetype left = std::exchange(m_left, qsizetype(8));
         const QString shape = text(inState ? item(state, 1) : item(arguments, 2), depth + 1);
         m_left = left - values.count(u',');
-        const QString layout = order == "C" || order == "False"  ? QString()
-                               : order == "F" || order == "True" ? u", order='F'"_s
-                                                                 : u", in the order of its memory"_s;
+        QString layout;
+        if (order == "F" || order == "True") {
+            layout = u", order='F'"_s;
+        } else if (order != "C" && order != "False") {
+            layout = u", in the order of its memory"_s;
+        }
         return u"array([%1], shape=%2, dtype=%3%4)"_s.arg(values, shape, nameOf(item(item(type, 1), 0)),
                                                           layout);
     }

@@ -22,9 +22,12 @@ QString PointerTarget::summary() const {
     case Kind::Heap:
         break;
     }
-    const QString place = facts.offset == 0             ? u"the start"_s
-                          : facts.offset == facts.bytes ? u"the end"_s
-                                                        : u"byte %1"_s.arg(facts.offset);
+    QString place = u"byte %1"_s.arg(facts.offset);
+    if (facts.offset == 0) {
+        place = u"the start"_s;
+    } else if (facts.offset == facts.bytes) {
+        place = u"the end"_s;
+    }
     return u"%1 is at %2 of a %3 block of %4 bytes"_s.arg(
         subject, place, facts.release.empty() ? u"heap"_s : u"freed"_s, QString::number(facts.bytes));
 }

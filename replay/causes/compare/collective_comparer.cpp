@@ -128,9 +128,10 @@ Difference CollectiveComparer::ofReduction(const Instance& instance, const Start
             unknown.push_back(&member);
         }
     }
-    const std::vector<const StartedPair*> suspects = !differing.empty() ? differing
-                                                     : !unknown.empty() ? unknown
-                                                                        : std::vector{&own};
+    std::vector<const StartedPair*> suspects = differing.empty() ? unknown : differing;
+    if (suspects.empty()) {
+        suspects.push_back(&own);
+    }
     const auto [first, last] = std::ranges::minmax_element(suspects, {}, &StartedPair::time);
     Difference difference = (*first)->difference(Difference::Kind::Value);
     // A suspect may be innocent, unless hashes prove otherwise. The latest time is after all possible causes.

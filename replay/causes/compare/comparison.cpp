@@ -106,9 +106,14 @@ class Comparison {
 
     bool isReady(Rank& rank) const {
         const Operation& next = *rank.reader.peek();
-        return next.key.kind == Operation::Kind::Delivery ? m_messages.hasSendFor(rank.id, next)
-               : next.key.kind == Operation::Kind::Result ? m_collectives.canComplete(next)
-                                                          : true;
+        switch (next.key.kind) {
+        case Operation::Kind::Delivery:
+            return m_messages.hasSendFor(rank.id, next);
+        case Operation::Kind::Result:
+            return m_collectives.canComplete(next);
+        default:
+            return true;
+        }
     }
 
     /// If all ranks wait, one waits for a call that is not in the recording. Times are too coarse to tell

@@ -20,9 +20,14 @@ long double numberAt(const char* bytes) {
 }
 
 long double realAt(ValueType type, const char* bytes) {
-    return type == ValueType::Float    ? numberAt<float>(bytes)
-           : type == ValueType::Double ? numberAt<double>(bytes)
-                                       : numberAt<long double>(bytes);
+    switch (type) {
+    case ValueType::Float:
+        return numberAt<float>(bytes);
+    case ValueType::Double:
+        return numberAt<double>(bytes);
+    default:
+        return numberAt<long double>(bytes);
+    }
 }
 
 /// Integers, pointers and text are tiny or huge when they are read as floating-point numbers.

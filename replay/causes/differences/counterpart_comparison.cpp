@@ -347,9 +347,12 @@ class CounterpartLinks {
             constexpr double kRounding = 1e-14;
             return std::abs(a - b) > kRounding * std::abs(a);
         });
-        const QString inputs = !isComplete       ? u", and its inputs cannot all be compared"_s
-                               : exact.differing ? u" on nearly equal inputs"_s
-                                                 : u" on equal inputs"_s;
+        QString inputs = u" on equal inputs"_s;
+        if (!isComplete) {
+            inputs = u", and its inputs cannot all be compared"_s;
+        } else if (exact.differing) {
+            inputs = u" on nearly equal inputs"_s;
+        }
         blame(last(Run::Bad),
               integers.isEmpty()
                   ? u"this statement has another result"_s + inputs

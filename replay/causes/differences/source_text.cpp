@@ -35,7 +35,10 @@ std::vector<std::optional<std::size_t>> equalStatements(const SourceText& own, c
         return k == -d || (k != d && at(d - 1, k - 1) < at(d - 1, k + 1));
     };
     const auto start = [&](int d, int k) {
-        return d == 0 ? 0 : inserts(d, k) ? at(d - 1, k + 1) : at(d - 1, k - 1) + 1;
+        if (d == 0) {
+            return 0;
+        }
+        return inserts(d, k) ? at(d - 1, k + 1) : at(d - 1, k - 1) + 1;
     };
     std::vector<std::optional<std::size_t>> pairs(ours.size());
     for (int d = 0; d <= kMostDifferences; ++d) {

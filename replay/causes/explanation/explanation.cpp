@@ -49,9 +49,13 @@ void Verdict::add(const Step& step) {
 void Verdict::addEffects(const QVector<replay::OriginLink>& links) {
     for (const replay::OriginLink& link : std::views::reverse(links)) {
         const bool hasCause = !steps.isEmpty() && steps.first().role == Step::Role::Cause;
-        add(Step::of(link, hasCause                ? Step::Role::Effect
-                           : link.location.known() ? Step::Role::Cause
-                                                   : Step::Role::Input));
+        Step::Role role = Step::Role::Input;
+        if (hasCause) {
+            role = Step::Role::Effect;
+        } else if (link.location.known()) {
+            role = Step::Role::Cause;
+        }
+        add(Step::of(link, role));
     }
 }
 

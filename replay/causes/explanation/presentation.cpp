@@ -22,9 +22,14 @@ QString roleText(const Verdict& verdict, const Step& step) {
     if (step.role != Step::Role::Cause) {
         return step.role == Step::Role::Input ? u"input"_s : u"effect"_s;
     }
-    return verdict.blame == Verdict::Blame::Cause    ? u"cause"_s
-           : verdict.blame == Verdict::Blame::Either ? u"either"_s
-                                                     : u"traced"_s;
+    switch (verdict.blame) {
+    case Verdict::Blame::Cause:
+        return u"cause"_s;
+    case Verdict::Blame::Either:
+        return u"either"_s;
+    default:
+        return u"traced"_s;
+    }
 }
 
 QString kindName(Symptom kind) {
@@ -220,6 +225,17 @@ QJsonObject factJson(const Fact& fact) {
             {u"lines"_s, QJsonArray::fromStringList(fact.lines)}};
 }
 
+QString dependenceKindName(dependences::Kind kind) {
+    switch (kind) {
+    case dependences::Kind::Value:
+        return u"value"_s;
+    case dependences::Kind::Index:
+        return u"address"_s;
+    default:
+        return u"control"_s;
+    }
+}
+
 } // namespace
 
 QString resultText(const Explanation& explanation) {
@@ -318,12 +334,9 @@ QJsonObject toJson(const Explanation& explanation) {
     }
     QJsonArray statements;
     for (const Dependence& one : explanation.dependences) {
-        using enum dependences::Kind;
         statements << QJsonObject{{u"rank"_s, one.rank.value()},
                                   {u"location"_s, locationJson(one.location)},
-                                  {u"kind"_s, one.kind == Value   ? u"value"_s
-                                              : one.kind == Index ? u"address"_s
-                                                                  : u"control"_s},
+                                  {u"kind"_s, dependenceKindName(one.kind)},
                                   {u"distance"_s, one.distance}};
     }
     QJsonArray others;
@@ -372,10 +385,11 @@ QByteArray htmlPage(const Explanation& explanation, const QStringList& command) 
         html += u"<h3>%1. %2 %3 <small>%4</small></h3>\n<p>%5</p>\n"_s.arg(
             QString::number(number), roleText(verdict, step), htmlText(placeOf(step)),
             htmlText(remarkOf(step)), htmlText(contextOf(verdict, step)));
-        html += step.role == Step::Role::Cause
-                    ? replay::sourceExcerpt({step.location.file, step.location.line, {}})
-                : step.source.isEmpty() ? QString()
-                                        : u"<pre>%1</pre>"_s.arg(htmlText(step.source));
+        if (step.role == Step::Role::Cause) {
+            html += replay::sourceExcerpt({step.location.file, step.location.line, {}});
+        } else if (!step.source.isEmpty()) {
+            html += u"<pre>%1</pre>"_s.arg(htmlText(step.source));
+        }
     };
     out.plot = [&html](const GrowthPlot& plot) { html += plot.svg(); };
     layOut(explanation, Part::Whole, out);

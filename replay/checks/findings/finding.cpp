@@ -241,9 +241,15 @@ std::vector<Finding> FindingList::sorted() const {
 }
 
 QString levelText(FindingLevel level) {
-    return level == FindingLevel::Error     ? u"error"_s
-           : level == FindingLevel::Warning ? u"warning"_s
-                                            : u"note"_s;
+    switch (level) {
+    case FindingLevel::Error:
+        return u"error"_s;
+    case FindingLevel::Warning:
+        return u"warning"_s;
+    case FindingLevel::Note:
+        break;
+    }
+    return u"note"_s;
 }
 
 QString ranksPhrase(const QVector<RankId>& ranks) {

@@ -12,7 +12,10 @@ namespace {
 /// The first and the last step at which a rank at the moment may be.
 std::pair<std::uint64_t, std::uint64_t> stepsOf(std::uint64_t call, Moment::Side side) {
     using enum Moment::Side;
-    const std::uint64_t first = 2 * call + (side == Before ? 0 : side == NextIteration ? 2 : 1);
+    std::uint64_t first = 2 * call;
+    if (side != Before) {
+        first += side == NextIteration ? 2 : 1;
+    }
     return {first, side == Between ? first + 1 : first};
 }
 
@@ -116,10 +119,12 @@ void Alignment::match(Partner& partner) const {
     const std::uint32_t call = m_moment.call.call.value();
     const CallMatch found = matchCall(SiteSequence(m_ownSites).first(end).subspan(last.own - m_first),
                                       call - last.own, m_partnerSites, partner.next.has_value());
-    const Moment::Side side = found.sameSite ? m_moment.side
-                              : repeats(m_moment.call.rank, last.own + found.ownAnchor, call)
-                                  ? Moment::Side::NextIteration
-                                  : Moment::Side::After;
+    Moment::Side side = Moment::Side::After;
+    if (found.sameSite) {
+        side = m_moment.side;
+    } else if (repeats(m_moment.call.rank, last.own + found.ownAnchor, call)) {
+        side = Moment::Side::NextIteration;
+    }
     std::tie(partner.earliest, partner.latest) = stepsOf(last.other + found.call, side);
     partner.step = partner.earliest;
     if (found.first != found.last) {
@@ -190,7 +195,10 @@ int Alignment::iterationOrder(const Moment& other) const {
     const std::uint64_t from = (behind ? last : partner.latest) / 2;
     const std::uint64_t to = (behind ? partner.earliest : first) / 2;
     if (to < m_timeline->callCount(rank)) {
-        return !repeats(rank, from, to) ? 0 : behind ? -1 : 1;
+        if (!repeats(rank, from, to)) {
+            return 0;
+        }
+        return behind ? -1 : 1;
     }
     if (!behind) {
         return 1; // only the start of a new iteration lies beyond its calls

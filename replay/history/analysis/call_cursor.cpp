@@ -17,11 +17,13 @@ CallCursor::CallCursor(const Timeline& timeline, const RunRange& range, CallFilt
         }
         RunRange::Calls rest = range.calls(timeline, rank);
         if (from) {
-            const std::uint32_t split =
-                rank == from->rank
-                    ? from->call.value() + (m_forward ? 1 : 0)
-                    : callsBefore(timeline, rank,
-                                  timeline.eventAtTime(rank, start + (rank < from->rank ? 1 : 0)));
+            std::uint32_t split = 0;
+            if (rank == from->rank) {
+                split = from->call.value() + (m_forward ? 1 : 0);
+            } else {
+                split = callsBefore(timeline, rank,
+                                    timeline.eventAtTime(rank, start + (rank < from->rank ? 1 : 0)));
+            }
             (m_forward ? rest.first : rest.end) = std::clamp(split, rest.first, rest.end);
         }
         m_total += rest.end - rest.first;

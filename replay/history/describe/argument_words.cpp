@@ -29,6 +29,17 @@ QString kindText(trace::CommKind kind) {
     return at < kNames.size() ? QString::fromUtf16(kNames[at]) : QString();
 }
 
+QString commKindText(trace::CommKind kind) {
+    switch (kind) {
+    case trace::CommKind::Window:
+        return QStringLiteral("window");
+    case trace::CommKind::File:
+        return QStringLiteral("file");
+    default:
+        return QStringLiteral("communicator");
+    }
+}
+
 } // namespace
 
 QString tagText(std::int32_t tag) {
@@ -86,10 +97,16 @@ QString peerArgumentText(std::int32_t peer) {
 }
 
 QString commText(CommIndex comm) {
-    return comm == kCommWorld  ? QStringLiteral("MPI_COMM_WORLD")
-           : comm == kCommSelf ? QStringLiteral("MPI_COMM_SELF")
-           : comm == kNoComm   ? QStringLiteral("none")
-                               : QStringLiteral("communicator %1").arg(comm.value());
+    if (comm == kCommWorld) {
+        return QStringLiteral("MPI_COMM_WORLD");
+    }
+    if (comm == kCommSelf) {
+        return QStringLiteral("MPI_COMM_SELF");
+    }
+    if (comm == kNoComm) {
+        return QStringLiteral("none");
+    }
+    return QStringLiteral("communicator %1").arg(comm.value());
 }
 
 QString commText(const Timeline& timeline, RankId rank, CommIndex comm) {
@@ -111,9 +128,7 @@ QString commMembersText(const Timeline& timeline, RankId rank, CommIndex index) 
     }
     const trace::CommInfo& info = timeline.comm(rank, index);
     QVector<int> members(info.members.begin(), info.members.end());
-    const QString what = info.kind == trace::CommKind::Window ? QStringLiteral("window")
-                         : info.kind == trace::CommKind::File ? QStringLiteral("file")
-                                                              : QStringLiteral("communicator");
+    const QString what = commKindText(info.kind);
     QString text = QStringLiteral("%1 %2 of ranks %3").arg(what).arg(index.value()).arg(rankSetText(members));
     if (!info.remote.empty()) {
         text += QStringLiteral(" with ranks %1")

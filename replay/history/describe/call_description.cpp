@@ -133,10 +133,16 @@ QStringList callLabels(const Timeline& timeline, CallRef ref) {
     QStringList forms;
     const auto peer = [&](std::int32_t p) {
         const std::int32_t world = worldRank(timeline, ref.rank, begin.comm, p);
-        return p == kAnySource  ? u"any"_s
-               : p == kProcNull ? u"nobody"_s
-               : world >= 0     ? rankText(RankId{world})
-                                : QString::number(p);
+        if (p == kAnySource) {
+            return u"any"_s;
+        }
+        if (p == kProcNull) {
+            return u"nobody"_s;
+        }
+        if (world >= 0) {
+            return rankText(RankId{world});
+        }
+        return QString::number(p);
     };
     if (begin.sendPeer != kNoPeer) {
         const QString to = u"%1 to %2"_s.arg(name, peer(begin.sendPeer));

@@ -28,9 +28,8 @@ QString messageLabelText(const Message& message) {
 
 QString messageStateText(const Timeline& timeline, const Message& message) {
     if (const auto rank = timeline.halfLostBy(message)) {
-        const QString known = message.state == MessageState::Unreceived ? QStringLiteral("sent")
-                              : message.done                            ? QStringLiteral("received")
-                                                                        : QStringLiteral("receive waits");
+        const QString ofReceive = message.done ? QStringLiteral("received") : QStringLiteral("receive waits");
+        const QString known = message.state == MessageState::Unreceived ? QStringLiteral("sent") : ofReceive;
         return brokenOffText(known, *rank);
     }
     switch (message.state) {
@@ -54,7 +53,8 @@ QString messageStateText(const Timeline& timeline, const Message& message) {
 QString messageStateText(const Timeline& timeline, const Message& message, CallRef seenFrom) {
     const bool sender = message.send && *message.send == seenFrom;
     if (const auto rank = timeline.halfLostBy(message)) {
-        const QString known = sender ? u"sent"_s : message.done ? u"received"_s : u"posted"_s;
+        const QString ofReceive = message.done ? u"received"_s : u"posted"_s;
+        const QString known = sender ? u"sent"_s : ofReceive;
         return brokenOffText(known, *rank);
     }
     switch (message.state) {

@@ -29,7 +29,12 @@ QString durationText(std::int64_t nanoseconds) {
     const TimeUnit& unit = unitFor(std::abs(nanoseconds));
     const double value = double(nanoseconds) / double(unit.nanoseconds);
     const double size = std::abs(value);
-    const int decimals = unit.nanoseconds == 1 || size >= 100 ? 0 : size >= 10 ? 1 : 2;
+    int decimals = 2;
+    if (unit.nanoseconds == 1 || size >= 100) {
+        decimals = 0;
+    } else if (size >= 10) {
+        decimals = 1;
+    }
     return QString::number(value, 'f', decimals) + u' ' + QString::fromUtf16(unit.name);
 }
 

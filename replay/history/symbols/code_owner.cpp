@@ -48,9 +48,10 @@ CodeOwner ownerOfModule(const QString& path) {
 CodeOwner ownerOfSource(const QString& path) {
     static const QRegularExpression installed(
         uR"(^/usr/(include|lib)/|/(site|dist)-packages/|/lib/python3[0-9.]*/|/include/c\+\+/)"_s);
-    return path.contains(u"-packages/mpi4py/") ? CodeOwner::Binding
-           : installed.match(path).hasMatch()  ? CodeOwner::Library
-                                               : CodeOwner::User;
+    if (path.contains(u"-packages/mpi4py/")) {
+        return CodeOwner::Binding;
+    }
+    return installed.match(path).hasMatch() ? CodeOwner::Library : CodeOwner::User;
 }
 
 } // namespace stopline::replay

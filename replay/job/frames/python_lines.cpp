@@ -30,6 +30,17 @@ void deleteAtNextStop(RankProcess* rank, int number) {
         Qt::SingleShotConnection);
 }
 
+QString pythonStepName(Verb how) {
+    switch (how) {
+    case Verb::StepInto:
+        return u"into"_s;
+    case Verb::StepOut:
+        return u"out"_s;
+    default:
+        return u"over"_s;
+    }
+}
+
 } // namespace
 
 void insertPythonBreakpoint(RankProcess& process, int id, const QString& location, const QJsonObject& rule,
@@ -106,7 +117,7 @@ bool isAtPythonBreakpoint(const RankProcess& process) {
 }
 
 void stepInPython(RankProcess& process, Verb how, int depth, FrameId& begunAt) {
-    const QString kind = how == Verb::StepInto ? u"into"_s : how == Verb::StepOut ? u"out"_s : u"over"_s;
+    const QString kind = pythonStepName(how);
     mi::callHelper(*process.gdb(), {process.thread(), 0}, "python_lines.step", {kind, depth},
                    [rank = &process, &begunAt](const Result<QJsonValue>& reply) {
                        if (rank->ended()) {

@@ -70,9 +70,13 @@ const debuginfo::CodeLine& StatementFrames::choose(const debuginfo::Statements& 
     const mi::StopCause cause = m_process.lastStop().cause;
     // After a signal, the statements that begin here have not been asked for.
     const bool stepped = address == m_process.stopAddress() && cause != mi::StopCause::SignalReceived;
-    return start != code.starts.end()                                   ? *start
-           : wanted != code.own.line && stepped && !code.starts.empty() ? code.starts.back()
-                                                                        : code.own;
+    if (start != code.starts.end()) {
+        return *start;
+    }
+    if (wanted != code.own.line && stepped && !code.starts.empty()) {
+        return code.starts.back();
+    }
+    return code.own;
 }
 
 debuginfo::Statements StatementFrames::awaited(quint64 address) const {
@@ -172,7 +176,8 @@ StatementFrames::Onward StatementFrames::afterStep(const mi::Frame& top) {
     const bool isUsers = code.own.line == 0 || isShown(code.own) ||
                          std::ranges::any_of(code.starts, isShown) ||
                          std::ranges::any_of(code.own.callers, isShown);
-    const int line = isUsers ? top.line : code.starts.empty() ? 0 : code.starts.back().line;
+    const int lastStart = code.starts.empty() ? 0 : code.starts.back().line;
+    const int line = isUsers ? top.line : lastStart;
     const bool isNew =
         line != 0 && (line != m_stepLine || (isUsers && m_repeats == 0 && code.passedFrames == 0));
     if (!inLibrary && isNew) {

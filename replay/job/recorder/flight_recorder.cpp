@@ -66,9 +66,8 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
 
 void FlightRecorder::warnOfLimits(RankId rank) {
     const agent::RewindState& state = m_links[rank]->rewindState();
-    const trace::DataLimit limit = state.limit != trace::DataLimit::None ? state.limit
-                                   : state.checkpoints.empty()           ? state.refusal
-                                                                         : trace::DataLimit::None;
+    const bool isRefused = state.limit == trace::DataLimit::None && state.checkpoints.empty();
+    const trace::DataLimit limit = isRefused ? state.refusal : state.limit;
     if (limit != trace::DataLimit::None && m_warned.insert(limit).second) {
         emit said(tr("The job goes on, but rank %1 cannot be saved now: it %2.")
                       .arg(rankText(rank), state.explain(limit)));

@@ -163,9 +163,13 @@ void FlightSave::onData(RankId rank, agent::DataHeader header, const QByteArray&
     if (header.kind == Kind::NoImage) {
         const agent::RewindState& state = m_links[rank]->rewindState();
         const trace::DataLimit limit = state.limit != trace::DataLimit::None ? state.limit : state.refusal;
-        skipRank(!view.empty() ? fromNative(std::string(view))
-                 : m_age == 0  ? tr("it %1").arg(state.explain(limit))
-                               : QString());
+        if (!view.empty()) {
+            skipRank(fromNative(std::string(view)));
+        } else if (m_age == 0) {
+            skipRank(tr("it %1").arg(state.explain(limit)));
+        } else {
+            skipRank(QString());
+        }
     } else if (header.kind == Kind::ImageData || header.kind == Kind::ImageEnd) {
         const bool ends = header.kind == Kind::ImageEnd;
         if (!ends) {
@@ -193,10 +197,15 @@ void FlightSave::onData(RankId rank, agent::DataHeader header, const QByteArray&
 
 void FlightSave::skipRank(const QString& why) {
     if (!why.isEmpty()) {
-        emit said((m_age == 0   ? tr("Rank %1 is not saved, because %2.")
-                   : m_age == 1 ? tr("Rank %1 is saved only from its newest checkpoint, because %2.")
-                                : tr("Rank %1 will need a replay to reach its end, because %2."))
-                      .arg(rankText(m_queue[m_rank]), why));
+        QString sentence;
+        if (m_age == 0) {
+            sentence = tr("Rank %1 is not saved, because %2.");
+        } else if (m_age == 1) {
+            sentence = tr("Rank %1 is saved only from its newest checkpoint, because %2.");
+        } else {
+            sentence = tr("Rank %1 will need a replay to reach its end, because %2.");
+        }
+        emit said(sentence.arg(rankText(m_queue[m_rank]), why));
     }
     ++m_rank;
     m_age = 0;

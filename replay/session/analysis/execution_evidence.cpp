@@ -125,9 +125,10 @@ Evidence::Activity ExecutionEvidence::activityOf(RankId rank) {
                            m_freeStalls.waitedMs(rank, last) >= StallTracker::kStuckMs;
         return stays ? Stuck : Free;
     }
-    return !status.insideCall || status.inHold                           ? Free
-           : m_freeStalls.waitedMs(rank, last) >= StallTracker::kStuckMs ? Stuck
-                                                                         : InCall;
+    if (!status.insideCall || status.inHold) {
+        return Free;
+    }
+    return m_freeStalls.waitedMs(rank, last) >= StallTracker::kStuckMs ? Stuck : InCall;
 }
 
 void ExecutionEvidence::addLinesOfJob(Evidence& evidence) const {

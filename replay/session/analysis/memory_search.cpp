@@ -232,12 +232,15 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
 void MemorySearch::showProgress() {
     const bool hasErrors = std::ranges::any_of(
         m_results, [](const RankMemory& rank) { return !std::ranges::all_of(rank.problems, isGrowth); });
-    m_search.setTitle((m_subject == memory::Subject::Threads ? tr("Checking threads, %1 of %2 ranks done%3")
-                       : m_asksReceivers ? tr("Checking memory in messages, %1 of %2 ranks done%3")
-                                         : tr("Checking memory, %1 of %2 ranks done%3"))
-                          .arg(m_answered)
-                          .arg(m_asked)
-                          .arg(hasErrors ? tr(", errors found") : QString()));
+    QString title;
+    if (m_subject == memory::Subject::Threads) {
+        title = tr("Checking threads, %1 of %2 ranks done%3");
+    } else if (m_asksReceivers) {
+        title = tr("Checking memory in messages, %1 of %2 ranks done%3");
+    } else {
+        title = tr("Checking memory, %1 of %2 ranks done%3");
+    }
+    m_search.setTitle(title.arg(m_answered).arg(m_asked).arg(hasErrors ? tr(", errors found") : QString()));
 }
 
 /// Growth is told per iteration.

@@ -89,6 +89,17 @@ void markCancelled(const Timeline& timeline, const MadeEvents& made, std::vector
     }
 }
 
+int listingOrderOf(MessageState state) {
+    switch (state) {
+    case MessageState::Unsent:
+        return 0;
+    case MessageState::Unreceived:
+        return 1;
+    default:
+        return 2;
+    }
+}
+
 } // namespace
 
 PendingMessages::PendingMessages(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs)
@@ -122,9 +133,13 @@ std::vector<OpenMessage> PendingMessages::openMessages() const {
         if (!made.ended(message.done)) {
             one.message.done = {};
         }
-        one.message.state = sent && posted ? MessageState::Posted
-                            : sent         ? MessageState::Unreceived
-                                           : MessageState::Unsent;
+        if (sent && posted) {
+            one.message.state = MessageState::Posted;
+        } else if (sent) {
+            one.message.state = MessageState::Unreceived;
+        } else {
+            one.message.state = MessageState::Unsent;
+        }
         if (posted && !sent) {
             one.held = m_executions.heldText(message.post->rank, timeline.call(*message.post).begin);
         }
@@ -144,9 +159,7 @@ std::vector<OpenMessage> PendingMessages::openMessages() const {
     }
     markCancelled(timeline, made, open);
     const auto order = [&timeline](const OpenMessage& one) {
-        const int kind = one.message.state == MessageState::Unsent       ? 0
-                         : one.message.state == MessageState::Unreceived ? 1
-                                                                         : 2;
+        const int kind = listingOrderOf(one.message.state);
         const MaybeCall call = one.message.send ? one.message.send : one.message.post;
         return std::tuple(!one.made, kind, call ? call->rank.value() : -1,
                           call ? timeline.call(*call).begin.value() : 0);

@@ -85,9 +85,10 @@ QString RaceExplorer::whyNot() const {
     if (m_opener.opened() != nullptr) {
         return m_raceFinder.noRacesText();
     }
-    return m_ranks.anyoneLives()     ? m_rules.whyNot(Verb::Continue)
-           : m_recording.hasEvents() ? m_raceFinder.noRacesText()
-                                     : m_rules.whyNot(Verb::Run);
+    if (m_ranks.anyoneLives()) {
+        return m_rules.whyNot(Verb::Continue);
+    }
+    return m_recording.hasEvents() ? m_raceFinder.noRacesText() : m_rules.whyNot(Verb::Run);
 }
 
 bool RaceExplorer::searching() const {

@@ -55,12 +55,16 @@ void RaceFinder::findSoon() {
 }
 
 QString RaceFinder::noRacesText() const {
-    return !m_recording.hasEvents() ? tr("nothing raced: nothing is recorded")
-           : m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() > kMostRacingRanks
-               ? tr("races are not searched in a job of more than %1 ranks").arg(kMostRacingRanks)
-           : analysis().windows() == 0
-               ? tr("nothing raced: the program has no wildcard receive or probe")
-               : tr("nothing raced: each wildcard receive had only one possible message");
+    if (!m_recording.hasEvents()) {
+        return tr("nothing raced: nothing is recorded");
+    }
+    if (m_recording.timeline().usesAnySource() && m_recording.timeline().rankCount() > kMostRacingRanks) {
+        return tr("races are not searched in a job of more than %1 ranks").arg(kMostRacingRanks);
+    }
+    if (analysis().windows() == 0) {
+        return tr("nothing raced: the program has no wildcard receive or probe");
+    }
+    return tr("nothing raced: each wildcard receive had only one possible message");
 }
 
 QString RaceFinder::describe(const Race& race) const {
@@ -75,12 +79,14 @@ QString RaceFinder::describe(const Race& race) const {
         place += QStringLiteral(" (%1:%2)").arg(where.file.section(u'/', -1)).arg(where.line);
     }
     const bool nothing = race.kind == RaceKind::FailedProbe || race.kind == RaceKind::CancelledReceive;
-    return race.alternatives == 1 ? QStringLiteral("%1 raced: %2 message could have come")
-                                        .arg(place, nothing ? QStringLiteral("a") : QStringLiteral("another"))
-                                  : QStringLiteral("%1 raced: %2 %3messages could have come")
-                                        .arg(place)
-                                        .arg(race.alternatives)
-                                        .arg(nothing ? QString() : QStringLiteral("other "));
+    if (race.alternatives == 1) {
+        return QStringLiteral("%1 raced: %2 message could have come")
+            .arg(place, nothing ? QStringLiteral("a") : QStringLiteral("another"));
+    }
+    return QStringLiteral("%1 raced: %2 %3messages could have come")
+        .arg(place)
+        .arg(race.alternatives)
+        .arg(nothing ? QString() : QStringLiteral("other "));
 }
 
 void RaceFinder::findSome() {

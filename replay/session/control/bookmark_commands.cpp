@@ -22,11 +22,19 @@ BookmarkCommands::BookmarkCommands(Core& core, RecordSystem& record, StopSystem&
       m_chain(record.recording.execution().places.chain) {}
 
 QString BookmarkCommands::whyNotAdd() const {
-    return m_core.ranks.isExternal()     ? tr("attached ranks and core files have no past to return to")
-           : !m_core.ranks.alive()       ? tr("there is no job whose place could be kept")
-           : m_rules.busy()              ? tr("the ranks are being moved; wait or cancel")
-           : !m_stops.views.allStopped() ? tr("ranks are running; pause them first")
-                                         : QString();
+    if (m_core.ranks.isExternal()) {
+        return tr("attached ranks and core files have no past to return to");
+    }
+    if (!m_core.ranks.alive()) {
+        return tr("there is no job whose place could be kept");
+    }
+    if (m_rules.busy()) {
+        return tr("the ranks are being moved; wait or cancel");
+    }
+    if (!m_stops.views.allStopped()) {
+        return tr("ranks are running; pause them first");
+    }
+    return {};
 }
 
 void BookmarkCommands::add(const QString& name, const QString& note, const ResultHandler<Unit>& done) {

@@ -74,10 +74,13 @@ QString VerbRules::whyNot(Verb verb) const {
         return std::any_of(all.begin(), all.end(), condition);
     };
     const auto nobody = [this](const QString& state) {
-        return m_focus.get().rank
-                   ? QStringLiteral("rank %1 is not %2").arg(rankText(*m_focus.get().rank)).arg(state)
-               : m_focus.get().all() ? QStringLiteral("no rank is %1").arg(state)
-                                     : QStringLiteral("none of the chosen ranks is %1").arg(state);
+        if (m_focus.get().rank) {
+            return QStringLiteral("rank %1 is not %2").arg(rankText(*m_focus.get().rank)).arg(state);
+        }
+        if (m_focus.get().all()) {
+            return QStringLiteral("no rank is %1").arg(state);
+        }
+        return QStringLiteral("none of the chosen ranks is %1").arg(state);
     };
     if (QString why = whyNotExternally(m_ranks.external(), verb); !why.isEmpty()) {
         return why;

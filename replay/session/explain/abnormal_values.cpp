@@ -75,15 +75,20 @@ QString abnormalityAt(const Trail& trail) {
     using enum seek::Link::Kind;
     const seek::Link& last = trail.chain.answer.links.back();
     const std::string& overflow = trail.chain.answer.computation.overflow;
-    return last.kind == Unset || last.kind == Allocated ? u"memory that was never set"_s
-           : last.kind == Assigned && !last.by.empty()
-               ? u"memory that a store outside its array has overwritten"_s
-           : !overflow.empty()
-               ? u"%1, which overflows a 32-bit integer"_s.arg(QString::fromStdString(overflow))
-           : isReadAsOtherType(trail)
-               ? u"a pointer or an integer that is read here as the floating-point number "_s +
-                     trail.end().value
-               : QString();
+    if (last.kind == Unset || last.kind == Allocated) {
+        return u"memory that was never set"_s;
+    }
+    if (last.kind == Assigned && !last.by.empty()) {
+        return u"memory that a store outside its array has overwritten"_s;
+    }
+    if (!overflow.empty()) {
+        return u"%1, which overflows a 32-bit integer"_s.arg(QString::fromStdString(overflow));
+    }
+    if (isReadAsOtherType(trail)) {
+        return u"a pointer or an integer that is read here as the floating-point number "_s +
+               trail.end().value;
+    }
+    return {};
 }
 
 Task<bool> blameBadOperand(Inquest& inquest, RankId rank) {

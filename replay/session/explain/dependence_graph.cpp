@@ -44,6 +44,17 @@ Task<bool> isMultipliedByZero(Inquest& inquest, const OriginChoice& value, const
     co_return answer && !answer.value().data.empty();
 }
 
+QString dependenceRoleText(const dependences::Statement& statement) {
+    switch (statement.path.kind) {
+    case dependences::Kind::Value:
+        return statement.computes ? u"computes a part of it"_s : u"copies a part of it"_s;
+    case dependences::Kind::Index:
+        return u"leads to an index or address"_s;
+    default:
+        return u"leads to a branch"_s;
+    }
+}
+
 } // namespace
 
 dependences::Path DependenceGraph::add(const Node& node) {
@@ -176,10 +187,7 @@ Task<> DependenceGraph::sweep(RankId rank, std::vector<End> ends) {
     const std::span statements = std::span(graph.statements).subspan(ends.size());
     std::vector<Node> nodes;
     for (const dependences::Statement& one : statements) { // a reader can come after its writer
-        const QString role = one.path.kind == dependences::Kind::Value
-                                 ? (one.computes ? u"computes a part of it"_s : u"copies a part of it"_s)
-                             : one.path.kind == dependences::Kind::Index ? u"leads to an index or address"_s
-                                                                         : u"leads to a branch"_s;
+        const QString role = dependenceRoleText(one);
         nodes.push_back({m_inquest.stepAt(rank, one.spot, Step::Role::Effect, role),
                          {dependences::Kind::Control, INT_MAX},
                          one.stored,

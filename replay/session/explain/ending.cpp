@@ -30,9 +30,10 @@ int fatalSignalOf(const RankView& view, const RankEnd* end) {
     if (view.phase == RankPhase::Stopped && view.why == StopWhy::Signal) {
         return signalOfName(view.detail.section(u',', 0, 0));
     }
-    return view.exitSignal != 0                                   ? view.exitSignal
-           : end != nullptr && end->kind == RankEnd::Kind::Signal ? end->code
-                                                                  : 0;
+    if (view.exitSignal != 0) {
+        return view.exitSignal;
+    }
+    return end != nullptr && end->kind == RankEnd::Kind::Signal ? end->code : 0;
 }
 
 bool hasFinalized(const Timeline& timeline, RankId rank) {

@@ -171,13 +171,14 @@ Status Explainer::start(const ExplainRequest& request) {
     const RecordingApi& recording = m_access.session.recording;
     const bool hasRun = m_access.session.ranks.jobExists() || m_access.session.ranks.retired() ||
                         (recording.hasEvents() && recording.openedRecording().isEmpty());
-    const QString why = explaining() ? tr("an explanation is under way")
-                        : !hasRun    ? tr("there is no job; use `run`, or `replay` for a recording")
-                        : !m_access.session.control.operation().isEmpty()
-                            ? tr("another operation is under way")
-                            : QString();
-    if (!why.isEmpty()) {
-        return failure(why);
+    if (explaining()) {
+        return failure(tr("an explanation is under way"));
+    }
+    if (!hasRun) {
+        return failure(tr("there is no job; use `run`, or `replay` for a recording"));
+    }
+    if (!m_access.session.control.operation().isEmpty()) {
+        return failure(tr("another operation is under way"));
     }
     m_result.reset();
     m_inquest = std::make_unique<Inquest>(m_access, m_sessions, request);
@@ -231,10 +232,14 @@ Status Explainer::goTo(qsizetype step) {
                                        : tr("choose a step from 1 to %1").arg(steps.size()));
     }
     const explain::Step& chosen = steps[step];
-    return chosen.access   ? m_access.session.memory.goTo(*chosen.access)
-           : chosen.target ? m_access.searches.operation().begin(
-                                 Verb::Go, finishedTask(Destinations{{chosen.rank, *chosen.target}}))
-                           : failure(tr("step %1 has no exact place in the run").arg(step + 1));
+    if (chosen.access) {
+        return m_access.session.memory.goTo(*chosen.access);
+    }
+    if (chosen.target) {
+        return m_access.searches.operation().begin(Verb::Go,
+                                                   finishedTask(Destinations{{chosen.rank, *chosen.target}}));
+    }
+    return failure(tr("step %1 has no exact place in the run").arg(step + 1));
 }
 
 } // namespace stopline::replay

@@ -95,12 +95,14 @@ QString suspicionOf(const RankLoop& found, const LoopProgress& progress) {
     }
     names.removeDuplicates();
     const QString rank = u"rank "_s + rankText(found.rank);
-    const QString data =
-        found.loop.changedWords > found.loop.changedNames.size()
-            ? u"Other data of %1 changes, so the job may also be slow."_s.arg(rank)
-        : names.isEmpty()
-            ? u"It changes no memory of %1, but may count in a register or wait for something."_s.arg(rank)
-            : u"On %1, it changes only %2."_s.arg(rank, names.join(u", "));
+    QString data;
+    if (found.loop.changedWords > found.loop.changedNames.size()) {
+        data = u"Other data of %1 changes, so the job may also be slow."_s.arg(rank);
+    } else if (names.isEmpty()) {
+        data = u"It changes no memory of %1, but may count in a register or wait for something."_s.arg(rank);
+    } else {
+        data = u"On %1, it changes only %2."_s.arg(rank, names.join(u", "));
+    }
     return u"This loop may make no progress%1. %2"_s.arg(
         progress.text.isEmpty() ? QString() : u": its condition "_s + progress.text, data);
 }

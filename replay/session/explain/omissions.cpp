@@ -66,7 +66,10 @@ bool Omission::isMadeBy(const Timeline& timeline, const std::string& function,
     }
     const QString name = QString::fromStdString(function).toLower();
     const bool sends = kind == Kind::Send;
-    const std::size_t peerAt = sends || !name.contains(u"sendrecv") ? 3 : name.contains(u"replace") ? 5 : 8;
+    std::size_t peerAt = 3;
+    if (!sends && name.contains(u"sendrecv")) {
+        peerAt = name.contains(u"replace") ? 5 : 8;
+    }
     if (!name.contains(sends ? u"send" : u"recv") || arguments.size() <= peerAt + 1 ||
         waiting.comm == kNoComm) {
         return false;

@@ -1,5 +1,7 @@
 #include "replay/session/inspect/array_layout.h"
 
+#include "replay/causes/chains/c_type_name.h"
+
 #include <QJsonArray>
 
 namespace stopline::replay {
@@ -12,9 +14,13 @@ Result<ArrayLayout> ArrayLayout::fromJson(const QJsonObject& json) {
     layout.type = json[u"type"].toString();
     layout.fortran = json[u"fortran"].toBool();
     const QString kind = json[u"element"].toString();
-    layout.element = kind == u"real"     ? Element::Real
-                     : kind == u"signed" ? Element::Signed
-                                         : Element::Unsigned;
+    if (kind == u"real") {
+        layout.element = Element::Real;
+    } else if (kind == u"signed") {
+        layout.element = Element::Signed;
+    } else {
+        layout.element = Element::Unsigned;
+    }
     for (const auto block : json[u"blocks"].toArray()) {
         layout.blocks << quint64(block.toInteger());
     }
@@ -53,10 +59,8 @@ quint64 ArrayLayout::addressOf(qint64 index) const {
 }
 
 QString ArrayLayout::memoryOf(qint64 index) const {
-    const QString integer = size == 1 ? u"char"_s : size == 2 ? u"short"_s : size == 4 ? u"int"_s : u"long"_s;
-    const QString name = element == Element::Real       ? (size == 4 ? u"float"_s : u"double"_s)
-                         : element == Element::Unsigned ? u"unsigned "_s + integer
-                                                        : integer;
+    const QString sign = element == Element::Unsigned ? u"unsigned "_s : QString();
+    const QString name = sign + cTypeName(element == Element::Real, std::size_t(size));
     return u"*(%1*)0x%2"_s.arg(name).arg(addressOf(index), 0, 16);
 }
 

@@ -40,7 +40,11 @@ QStringList splitExpressions(const QString& text) {
     QStringList parts(1);
     int depth = 0;
     for (const QChar letter : text) {
-        depth += u"([{"_s.contains(letter) ? 1 : u")]}"_s.contains(letter) ? -1 : 0;
+        if (u"([{"_s.contains(letter)) {
+            ++depth;
+        } else if (u")]}"_s.contains(letter)) {
+            --depth;
+        }
         if (letter == u',' && depth == 0) {
             parts << QString();
         } else {
@@ -145,9 +149,14 @@ void placeOnGrid(WholeArray& whole, const std::vector<qint64>& extents, const QV
 Status placeByGrid(WholeArray& whole, const PlacementRequest& request, const PlacementFacts& facts) {
     const bool cartesian = request.grid.isEmpty() && facts.cartesian;
     const QVector<RankId> members = cartesian ? facts.cartesian->members : facts.ranks;
-    auto extents = cartesian                ? facts.cartesian->extents
-                   : request.grid.isEmpty() ? std::vector<qint64>{members.size()}
-                                            : readNumbers(request.grid.toLower(), u'x', 1);
+    std::optional<std::vector<qint64>> extents;
+    if (cartesian) {
+        extents = facts.cartesian->extents;
+    } else if (request.grid.isEmpty()) {
+        extents = std::vector<qint64>{members.size()};
+    } else {
+        extents = readNumbers(request.grid.toLower(), u'x', 1);
+    }
     if (!extents ||
         std::accumulate(extents->begin(), extents->end(), 1.0, std::multiplies()) != double(members.size())) {
         return badPlacement(u"The grid must have %1 ranks, as in %1x1."_s.arg(members.size()));

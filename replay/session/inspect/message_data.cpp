@@ -89,12 +89,16 @@ void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& r
     const std::vector<PayloadSource> sources = payloadSources(session.recording().timeline(), request.call);
     const bool absent = std::ranges::any_of(
         sources, [&](const PayloadSource& one) { return !session.searches().hasSeeker(one.sender.rank); });
-    const QString why =
-        sources.empty() ? u"no data has been sent by or to this call"_s
-        : sources.size() > kMostMessages
-            ? u"this call has %1 messages; choose the call that starts one of them"_s.arg(sources.size())
-        : absent ? u"the sender has no process; replay the job to a stop after this call"_s
-                 : session.searches().whyNotSearch();
+    QString why;
+    if (sources.empty()) {
+        why = u"no data has been sent by or to this call"_s;
+    } else if (sources.size() > kMostMessages) {
+        why = u"this call has %1 messages; choose the call that starts one of them"_s.arg(sources.size());
+    } else if (absent) {
+        why = u"the sender has no process; replay the job to a stop after this call"_s;
+    } else {
+        why = session.searches().whyNotSearch();
+    }
     if (!why.isEmpty()) {
         handler(Error{ErrorCode::Unavailable, why});
         return;
@@ -138,10 +142,13 @@ std::shared_ptr<const ArrayData> payloadArray(const Payload& payload) {
     layout.blocks = {0};
     if (uniform) {
         layout.size = int(trace::sizeOf(type));
-        layout.element = type >= ValueType::Float ? ArrayLayout::Element::Real
-                         : type >= ValueType::Char && type <= ValueType::Int64
-                             ? ArrayLayout::Element::Signed
-                             : ArrayLayout::Element::Unsigned;
+        if (type >= ValueType::Float) {
+            layout.element = ArrayLayout::Element::Real;
+        } else if (type >= ValueType::Char && type <= ValueType::Int64) {
+            layout.element = ArrayLayout::Element::Signed;
+        } else {
+            layout.element = ArrayLayout::Element::Unsigned;
+        }
     }
     if (columns > 1) {
         layout.axes.append({0, columns, 1, layout.size, false});

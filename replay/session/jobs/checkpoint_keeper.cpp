@@ -237,19 +237,20 @@ QString CheckpointKeeper::summary(RankId rank) const {
     for (const trace::CheckpointInfo& one : state.checkpoints) {
         memory += one.bytes;
     }
-    return tr("%1; checkpoints at events %2; memory at most %3 of %4; log %5 of %6")
-               .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"),
-                    events.join(u' '), bytesText(memory), bytesText(state.memoryBudget),
-                    bytesText(state.logBytes), bytesText(state.diskBudget)) +
-           (state.replayBytes == 0
-                ? QString()
-                : tr("; replays take %1 of that memory").arg(bytesText(state.replayBytes))) +
-           (state.limit == trace::DataLimit::None
-                ? QString()
-                : tr("; the log has ended, because the rank %1").arg(state.explain(state.limit))) +
-           (state.forkHazard.isEmpty()
-                ? QString()
-                : tr("; checkpoints from a shadow, because the rank %1").arg(state.forkHazard));
+    QString text = tr("%1; checkpoints at events %2; memory at most %3 of %4; log %5 of %6")
+                       .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"),
+                            events.join(u' '), bytesText(memory), bytesText(state.memoryBudget),
+                            bytesText(state.logBytes), bytesText(state.diskBudget));
+    if (state.replayBytes != 0) {
+        text += tr("; replays take %1 of that memory").arg(bytesText(state.replayBytes));
+    }
+    if (state.limit != trace::DataLimit::None) {
+        text += tr("; the log has ended, because the rank %1").arg(state.explain(state.limit));
+    }
+    if (!state.forkHazard.isEmpty()) {
+        text += tr("; checkpoints from a shadow, because the rank %1").arg(state.forkHazard);
+    }
+    return text;
 }
 
 QStringList CheckpointKeeper::dependenceSet(RankId rank, EventIndex event) const {

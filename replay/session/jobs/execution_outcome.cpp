@@ -50,6 +50,14 @@ QString ExecutionOutcome::text() const {
 }
 
 QString ExecutionOutcome::ofRanks() const {
+    Standing now = standing();
+    if (now.othersRun) {
+        now.parts << QStringLiteral("still running");
+    }
+    return now.parts.join(QStringLiteral("; "));
+}
+
+ExecutionOutcome::Standing ExecutionOutcome::standing() const {
     std::vector<std::pair<QString, QVector<RankId>>> bad; // by what is said of them, in the order of ranks
     const auto add = [&bad](RankId rank, const QString& what) {
         const auto at =
@@ -90,9 +98,10 @@ QString ExecutionOutcome::ofRanks() const {
                      .arg(rankText(m_departures.departure()->rank));
     }
     if (!lives) {
-        return !parts.isEmpty() ? parts.join(QStringLiteral("; "))
-               : anyEnded       ? QStringLiteral("ended well")
-                                : QStringLiteral("not run here");
+        if (parts.isEmpty()) {
+            parts << (anyEnded ? QStringLiteral("ended well") : QStringLiteral("not run here"));
+        }
+        return {parts, false};
     }
     // Where nobody is outside of MPI nobody can make the others go on: those that run are looked at for some
     // time elsewhere.
@@ -108,13 +117,10 @@ QString ExecutionOutcome::ofRanks() const {
                              .arg(held);
             }
         }
-    } else {
-        parts << (anyRuns        ? QStringLiteral("still running")
-                  : !bad.empty() ? QString()
-                                 : QStringLiteral("stopped"));
+    } else if (!anyRuns && bad.empty()) {
+        parts << QStringLiteral("stopped");
     }
-    parts.removeAll(QString());
-    return parts.join(QStringLiteral("; "));
+    return {parts, anyRuns};
 }
 
 QString ExecutionOutcome::goneText(RankId rank) const {
@@ -147,12 +153,15 @@ void ExecutionOutcome::noteKill() {
         m_executions.setOutcome(m_executions.shown().end);
         return;
     }
-    const QString now = text();
-    const QString others = QStringLiteral("; still running"); // those that nothing is said of before
-    m_executions.setOutcome(now == QStringLiteral("still running") ? QStringLiteral("ended while it ran")
-                            : now.endsWith(others)                 ? now.chopped(others.size()) +
-                                                         QStringLiteral("; the others ended while they ran")
-                                                   : now + QStringLiteral("; then ended"));
+    Standing now = standing();
+    if (!now.othersRun) {
+        now.parts << QStringLiteral("then ended");
+    } else if (now.parts.isEmpty()) {
+        now.parts << QStringLiteral("ended while it ran");
+    } else {
+        now.parts << QStringLiteral("the others ended while they ran");
+    }
+    m_executions.setOutcome(now.parts.join(QStringLiteral("; ")));
 }
 
 } // namespace stopline::replay

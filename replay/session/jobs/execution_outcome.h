@@ -2,7 +2,7 @@
 
 #include "tracelib/format/types.h"
 
-#include <QString>
+#include <QStringList>
 
 namespace stopline::replay {
 
@@ -33,6 +33,12 @@ class ExecutionOutcome {
     void noteKill();
 
   private:
+    struct Standing {
+        QStringList parts;
+        bool othersRun = false; ///< ranks that `parts` does not mention
+    };
+    [[nodiscard]] Standing standing() const;
+
     const RankTable& m_ranks;
     const RankViews& m_views;
     const DepartureMonitor& m_departures;

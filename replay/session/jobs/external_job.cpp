@@ -28,9 +28,13 @@ void ExternalJob::open(const ExternalRanks& job) {
     m_setup.resize(job.size);
     RankView missing;
     missing.phase = RankPhase::Lost;
-    missing.detail = cores                         ? u"no core file"_s
-                     : job.srunArguments.isEmpty() ? u"not found on this host"_s
-                                                   : u"not found in the step"_s;
+    if (cores) {
+        missing.detail = u"no core file"_s;
+    } else if (job.srunArguments.isEmpty()) {
+        missing.detail = u"not found on this host"_s;
+    } else {
+        missing.detail = u"not found in the step"_s;
+    }
     m_ranks.setLastViews(std::vector<RankView>(std::size_t(job.size), missing));
     const Installation& files = m_launch.installation();
     const auto relay = job.srunArguments.isEmpty()

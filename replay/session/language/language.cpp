@@ -55,15 +55,17 @@ void Language::modules(FrameContext in, const Handler<QVector<mi::Variable>>& ha
 }
 
 const Language& languageOf(FrameId frame) {
-    return frame.interpreted()                     ? pythonLanguage()
-           : frame.language == LanguageId::Fortran ? fortranLanguage()
-                                                   : cLanguage();
+    if (frame.interpreted()) {
+        return pythonLanguage();
+    }
+    return frame.language == LanguageId::Fortran ? fortranLanguage() : cLanguage();
 }
 
 const Language& languageOfHandle(const QString& handle) {
-    return pythonLanguage().ownsHandle(handle)    ? pythonLanguage()
-           : fortranLanguage().ownsHandle(handle) ? fortranLanguage()
-                                                  : cLanguage();
+    if (pythonLanguage().ownsHandle(handle)) {
+        return pythonLanguage();
+    }
+    return fortranLanguage().ownsHandle(handle) ? fortranLanguage() : cLanguage();
 }
 
 void findLanguage(FrameContext in, LanguageId known, const std::function<void(const Language&)>& then) {

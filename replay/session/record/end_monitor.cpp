@@ -18,7 +18,10 @@ std::optional<RankEnd> ownEndOf(const RankProcess& rank) {
     if (!exited && view.why != StopWhy::MpiError && view.why != StopWhy::Abort) {
         return std::nullopt;
     }
-    const int waitStatus = !exited ? -1 : view.exitSignal != 0 ? view.exitSignal : view.exitCode << 8;
+    int waitStatus = -1;
+    if (exited) {
+        waitStatus = view.exitSignal != 0 ? view.exitSignal : view.exitCode << 8;
+    }
     const QByteArray& values = rank.link()->values();
     return rankEndOf({values.constData(), static_cast<std::size_t>(values.size())}, waitStatus,
                      view.place.event);

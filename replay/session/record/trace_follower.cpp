@@ -133,7 +133,12 @@ void TraceFollower::forget() {
 }
 
 void TraceFollower::setTimer() {
-    const int period = m_comparing || m_watching ? kComparingMs : m_on ? kPeriodMs : 0;
+    int period = 0;
+    if (m_comparing || m_watching) {
+        period = kComparingMs;
+    } else if (m_on) {
+        period = kPeriodMs;
+    }
     if (period == 0) {
         m_timer.stop();
     } else if (!m_timer.isActive() || m_timer.interval() != period) {

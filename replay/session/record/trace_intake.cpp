@@ -58,6 +58,16 @@ void TraceIntake::reportFault(RankProcess* rank, const QString& error) {
     if (off != 0 && off != static_cast<int>(agent::kOverwritten) &&
         m_notices.firstTime(QStringLiteral("recording %1").arg(rankText(rank->rank())))) {
         const bool full = off == EFBIG;
+        QString remedy;
+        if (full) {
+            remedy = QStringLiteral("Start Stopline with a larger --keep.");
+        } else if (m_launch.installation().mapDirectory.isEmpty()) {
+            remedy = QStringLiteral("Free memory, or set STOPLINE_MAP_DIRECTORY to a directory that "
+                                    "has space, and Restart.");
+        } else {
+            remedy = QStringLiteral("Free space in %1 (STOPLINE_MAP_DIRECTORY), and Restart.")
+                         .arg(m_launch.installation().mapDirectory);
+        }
         m_notices.say(Severity::Warning,
                       QStringLiteral("The recording of rank %1 has stopped at event %2: %3. The rank goes "
                                      "on, and what came before stays.")
@@ -65,12 +75,7 @@ void TraceIntake::reportFault(RankProcess* rank, const QString& error) {
                           .arg(m_recording.get().executed(rank->rank()).value())
                           .arg(full ? QStringLiteral("an event is larger than the trace buffer")
                                     : QString::fromLocal8Bit(std::strerror(off))),
-                      full ? QStringLiteral("Start Stopline with a larger --keep.")
-                      : m_launch.installation().mapDirectory.isEmpty()
-                          ? QStringLiteral("Free memory, or set STOPLINE_MAP_DIRECTORY to a directory that "
-                                           "has space, and Restart.")
-                          : QStringLiteral("Free space in %1 (STOPLINE_MAP_DIRECTORY), and Restart.")
-                                .arg(m_launch.installation().mapDirectory));
+                      remedy);
     }
 }
 

@@ -74,11 +74,16 @@ QString inputText(const inputs::Source& source) {
     const QString file = QString::fromStdString(source.file);
     const QString position = QString::number(source.position);
     const QString text = explain::elided(QString::fromStdString(source.text), kWidth);
-    return source.kind == Kind::Element    ? u"byte %1 of %2"_s.arg(position, file)
-           : source.kind == Kind::Argument ? u"argument %1: %2"_s.arg(position, text)
-           : source.kind == Kind::Variable ? u"the environment: "_s + text
-           : file.isEmpty()                ? u"an input text: "_s + text
-                                           : u"%1:%2: %3"_s.arg(file, position, text);
+    switch (source.kind) {
+    case Kind::Element:
+        return u"byte %1 of %2"_s.arg(position, file);
+    case Kind::Argument:
+        return u"argument %1: %2"_s.arg(position, text);
+    case Kind::Variable:
+        return u"the environment: "_s + text;
+    default:
+        return file.isEmpty() ? u"an input text: "_s + text : u"%1:%2: %3"_s.arg(file, position, text);
+    }
 }
 
 } // namespace stopline::replay

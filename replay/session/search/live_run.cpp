@@ -12,6 +12,23 @@ namespace stopline::replay {
 
 using compare::CompareError;
 
+namespace {
+
+compare::RankEnding endingOfLive(const RankProcess* live) {
+    if (live == nullptr) {
+        return compare::RankEnding::Unfinished;
+    }
+    if (stoppedByFailure(live->view())) {
+        return compare::RankEnding::FailedFirst;
+    }
+    if (live->ended()) {
+        return compare::RankEnding::Ended;
+    }
+    return compare::RankEnding::Unfinished;
+}
+
+} // namespace
+
 void MainThreadCalls::call(const std::function<void(const std::function<void()>&)>& work) {
     const auto self = shared_from_this();
     const auto done = [self] {
@@ -160,15 +177,11 @@ LiveRun::LiveRun(std::shared_ptr<MainThreadCalls> calls, const CurrentRecording&
                  const SourceLocator& sources, const RankTable& ranks)
     : m_calls(std::move(calls)), m_recording(recording), m_sources(sources), m_ranks(ranks),
       m_program(sources.program(RankId(0)).toStdString()) {
-    using compare::RankEnding;
     const Timeline& timeline = recording.timeline();
     for (int number = 0; number < timeline.rankCount(); ++number) {
         const RankId rank(number);
         const RankProcess* live = ranks.live(rank);
-        const RankEnding how = live == nullptr                  ? RankEnding::Unfinished
-                               : stoppedByFailure(live->view()) ? RankEnding::FailedFirst
-                               : live->ended()                  ? RankEnding::Ended
-                                                                : RankEnding::Unfinished;
+        const compare::RankEnding how = endingOfLive(live);
         m_ends.push_back({timeline.lastEvent(rank).value(), how});
         m_events += m_ends.back().event;
     }

@@ -193,11 +193,12 @@ Task<Destinations> OriginCommands::followStop(RankId rank, EventIndex call, Even
     const bool isShown = m_ranks.current(rank) == m_ranks.live(rank);
     m_chain = {};
     m_chain.compares = true;
+    QString state = tr("paused");
+    if (stoppedByFailure(view)) {
+        state = view.detail.isEmpty() ? tr("failed") : tr("failed: %1").arg(view.detail);
+    }
     m_chain.links.append(
-        {rank, view.place.event, view.location, QStringLiteral("-"),
-         !stoppedByFailure(view) ? tr("paused")
-         : view.detail.isEmpty() ? tr("failed")
-                                 : tr("failed: %1").arg(view.detail),
+        {rank, view.place.event, view.location, QStringLiteral("-"), state,
          isShown ? std::optional(m_targets.all().at(std::size_t(rank.value()))) : std::nullopt});
     m_current.reset();
     m_lastQuery.reset();
@@ -274,10 +275,11 @@ Status OriginCommands::showTerm(quint64 term) {
     const bool mayLack = m_lastQuery && m_chain.compares &&
                          (term <= terms + 1 || term == seek::kLastUpdate) &&
                          (reading() || !m_goodChain.active());
-    const QString why = mayLack && term > 0        ? m_search.whyNot()
-                        : terms == 0               ? tr("the last link is no sum")
-                        : term < 1 || term > terms ? tr("choose a term from 1 to %1").arg(terms)
-                                                   : m_search.whyNot();
+    if (term == 0 || (term > terms && !mayLack)) {
+        return Error{ErrorCode::Unavailable, terms == 0 ? tr("the last link is no sum")
+                                                        : tr("choose a term from 1 to %1").arg(terms)};
+    }
+    const QString why = m_search.whyNot();
     if (!why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
@@ -299,10 +301,14 @@ Task<Destinations> OriginCommands::followTerm(quint64 term) {
 
 Status OriginCommands::visit(qsizetype link) {
     const OriginLink chosen = m_chain.links.value(link);
-    const QString why = link < 0 || link >= m_chain.links.size()
-                            ? tr("the chain has no link %1").arg(link + 1)
-                        : !chosen.target ? tr("the exact place of link %1 is unknown").arg(link + 1)
-                                         : m_search.whyNot();
+    QString why;
+    if (link < 0 || link >= m_chain.links.size()) {
+        why = tr("the chain has no link %1").arg(link + 1);
+    } else if (!chosen.target) {
+        why = tr("the exact place of link %1 is unknown").arg(link + 1);
+    } else {
+        why = m_search.whyNot();
+    }
     if (!why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }

@@ -36,12 +36,19 @@ void ReferenceComparison::setOptions(const compare::Options& options) {
 }
 
 QString ReferenceComparison::whyNot() const {
-    return m_options.reference.isEmpty() ? tr("no recording of a good run has been chosen")
-           : QFileInfo(m_options.reference).isDir()
-               ? tr("the reference is a folder, which only `explain` can compare with")
-           : !m_record.recording.hasEvents()     ? tr("the job has made no MPI call yet")
-           : m_record.opener.opened() != nullptr ? QString()
-                                                 : m_search.whyNot();
+    if (m_options.reference.isEmpty()) {
+        return tr("no recording of a good run has been chosen");
+    }
+    if (QFileInfo(m_options.reference).isDir()) {
+        return tr("the reference is a folder, which only `explain` can compare with");
+    }
+    if (!m_record.recording.hasEvents()) {
+        return tr("the job has made no MPI call yet");
+    }
+    if (m_record.opener.opened() != nullptr) {
+        return {};
+    }
+    return m_search.whyNot();
 }
 
 std::uint64_t ReferenceComparison::eventCount() const {
@@ -110,11 +117,9 @@ void ReferenceComparison::finish(std::optional<compare::Report> report, const QS
 
 Status ReferenceComparison::follow(const compare::Difference& difference, const compare::ValuePair& value) {
     const bool isSigned = value.type >= ValueType::Char && value.type <= ValueType::Int64;
-    const Scalar scalar{difference.positionText(value),
-                        value.isReal() ? u"real"_s
-                        : isSigned     ? u"signed"_s
-                                       : u"unsigned"_s,
-                        {0, value.bad}};
+    const QString integerKind = isSigned ? u"signed"_s : u"unsigned"_s;
+    const Scalar scalar{
+        difference.positionText(value), value.isReal() ? u"real"_s : integerKind, {0, value.bad}};
     m_followedValue = true;
     return m_origin.startAtDifference(difference, scalar, goodRunFor(difference));
 }

@@ -98,9 +98,10 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
     }
     const seek::Answer answer = co_await m_search.require(rank, query);
     const auto site = std::ranges::find(hit.sites, answer.site, &seek::Site::id);
-    const StopWhy why = site == hit.sites.end() ? StopWhy::Step
-                        : site->size == 0       ? StopWhy::Breakpoint
-                                                : StopWhy::Watchpoint;
+    StopWhy why = StopWhy::Step;
+    if (site != hit.sites.end()) {
+        why = site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint;
+    }
     co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
 }
 

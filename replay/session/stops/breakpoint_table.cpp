@@ -90,6 +90,19 @@ int writtenLine(const BreakpointSpec& spec) {
                : 0;
 }
 
+QString pendingBreakpointAdvice(const QString& location, RankProcess& rank) {
+    if (languageOfFile(location.section(u':', 0, 0)) == LanguageId::Python) {
+        return QStringLiteral("No Python file of that name was found. The breakpoint takes effect if one "
+                              "is imported later.");
+    }
+    if (runsPython(*rank.gdb()) && !location.contains(u':')) {
+        return QStringLiteral(
+            "The breakpoint takes effect if a module or library defines that function later.");
+    }
+    return QStringLiteral("The breakpoint takes effect if a library with that code is loaded later. "
+                          "Otherwise check the name and the line, and that the file is compiled with -g.");
+}
+
 } // namespace
 
 BreakpointTable::BreakpointTable(Core& core)
@@ -622,18 +635,9 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
                 QStringLiteral("Python breakpoints need a script that python3 runs. In a program that is "
                                "linked with libpython, set one before it starts."));
         } else if (isNew) {
-            m_notices.say(
-                Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
-                languageOfFile(shown.location.section(u':', 0, 0)) == LanguageId::Python
-                    ? QStringLiteral(
-                          "No Python file of that name was found. The breakpoint takes effect if one "
-                          "is imported later.")
-                : runsPython(*rank->gdb()) && !shown.location.contains(u':')
-                    ? QStringLiteral(
-                          "The breakpoint takes effect if a module or library defines that function later.")
-                    : QStringLiteral(
-                          "The breakpoint takes effect if a library with that code is loaded later. "
-                          "Otherwise check the name and the line, and that the file is compiled with -g."));
+            m_notices.say(Severity::Warning,
+                          QStringLiteral("There is no code at %1 yet.").arg(shown.location),
+                          pendingBreakpointAdvice(shown.location, *rank));
         }
     } else if (first || shown.pending) {
         shown.pending = false;

@@ -43,7 +43,10 @@ Mark::Kind markKindOf(const RankProcess& rank) {
     const agent::ReplayStatus& status = rank.link()->status().replay;
     const bool isOthers = hasStoppedInProgram(rank) && status.calls != 0 && !status.inCall;
     // Without an address, gdb has just joined it and nothing of the program has run.
-    return rank.view().insideMpi && !isOthers ? Inside : rank.stopAddress() != 0 ? Code : Event;
+    if (rank.view().insideMpi && !isOthers) {
+        return Inside;
+    }
+    return rank.stopAddress() != 0 ? Code : Event;
 }
 
 /// Step Into enters an inlined call without executing anything, so its stop is no further visit.

@@ -97,7 +97,12 @@ void PageEncoder::choosePredictor(const PageWord* words, std::size_t rows, std::
     };
     consider(m_predictor);
     // A page that takes under two bytes per row is worth a search only now and then.
-    const std::uint32_t longest = m_credit > 0 ? kLongestPeriod : best > 2 * samples ? kShortPeriod : 0;
+    std::uint32_t longest = 0;
+    if (m_credit > 0) {
+        longest = kLongestPeriod;
+    } else if (best > 2 * samples) {
+        longest = kShortPeriod;
+    }
     const std::int64_t credit = m_credit;
     for (std::uint32_t period = 1; period <= longest && period / 4 < best; ++period) {
         for (const std::uint32_t step : {period, 1U, 0U}) {

@@ -22,6 +22,17 @@ void addToResult(trace::EventDetails& result, trace::ValueKind kind, std::int32_
     }
 }
 
+RankEnd::Kind endKindOf(trace::StopReason reason) {
+    switch (reason) {
+    case trace::StopReason::MpiError:
+        return RankEnd::Kind::MpiError;
+    case trace::StopReason::Abort:
+        return RankEnd::Kind::Abort;
+    default:
+        return RankEnd::Kind::ExitWithoutFinalize;
+    }
+}
+
 std::optional<RankEnd> notedEnd(std::string_view values) {
     RankEnd end;
     for (trace::ValueReader log(reinterpret_cast<const std::byte*>(values.data()), values.size());
@@ -37,9 +48,7 @@ std::optional<RankEnd> notedEnd(std::string_view values) {
             }
         } else if (log.kind() == trace::ValueKind::Fatal) {
             const auto reason = static_cast<trace::StopReason>(high);
-            end.kind = reason == trace::StopReason::MpiError ? RankEnd::Kind::MpiError
-                       : reason == trace::StopReason::Abort  ? RankEnd::Kind::Abort
-                                                             : RankEnd::Kind::ExitWithoutFinalize;
+            end.kind = endKindOf(reason);
             end.code = low;
             end.event = EventIndex(log.event());
             if (end.result) {

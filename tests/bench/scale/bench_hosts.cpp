@@ -84,9 +84,13 @@ class HangingJob {
 
   private:
     [[nodiscard]] std::int32_t sourceOf(int rank) const {
-        return m_hang == "ring"   ? (rank + 1) % m_ranks
-               : m_hang == "half" ? (rank % 2 == 1 ? kAnySource : kNoPeer)
-                                  : (rank + 1 == m_ranks ? 0 : kNoPeer);
+        if (m_hang == "ring") {
+            return (rank + 1) % m_ranks;
+        }
+        if (m_hang == "half") {
+            return rank % 2 == 1 ? kAnySource : kNoPeer;
+        }
+        return rank + 1 == m_ranks ? 0 : kNoPeer;
     }
 
     /// It has a packed staging area, and not the job's communicator.

@@ -139,10 +139,16 @@ class DispatchTest : public QObject {
     void completionFollowsTheArguments() {
         const auto complete = [this](const QString& before) {
             return completeLine(m_dispatcher->registry(), before, [](ArgumentKind kind) {
-                return kind == arg::Ranks        ? QStringList{u"group"_s}
-                       : kind == arg::Expression ? QStringList{u"variable"_s}
-                       : kind == arg::Location   ? QStringList{u"function"_s}
-                                                 : QStringList();
+                if (kind == arg::Ranks) {
+                    return QStringList{u"group"_s};
+                }
+                if (kind == arg::Expression) {
+                    return QStringList{u"variable"_s};
+                }
+                if (kind == arg::Location) {
+                    return QStringList{u"function"_s};
+                }
+                return QStringList();
             });
         };
         QVERIFY(complete({}).contains(u"slow"));

@@ -109,7 +109,9 @@ double meanDistance(const std::vector<double>& one, const std::vector<double>& o
     double sum = 0;
     for (std::size_t i = 0; i < std::min(one.size(), other.size()); ++i) {
         const double relative = std::abs(one[i] - other[i]) / (std::abs(one[i]) + std::abs(other[i]));
-        sum += one[i] == other[i] ? 0 : std::isnan(relative) ? 1 : relative;
+        if (one[i] != other[i]) {
+            sum += std::isnan(relative) ? 1 : relative;
+        }
     }
     return one.size() == other.size() && !one.empty() ? sum / double(one.size()) : 1;
 }
@@ -196,7 +198,11 @@ std::optional<RestartAnchor> anchorByNearData(const SequencePair& runs, const st
         if (sample.least * kMuchNearer < sample.secondLeast && sample.least < sample.fromStart) {
             votes.push_back({sample.index, sample.nearest});
         }
-        forEnds += 4 * sample.fromEnd < sample.fromStart ? 1 : sample.fromStart > 0 ? -2 : 0;
+        if (4 * sample.fromEnd < sample.fromStart) {
+            forEnds += 1;
+        } else if (sample.fromStart > 0) {
+            forEnds -= 2;
+        }
     }
     // A single sample can be near by chance.
     auto anchor =

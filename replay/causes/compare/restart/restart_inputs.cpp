@@ -62,9 +62,10 @@ RestartInput restartInputOf(RunSource& good, RunSource& bad, const std::function
             ofGood.add(goodReads, reads);
         }
     }
-    return ofBad.binaryBytes > 4 * ofGood.binaryBytes ? RestartInput::Extra
-           : ofBad.count > 0                          ? RestartInput::Other
-                                                      : RestartInput::None;
+    if (ofBad.binaryBytes > 4 * ofGood.binaryBytes) {
+        return RestartInput::Extra;
+    }
+    return ofBad.count > 0 ? RestartInput::Other : RestartInput::None;
 }
 
 } // namespace stopline::compare

@@ -49,17 +49,22 @@ void SectionPool::add(RankId rank, seek::Visit visit) {
         std::uint64_t word = 0;
         std::memcpy(&word, words.data() + at, sizeof word);
         word = m_real ? seek::canonicalBits(std::bit_cast<double>(word)) : word;
-        m_keys.push_back(m_real && (word & kSignBit) != 0 ? ~word
-                         : m_real || m_signed             ? word ^ kSignBit
-                                                          : word);
+        if (m_real && (word & kSignBit) != 0) {
+            m_keys.push_back(~word);
+        } else if (m_real || m_signed) {
+            m_keys.push_back(word ^ kSignBit);
+        } else {
+            m_keys.push_back(word);
+        }
     }
     m_parts.push_back({rank, std::move(visit), *std::move(values), firstRow});
 }
 
 double SectionPool::numberOf(std::uint64_t key) const {
-    return m_real     ? std::bit_cast<double>((key & kSignBit) != 0 ? key ^ kSignBit : ~key)
-           : m_signed ? double(std::int64_t(key ^ kSignBit))
-                      : double(key);
+    if (m_real) {
+        return std::bit_cast<double>((key & kSignBit) != 0 ? key ^ kSignBit : ~key);
+    }
+    return m_signed ? double(std::int64_t(key ^ kSignBit)) : double(key);
 }
 
 SectionPool::Found SectionPool::find(std::size_t index) const {
@@ -138,19 +143,23 @@ SectionElement SectionPool::element(std::size_t index) const {
                                     ? row.addresses[number]
                                     : row.addresses.front() + seek::Address(row.stride) * number;
     const auto single = float(numberOf(m_keys[index]));
-    const std::uint64_t word = !m_real ? m_keys[index] ^ (m_signed ? kSignBit : 0)
-                               : values.bytes == sizeof single
-                                   ? std::bit_cast<std::uint32_t>(single)
-                                   : std::bit_cast<std::uint64_t>(numberOf(m_keys[index]));
-    const QString half = values.parts == 1    ? u""_s
-                         : position.half == 0 ? u"real part of "_s
-                                              : u"imaginary part of "_s;
+    std::uint64_t word = 0;
+    if (!m_real) {
+        word = m_keys[index] ^ (m_signed ? kSignBit : 0);
+    } else if (values.bytes == sizeof single) {
+        word = std::bit_cast<std::uint32_t>(single);
+    } else {
+        word = std::bit_cast<std::uint64_t>(numberOf(m_keys[index]));
+    }
+    QString half;
+    if (values.parts != 1) {
+        half = position.half == 0 ? u"real part of "_s : u"imaginary part of "_s;
+    }
+    const QString integerKind = m_signed ? u"signed"_s : u"unsigned"_s;
     return {found.part.rank,
             found.part.visit,
             {half + nameOf(position.part, position.counters, position.counters),
-             m_real     ? u"real"_s
-             : m_signed ? u"signed"_s
-                        : u"unsigned"_s,
+             m_real ? u"real"_s : integerKind,
              {start == 0 ? 0 : start + seek::Address{position.half} * values.bytes,
               std::string(reinterpret_cast<const char*>(&word), values.bytes)}}};
 }

@@ -63,7 +63,10 @@ int placeRank(const FindingSource& frame) {
     if (frame.owner != CodeOwner::User) {
         return 3;
     }
-    return frame.line == 0 ? 2 : QFileInfo::exists(frame.file) ? 0 : 1;
+    if (frame.line == 0) {
+        return 2;
+    }
+    return QFileInfo::exists(frame.file) ? 0 : 1;
 }
 
 /// `caf` links the runtime into the program. Its entry points reach finalize_internal by tail calls.
@@ -100,9 +103,13 @@ UserStack userStackOf(const CallStack& frames, const FrameResolver& resolve) {
     CallStack owned = frames;
     for (FindingSource& frame : owned) {
         const bool lost = frame.module.isEmpty() && frame.line == 0 && (resolve || frame.function == u"??");
-        frame.owner = !frame.module.isEmpty() ? ownerOfModule(frame.module)
-                      : lost                  ? CodeOwner::Runtime
-                                              : CodeOwner::User;
+        if (!frame.module.isEmpty()) {
+            frame.owner = ownerOfModule(frame.module);
+        } else if (lost) {
+            frame.owner = CodeOwner::Runtime;
+        } else {
+            frame.owner = CodeOwner::User;
+        }
     }
     const auto isRuntime = [](const FindingSource& frame) { return frame.owner == CodeOwner::Runtime; };
     for (const FindingSource& frame : owned) {

@@ -214,9 +214,11 @@ void RankScan::reportIdleRequests(FindingList& findings) const {
                                         u"Rank %1 never frees %2 made by this %3."_s.arg(
                                             rankText(m_rank), what, m_evidence.nameOf(calls.front())),
                                         {side}, left);
-        finding.level = left >= kManyHandles ? FindingLevel::Warning
-                        : isNew              ? FindingLevel::Note
-                                             : finding.level;
+        if (left >= kManyHandles) {
+            finding.level = FindingLevel::Warning;
+        } else if (isNew) {
+            finding.level = FindingLevel::Note;
+        }
         explainLeak(calls.front(), finding);
     }
 }
@@ -225,9 +227,8 @@ MaybeCall RankScan::origin(CallRef call, const Message& message, bool sending) c
     if (m_evidence.classOf(call) != CallClass::Start) {
         return call;
     }
-    const std::int32_t peer = sending                  ? message.receiver.value()
-                              : message.wildcardSource ? -1
-                                                       : message.sender.value();
+    const std::int32_t source = message.wildcardSource ? -1 : message.sender.value();
+    const std::int32_t peer = sending ? message.receiver.value() : source;
     const auto found = m_persistent.find(
         {sending, message.commId, peer, !sending && message.wildcardTag ? kAnyTag : message.tag});
     return found == m_persistent.end() ? MaybeCall() : found->second;

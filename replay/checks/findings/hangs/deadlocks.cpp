@@ -134,9 +134,12 @@ Deadlock reportDeadlock(const Evidence& evidence, DeadlockSearch&& search, Findi
             graph.add(side, {});
         }
     }
-    const QString verdict = cutShort         ? u"Possible deadlock at the time limit"_s
-                            : found.probable ? u"Probable deadlock"_s
-                                             : u"Deadlock"_s;
+    QString verdict = u"Deadlock"_s;
+    if (cutShort) {
+        verdict = u"Possible deadlock at the time limit"_s;
+    } else if (found.probable) {
+        verdict = u"Probable deadlock"_s;
+    }
     Finding& finding = graph.report(
         FindingKind::Deadlock,
         verdict + (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s) +

@@ -27,9 +27,13 @@ bool StallTracker::stillPolls(RankId rank, std::uint64_t failures) {
         // A loop that has slept is expected to sleep as long again.
         const qint64 now = m_clock.elapsed();
         const qint64 pause = now - std::exchange(polls.grewAt, now);
-        polls.recent.setRemainingTime(failures == 0                      ? 0
-                                      : before != 0 && failures > before ? kSlackMs + pause
-                                                                         : kSlackMs);
+        qint64 patienceMs = kSlackMs;
+        if (failures == 0) {
+            patienceMs = 0;
+        } else if (before != 0 && failures > before) {
+            patienceMs = kSlackMs + pause;
+        }
+        polls.recent.setRemainingTime(patienceMs);
     }
     return !polls.recent.hasExpired();
 }

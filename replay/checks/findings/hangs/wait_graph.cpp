@@ -83,11 +83,11 @@ Finding& WaitGraph::report(FindingKind kind, const QString& sentence,
         details.removeAll(QString());
         const QString call = group.side.action.section(u' ', 0, 0) +
                              (details.isEmpty() ? QString() : u" (%1)"_s.arg(details.join(u", ")));
+        const QString themselves = one ? u"itself"_s : u"each other"_s;
+        const QString& object = whom == who ? themselves : whom;
+        const QString& verb = one ? singular : plural;
         parts << (group.awaited.empty() ? who + u' ' + group.side.action
-                                        : u"%1 %2 in %3 for %4"_s.arg(who, one ? singular : plural, call,
-                                                                      whom != who ? whom
-                                                                      : one       ? u"itself"_s
-                                                                                  : u"each other"_s));
+                                        : u"%1 %2 in %3 for %4"_s.arg(who, verb, call, object));
     }
     const auto alone = [](const Member& group) { return group.side.ranks.size() == 1; };
     if (all.size() > kGroupsInText) {

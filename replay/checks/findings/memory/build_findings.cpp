@@ -192,11 +192,15 @@ QString buildCoverageText(std::span<const RankBuildResult> ranks) {
                             u"a part of the history of %1"_s, u"nothing of %1"_s};
     std::map<int, QVector<RankId>> groups;
     for (const RankBuildResult& rank : ranks) {
-        groups[!rank.error.isEmpty()           ? 3
-               : !rank.gap().isEmpty()         ? 2
-               : rank.run.failure() != nullptr ? 1
-                                               : 0]
-            << rank.rank;
+        int coverage = 0;
+        if (!rank.error.isEmpty()) {
+            coverage = 3;
+        } else if (!rank.gap().isEmpty()) {
+            coverage = 2;
+        } else if (rank.run.failure() != nullptr) {
+            coverage = 1;
+        }
+        groups[coverage] << rank.rank;
     }
     QStringList parts;
     for (const auto& [form, group] : groups) {

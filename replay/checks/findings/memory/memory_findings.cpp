@@ -109,7 +109,13 @@ QString memoryCoverageText(std::span<const RankMemory> ranks) {
     QVector<RankId> withGaps;
     for (const RankMemory& rank : ranks) {
         const bool isWhole = rank.summary && rank.summary->complete && rank.summary->firstEvent == 0;
-        (isWhole ? whole : rank.summary || !rank.problems.empty() ? partly : failed) << rank.rank;
+        if (isWhole) {
+            whole << rank.rank;
+        } else if (rank.summary || !rank.problems.empty()) {
+            partly << rank.rank;
+        } else {
+            failed << rank.rank;
+        }
         if (isWhole && !searchGapsOf(rank).isEmpty()) {
             withGaps << rank.rank;
         }

@@ -20,10 +20,9 @@ struct LoggedSum {
 
 QString wideText(WideSum number) {
     const auto digit = int(number % 10);
-    return (number / 10 != 0 ? wideText(number / 10)
-            : number < 0     ? u"-"_s
-                             : QString()) +
-           QString::number(std::abs(digit));
+    const QString sign = number < 0 ? u"-"_s : QString();
+    const QString leading = number / 10 != 0 ? wideText(number / 10) : sign;
+    return leading + QString::number(std::abs(digit));
 }
 
 /// The sum of an element if it certainly overflows, and whether that sum is exact.

@@ -16,11 +16,19 @@ enum class ListShape { Gather, Scatter, Allgather, Alltoall, ReduceScatter };
 ListShape listShapeOf(trace::FunctionId function) {
     const std::string_view name = trace::functionName(function);
     const auto has = [name](std::string_view part) { return name.find(part) != std::string_view::npos; };
-    return has("educe")      ? ListShape::ReduceScatter
-           : has("lltoall")  ? ListShape::Alltoall
-           : has("llgather") ? ListShape::Allgather
-           : has("ather")    ? ListShape::Gather
-                             : ListShape::Scatter;
+    if (has("educe")) {
+        return ListShape::ReduceScatter;
+    }
+    if (has("lltoall")) {
+        return ListShape::Alltoall;
+    }
+    if (has("llgather")) {
+        return ListShape::Allgather;
+    }
+    if (has("ather")) {
+        return ListShape::Gather;
+    }
+    return ListShape::Scatter;
 }
 
 /// What one member says about its exchange with each other member.
@@ -51,9 +59,10 @@ class MemberPieces {
         return found != m_pieces.end() ? found->second : Piece();
     }
     [[nodiscard]] trace::TypeSignature signature(bool received, const Piece& piece) const {
-        return piece.own.bytes != 0 ? trace::TypeSignature{1, true, {piece.own}}
-               : received           ? m_types->received
-                                    : m_types->sent;
+        if (piece.own.bytes != 0) {
+            return trace::TypeSignature{1, true, {piece.own}};
+        }
+        return received ? m_types->received : m_types->sent;
     }
 
   private:
@@ -86,9 +95,14 @@ class PairComparison {
         if (&sender == &receiver && sender.inPlace()) {
             return false;
         }
-        return m_shape == ListShape::Gather    ? m_collective.root == receiver.call().rank
-               : m_shape == ListShape::Scatter ? m_collective.root == sender.call().rank
-                                               : true;
+        switch (m_shape) {
+        case ListShape::Gather:
+            return m_collective.root == receiver.call().rank;
+        case ListShape::Scatter:
+            return m_collective.root == sender.call().rank;
+        default:
+            return true;
+        }
     }
 
     bool agree(std::size_t from, const MemberPieces& sender, std::size_t to, const MemberPieces& receiver) {

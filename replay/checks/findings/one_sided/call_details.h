@@ -20,10 +20,12 @@ class CallDetails {
     }
     /// Equal on all members of the window that a call is about. 0 if it has none.
     [[nodiscard]] std::uint64_t windowIdOf(CallRef call) const {
-        const CommIndex index = classOf(call) != trace::CallClass::WinCreate ? arguments(call)->comm
-                                : m_events.end.value() != 0
-                                    ? m_timeline.sharedDetails(call.rank, m_events.endDetails)->newComm
-                                    : kNoComm;
+        CommIndex index = kNoComm;
+        if (classOf(call) != trace::CallClass::WinCreate) {
+            index = arguments(call)->comm;
+        } else if (m_events.end.value() != 0) {
+            index = m_timeline.sharedDetails(call.rank, m_events.endDetails)->newComm;
+        }
         return index == kNoComm ? 0 : m_timeline.comm(call.rank, index).id;
     }
     /// False while the call has not returned.

@@ -39,9 +39,12 @@ bool isSameUse(const WindowAccess& one, const WindowAccess& other) {
 
 QString windowBytesText(const WindowFacts::Window* window, RankId owner, trace::Region block) {
     const WindowFacts::Memory* memory = window != nullptr ? window->memoryAt(block.begin) : nullptr;
-    const std::int64_t first = block.begin - (memory != nullptr   ? memory->address
-                                              : window != nullptr ? window->memory.address
-                                                                  : 0);
+    std::int64_t first = block.begin;
+    if (memory != nullptr) {
+        first -= memory->address;
+    } else if (window != nullptr) {
+        first -= window->memory.address;
+    }
     const QString bytes = block.bytes == 1 ? u"byte %1"_s.arg(first)
                                            : u"bytes %1 to %2"_s.arg(first).arg(first + block.bytes - 1);
     return (window != nullptr && window->dynamic ? u"%1 of memory that rank %2 has attached"_s
@@ -133,11 +136,9 @@ void RmaConflicts::report(const Entry& earlier, const Entry& later, trace::Regio
                                     [](const auto& one, const auto& other) { return one.call < other.call; });
     const auto verb = [this](const WindowAccess& one) {
         const QString name = m_evidence.nameOf(one.call);
-        return one.use->local
-                   ? (one.use->writes ? u"%1 of rank %2 receives into"_s : u"%1 of rank %2 sends from"_s)
-                         .arg(name, rankText(one.call.rank))
-                   : u"%1 of rank %2 %3"_s.arg(name, rankText(one.call.rank),
-                                               one.use->writes ? u"writes"_s : u"reads"_s);
+        const QString ofBuffer = one.use->writes ? u"receives into"_s : u"sends from"_s;
+        const QString ofWindow = one.use->writes ? u"writes"_s : u"reads"_s;
+        return u"%1 of rank %2 %3"_s.arg(name, rankText(one.call.rank), one.use->local ? ofBuffer : ofWindow);
     };
     const WindowFacts::Window* window =
         m_facts[std::size_t(a.owner.value())].window(a.use->local ? b.window : a.window);

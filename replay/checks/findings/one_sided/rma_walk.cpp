@@ -95,7 +95,8 @@ RmaWalk::Step RmaWalk::step(RankId rank, bool timed, bool forced, FindingList& f
     }
     const WindowFacts::Times times = facts.timesOf(call->call);
     std::uint64_t& time = m_times[std::size_t(rank.value())];
-    time = timed ? 0 : begins ? times.begin : times.end;
+    const std::uint64_t eventTime = begins ? times.begin : times.end;
+    time = timed ? 0 : eventTime;
     if (time != 0) {
         return Step::Timed;
     }

@@ -22,9 +22,13 @@ QString rejectedArgument(const Evidence& evidence, CallRef call, trace::ErrorCla
     };
     switch (error) {
     case trace::ErrorClass::Rank:
-        return invalid(arguments.sendPeer)     ? u"the destination %1"_s.arg(arguments.sendPeer)
-               : arguments.recvPeer != kNoPeer ? u"the source %1"_s.arg(arguments.recvPeer)
-                                               : u"a rank"_s;
+        if (invalid(arguments.sendPeer)) {
+            return u"the destination %1"_s.arg(arguments.sendPeer);
+        }
+        if (arguments.recvPeer != kNoPeer) {
+            return u"the source %1"_s.arg(arguments.recvPeer);
+        }
+        return u"a rank"_s;
     case trace::ErrorClass::Root:
         return u"the root %1"_s.arg(arguments.root);
     case trace::ErrorClass::Tag:

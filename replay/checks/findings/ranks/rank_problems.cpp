@@ -62,10 +62,13 @@ void reportNan(const Evidence& evidence, const SentNan& nan, FindingList& findin
 
 /// A committed datatype has no noun.
 QString leakText(const QString& noun, std::uint64_t count) {
-    return (count == 1 ? u"The %1 %2 here is never %3."_s
-                       : QString::number(count) + u" %1s %2 here are never %3."_s)
-        .arg(noun.isEmpty() ? u"datatype"_s : noun, noun.isEmpty() ? u"committed"_s : u"made"_s,
-             noun == u"file" ? u"closed"_s : u"freed"_s);
+    const QString object = noun.isEmpty() ? u"datatype"_s : noun;
+    const QString made = noun.isEmpty() ? u"committed"_s : u"made"_s;
+    const QString released = noun == u"file" ? u"closed"_s : u"freed"_s;
+    if (count == 1) {
+        return u"The %1 %2 here is never %3."_s.arg(object, made, released);
+    }
+    return u"%1 %2s %3 here are never %4."_s.arg(QString::number(count), object, made, released);
 }
 
 void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, FindingList& findings) {
@@ -88,11 +91,15 @@ void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, Findin
         std::vector<FindingSide> sides{rank.side(record.call)};
         if (record.other.site != 0) {
             sides.push_back(rank.side(record.other));
-            sides.back().action += record.other.traced   ? QString()
-                                   : kind == BufferFreed ? u"the memory is freed here"_s
-                                   : record.problem == RankProblem::SecondBuffer
-                                       ? u"the first buffer is attached here"_s
-                                       : u"the handle is freed here"_s;
+            if (!record.other.traced) {
+                if (kind == BufferFreed) {
+                    sides.back().action += u"the memory is freed here"_s;
+                } else if (record.problem == RankProblem::SecondBuffer) {
+                    sides.back().action += u"the first buffer is attached here"_s;
+                } else {
+                    sides.back().action += u"the handle is freed here"_s;
+                }
+            }
         }
         if (kind == DatatypeLeak || kind == HandleLeak) {
             text = leakText(text, record.count);

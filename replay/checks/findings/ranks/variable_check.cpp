@@ -110,11 +110,14 @@ class ArgumentComparison {
             return;
         }
         if (!fits) {
-            const QString text =
-                place.use != PlaceUse::Data
-                    ? u"needs %1 bytes for its "_s + arrayText(record) + u", but `%2` has room for %3."_s
-                : place.output ? u"may write %1 bytes, but `%2` has room for %3."_s
-                               : u"reads %1 bytes, but `%2` ends after %3."_s;
+            QString text;
+            if (place.use != PlaceUse::Data) {
+                text = u"needs %1 bytes for its "_s + arrayText(record) + u", but `%2` has room for %3."_s;
+            } else if (place.output) {
+                text = u"may write %1 bytes, but `%2` has room for %3."_s;
+            } else {
+                text = u"reads %1 bytes, but `%2` ends after %3."_s;
+            }
             report(FindingKind::BufferTooSmall, record,
                    text.arg(QString::number(place.bytes), name, QString::number(room(largest))));
         }
@@ -152,9 +155,10 @@ class ArgumentComparison {
             return {};
         }
         const std::uint64_t index = (record.buffer.address - variable.address) / variable.elementBytes;
-        const QString element = variable.bytes == variable.elementBytes ? QString()
-                                : variable.fortran                      ? u"(%1)"_s.arg(index + 1)
-                                                                        : u"[%1]"_s.arg(index);
+        QString element;
+        if (variable.bytes != variable.elementBytes) {
+            element = variable.fortran ? u"(%1)"_s.arg(index + 1) : u"[%1]"_s.arg(index);
+        }
         return u"`%1%2`"_s.arg(QString::fromStdString(variable.name), element);
     }
 

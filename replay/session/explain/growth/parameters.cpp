@@ -100,7 +100,8 @@ class ParameterSearch {
         const bool staysNear =
             from.update != nullptr && (isCopy || operands.size() <= kShortFormula) &&
             user.chain.links.size() <= from.update->chain.links.size() + kLinksToCoefficient;
-        const Trail* update = isUpdate(user) ? &user : staysNear ? from.update : nullptr;
+        const Trail* inherited = staysNear ? from.update : nullptr;
+        const Trail* update = isUpdate(user) ? &user : inherited;
         const bool hasRound = std::ranges::any_of(operands, isRound);
         for (int i = 0; i < operands.size(); ++i) {
             if (const seek::Cell& cell = operands[i].scalar.cell; cell.address == user.end().cell.address) {
@@ -221,10 +222,13 @@ QString addParameters(explain::Verdict& verdict, const std::vector<Parameter>& p
         verdict.steps.insert(first + places.size(), step);
         places << one.source.place;
     }
-    return places.isEmpty() ? QString()
-           : places.size() == 1
-               ? u" This input enters its computation: %1."_s.arg(places.first())
-               : u" These inputs enter its computation, the nearest first: %1."_s.arg(places.join(u"; "));
+    if (places.isEmpty()) {
+        return {};
+    }
+    if (places.size() == 1) {
+        return u" This input enters its computation: %1."_s.arg(places.first());
+    }
+    return u" These inputs enter its computation, the nearest first: %1."_s.arg(places.join(u"; "));
 }
 
 } // namespace stopline::replay

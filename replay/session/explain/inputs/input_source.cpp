@@ -53,6 +53,19 @@ Task<growth::Element> staticVariableOf(Inquest& inquest, const OriginChoice& cho
     return inquest.get<growth::Element>(choice.rank, request);
 }
 
+InputSource::Kind inputKindOf(const inputs::Source& input) {
+    switch (input.kind) {
+    case inputs::Source::Kind::Element:
+        return InputSource::Kind::Element;
+    case inputs::Source::Kind::Argument:
+        return InputSource::Kind::Argument;
+    case inputs::Source::Kind::Variable:
+        return InputSource::Kind::Variable;
+    default:
+        return InputSource::Kind::Line;
+    }
+}
+
 /// Searches breadth first from some operands to the inputs.
 class InputWalk {
   public:
@@ -218,13 +231,7 @@ class InputWalk {
     }
 
     void addInput(const Node& node, const Trail& trail, const inputs::Source& input) {
-        using enum InputSource::Kind;
-        using Found = inputs::Source::Kind;
-        const InputSource::Kind kind = input.kind == Found::Element    ? Element
-                                       : input.kind == Found::Argument ? Argument
-                                       : input.kind == Found::Variable ? Variable
-                                                                       : Line;
-        addSource(node, trail, kind, inputText(input),
+        addSource(node, trail, inputKindOf(input), inputText(input),
                   (input.isScaled ? u"is computed from "_s : u"comes from "_s) + inputText(input));
     }
 

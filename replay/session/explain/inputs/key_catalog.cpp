@@ -57,9 +57,12 @@ std::vector<KeyCatalog::Key> keysOfStatement(const source::Statement& statement,
     std::vector<KeyCatalog::Key> keys;
     for (std::size_t i = 0; i < tokens.size() && !statement.isDirective(); ++i) {
         const source::Token& token = tokens[i];
-        const std::string name = token.isLiteral                                ? keyInLiteral(token.text)
-                                 : (isNamelist && i > 0) || (isMacro && i == 2) ? token.text
-                                                                                : "";
+        std::string name;
+        if (token.isLiteral) {
+            name = keyInLiteral(token.text);
+        } else if ((isNamelist && i > 0) || (isMacro && i == 2)) {
+            name = token.text;
+        }
         if (isPlainName(name)) {
             keys.push_back({name, {file, token.line, {}, {}}});
         }
@@ -146,9 +149,12 @@ void KeyCatalog::addConstants(const source::Statement& statement, const std::vec
         text += (token.text == "double" || token.text == "float") ? " " : token.text;
     }
     for (const QRegularExpressionMatch& match : kConstant.globalMatch(QString::fromStdString(text))) {
-        const std::string name = match.hasCaptured(1) ? match.captured(1).toStdString()
-                                 : keys.empty()       ? ""
-                                                      : keys.back().name;
+        std::string name;
+        if (match.hasCaptured(1)) {
+            name = match.captured(1).toStdString();
+        } else if (!keys.empty()) {
+            name = keys.back().name;
+        }
         if (!name.empty()) {
             m_constants.emplace(
                 source::lowerCase(name),
@@ -247,9 +253,13 @@ const KeyCatalog::Key* KeyCatalog::unsetKeyOf(const std::string& variable) const
     const auto equal =
         std::ranges::find(m_unset, name, [](const Key& key) { return source::lowerCase(key.name); });
     const auto sets = [&name](const Key& key) { return key.variables.contains(name); };
-    return equal != m_unset.end()                      ? &*equal
-           : std::ranges::count_if(m_unset, sets) == 1 ? &*std::ranges::find_if(m_unset, sets)
-                                                       : nullptr;
+    if (equal != m_unset.end()) {
+        return &*equal;
+    }
+    if (std::ranges::count_if(m_unset, sets) == 1) {
+        return &*std::ranges::find_if(m_unset, sets);
+    }
+    return nullptr;
 }
 
 } // namespace stopline::replay

@@ -61,9 +61,13 @@ class LineAlignment {
 
   private:
     [[nodiscard]] int pairedScore(std::size_t i, std::size_t j) const {
-        return m_scores[i + 1][j + 1] + (m_bad[i].content == m_good[j].content ? 30
-                                         : m_bad[i].key == m_good[j].key       ? 20
-                                                                               : 1);
+        int likeness = 1;
+        if (m_bad[i].content == m_good[j].content) {
+            likeness = 30;
+        } else if (m_bad[i].key == m_good[j].key) {
+            likeness = 20;
+        }
+        return m_scores[i + 1][j + 1] + likeness;
     }
 
     Lines m_bad;
@@ -128,11 +132,13 @@ void InputChanges::compareLines(std::size_t file, const std::string& good) {
         const auto [takesBad, takesGood] = alignment.rowAt(i, j);
         const std::size_t offset = takesBad ? std::size_t(ours[i].whole.data() - bad.data()) : end;
         if (!takesBad || !takesGood || ours[i].content != theirs[j].content) {
-            m_changes.push_back({file,
-                                 takesBad ? ours[i].number
-                                 : i > 0  ? ours[i - 1].number
-                                          : 1,
-                                 offset, std::string(takesBad ? ours[i].whole : ""),
+            int line = 1;
+            if (takesBad) {
+                line = ours[i].number;
+            } else if (i > 0) {
+                line = ours[i - 1].number;
+            }
+            m_changes.push_back({file, line, offset, std::string(takesBad ? ours[i].whole : ""),
                                  std::string(takesGood ? theirs[j].whole : "")});
         }
         end = takesBad ? offset + ours[i++].whole.size() : end;
@@ -145,11 +151,14 @@ QString InputChanges::remarkOn(const Change& change) {
     if (change.line != 0 && source::tidyLine(change.bad) == source::tidyLine(change.good)) {
         return u"has other indentation or spacing than in the good run"_s;
     }
-    return change.line == 0 ? u"differs from byte %1 on"_s.arg(change.offset)
-           : change.good.empty()
-               ? u"not in the good run"_s
-               : (change.bad.empty() ? u"lacks the good run's line: "_s : u"good run: "_s) +
-                     explain::elided(QString::fromStdString(source::tidyLine(change.good)), kWidth);
+    if (change.line == 0) {
+        return u"differs from byte %1 on"_s.arg(change.offset);
+    }
+    if (change.good.empty()) {
+        return u"not in the good run"_s;
+    }
+    return (change.bad.empty() ? u"lacks the good run's line: "_s : u"good run: "_s) +
+           explain::elided(QString::fromStdString(source::tidyLine(change.good)), kWidth);
 }
 
 QString InputChanges::text(std::size_t index) const {

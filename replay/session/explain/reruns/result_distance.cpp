@@ -19,7 +19,10 @@ namespace {
 double relativeGap(double one, double other) {
     constexpr double kRounding = 1e-9;
     const double gap = std::abs(one - other) / (std::abs(one) + std::abs(other));
-    return one == other || gap < kRounding ? 0 : std::isfinite(gap) ? gap : 1;
+    if (one == other || gap < kRounding) {
+        return 0;
+    }
+    return std::isfinite(gap) ? gap : 1;
 }
 
 } // namespace

@@ -151,8 +151,8 @@ int main(int argc, char** argv) {
                  kWidth - (fault == "thin" && step >= 3 ? 1 : 0));
 #pragma omp parallel for
         for (int j = 1; j <= updated; ++j) {
-            const bool wrong = fault == "threads" && omp_get_thread_num() > 0 && step >= 2;
-            relaxRow(j, wrong ? 0.125 : fault == "rounding" ? 0.25 + 1e-14 * rank : 0.25);
+            const double weight = fault == "rounding" ? 0.25 + 1e-14 * rank : 0.25;
+            relaxRow(j, fault == "threads" && omp_get_thread_num() > 0 && step >= 2 ? 0.125 : weight);
         }
         std::memcpy(&plate.u[kWidth], &plate.next[kWidth], plate.rows * kWidth * sizeof(double));
         MPI_Barrier(MPI_COMM_WORLD); /* STEPPED */

@@ -35,6 +35,12 @@ int main(int argc, char** argv) {
     int rank = 0;
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
-    std::printf("%g\n", argc > 1 ? Fields().get(argc) : rank == 0 ? sumWithRemoved() : sourceTerm(0.5)());
+    if (argc > 1) {
+        std::printf("%g\n", Fields().get(argc));
+    } else if (rank == 0) {
+        std::printf("%g\n", sumWithRemoved());
+    } else {
+        std::printf("%g\n", sourceTerm(0.5)());
+    }
     MPI_Finalize();
 }

@@ -68,7 +68,8 @@ int main(int argc, char** argv) {
         std::vector<std::thread> threads;
         auto factor = std::make_shared<long>(31);
         for (int me = 0; me < kThreads; ++me) {
-            threads.emplace_back(work, me, factor, mode == "hot" ? 10000 : mode == "astray" ? 0 : 3);
+            const int fewSpins = mode == "astray" ? 0 : 3;
+            threads.emplace_back(work, me, factor, mode == "hot" ? 10000 : fewSpins);
         }
         factor.reset();
         for (std::thread& thread : threads) {

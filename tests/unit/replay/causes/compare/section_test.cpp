@@ -118,7 +118,12 @@ SectionPool plateOf(int down, int across, bool acrossFirst, const std::function<
 }
 
 TEST(SectionMatch, PlacesRepeatedValuesOnGrids) {
-    const auto front = [](int j, int i) { return j < 3 && i < 6 ? 2.0 : j == 3 && i < 6 ? 1.5 : 1.0; };
+    const auto front = [](int j, int i) {
+        if (j > 3 || i >= 6) {
+            return 1.0;
+        }
+        return j == 3 ? 1.5 : 2.0;
+    };
     const auto early = [&front](int j, int i) { return j == 4 && i == 5 ? 1.5 : front(j, i); };
     for (const auto& [down, across] : {std::pair(1, 4), {2, 2}, {3, 2}, {2, 3}, {5, 1}}) {
         for (const bool acrossFirst : {false, true}) {

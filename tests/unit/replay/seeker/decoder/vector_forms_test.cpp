@@ -75,11 +75,19 @@ class SampleState final : public Machine {
         const auto within = [at](Location first, std::size_t size) {
             return (at - first) / kRegisterBytes * size + at % kRegisterBytes;
         };
-        return !isRegister(at)           ? at
-               : isVector(at)            ? (at < vectorRegister(4) ? within(vectorRegister(0), 64) : kBytes)
-               : at >= kFirstMask        ? 256 + within(kFirstMask, 8)
-               : at < generalRegister(3) ? 288 + within(kRax, 8)
-                                         : kBytes;
+        if (!isRegister(at)) {
+            return at;
+        }
+        if (isVector(at)) {
+            return at < vectorRegister(4) ? within(vectorRegister(0), 64) : kBytes;
+        }
+        if (at >= kFirstMask) {
+            return 256 + within(kFirstMask, 8);
+        }
+        if (at < generalRegister(3)) {
+            return 288 + within(kRax, 8);
+        }
+        return kBytes;
     }
 
     [[nodiscard]] std::string read(Location at, std::uint64_t size) const override {
@@ -119,10 +127,16 @@ std::string faultOf(const Instruction& instruction, unsigned seed,
             }
             const std::string made = results[run].substr(at, flow.to.size);
             const bool toMask = flow.to.at >= kFirstMask && !isVector(flow.to.at) && instruction.mask != 0;
-            const std::string expected = flow.operation == Operation::Bitwise ? bitwiseResult(flow)
-                                         : flow.operation != Operation::Copy  ? resultOf(flow)
-                                         : flow.from.empty()                  ? std::string(made.size(), '\0')
-                                                                              : flow.from[0].value;
+            std::string expected;
+            if (flow.operation == Operation::Bitwise) {
+                expected = bitwiseResult(flow);
+            } else if (flow.operation != Operation::Copy) {
+                expected = resultOf(flow);
+            } else if (flow.from.empty()) {
+                expected = std::string(made.size(), '\0');
+            } else {
+                expected = flow.from[0].value;
+            }
             if (!expected.empty() && expected != made && !toMask) {
                 return "another value at " + std::to_string(at);
             }

@@ -13,13 +13,23 @@ namespace {
 
 using namespace std::string_literals;
 
+std::string nodeLabel(const Syntax& syntax) {
+    switch (syntax.kind) {
+    case Syntax::Kind::Integer:
+        return std::to_string(syntax.integer);
+    case Syntax::Kind::Real:
+        return std::to_string(syntax.real);
+    case Syntax::Kind::Index:
+        return "[]";
+    case Syntax::Kind::Call:
+        return "call";
+    default:
+        return (syntax.kind == Syntax::Kind::Member ? "." : "") + syntax.text;
+    }
+}
+
 std::string prefixForm(const Syntax& syntax) {
-    using Kind = Syntax::Kind;
-    std::string text = syntax.kind == Kind::Integer ? std::to_string(syntax.integer)
-                       : syntax.kind == Kind::Real  ? std::to_string(syntax.real)
-                       : syntax.kind == Kind::Index ? "[]"
-                       : syntax.kind == Kind::Call  ? "call"
-                                                    : (syntax.kind == Kind::Member ? "." : "") + syntax.text;
+    std::string text = nodeLabel(syntax);
     for (const Syntax& operand : syntax.operands) {
         text += ' ' + prefixForm(operand);
     }
