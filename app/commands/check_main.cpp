@@ -4,6 +4,7 @@
 #include "app/commands/deep_check.h"
 #include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
+#include "replay/checks/findings/evidence/unchecked.h"
 #include "replay/checks/report/report.h"
 #include "replay/history/output/output_file.h"
 #include "replay/job/recorder/private_contents.h"
@@ -81,7 +82,10 @@ int presentReport(const CommandLine& line, const CheckReport& report, bool inter
         findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
     const bool html = writeReport(line.check.html, [&report] { return htmlReport(report); });
     const bool sarif = writeReport(line.check.sarif, [&report] { return sarifReport(report); });
-    return !html || !sarif || interrupted ? kScriptWrong : hasFailed(report) ? kScriptFailed : kScriptOk;
+    if (!html || !sarif || interrupted) {
+        return kScriptWrong;
+    }
+    return hasFailed(report) ? kScriptFailed : kScriptOk;
 }
 
 void completeReport(const CommandLine& line, CheckRun& run, CheckReport& report, bool interrupted) {
@@ -90,8 +94,10 @@ void completeReport(const CommandLine& line, CheckRun& run, CheckReport& report,
     report.output = run.output();
     report.stacks = line.check.html.isEmpty() ? report.stacks : run.stacks();
     report.unchecked = run.unchecked();
-    report.unchecked.removeIf(
-        [&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
+    if (line.check.deep) {
+        report.unchecked.removeAll(UncheckedFeatures::textOf(UncheckedFeatures::OneSided));
+        report.unchecked.removeAll(UncheckedFeatures::textOf(UncheckedFeatures::PendingReceives));
+    }
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
     report.recording = hasFailed(report) || interrupted ? run.keep(line.recordFile) : QString();
 }
@@ -272,7 +278,7 @@ int runMemoryCheck(UsesAll session, const CommandLine& line) {
     report.unchecked = session.findings().unchecked();
     const bool threads = line.check.threads;
     const QString subject = threads ? u"threads"_s : u"memory"_s;
-    report.unchecked.removeIf([](const QString& one) { return one.endsWith(u"(see --threads)"); });
+    report.unchecked.removeAll(UncheckedFeatures::textOf(UncheckedFeatures::DataRaces));
     if (!refusal.isEmpty()) {
         report.unchecked << u"%1 (%2)"_s.arg(subject, refusal);
     }

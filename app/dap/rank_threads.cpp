@@ -17,9 +17,14 @@ QString threadState(const RankView& view) {
         return state;
     }
     if (!view.callName.isEmpty() && !state.contains(view.callName)) {
-        state = state == u"paused in MPI" ? u"paused in "_s + view.callName
-                : view.insideMpi          ? u"%1, in %2"_s.arg(state, view.callName)
-                                          : u"%1, before %2"_s.arg(state, view.callName);
+        const bool isPaused = view.why == StopWhy::Paused || view.why == StopWhy::None;
+        if (isPaused && view.insideMpi && view.detail.isEmpty() && !view.silent) {
+            state = u"paused in "_s + view.callName;
+        } else if (view.insideMpi) {
+            state = u"%1, in %2"_s.arg(state, view.callName);
+        } else {
+            state = u"%1, before %2"_s.arg(state, view.callName);
+        }
     }
     if (view.location.known()) {
         state += u", "_s + lineText(view.location);
@@ -30,9 +35,13 @@ QString threadState(const RankView& view) {
     if (view.build != 0) {
         state += u" (past, debug build)"_s;
     } else if (view.past) {
-        state += view.verdict && view.verdict->state == Verdict::State::Differs ? u" (past, differs)"_s
-                 : mayDiffer(view)                                              ? u" (past, may differ)"_s
-                                                                                : u" (past)"_s;
+        if (view.verdict && view.verdict->state == Verdict::State::Differs) {
+            state += u" (past, differs)"_s;
+        } else if (mayDiffer(view)) {
+            state += u" (past, may differ)"_s;
+        } else {
+            state += u" (past)"_s;
+        }
     }
     return state;
 }

@@ -74,8 +74,9 @@ Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text
             return failure(u"gdb's `%1` is not a verb. %2."_s.arg(line.name, advice));
         }
         const QString meant = closestWord(line.name, registry.names() + registry.aliases().keys());
-        return failure(u"`%1` is not a verb; `stopline --batch --help` lists them"_s.arg(line.name) +
-                       (meant.isEmpty() ? QString() : u". Did you mean `%1`?"_s.arg(meant)));
+        return Error{ErrorCode::UnknownVerb,
+                     u"`%1` is not a verb; `stopline --batch --help` lists them"_s.arg(line.name) +
+                         (meant.isEmpty() ? QString() : u". Did you mean `%1`?"_s.arg(meant))};
     }
     if (line.command->needsWindow && !inWindow) {
         return failure(u"`%1` needs the window: use --session-script instead of --batch"_s.arg(line.name));

@@ -25,7 +25,7 @@ Script parseScript(const Registry& registry, const QString& text, bool inWindow)
         }
         Result<ScriptLine> line = parseScriptLine(registry, trimmed, inWindow);
         if (!line) {
-            script.errors.append({number, line.error().text});
+            script.errors.append({number, line.error().text, line.error().code});
             continue;
         }
         line.value().number = number;

@@ -8,6 +8,7 @@ namespace stopline::app {
 struct ScriptError {
     int line = 0;
     QString text;
+    ErrorCode code = ErrorCode::Unavailable;
 };
 
 struct Script {

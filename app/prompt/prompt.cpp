@@ -122,7 +122,8 @@ class Prompt : public QObject {
             print(stdout, u"Breakpoints restored from the last session: %1. `delete all` removes them."_s.arg(
                               restored));
         }
-        perform(!line.runAtOnce ? QString() : line.stopAtStart ? u"start"_s : u"run"_s);
+        const QString startVerb = line.stopAtStart ? u"start"_s : u"run"_s;
+        perform(line.runAtOnce ? startVerb : QString());
     }
 
     [[nodiscard]] bool isStoppedInPython() const {
@@ -151,7 +152,7 @@ class Prompt : public QObject {
         }
         if (const QString advice = adviceForRefusedLine(text); !advice.isEmpty()) {
             print(stderr, advice);
-        } else if (script.errors.first().text.contains(u"is not a verb;") &&
+        } else if (script.errors.first().code == ErrorCode::UnknownVerb &&
                    m_session.control().whyNot(Verb::Pause).isEmpty()) {
             print(stderr,
                   u"note: `input TEXT` sends a line to the running job, and `end-input` ends its input."_s);
@@ -163,7 +164,10 @@ class Prompt : public QObject {
         const QString repeated = std::exchange(m_repeated, {});
         const bool listsOn = m_editor.onTerminal() && m_listedRank == m_session.ranks().shownRank() &&
                              (typed == u"l" || typed == u"list");
-        return listsOn ? u"list +"_s : typed.isEmpty() ? repeated : typed;
+        if (listsOn) {
+            return u"list +"_s;
+        }
+        return typed.isEmpty() ? repeated : typed;
     }
 
     void perform(QString typed) {

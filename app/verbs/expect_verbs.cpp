@@ -1,5 +1,4 @@
-// `expect` and its conditions. The text of a difference starts with "is ", which lets `not` tell it from a
-// mistake in the line.
+// `expect` and its conditions.
 #include "app/dispatch/invocation.h"
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
@@ -14,10 +13,16 @@ using namespace replay;
 namespace {
 
 /// Why a condition does not hold. It is a value, because `not` and `within` go on after it.
-using Mismatch = std::optional<Error>;
+struct Objection {
+    Objection(Error why, bool differs = false) : error(std::move(why)), isDifference(differs) {}
 
-Error differsOn(const QString& rank, const QString& actual) {
-    return failure(u"is %1 on rank %2"_s.arg(actual, rank));
+    Error error;
+    bool isDifference; ///< otherwise the condition could not be tested, and `not` fails too
+};
+using Mismatch = std::optional<Objection>;
+
+Objection differsOn(const QString& rank, const QString& actual) {
+    return {failure(u"is %1 on rank %2"_s.arg(actual, rank)), true};
 }
 
 Mismatch compareWhere(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
@@ -80,7 +85,7 @@ Task<Mismatch> compareValue(Context& c, QString condition) {
     print.within = c.line.within;
     const Reply reply = co_await performNested(c, print);
     if (reply.error) {
-        co_return reply.error;
+        co_return Mismatch(reply.error);
     }
     const QJsonArray values = reply.data().value(u"values").toArray();
     for (const QJsonValue entry : values) {
@@ -100,7 +105,7 @@ Task<Mismatch> compareOutput(Context& c, QString command, QString wanted) {
     const Reply reply = co_await performNested(c, line.value());
     c.reply.exitCode = reply.exitCode;
     if (reply.error || reply.exitCode) {
-        co_return reply.error;
+        co_return Mismatch(reply.error);
     }
     if (wanted.size() >= 2 && wanted.startsWith(u'"') && wanted.endsWith(u'"')) {
         wanted = wanted.mid(1, wanted.size() - 2);
@@ -108,8 +113,23 @@ Task<Mismatch> compareOutput(Context& c, QString command, QString wanted) {
     if (!reply.text.filter(wanted).isEmpty()) {
         co_return Mismatch();
     }
-    co_return Mismatch(
-        failure(u"is without it: "_s + (reply.text.isEmpty() ? u"empty"_s : reply.text.join(u'\n'))));
+    const QString output = reply.text.isEmpty() ? u"empty"_s : reply.text.join(u'\n');
+    co_return Mismatch(Objection(failure(u"is without it: "_s + output), true));
+}
+
+using RankComparison = Mismatch (*)(const Context&, const QVector<RankId>&, const QStringList&);
+
+RankComparison comparisonOfSubject(const QString& subject) {
+    if (subject == u"where") {
+        return compareWhere;
+    }
+    if (subject == u"place") {
+        return comparePlace;
+    }
+    if (subject == u"state") {
+        return compareState;
+    }
+    return nullptr;
 }
 
 Task<Mismatch> compareOnce(Context& c, QString condition) {
@@ -125,10 +145,7 @@ Task<Mismatch> compareOnce(Context& c, QString condition) {
         const Mismatch found = co_await compareValue(c, condition);
         co_return found;
     }
-    const auto compare = subject == u"where"   ? compareWhere
-                         : subject == u"place" ? comparePlace
-                         : subject == u"state" ? compareState
-                                               : nullptr;
+    const auto compare = comparisonOfSubject(subject);
     if (compare == nullptr) {
         co_return Mismatch(failure(u"expect where, place, state, print, or VERB … contains TEXT"_s));
     }
@@ -148,14 +165,14 @@ Task<> expectVerb(Context& c) {
         Mismatch mismatch = co_await compareOnce(c, condition);
         if (negated && !mismatch) {
             mismatch = failure(u"it is so"_s);
-        } else if (negated && mismatch->code != ErrorCode::TimedOut && mismatch->text.startsWith(u"is ")) {
+        } else if (negated && mismatch->isDifference) {
             mismatch.reset();
         }
         if (!mismatch) {
             co_return Unit{};
         }
         if (deadline.hasExpired()) {
-            co_return *mismatch;
+            co_return mismatch->error;
         }
         co_await c.sleep(std::chrono::milliseconds(50));
     }

@@ -12,8 +12,11 @@ namespace {
 
 /// The address in the name of nameless memory differs between runs.
 QString keyOf(const OriginChoice& choice) {
-    const bool inTerm = choice.remark.startsWith(u"in term") || choice.remark.endsWith(u"previous value") ||
-                        choice.remark.startsWith(u"before ");
+    using Kind = seek::Operand::RemarkKind;
+    const Kind kind = choice.remarkKind;
+    // The same operand can have another of these remarks in the other run.
+    const bool inTerm = kind == Kind::InTerm || kind == Kind::BeforeFirstTerm || kind == Kind::BeforeLine ||
+                        kind == Kind::PreviousValue;
     return (choice.scalar.expression.startsWith(u"*(") ? QString() : choice.scalar.expression) + u' ' +
            (inTerm ? QString() : choice.remark);
 }
@@ -73,6 +76,13 @@ QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStri
     return chain.listsAll && good.listsAll && !chain.summary.contains(u"listed")
                ? there + u", with equal operands, so the difference begins here"_s
                : there + u", and the listed operands are equal"_s;
+}
+
+int priorityAsLead(const OriginChoice& choice) {
+    if (choice.remarkKind == seek::Operand::RemarkKind::PreviousIteration) {
+        return 0;
+    }
+    return choice.isIndex ? 1 : 2;
 }
 
 } // namespace
@@ -200,11 +210,7 @@ void compareOperands(OriginChain& chain, const OriginChain& good, bool sameState
             matched[i] = true;
             const double distance = distanceOf(good.choices[i].scalar, choice.scalar, differs);
             choice.good = {i, distance > 0 ? good.choices[i].scalar.text() : QString()};
-            if (const std::pair rank(choice.remark == u"from the previous iteration" ? 0
-                                     : choice.isIndex                                ? 1
-                                                                                     : 2,
-                                     distance);
-                distance > 0 && rank > furthest) {
+            if (const std::pair rank(priorityAsLead(choice), distance); distance > 0 && rank > furthest) {
                 furthest = rank;
                 chain.differing = own;
             }

@@ -1,8 +1,11 @@
 #include "replay/causes/chains/operand_choices.h"
 
+#include "replay/causes/chains/c_type_name.h"
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
+using RemarkKind = seek::Operand::RemarkKind;
 using Role = seek::Operand::Role;
 
 namespace {
@@ -15,11 +18,7 @@ QString namelessText(const seek::Operand& operand, const QString& kind) {
     if (!operand.atLink) {
         return u"an intermediate value"_s;
     }
-    const QString type = kind == u"real" ? (size == 4 ? u"float"_s : u"double"_s)
-                         : size == 1     ? u"char"_s
-                         : size == 2     ? u"short"_s
-                         : size == 4     ? u"int"_s
-                                         : u"long"_s;
+    const QString type = cTypeName(kind == u"real", size);
     return u"*(%1*)0x%2"_s.arg(type, QString::number(operand.cell.address, 16));
 }
 
@@ -27,7 +26,8 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
                                      const QString& linkKind) {
     const bool asLink = operand.copied && linkKind != u"complex" && linkKind != u"text";
     const bool real = operand.real || (operand.copied && linkKind == u"complex");
-    const QString kind = named[u"kind"].toString(asLink ? linkKind : real ? u"real"_s : u"signed"_s);
+    const QString kindByUse = real ? u"real"_s : u"signed"_s;
+    const QString kind = named[u"kind"].toString(asLink ? linkKind : kindByUse);
     const QString name = named[u"text"].toString(operand.name.empty() ? named[u"guess"].toString()
                                                                       : QString::fromStdString(operand.name));
     if (name.isEmpty() && (operand.role == Role::Constant || operand.role == Role::Index)) {
@@ -43,8 +43,10 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
     choice.decides = operand.decides;
     choice.argument = operand.argument;
     choice.isNullHandle = operand.isNullHandle;
+    choice.remarkKind = operand.remarkKind;
     if (choice.isIndex) {
         choice.remark = kind == u"pointer" ? u"address"_s : u"index"_s;
+        choice.remarkKind = RemarkKind::Other;
     }
     return choice;
 }
@@ -73,8 +75,9 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
     for (const seek::Operand& operand : computation.operands) {
         if (auto choice = choiceOf(chain.links.last().rank, operand, names.at(++number), kind)) {
             if (operand.cell.address == answer.address && operand.atLink &&
-                (choice->remark.isEmpty() || choice->remark.startsWith(u"before line"))) {
+                (choice->remark.isEmpty() || choice->remarkKind == RemarkKind::BeforeLine)) {
                 choice->remark = u"its previous value"_s;
+                choice->remarkKind = RemarkKind::PreviousValue;
             }
             (choice->isIndex ? indices : values) << *std::move(choice);
         }

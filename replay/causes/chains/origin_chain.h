@@ -59,10 +59,11 @@ struct OriginChoice {
     std::optional<Good> good = {};
     std::optional<Sender> goodSender = {}; ///< of a contribution
     bool isNameless = false;               ///< an intermediate value
-    // These three are as in seek::Operand.
+    // These four are as in seek::Operand.
     bool decides = false;
     int argument = 0;
     bool isNullHandle = false;
+    seek::Operand::RemarkKind remarkKind = seek::Operand::RemarkKind::None;
 
     /// The remark, and the value in a good run.
     [[nodiscard]] QString comment() const;

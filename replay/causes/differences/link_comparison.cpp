@@ -30,8 +30,8 @@ QString runText(Run run) {
 }
 
 bool isWeakLead(const OriginChoice& choice) {
-    return choice.remark == u"from the previous iteration" || choice.scalar.expression.startsWith(u"*(") ||
-           choice.scalar.expression.startsWith(u"an intermediate");
+    return choice.remarkKind == seek::Operand::RemarkKind::PreviousIteration ||
+           choice.scalar.expression.startsWith(u"*(") || choice.isNameless;
 }
 
 /// Both texts assign to the same expression.
@@ -385,7 +385,10 @@ bool LinkComparison::explainRestart(const Places& places) {
 /// Only the later of two stores tells why the runs differ. Of a sum, it is the earlier of two terms.
 std::vector<Run> LinkComparison::runsToExamine(const Places& places) const {
     if (!places.bad || !places.good) {
-        return places.bad ? std::vector{Run::Bad} : places.good ? std::vector{Run::Good} : std::vector<Run>();
+        if (places.bad) {
+            return std::vector{Run::Bad};
+        }
+        return places.good ? std::vector{Run::Good} : std::vector<Run>();
     }
     const std::uint64_t event = m_runs.eventLike(Run::Bad, places.bad->stretch.event).value_or(0);
     if (event != places.good->stretch.event) {
@@ -554,13 +557,19 @@ bool LinkComparison::blameChangedStatement() {
             }
             const bool isAlone = statement.state == Statement::State::Alone;
             const bool isOwn = !statementsOf(run).empty() && spot == frameOf(statementsOf(run).front());
-            const QString reason =
-                isAlone ? u"%1 executes this statement, and %2 does not"_s.arg(runText(run),
-                                                                               runText(otherThan(run)))
-                : isOwn && kind == LinkKind::Decided  ? u"this branch goes another way on equal inputs"_s
-                : isOwn && kind == LinkKind::Accessed ? u"this statement uses other memory on equal inputs"_s
-                : kind == LinkKind::Accessed ? u"this statement leads to another index on equal inputs"_s
-                                             : u"this statement has another result on equal inputs"_s;
+            QString reason;
+            if (isAlone) {
+                reason = u"%1 executes this statement, and %2 does not"_s.arg(runText(run),
+                                                                              runText(otherThan(run)));
+            } else if (isOwn && kind == LinkKind::Decided) {
+                reason = u"this branch goes another way on equal inputs"_s;
+            } else if (isOwn && kind == LinkKind::Accessed) {
+                reason = u"this statement uses other memory on equal inputs"_s;
+            } else if (kind == LinkKind::Accessed) {
+                reason = u"this statement leads to another index on equal inputs"_s;
+            } else {
+                reason = u"this statement has another result on equal inputs"_s;
+            }
             const seek::LineRange& lines = isAlone ? statement.own() : statement.lines.bad;
             const auto added =
                 verdicts.try_emplace({lines.file, lines.first}, verdictOn(statement, spot.function, reason));

@@ -67,6 +67,8 @@ struct Verdict {
     std::optional<RankId> contributor = {};      ///< to the first reduction that its inputs have passed
     std::shared_ptr<const GrowthPlot> plot = {}; ///< of a blow-up
     bool reachesSymptom = true; ///< otherwise it is shown as a fact with steps, and is no lead
+    /// For a finding: where the claim will say that nothing ties it to the symptom, if that stays so.
+    std::optional<qsizetype> caveatAt = {};
 
     [[nodiscard]] bool isConfirmed() const { return !experiment.isEmpty(); }
     /// A step at the line of an earlier one with its role is folded into that.

@@ -1,5 +1,6 @@
 #include "replay/job/stored/alone_run.h"
 
+#include "gdbmi/agent/protocol/end_reason.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/recording/loaded_recording.h"
 
@@ -115,6 +116,7 @@ void AloneRun::onEnded(agent::AgentLink* link) {
         emit said(StoredRank::differenceText(m_rank->rank(), replay));
     }
     if (replay.ended != trace::PastEnd::None) {
+        m_hasDiverged = agent::endCauseOf(replay.why.toStdString()) != agent::EndCause::Other;
         emit said(replay.endText(QString::number(rank)));
         if (replay.ended != trace::PastEnd::Present || !m_rank->warning().isEmpty()) {
             m_exitCode = 1;

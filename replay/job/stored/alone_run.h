@@ -30,6 +30,8 @@ class AloneRun : public QObject {
     [[nodiscard]] bool mayDiffer() const { return !m_difference.isEmpty(); }
     /// That sign. It completes "rank N ...".
     [[nodiscard]] const QString& difference() const { return m_difference; }
+    /// The replay has ended because it took another way than the recorded run.
+    [[nodiscard]] bool hasDiverged() const { return m_hasDiverged; }
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString start(const QByteArray& input);
 
@@ -53,6 +55,7 @@ class AloneRun : public QObject {
     std::optional<HangWatch> m_hang;
     quint64 m_replayedCalls = 0;
     QString m_difference;
+    bool m_hasDiverged = false;
     agent::AgentServer m_server;
     QProcess m_agent;
 };

@@ -1,5 +1,6 @@
 #include "replay/session/control/restart_guard.h"
 
+#include "gdbmi/agent/protocol/end_reason.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/launch/outside_effects.h"
 #include "replay/rewind/cuts.h"
@@ -22,14 +23,6 @@ QString withOutsideEffects(const QString& question, const CurrentRecording& reco
     return effects.isEmpty() ? question : question + QLatin1String("\n\n") + effects;
 }
 
-/// True if a replay has made another MPI call, and has lacked no input that a re-execution would get. The
-/// texts are those of CallReplayer.
-bool showsOwnChance(const QString& endOfReplay) {
-    const QString earlier = endOfReplay.section(QLatin1String("; before that it "), 1);
-    return endOfReplay.contains(QLatin1String(", and the log has ")) &&
-           (earlier.isEmpty() || earlier.startsWith(QLatin1String("sends other data")));
-}
-
 } // namespace
 
 RestartGuard::RestartGuard(Core& core, RecordSystem& record)
@@ -37,7 +30,8 @@ RestartGuard::RestartGuard(Core& core, RecordSystem& record)
       m_launchFiles(record.launchFiles), m_job(core.job) {
     QObject::connect(&core.pasts, &PastProcesses::replayEnded, &core.pasts,
                      [this](RankId, trace::PastEnd how, const QString& why) {
-                         if (how == trace::PastEnd::Failed && showsOwnChance(why)) {
+                         if (how == trace::PastEnd::Failed &&
+                             agent::endCauseOf(why.toStdString()) == agent::EndCause::DivergedByItself) {
                              m_job->divergence = why;
                          }
                      });
@@ -60,10 +54,16 @@ QString RestartGuard::expectedDeparture() const {
 }
 
 QString RestartGuard::whyNot() const {
-    return forbidden()                      ? QObject::tr("--rewind checkpoint does not re-execute the job")
-           : !expectedDeparture().isEmpty() ? QObject::tr("the live job is kept")
-           : m_launchFiles.programChanged() ? QObject::tr("the program has changed")
-                                            : QObject::tr("a re-execution needs your consent");
+    if (forbidden()) {
+        return QObject::tr("--rewind checkpoint does not re-execute the job");
+    }
+    if (!expectedDeparture().isEmpty()) {
+        return QObject::tr("the live job is kept");
+    }
+    if (m_launchFiles.programChanged()) {
+        return QObject::tr("the program has changed");
+    }
+    return QObject::tr("a re-execution needs your consent");
 }
 
 bool RestartGuard::forbidden() const {

@@ -84,6 +84,11 @@ bool Inquest::hasConfirmed() const {
 
 explain::Explanation Inquest::conclude() {
     setSymptom(ending.kind, ending.text);
+    for (explain::Verdict& verdict : verdicts) {
+        if (verdict.caveatAt && !verdict.reachesSymptom) {
+            verdict.claim.insert(*verdict.caveatAt, u" No chain or experiment ties this to the symptom."_s);
+        }
+    }
     std::ranges::stable_partition(verdicts, &explain::Verdict::isConfirmed);
     verdicts.unique([](const explain::Verdict& one, const explain::Verdict& next) {
         return !next.reachesSymptom && next.claim == one.claim;
@@ -217,7 +222,8 @@ Step Inquest::stepAt(RankId rank, const seek::Spot& spot, Step::Role role, const
     Step step{role,
               rank,
               EventIndex(spot.event),
-              {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
+              SourceLocation{
+                  QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
               text,
               spot.pc != 0 ? std::optional(searches.operation().targetOf(spot, StopWhy::Step))
                            : std::nullopt};

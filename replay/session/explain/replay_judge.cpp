@@ -58,9 +58,7 @@ void ReplayJudge::blameRace() {
         return !one.steps.isEmpty() && one.steps.first().access;
     });
     if (found != verdicts.end() && !m_racingAccess) {
-        if (!std::exchange(found->reachesSymptom, true)) { // the missed failure is that tie
-            found->claim.remove(kNotTiedToSymptom);
-        }
+        found->reachesSymptom = true; // the missed failure ties it to the symptom
         found->evidence = evidence;
         verdicts.splice(verdicts.begin(), verdicts, found);
         return;

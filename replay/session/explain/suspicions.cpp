@@ -156,7 +156,10 @@ explain::Verdict& addFinding(Inquest& inquest, const Finding& finding, bool isTi
     const qsizetype blamed = finding.sides.size() > 1 && isDisagreement(finding) ? 2 : 1;
     explain::Verdict& verdict = isTied
                                     ? inquest.addLead(finding.text, blamed > 1 ? Blame::Either : Blame::Cause)
-                                    : inquest.addObservation(finding.text + kNotTiedToSymptom);
+                                    : inquest.addObservation(finding.text);
+    if (!isTied) {
+        verdict.caveatAt = finding.text.size();
+    }
     for (const FindingSide& side :
          std::span(finding.sides).first(std::min(finding.sides.size(), kMostSides))) {
         verdict.add(

@@ -5,9 +5,6 @@
 
 namespace stopline::replay {
 
-/// Ends the claim of a finding that is only an observation.
-inline constexpr QLatin1StringView kNotTiedToSymptom(" No chain or experiment ties this to the symptom.");
-
 /// An experiment without its change, and its evaluation.
 struct Cure {
     experiment::Request request;

@@ -69,7 +69,7 @@ Task<seek::Answer> BackgroundReader::ask(RankId rank, seek::Query query) const {
     seek::Answer answer = co_await m_search.ask(rank, query);
     cancel.dismiss();
     if (!answer.error.empty()) {
-        const bool gaveWay = answer.error == seek::BackgroundRequest::kGaveWay;
+        const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;
         co_return Error{gaveWay ? ErrorCode::Cancelled : ErrorCode::Unavailable,
                         rankSentence(rank, answer.error)};
     }

@@ -130,7 +130,7 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
     const RankId rank = draft.rank();
     draft.chain.answer = answer;
     std::vector<seek::Link>& links = draft.chain.answer.links;
-    if (links.empty() && draft.chain.compares && answer.error == SearchOperation::kNoProcess) {
+    if (links.empty() && draft.chain.compares && answer.dropped == seek::Answer::Dropped::NoProcess) {
         draft.chain.choices = {draft.last->choice};
     }
     if (links.empty()) {

@@ -50,10 +50,16 @@ const Target* ReplayVerifier::presentOf(RankId rank) const {
     const RankProcess* live = m_core.ranks.live(rank);
     const RankArrival* present = m_core.pasts.present(rank);
     const auto index = std::size_t(rank.value());
-    return live == nullptr || !live->stopped() ? nullptr
-           : present != nullptr                ? &present->target
-           : index < m_targets.all().size()    ? &m_targets.all()[index]
-                                               : nullptr;
+    if (live == nullptr || !live->stopped()) {
+        return nullptr;
+    }
+    if (present != nullptr) {
+        return &present->target;
+    }
+    if (index < m_targets.all().size()) {
+        return &m_targets.all()[index];
+    }
+    return nullptr;
 }
 
 std::optional<Verdict> ReplayVerifier::obviousVerdict(const RankProcess* past) const {
@@ -277,8 +283,8 @@ void ReplayVerifier::ask(RankId rank, quint64 segment, bool awaited) {
         askSeeker(rank, {segment, awaited, {}, {}}), [this, rank](const Result<seek::Answer>& answer) {
             seek::Answer lost;
             lost.error = "lost its checkpoints when its job ended";
-            takeAnswer(rank,
-                       answer && answer.value().error != SearchOperation::kNoProcess ? answer.value() : lost);
+            const bool hasProcess = answer && answer.value().dropped != seek::Answer::Dropped::NoProcess;
+            takeAnswer(rank, hasProcess ? answer.value() : lost);
         });
 }
 
@@ -331,7 +337,7 @@ void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {
     RankState& state = (*m_ranks)[rank];
     const Question question = *std::exchange(state.open, {});
     std::optional<Verdict> verdict = wire::decode<Verdict>(answer.data);
-    if (!verdict && answer.error == "cancelled") { // the agent needed its memory for a move
+    if (answer.dropped == seek::Answer::Dropped::GaveWay) { // the agent needed its memory for a move
         m_idle.start(kVerifyAfterMs);
         return;
     }

@@ -144,7 +144,13 @@ void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::fu
     m_operation.start(m_verb, to, [this, work](bool arrived) {
         if (arrived) {
             QTimer::singleShot(0, this, [this, work] {
-                m_cancelled ? endCancelled() : whyNot().isEmpty() ? search(work) : end(whyNot());
+                if (m_cancelled) {
+                    endCancelled();
+                } else if (whyNot().isEmpty()) {
+                    search(work);
+                } else {
+                    end(whyNot());
+                }
             });
         }
     });
@@ -178,9 +184,12 @@ Future<Result<Mark>> SearchOperation::markOf(RankProcess* process) const {
     const auto handler = found.handler();
     const auto index = std::size_t(process->rank().value());
     const RankArrival* present = process->view().past ? nullptr : m_pasts.present(process->rank());
-    const Mark mark = present != nullptr               ? present->target.mark
-                      : index < m_targets.all().size() ? m_targets.all()[index].mark
-                                                       : Mark();
+    Mark mark;
+    if (present != nullptr) {
+        mark = present->target.mark;
+    } else if (index < m_targets.all().size()) {
+        mark = m_targets.all()[index].mark;
+    }
     if (mark.job == m_scope.serial() && process->stopped()) {
         markForQuery(process, mark, handler);
     } else if (present != nullptr || !process->stopped()) {
@@ -240,6 +249,7 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
     } else {
         seek::Answer answer;
         answer.error = kNoProcess;
+        answer.dropped = seek::Answer::Dropped::NoProcess;
         last.handler()(answer);
     }
     return last;

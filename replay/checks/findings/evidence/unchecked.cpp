@@ -47,7 +47,7 @@ void UncheckedFeatures::addCall(const Timeline& timeline, RankId rank, const tra
     }
 }
 
-QStringList UncheckedFeatures::texts() const {
+QString UncheckedFeatures::textOf(Feature feature) {
     constexpr std::array<QStringView, Count> kTexts{
         u"loads and stores that race with one-sided calls (see --deep)",
         u"races between the loads and stores of several ranks in a shared window",
@@ -63,10 +63,14 @@ QStringList UncheckedFeatures::texts() const {
         u"messages and requests in callbacks",
         u"other outcomes of races (see --explore)",
         u"data races between threads (see --threads)"};
+    return kTexts.at(feature).toString();
+}
+
+QStringList UncheckedFeatures::texts() const {
     QStringList texts;
     for (std::size_t i = 0; i < Count; ++i) {
         if (m_used[i]) {
-            texts << kTexts.at(i).toString();
+            texts << textOf(Feature(i));
         }
     }
     return texts;

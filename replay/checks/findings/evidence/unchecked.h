@@ -32,6 +32,7 @@ class UncheckedFeatures {
     void add(Feature feature) { m_used.set(feature); }
     void add(const UncheckedFeatures& other) { m_used |= other.m_used; }
     void addCall(const Timeline& timeline, RankId rank, const trace::EventDetails& begin);
+    [[nodiscard]] static QString textOf(Feature feature);
     [[nodiscard]] QStringList texts() const;
 
   private:

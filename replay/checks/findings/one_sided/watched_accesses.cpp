@@ -40,13 +40,16 @@ void reportTouch(const Evidence& evidence, RankId rank, EventIndex event, const 
         findings.add(touch.inWindow ? FindingKind::RmaConflict : FindingKind::BufferAccess, text,
                      {touchSide(evidence, rank, event, touch), evidence.side(*call)}, touch.count);
     finding.mayBeMore = true; // a watch ends with its first hit
+    const QString caveatOfNote =
+        u" This is correct only if the rank polls a flag in the window first, or this is that flag."_s;
     if (!touch.mayPoll) {
+        if (finding.level == FindingLevel::Note) {
+            finding.text.chop(caveatOfNote.size());
+        }
         finding.level = FindingLevel::Error;
-        finding.text = finding.text.section(u" This is"_s, 0, 0);
     } else if (finding.count == touch.count) {
         finding.level = FindingLevel::Note;
-        finding.text +=
-            u" This is correct only if the rank polls a flag in the window first, or this is that flag."_s;
+        finding.text += caveatOfNote;
     }
 }
 
