@@ -60,7 +60,7 @@ void RankDebugBuild::route(seek::Query& query) const {
 }
 
 Target sameCallIn(int build, const Target& target) {
-    return {target.place, {.build = build}, StopWhy::Stopline, newStopNumber(), target.alone};
+    return {target.place, seek::Mark{.build = build}, StopWhy::Stopline, newStopNumber(), target.alone};
 }
 
 } // namespace stopline::replay

@@ -134,7 +134,7 @@ std::vector<seek::Hop*> hopsOf(StoredPlaces& places) {
 
 std::optional<StoredPlacesWithChain> decodeAnyVersion(std::string_view bytes) {
     if (auto first = wire::decode<StoredPlaces>(bytes); first && first->version == 1) {
-        return StoredPlacesWithChain{{*first, {}}};
+        return StoredPlacesWithChain{StoredPlacesWithLineages{*first, {}}};
     }
     auto stored = wire::decode<StoredPlacesWithChain>(bytes);
     if (auto second = wire::decode<StoredPlacesWithLineages>(bytes); second && second->places.version == 2) {

@@ -19,7 +19,7 @@ using explain::Step;
 namespace {
 
 Cure passesCrash() {
-    return {{experiment::Request::Kind::ToEnd}, [](const experiment::Trial& trial) {
+    return {experiment::Request{experiment::Request::Kind::ToEnd}, [](const experiment::Trial& trial) {
                 using enum experiment::Outcome::Ending;
                 const std::string& call = trial.changed.call;
                 return trial.control.ending == Crash && trial.changed.ending == EndOfLog &&

@@ -209,11 +209,10 @@ Task<> explainAgainstFolder(Inquest& inquest) {
     }
     inquest.setActivity(u"comparing the files"_s);
     const compare::Tolerance tolerance = withRounding(options.tolerance);
-    const explain::FileRules rules{{explain::OutputRules::Pairing::FromStart,
-                                    std::bind_front(&compare::Tolerance::isExceeded, tolerance)},
-                                   tolerance,
-                                   QDeadlineTimer(inquest.deadline.remainingTime() / 2),
-                                   false};
+    const explain::FileRules rules{
+        explain::OutputRules{explain::OutputRules::Pairing::FromStart,
+                             std::bind_front(&compare::Tolerance::isExceeded, tolerance)},
+        tolerance, QDeadlineTimer(inquest.deadline.remainingTime() / 2), false};
     const FileFindings journal = co_await listWrittenFiles(inquest);
     const std::function<FolderPairs()> work = std::bind_front(
         pairWithFolder, journal.outputs, QDir(options.reference).absolutePath(), rules.deadline);

@@ -183,10 +183,11 @@ Task<PrintedValue> locatePrinted(Inquest& inquest, RankId rank, seek::OutputRequ
 
 PrintedValue PrintedValue::of(const Inquest& inquest, RankId rank, const seek::Operand& argument,
                               const seek::Spot& statement, const QString& number) {
-    return {{rank,
-             {u"the printed number"_s, argument.real ? u"real"_s : u"signed"_s, argument.cell},
-             {seek::OriginRequest::Kind::Operand, argument.moment, argument.cell}},
-            inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
+    return {
+        OriginChoice{rank,
+                     Scalar{u"the printed number"_s, argument.real ? u"real"_s : u"signed"_s, argument.cell},
+                     {seek::OriginRequest::Kind::Operand, argument.moment, argument.cell}},
+        inquest.stepAt(rank, statement, Step::Role::Effect, number + u" printed"_s)};
 }
 
 } // namespace stopline::replay
