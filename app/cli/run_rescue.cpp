@@ -3,8 +3,8 @@
 #include "app/cli/launch_options.h"
 #include "app/cli/rescued_runs.h"
 #include "app/script/program_path.h"
+#include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
-#include "replay/rewind/files/journal_archive.h"
 #include "replay/session/api/saving_api.h"
 
 #include <QDateTime>
@@ -91,9 +91,13 @@ void RunRescue::look() {
 void RunRescue::save(Stage stage) {
     m_stage = stage;
     replay::SavingApi::Request request;
-    request.file = m_folder + (stage == Stage::Calls       ? u"/calls.stopline"_s
-                               : stage == Stage::ShownRank ? u"/rank.stopline"_s
-                                                           : u"/run.stopline"_s);
+    QString name = u"/run.stopline"_s;
+    if (stage == Stage::Calls) {
+        name = u"/calls.stopline"_s;
+    } else if (stage == Stage::ShownRank) {
+        name = u"/rank.stopline"_s;
+    }
+    request.file = m_folder + name;
     if (stage != Stage::AllRanks) {
         request.imaged =
             stage == Stage::Calls ? QVector<RankId>() : QVector<RankId>{m_session.ranks().shownRank()};
@@ -137,11 +141,14 @@ QString RunRescue::whyTooLarge() const {
 }
 
 void RunRescue::leaveNote(const QString& why) const {
-    const QString outcome = m_savedStage == Stage::Pausing ? u"The run is not saved: "_s + why
-                            : m_savedStage == Stage::Calls ? u"The run is saved without images: "_s + why
-                            : m_savedStage == Stage::ShownRank
-                                ? u"The run is saved with images of one rank: "_s + why
-                                : u"The run is saved"_s;
+    QString outcome = u"The run is saved"_s;
+    if (m_savedStage == Stage::Pausing) {
+        outcome = u"The run is not saved: "_s + why;
+    } else if (m_savedStage == Stage::Calls) {
+        outcome = u"The run is saved without images: "_s + why;
+    } else if (m_savedStage == Stage::ShownRank) {
+        outcome = u"The run is saved with images of one rank: "_s + why;
+    }
     noteRescuedRun(m_folder,
                    {m_savedFile, u"The connection was lost on %1 while you debugged %2. %3."_s.arg(
                                      QDateTime::currentDateTime().toString(u"yyyy-MM-dd 'at' HH:mm"),

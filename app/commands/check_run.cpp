@@ -4,8 +4,8 @@
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/evidence/check_results.h"
 #include "replay/checks/findings/hangs/deadlocks.h"
+#include "replay/files/journal_archive.h"
 #include "replay/job/recorder/recording_job.h"
-#include "replay/rewind/files/journal_archive.h"
 
 #include <QFile>
 
@@ -109,9 +109,12 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
         launcherMayEnd =
             launcherMayEnd || (job.link(RankId(i)) != nullptr && job.link(RankId(i))->status().ended);
     }
-    const qint64 patience = deadlock.threadMayHelp || launcherMayEnd ? kThreadPatienceMs
-                            : deadlock.probable                      ? kPollPatienceMs
-                                                                     : 0;
+    qint64 patience = 0;
+    if (deadlock.threadMayHelp || launcherMayEnd) {
+        patience = kThreadPatienceMs;
+    } else if (deadlock.probable) {
+        patience = kPollPatienceMs;
+    }
     if (shortest < patience) {
         m_repeatSearch.setRemainingTime(patience - shortest + StallTracker::kStuckMs);
     } else {

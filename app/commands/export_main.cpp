@@ -2,8 +2,8 @@
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/history/export/export_chrome.h"
-#include "replay/history/export/export_otf2.h"
+#include "replay/recording/export/export_chrome.h"
+#include "replay/recording/export/export_otf2.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/history/output/output_file.h"
 

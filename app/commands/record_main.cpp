@@ -1,7 +1,7 @@
 #include "app/commands/record_main.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/rewind/files/journal_archive.h"
+#include "replay/files/journal_archive.h"
 #include "app/batch/exit_codes.h"
 #include "app/commands/flight_report.h"
 

@@ -3,13 +3,13 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
+#include "replay/files/store_setup.h"
 #include "replay/history/order/order_log.h"
 #include "replay/job/launch/outside_effects.h"
 #include "replay/job/launch/run_consent.h"
 #include "replay/job/recorder/recording_job.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/recording/loaded_recording.h"
-#include "replay/rewind/files/store_setup.h"
 
 #include <QCoreApplication>
 

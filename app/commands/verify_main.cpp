@@ -8,10 +8,10 @@
 #include "gdbmi/agent/protocol/digest_protocol.h"
 #include "gdbmi/agent/protocol/untyped_names.h"
 #include "gdbmi/agent/protocol/wire.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/job/verdicts.h"
-#include "replay/rewind/files/store_setup.h"
 
 #include <QEventLoop>
 
@@ -56,8 +56,8 @@ class StoredRankVerifier {
         m_hasHashes = !recorded->pieces.empty();
         const std::optional<Digest> plain = replay({});
         if (!plain) {
-            const bool diverged = m_problem.contains(u" diverged ");
-            return {diverged ? Verdict::State::Differs : Verdict::State::Impossible, m_problem.toStdString()};
+            return {m_hasDiverged ? Verdict::State::Differs : Verdict::State::Impossible,
+                    m_problem.toStdString()};
         }
         const std::string sign = m_sign.toStdString();
         Verdict verdict = m_hasHashes ? judge(*recorded, *plain) : judgeWithoutHashes(*recorded, *plain);
@@ -193,6 +193,7 @@ class StoredRankVerifier {
         QFile answer(replay::descriptorPath(exchange));
         const std::string bytes = answer.open(QIODevice::ReadOnly) ? answer.readAll().toStdString() : asked;
         const std::optional<Digest> digest = bytes != asked ? wire::decode<Digest>(bytes) : std::nullopt;
+        m_hasDiverged = !digest && run.hasDiverged();
         m_problem = digest ? QString::fromStdString(digest->gap)
                            : u"does not reach MPI_Finalize in the replay. "_s + said.join(u' ');
         m_problem.chop(m_problem.endsWith(u'.') ? 1 : 0);
@@ -204,6 +205,7 @@ class StoredRankVerifier {
     replay::AloneOptions m_options;
     QString m_problem; ///< of the last replay; completes "rank N ..."
     QString m_sign;    ///< of a difference in that replay, likewise
+    bool m_hasDiverged = false;
     bool m_hasHashes = true;
 };
 

@@ -12,7 +12,7 @@
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
 #include "app/window/panel_layout.h"
-#include "replay/rewind/files/own_output.h"
+#include "replay/files/own_output.h"
 #include "replay/session/steps/time_steps.h"
 
 #include <QAction>

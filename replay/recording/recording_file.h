@@ -75,7 +75,7 @@ enum class ChunkType : std::uint32_t {
     Values = 13, ///< times and random bytes that the rank asked for (tracelib/values.h), whole
     Start = 14,
     Input = 15, ///< of the job: 'e' where its standard input had ended, else '-', then what it held
-    Files = 16, ///< of the job: the file journal (replay/rewind/files/journal_archive.h), in pieces
+    Files = 16, ///< of the job: the file journal (replay/files/journal_archive.h), in pieces
     DataCalls = 17,    ///< the call stream of a rank's data log (tracelib/format/logs/data_log.h), in pieces
     DataContents = 18, ///< its content stream, in pieces
     DataEnd = 19,      ///< fields: version, calls, bytes0, bytes1 (how far the streams are written), limit

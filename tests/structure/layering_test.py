@@ -1,10 +1,13 @@
 """Rejects includes that go against the dependencies declared in CMake, or that do not start at the repository root.
 
+It rejects cycles between the subfolders of a top-level folder, even if each consists of several components.
+
 In the preload library it also rejects references at link level that go upwards. PRELOAD_FILE lists the library's
 folders from the bottom up, and then in each line a folder and its object files.
 
 usage: layering_test.py ROOT COMPONENTS_FILE PRELOAD_FILE
 """
+import graphlib
 import re
 import subprocess
 import sys
@@ -71,6 +74,27 @@ def allowed(source, header):
     return not declared or component(header) in reachable(component(source))
 
 
+def includes():
+    """Pairs of a source and a header of ours that it includes."""
+    sources = [path for top in TOP_LEVEL for path in (ROOT / top).rglob("*") if path.suffix in (".h", ".cpp")]
+    return [(path.relative_to(ROOT), header) for path in sources
+            for header in re.findall(r'^#include "([^"]+\.(?:h|def))"', path.read_text(), re.MULTILINE)]
+
+
+def folders_in_cycle(pairs):
+    """The folders, such as replay/job, of one cycle of includes."""
+    graph = graphlib.TopologicalSorter()
+    for pair in pairs:
+        user, used = ("/".join(Path(path).parts[:2]) for path in pair)
+        if user != used:
+            graph.add(user, used)
+    try:
+        graph.prepare()
+    except graphlib.CycleError as error:
+        return set(error.args[1])
+    return set()
+
+
 class Layering(unittest.TestCase):
     def test_rule(self):
         self.assertTrue(allowed("replay/session/a.cpp", "replay/timeline/b.h"))
@@ -114,12 +138,19 @@ class Layering(unittest.TestCase):
                   for size in re.findall(r"INIT_ARRAY +\w+ \w+ (\w+)", readelf("--sections", files))]
         self.assertEqual(set(tables), {("entry/libc", 1)})
 
+    def test_rule_for_cycles(self):
+        pairs = [("replay/a/x.cpp", "replay/a/x.h"), ("replay/a/x.h", "replay/b/x.h"), ("replay/b/x.h", "replay/c/x.h")]
+        self.assertEqual(folders_in_cycle(pairs), set())
+        pairs.append(("replay/c/upper/x.cpp", "replay/a/lower/x.h"))
+        self.assertEqual(folders_in_cycle(pairs), {"replay/a", "replay/b", "replay/c"})
+
+    def test_folders_form_no_cycle(self):
+        self.assertEqual(folders_in_cycle(includes()), set())
+
     def test_includes(self):
-        sources = [path for top in TOP_LEVEL for path in (ROOT / top).rglob("*") if path.suffix in (".h", ".cpp")]
-        self.assertTrue(sources)
-        wrong = [f"{path.relative_to(ROOT)} includes {header}" for path in sources
-                 for header in re.findall(r'^#include "([^"]+\.(?:h|def))"', path.read_text(), re.MULTILINE)
-                 if not allowed(path.relative_to(ROOT), header)]
+        pairs = includes()
+        self.assertTrue(pairs)
+        wrong = [f"{source} includes {header}" for source, header in pairs if not allowed(source, header)]
         self.assertFalse(wrong, "\n" + "\n".join(wrong))
 
     def test_lint_exemptions_name_existing_files(self):

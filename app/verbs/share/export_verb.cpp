@@ -6,10 +6,10 @@
 #include "app/verbs/verbs.h"
 #include "replay/causes/explanation/presentation.h"
 #include "replay/checks/report/html_parts.h"
+#include "replay/files/own_output.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/output/output_file.h"
 #include "replay/job/recorder/private_contents.h"
-#include "replay/rewind/files/own_output.h"
 #include "replay/session/api/explain_api.h"
 
 namespace stopline::app {
@@ -27,9 +27,10 @@ QByteArray exportedFindings(UsesAll session, const QString& file) {
     report.suppressed = session.findings().suppressed();
     report.unchecked = session.findings().unchecked();
     report.program = programPath(session.job().launch());
-    return file.endsWith(u".html")    ? htmlReport(report)
-           : file.endsWith(u".sarif") ? sarifReport(report)
-                                      : findingsAsText(session).toUtf8();
+    if (file.endsWith(u".html")) {
+        return htmlReport(report);
+    }
+    return file.endsWith(u".sarif") ? sarifReport(report) : findingsAsText(session).toUtf8();
 }
 
 QByteArray chainPage(UsesAll session) {
@@ -53,18 +54,24 @@ QByteArray exportedExplanation(UsesAll session, const QString& file) {
 
 QString whyNotExport(const Context& c) {
     if (c.line.words.value(0) == u"explanation") {
-        return c.session.explainer().explanation() == nullptr
-                   ? u"there is no explanation; `explain` makes one"_s
-               : c.line.words.value(1).endsWith(u".sarif")
-                   ? u"an explanation is exported as text or as HTML"_s
-                   : QString();
+        if (c.session.explainer().explanation() == nullptr) {
+            return u"there is no explanation; `explain` makes one"_s;
+        }
+        if (c.line.words.value(1).endsWith(u".sarif")) {
+            return u"an explanation is exported as text or as HTML"_s;
+        }
+        return {};
     }
     if (c.line.words.value(0) != u"chain") {
         return c.session.recording().hasEvents() ? QString() : u"there is no run yet"_s;
     }
-    return c.session.origin().chain().links.isEmpty()  ? u"there is no chain; `origin` starts one"_s
-           : c.line.words.value(1).endsWith(u".sarif") ? u"a chain is exported as text or as HTML"_s
-                                                       : QString();
+    if (c.session.origin().chain().links.isEmpty()) {
+        return u"there is no chain; `origin` starts one"_s;
+    }
+    if (c.line.words.value(1).endsWith(u".sarif")) {
+        return u"a chain is exported as text or as HTML"_s;
+    }
+    return {};
 }
 
 Task<> exportVerb(Context& c) {
@@ -74,10 +81,16 @@ Task<> exportVerb(Context& c) {
     if (findings) {
         co_await updateFindings(c, c.session.findings());
     }
-    const QByteArray bytes = findings                  ? exportedFindings(c.session, path)
-                             : !chain                  ? exportedExplanation(c.session, path)
-                             : path.endsWith(u".html") ? chainPage(c.session)
-                                                       : chainAsText(c.session).toUtf8();
+    QByteArray bytes;
+    if (findings) {
+        bytes = exportedFindings(c.session, path);
+    } else if (!chain) {
+        bytes = exportedExplanation(c.session, path);
+    } else if (path.endsWith(u".html")) {
+        bytes = chainPage(c.session);
+    } else {
+        bytes = chainAsText(c.session).toUtf8();
+    }
     if (const Status written = writeOutput(path, bytes); !written) {
         co_return failure(u"%1 cannot be written: %2"_s.arg(path, written.error().text));
     }

@@ -7,12 +7,12 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/launch/input_tee.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/recording/recording_sites.h"
-#include "replay/rewind/files/journal_archive.h"
 
 #include <QDateTime>
 #include <QDir>

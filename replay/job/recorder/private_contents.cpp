@@ -2,11 +2,11 @@
 
 #include "gdbmi/agent/launcher/launcher_rewrite.h"
 #include "gdbmi/base/native/native_text.h"
+#include "replay/files/journal_archive.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/recording/recording_writer.h"
-#include "replay/rewind/files/journal_archive.h"
 
 #include <QFile>
 

@@ -5,7 +5,7 @@
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/flight_recorder.h"

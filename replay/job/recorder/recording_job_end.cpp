@@ -1,9 +1,9 @@
 // How a recorded job has gone, and the end of its file.
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/words.h"
-#include "replay/rewind/files/file_check.h"
-#include "replay/rewind/files/journal_archive.h"
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/private_contents.h"

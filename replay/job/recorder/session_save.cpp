@@ -1,10 +1,10 @@
 #include "replay/job/recorder/session_save.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "replay/files/journal_archive.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/recording/recording_reader.h"
-#include "replay/rewind/files/journal_archive.h"
 #include "replay/timeline/background.h"
 
 #include <QFileInfo>
@@ -53,9 +53,10 @@ void SessionSave::start(const QString& file) {
 }
 
 QString SessionSave::add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position) {
-    return m_cancelled                                 ? u"saving was cancelled"_s
-           : m_writer.add(type, rank, bytes, position) ? QString()
-                                                       : whyUnwritten();
+    if (m_cancelled) {
+        return u"saving was cancelled"_s;
+    }
+    return m_writer.add(type, rank, bytes, position) ? QString() : whyUnwritten();
 }
 
 QString SessionSave::whyUnwritten() const {
@@ -140,9 +141,9 @@ void RecordingCopy::begin() {
         if (!file.problems.empty()) {
             end["lost"] = "it is a copy of a damaged or unfinished recording";
         }
-        why = !why.isEmpty()    ? why
-              : !unread.empty() ? fromNative(unread)
-                                : add(ChunkType::Places, -1, places);
+        if (why.isEmpty()) {
+            why = unread.empty() ? add(ChunkType::Places, -1, places) : fromNative(unread);
+        }
         return why.isEmpty() ? Result<FileFields>(end) : saveError(why);
     };
     finishWith(copy, m_isOwn, {});

@@ -1,6 +1,6 @@
 #include "replay/job/stored/second_replay.h"
 
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/store_setup.h"
 #include "tracelib/format/control/second_replay.h"
 
 #include <QCoreApplication>

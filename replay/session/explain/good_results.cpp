@@ -2,8 +2,8 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/causes/explanation/output_files.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/stored/alone_run.h"
-#include "replay/rewind/files/store_setup.h"
 #include "replay/session/explain/inquest.h"
 #include "tracelib/format/control/mpi_file_copy.h"
 #include "tracelib/format/control/varied_replay.h"
@@ -115,7 +115,9 @@ explain::GoodFile GoodResults::goodFile(const QString& name, const QVector<RankI
             joint.isComplete = joint.isComplete && own.isComplete;
         }
     }
-    explain::GoodFile file{{}, isOverlay ? (isWhole ? Created : Updated) : (isWhole ? Whole : Appended)};
+    const data_files::Extent ofOverlay = isWhole ? Created : Updated;
+    const data_files::Extent ofCopy = isWhole ? Whole : Appended;
+    explain::GoodFile file{{}, isOverlay ? ofOverlay : ofCopy};
     std::ranges::transform(versions, std::back_inserter(file.versions),
                            [](const auto& one) { return one.second; });
     return file;

@@ -1,6 +1,6 @@
 // A NaN or an infinity in the output.
 #include "replay/causes/explanation/written_numbers.h"
-#include "replay/rewind/files/file_check.h"
+#include "replay/files/file_check.h"
 #include "replay/session/explain/growth/growth_rule.h"
 #include "replay/session/explain/growth/onset_search.h"
 #include "replay/session/explain/guards.h"
@@ -32,7 +32,7 @@ Task<> showFirstNan(Inquest& inquest) {
 }
 
 Cure finiteWitness(const Trail& trail, const QString& verb) {
-    return {{experiment::Request::Kind::ToWitness, {}, trail.witness},
+    return {experiment::Request{experiment::Request::Kind::ToWitness, {}, trail.witness},
             [verb, sends = trail.witness.sent.event != 0](const experiment::Trial& trial) {
                 const Scalar changed{{}, u"real"_s, {0, trial.changed.value}};
                 return trial.changed.ending == experiment::Outcome::Ending::Arrived && changed.isFinite()
@@ -179,9 +179,12 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     update();
     const QString operation = QString::fromStdString(trail.chain.answer.computation.exception);
 
+    QString shownAs;
+    if (inquest.result.kind == explain::Symptom::Nan) {
+        shownAs = isBinary ? u"written "_s : u"printed "_s;
+    }
     verdict.claim = u"The %1%2 comes from this statement, whose operands are finite%3."_s.arg(
-        inquest.result.kind == explain::Symptom::Nan ? (isBinary ? u"written "_s : u"printed "_s) : QString(),
-        printed.choice.scalar.text(),
+        shownAs, printed.choice.scalar.text(),
         operation.isEmpty() ? QString() : u". It is computed from "_s + operation);
     verdict.steps.first().text += u", with "_s + trail.operandsText();
     // Zeros make quotients fail, and negative numbers roots and logarithms.

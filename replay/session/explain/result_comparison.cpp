@@ -2,8 +2,8 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "replay/files/file_check.h"
 #include "replay/job/rank_table.h"
-#include "replay/rewind/files/file_check.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/written_values.h"
 #include "replay/session/jobs/job_files.h"
@@ -121,9 +121,13 @@ Task<> ResultComparison::open() {
     m_rules.names.removeDuplicates();
     std::ranges::stable_sort(m_rules.names, std::greater(), [](const QString& name) { return name.size(); });
     using enum explain::OutputRules::Pairing;
-    m_rules.pairing = m_messages.restart                    ? FromEnd
-                      : m_messages.sameRanks && sameThreads ? InOrder
-                                                            : FromStart;
+    if (m_messages.restart) {
+        m_rules.pairing = FromEnd;
+    } else if (m_messages.sameRanks && sameThreads) {
+        m_rules.pairing = InOrder;
+    } else {
+        m_rules.pairing = FromStart;
+    }
     co_return Unit{};
 }
 

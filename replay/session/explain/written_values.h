@@ -3,7 +3,7 @@
 
 #include "replay/causes/differences/source_versions.h"
 #include "replay/causes/explanation/written_numbers.h"
-#include "replay/rewind/files/file_check.h"
+#include "replay/files/file_check.h"
 #include "replay/session/explain/trail.h"
 
 namespace stopline::replay {

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "replay/files/own_output.h"
 #include "replay/history/output/output_file.h"
-#include "replay/rewind/files/own_output.h"
 
 namespace stopline::replay {
 

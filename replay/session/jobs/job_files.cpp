@@ -1,13 +1,14 @@
 #include "replay/session/jobs/job_files.h"
 
+#include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/native/native_text.h"
+#include "replay/files/file_check.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/launch/outside_effects.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/recording/loaded_recording.h"
-#include "replay/rewind/files/file_check.h"
-#include "replay/rewind/files/store_setup.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 #include "replay/session/record/launch_files.h"
@@ -62,7 +63,10 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
     loadRecording();
     const bool runs = std::ranges::any_of(
         m_ranks.liveProcesses(), [](const RankProcess* rank) { return !rank->stopped() && !rank->ended(); });
-    const qint64 toNs = !m_run ? 0 : runs ? fileTimeNow() : m_run->lastActiveNs;
+    qint64 toNs = 0;
+    if (m_run) {
+        toNs = runs ? fileTimeNow() : m_run->lastActiveNs;
+    }
     m_protection.check(m_run ? std::exchange(m_run->beginNs, toNs) : 0, toNs,
                        [this, then](const FileFindings& found) {
                            if (!m_closed) {
@@ -151,11 +155,13 @@ void JobFiles::noteStatus(const RankProcess& rank) {
     const RankView& view = rank.view();
     // gdb may report the exit before the agent does.
     const bool exited = view.phase == RankPhase::Exited && view.exitSignal == 0;
-    const auto end = rankEndOf({},
-                               exited         ? view.exitCode << 8
-                               : status.ended ? status.waitStatus
-                                              : -1,
-                               status.event);
+    int waitStatus = -1;
+    if (exited) {
+        waitStatus = view.exitCode << 8;
+    } else if (status.ended) {
+        waitStatus = status.waitStatus;
+    }
+    const auto end = rankEndOf({}, waitStatus, status.event);
     m_run->lastActiveNs = fileTimeNow();
     m_run->progress.note(rank.rank().value(), std::max(status.event, view.place.event).value(),
                          end.has_value());
@@ -188,6 +194,7 @@ void JobFiles::updateStanding() {
     if (!m_run->publishes) {
         return;
     }
+    STOPLINE_ASSERT(m_furthest != nullptr, "only a run that follows another one publishes its files");
     const bool completes = m_run->finished && m_run->progress.reaches(m_furthest->progress);
     if (completes) {
         m_protection.noteFinished();
@@ -205,6 +212,8 @@ void JobFiles::updateStanding() {
     const bool replaces = m_furthest->finished ? requested && m_run->finished
                                                : requested || completes || (same && !m_run->finished);
     if (replaces) {
+        STOPLINE_ASSERT(m_run->finished || !m_furthest->finished,
+                        "partial files never replace those of a finished run");
         m_furthest = m_run;
         publish();
     } else if (m_run->finished || !std::exchange(m_run->setAside, true)) {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/rewind/files/file_protection.h"
-#include "replay/rewind/files/run_progress.h"
+#include "replay/files/file_protection.h"
+#include "replay/files/run_progress.h"
 
 #include <QTimer>
 

@@ -5,7 +5,7 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
 stopline_unit_tests(replay_tests
-    FOLDERS history/symbols timeline history/analysis history/message_races history/order history/describe checks/findings recording history/export job session/language rewind session session/inspect session/steps
+    FOLDERS history/symbols timeline history/analysis history/message_races history/order history/describe checks/findings recording job session/language rewind session session/inspect session/steps
     SOURCES history/message_races/races_oracle.cpp history/message_races/races_oracle_program.cpp history/message_races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing
     ALONE order/order_marks_test.cpp message_races/found_races_test.cpp message_races/races_random_test.cpp recording/recording_test.cpp
@@ -16,12 +16,12 @@ set_property(SOURCE session/language/language_test.cpp PROPERTY COMPILE_DEFINITI
 stopline_unit_tests(compare_tests FOLDERS causes/compare LIBRARIES stopline_compare stopline_expression)
 
 stopline_unit_tests(parting_tests FOLDERS causes/differences causes/explanation LIBRARIES stopline_explanation)
-stopline_unit_tests(files_tests FOLDERS rewind/files LIBRARIES stopline_file_protection)
-add_executable(file_actor rewind/files/file_actor.c)
+stopline_unit_tests(files_tests FOLDERS files LIBRARIES stopline_file_protection)
+add_executable(file_actor files/file_actor.c)
 add_dependencies(files_tests stopline_mpi_openmpi file_actor)
-set_property(SOURCE rewind/files/file_store_test.cpp rewind/files/publishing_model_test.cpp PROPERTY COMPILE_DEFINITIONS
+set_property(SOURCE files/file_store_test.cpp files/publishing_model_test.cpp PROPERTY COMPILE_DEFINITIONS
     STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" FILE_ACTOR="$<TARGET_FILE:file_actor>"
-    RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/rewind/files/random_operations.py")
+    RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
 
 add_subdirectory(seeker)
 add_subdirectory(history/symbols)

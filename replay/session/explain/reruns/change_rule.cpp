@@ -3,7 +3,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/elf_file.h"
 #include "gdbmi/source/input_text.h"
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/store_setup.h"
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/good_results.h"
 #include "replay/session/explain/input_rules.h"
@@ -244,11 +244,14 @@ class ChangeSearch {
         }
         verdict.steps.resize(std::min(verdict.steps.size(), kMostSteps));
         verdict.blame = isComplete && m_effects.size() == 1 ? Blame::Cause : Blame::None;
+        QString tried = u"some of the changes"_s;
+        if (m_all.size() == 1) {
+            tried = u"this change"_s;
+        } else if (isComplete) {
+            tried = u"each change"_s;
+        }
         (m_all.size() == 1 ? verdict.experiment : verdict.evidence) =
-            u"Jobs on private copies ran the good input, without and with %1."_s.arg(
-                m_all.size() == 1 ? u"this change"_s
-                : isComplete      ? u"each change"_s
-                                  : u"some of the changes"_s);
+            u"Jobs on private copies ran the good input, without and with %1."_s.arg(tried);
         m_inquest.addFirstVerdict(verdict);
     }
 

@@ -1,7 +1,7 @@
 // Runs ordinary programs with the preload library, and compares them with plain runs.
-#include "replay/rewind/files/file_check.h"
-#include "replay/rewind/files/journal_archive.h"
-#include "replay/rewind/files/run_progress.h"
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/run_progress.h"
 #include "tracelib/files/staged_file.h"
 #include "tracelib/files/store_lease.h"
 

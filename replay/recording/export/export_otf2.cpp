@@ -1,9 +1,9 @@
-#include "replay/history/export/export_otf2.h"
+#include "replay/recording/export/export_otf2.h"
 
 #ifdef STOPLINE_HAS_OTF2
 
-#include "replay/history/export/otf2_definitions.h"
-#include "replay/history/export/otf2_one_sided.h"
+#include "replay/recording/export/otf2_definitions.h"
+#include "replay/recording/export/otf2_one_sided.h"
 #include "replay/history/output/output_file.h"
 
 #include <QFile>

@@ -1,4 +1,4 @@
-#include "replay/history/export/export_chrome.h"
+#include "replay/recording/export/export_chrome.h"
 
 #include "replay/history/describe/call_words.h"
 #include "replay/history/describe/words.h"

@@ -1,4 +1,4 @@
-#include "replay/rewind/files/own_output.h"
+#include "replay/files/own_output.h"
 
 #include "gdbmi/base/native/native_text.h"
 #include "tracelib/files/store.h"

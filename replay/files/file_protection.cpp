@@ -1,9 +1,9 @@
-#include "replay/rewind/files/file_protection.h"
+#include "replay/files/file_protection.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/rewind/files/file_check.h"
-#include "replay/rewind/files/journal_archive.h"
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -1,4 +1,4 @@
-#include "replay/history/export/otf2_definitions.h"
+#include "replay/recording/export/otf2_definitions.h"
 
 #include "tracelib/format/functions/function_forms.h"
 

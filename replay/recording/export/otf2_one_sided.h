@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/history/export/otf2_definitions.h"
+#include "replay/recording/export/otf2_definitions.h"
 
 namespace stopline::replay {
 

@@ -1,7 +1,7 @@
-#include "replay/rewind/files/store_setup.h"
+#include "replay/files/store_setup.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/rewind/files/journal_archive.h"
+#include "replay/files/journal_archive.h"
 
 #include <QDateTime>
 #include <QDir>

@@ -1,7 +1,7 @@
-#include "replay/rewind/files/file_check.h"
+#include "replay/files/file_check.h"
 
 #include "gdbmi/base/native/native_text.h"
-#include "replay/rewind/files/own_output.h"
+#include "replay/files/own_output.h"
 #include "tracelib/files/journal.h"
 
 #include <QDir>

@@ -1,7 +1,7 @@
 // An archive is a CBOR map. "complete" is the journal's flag, and "entries" is an array of [table, host,
 // path, value]. The value is an array of the FileState's numbers. In the table of saved contents it is those
 // bytes, or the name of a file in the directory of large originals.
-#include "replay/rewind/files/journal_archive.h"
+#include "replay/files/journal_archive.h"
 
 #include "gdbmi/base/native/native_text.h"
 
