@@ -9,6 +9,7 @@ if(STOPLINE_HAS_GOLD AND NOT STOPLINE_SANITIZE)
     string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=gold")
 endif()
 
+include(long_targets.cmake)
 add_subdirectory(programs)
 add_subdirectory(suite)
 add_subdirectory(bench EXCLUDE_FROM_ALL) # `ninja tests/bench/all` builds them
@@ -17,6 +18,9 @@ add_subdirectory(bench EXCLUDE_FROM_ALL) # `ninja tests/bench/all` builds them
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-O0>)
 stopline_header_set(gtest HEADERS ${STOPLINE_CORE_HEADERS} <random> <gtest/gtest.h>
     LIBRARIES GTest::gtest Qt6::Core stopline_qt)
+
+add_library(stopline_test_main OBJECT unit/main.cpp)
+stopline_precompile(stopline_test_main gtest)
 
 # Registers the tests of a GoogleTest executable, with a prefix before their names.
 function(stopline_discover_tests target prefix)
@@ -49,8 +53,8 @@ function(stopline_unit_tests target)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "PREFIX" "FOLDERS;SOURCES;LIBRARIES;ALONE")
     list(TRANSFORM arg_FOLDERS APPEND /*_test.cpp)
     file(GLOB sources CONFIGURE_DEPENDS ${arg_FOLDERS})
-    add_executable(${target} ${sources} ${arg_SOURCES} ${PROJECT_SOURCE_DIR}/tests/unit/main.cpp)
-    target_link_libraries(${target} PRIVATE ${arg_LIBRARIES})
+    add_executable(${target} ${sources} ${arg_SOURCES})
+    target_link_libraries(${target} PRIVATE stopline_test_main ${arg_LIBRARIES})
     stopline_precompile(${target} gtest)
     stopline_group_tests(${target} ${arg_ALONE})
     stopline_discover_tests(${target} "${arg_PREFIX}")

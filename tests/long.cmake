@@ -82,6 +82,12 @@ set(STOPLINE_REPETITIONS
     "^e2e.(diff.*[.]tutorial|parting.*[.]store_skipped|first_nan.*[.]optimised_lines)$"
     "^e2e.(blocks.*[.]origins|origin.*[.]messages|subscripts.*[.]worker|values.*[.]optimised_fortran|workers.*[.]hits)$"
     "^e2e.inlined.*[.](expressions|links)$" "^e2e.stepping.*[.](long_loop|crash)$"
+    # Large sizes, and further languages or cases of a feature that keeps a default test.
+    "^e2e.(large.recording|history_size.openmpi.limit|awaited|spawns|record.kill_recorder)$"
+    "^e2e.(truth.openmpi.cxx|examined.openmpi.(c|fortran)|pipeline.openmpi.static_helper|output_files.openmpi.folder)$"
+    "^e2e.(inputs.*[.]untidy_text_gives_the_same_lines|chains.*[.]lines_of_files|reference.*[.]result_with_unit)$"
+    "^e2e.(dependences.*[.]loop_leaves_out_a_row|growth.*[.]fill_value_behind_a_tail_call)$"
+    "^e2e.(bulk_copies.*[.]snapshots_beside_a_sleeping_thread|evidence.*[.]integers_stay_undecided)$"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.

@@ -3,6 +3,7 @@ include_guard(GLOBAL)
 
 option(STOPLINE_PRECOMPILED_HEADERS "Precompile the headers of Qt and of the standard library" ON)
 option(STOPLINE_UNITY_BUILD "Compile each folder as one translation unit" ON)
+option(STOPLINE_LARGE_UNITS "Compile several folders as one unit: a faster first build, and slower rebuilds" OFF)
 
 # stopline_header_set(<name> HEADERS <header>... [LIBRARIES <target>...])
 # Precompiles headers once for all targets that call stopline_precompile(<target> <name>).
@@ -37,14 +38,15 @@ function(stopline_precompile target name)
 endfunction()
 
 # stopline_compile_apart(<target> <folder> <list of subfolders> <source>...)
-# Makes a unit of each subfolder, and one of the remaining sources.
+# Makes a unit of each subfolder, and one of the remaining sources. `a|b` is one unit of two subfolders.
 function(stopline_compile_apart target folder subfolders)
     set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
     set_property(SOURCE ${ARGN} PROPERTY UNITY_GROUP rest)
     foreach(subfolder IN LISTS subfolders)
         set(apart ${ARGN})
-        list(FILTER apart INCLUDE REGEX "/${folder}/${subfolder}/[^/]+$")
-        set_property(SOURCE ${apart} PROPERTY UNITY_GROUP ${subfolder})
+        list(FILTER apart INCLUDE REGEX "/${folder}/(${subfolder})/[^/]+$")
+        string(MAKE_C_IDENTIFIER ${subfolder} unit)
+        set_property(SOURCE ${apart} PROPERTY UNITY_GROUP ${unit})
     endforeach()
 endfunction()
 
@@ -101,4 +103,27 @@ endfunction()
 function(stopline_library_name name)
     add_library(${name} INTERFACE)
     target_link_libraries(${name} INTERFACE ${ARGN})
+endfunction()
+
+# stopline_join_units(<target> [<target>...])
+# With STOPLINE_LARGE_UNITS, the first component compiles the sources of all of them as one unit, so their common headers
+# and templates are compiled once. The others become empty libraries that link it. Call this after their last change.
+function(stopline_join_units first)
+    if(NOT (STOPLINE_LARGE_UNITS AND STOPLINE_UNITY_BUILD))
+        return()
+    endif()
+    set_target_properties(${first} PROPERTIES UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0)
+    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/joined.c CONTENT "extern int compiled_elsewhere;\n")
+    foreach(other IN LISTS ARGN)
+        foreach(property SOURCES INCLUDE_DIRECTORIES COMPILE_DEFINITIONS COMPILE_OPTIONS)
+            get_property(values TARGET ${other} PROPERTY ${property})
+            set_property(TARGET ${first} APPEND PROPERTY ${property} ${values})
+        endforeach()
+        get_property(libraries TARGET ${other} PROPERTY LINK_LIBRARIES)
+        list(REMOVE_ITEM libraries ${ARGV})
+        target_link_libraries(${first} PRIVATE ${libraries})
+        target_link_libraries(${other} INTERFACE ${first})
+        set_target_properties(${other} PROPERTIES SOURCES ${CMAKE_BINARY_DIR}/joined.c COMPILE_OPTIONS ""
+            UNITY_BUILD OFF DISABLE_PRECOMPILE_HEADERS ON)
+    endforeach()
 endfunction()

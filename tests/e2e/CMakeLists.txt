@@ -19,6 +19,14 @@ function(stopline_session_driver name)
     stopline_precompile(${name} gtest)
 endfunction()
 
+# A Qt Test program that drives the window on a real job.
+function(stopline_window_test name)
+    add_executable(${name} ${ARGN})
+    set_target_properties(${name} PROPERTIES AUTOMOC ON AUTOGEN_ORIGIN_DEPENDS OFF)
+    target_link_libraries(${name} PRIVATE stopline_app stopline_replay)
+    stopline_precompile(${name} qtest)
+endfunction()
+
 # stopline_script_test(NAME SCRIPT RANKS n PROGRAM words… [ENVIRONMENT …] [ERRORS regex…] [EXIT n] [LABELS …])
 function(stopline_script_test name script)
     cmake_parse_arguments(ARG "" "RANKS;EXIT" "PROGRAM;LAUNCH;ENVIRONMENT;ERRORS;LABELS" ${ARGN})
@@ -212,6 +220,8 @@ foreach(feature IN LISTS features)
     cmake_path(GET feature PARENT_PATH folder)
     add_subdirectory(${folder})
 endforeach()
+
+stopline_for_long_tests(buffered copies prepared racing_travel random_points session_test discard_window_test registers_window_test)
 
 # Whatever is killed, nothing stays behind.
 foreach(after mpirun agent gdb)

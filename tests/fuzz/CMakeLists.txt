@@ -7,6 +7,7 @@ function(fuzz_target name)
         return()
     endif()
     target_link_libraries(fuzz_${name} PRIVATE fuzz_main)
+    stopline_precompile(fuzz_${name} gtest)
     file(GLOB seeds CONFIGURE_DEPENDS seeds/${name}/*)
     if(name STREQUAL trace) # it writes its seeds in the current format
         set(seeds raw packed)

@@ -33,9 +33,7 @@ endif()
 add_custom_target(comparing_programs ALL DEPENDS ${built})
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
-add_executable(comparing_window_test window_test.cpp)
-set_target_properties(comparing_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(comparing_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+stopline_window_test(comparing_window_test window_test.cpp)
 target_compile_definitions(comparing_window_test PRIVATE STOPLINE="$<TARGET_FILE:stopline>"
     DRIFT="${CMAKE_CURRENT_BINARY_DIR}/openmpi/drift")
 add_test(NAME e2e.diff.window COMMAND comparing_window_test)

@@ -6,9 +6,7 @@ stopline_case_tests(daily reading openmpi ${MPIRUN_OPENMPI} . global_bounds)
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 foreach(part window source)
-    add_executable(daily_${part}_test ${part}_test.cpp laptop_window.h)
-    set_target_properties(daily_${part}_test PROPERTIES AUTOMOC ON)
-    target_link_libraries(daily_${part}_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+    stopline_window_test(daily_${part}_test ${part}_test.cpp laptop_window.h)
     target_compile_definitions(daily_${part}_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"
         DEMO="${CMAKE_BINARY_DIR}/demo/rows")
 endforeach()

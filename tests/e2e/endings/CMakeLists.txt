@@ -20,7 +20,7 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     set(launcher_mpich ${STOPLINE_MPIRUN_MPICH})
     endings_models(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPICXX_MPICH} ${STOPLINE_MPIFORT_MPICH})
 endif()
-add_custom_target(endings_programs ALL DEPENDS ${built})
+stopline_program_targets(endings_programs "^mpich/" ${built})
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cells.txt)
 file(STRINGS cells.txt rows REGEX "^(default|long) ")

@@ -24,4 +24,4 @@ flight_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "crash|abort|changed_
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     flight_tests(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIRUN_MPICH} "crash|abort|mpi_error|hang|openmp|terminated|image_of_crash" "")
 endif()
-add_custom_target(flight_programs ALL DEPENDS ${built})
+stopline_program_targets(flight_programs "^mpich/" ${built})

@@ -24,11 +24,8 @@ stopline_case_tests(inspect moments openmpi ${MPIRUN_OPENMPI} . "whole_array_and
 
 # The real window on a real job.
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
-add_executable(inspect_window_test window_test.cpp)
-set_target_properties(inspect_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(inspect_window_test PRIVATE stopline_app stopline_replay Qt6::Test)
+stopline_window_test(inspect_window_test window_test.cpp)
 target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}")
-target_link_libraries(inspect_window_test PRIVATE stopline_warnings stopline_sanitizers)
 add_test(NAME e2e.inspect.window COMMAND inspect_window_test settingsOfTheFirstReleaseLoad cxx fortran)
 add_test(NAME e2e.inspect.window_whole_array COMMAND inspect_window_test wholeArrayOverTime
     offersNoAlignmentThatMovesNothing)

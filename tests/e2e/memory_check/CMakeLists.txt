@@ -10,7 +10,7 @@ foreach(source IN LISTS sources)
         list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${level}/${name})
     endforeach()
 endforeach()
-add_custom_target(stopline_memory_check_programs ALL DEPENDS ${built})
+stopline_program_targets(stopline_memory_check_programs "O0/arrays|/(cxx_|fortran_|member_|short_|unusual_)" ${built})
 
 stopline_python_tests(memory_arrays TIMEOUT 300)
 stopline_python_tests(memory_check TIMEOUT 180)

@@ -26,9 +26,7 @@ add_test(NAME e2e.last_values.assignments COMMAND ${CMAKE_COMMAND} -E env STOPLI
 set_tests_properties(e2e.last_values.assignments PROPERTIES LABELS "e2e;registers")
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
-add_executable(registers_window_test window_test.cpp)
-set_target_properties(registers_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(registers_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+stopline_window_test(registers_window_test window_test.cpp)
 target_compile_definitions(registers_window_test PRIVATE PROGRAM="${here}/dropped_fortran")
 add_dependencies(registers_window_test registers_programs)
 add_test(NAME e2e.last_values.window COMMAND registers_window_test)

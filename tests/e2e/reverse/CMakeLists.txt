@@ -105,20 +105,16 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     reverse_tests(stepping mpich ${STOPLINE_MPIRUN_MPICH} "crash|output" "")
     reverse_tests(origin mpich ${STOPLINE_MPIRUN_MPICH} "messages|collectives|reductions|payload" "")
 endif()
-add_custom_target(reverse_programs ALL DEPENDS ${built})
+stopline_program_targets(reverse_programs "^mpich/" ${built})
 
 add_test(NAME e2e.origin.statements COMMAND ${CMAKE_COMMAND} -E env STOPLINE_BIN=$<TARGET_FILE_DIR:stopline-seeker>
     $<TARGET_FILE:Python3::Interpreter> -B ${CMAKE_CURRENT_SOURCE_DIR}/statements_test.py)
 
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
-add_executable(reverse_window_test window_test.cpp)
-set_target_properties(reverse_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(reverse_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+stopline_window_test(reverse_window_test window_test.cpp)
 target_compile_definitions(reverse_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/nan_through_halo")
 add_test(NAME e2e.origin.window COMMAND reverse_window_test)
-add_executable(discard_window_test discard_window_test.cpp)
-set_target_properties(discard_window_test PROPERTIES AUTOMOC ON)
-target_link_libraries(discard_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+stopline_window_test(discard_window_test discard_window_test.cpp)
 target_compile_definitions(discard_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/tally")
 add_test(NAME e2e.discard.window COMMAND discard_window_test)
 set_tests_properties(e2e.origin.statements e2e.origin.window e2e.discard.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300

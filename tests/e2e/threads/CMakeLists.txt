@@ -23,4 +23,4 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPICXX_MPICH
     thread_programs(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPICXX_MPICH} ${STOPLINE_MPIFORT_MPICH})
     stopline_case_tests(threads threads mpich ${STOPLINE_MPIRUN_MPICH} "schedules|polling_thread|concurrent_calls|steps_beside_a_blocked_call" "")
 endif()
-add_custom_target(thread_programs ALL DEPENDS ${built})
+stopline_program_targets(thread_programs "^mpich/" ${built})

@@ -98,10 +98,10 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPICC_MPICH AND STOPLINE_MPIFORT_MPICH
     set(folder ${CMAKE_BINARY_DIR}/tests/trace_mpich)
     stopline_trace_programs(${folder} outputs CC ${STOPLINE_MPICC_MPICH} FORT ${STOPLINE_MPIFORT_MPICH}
         C ${c_programs} mpi4 questions FORTRAN ${fortran_programs})
-    add_custom_target(trace_programs_mpich ALL DEPENDS ${outputs})
+    add_custom_target(trace_programs_mpich DEPENDS ${outputs})
     stopline_trace_test(tracelib_run_mpich_test DIALECT mpich INCLUDES ${STOPLINE_MPICH_INCLUDE} FOLDER ${folder}
         MPIRUN ${STOPLINE_MPIRUN_MPICH} PREFIX Mpich. SOURCES preload/run_mpi4_test.cpp)
-    add_dependencies(tracelib_run_mpich_test trace_programs_mpich)
+    stopline_for_long_tests(trace_programs_mpich)
 else()
     message(STATUS "No MPICH (Debian: mpich, libmpich-dev): its library is not tested")
 endif()

@@ -1,0 +1,25 @@
+# What only the long tests need is no part of `all`. `tests/run` builds the target `for_long_tests` when it runs one.
+add_custom_target(for_long_tests)
+
+function(stopline_for_long_tests)
+    set_target_properties(${ARGV} PROPERTIES EXCLUDE_FROM_ALL ON)
+    add_dependencies(for_long_tests ${ARGV})
+endfunction()
+
+# stopline_program_targets(<target> <pattern> <program>...)
+# The programs whose paths in this folder of the build match the pattern are built only for the long tests.
+function(stopline_program_targets target pattern)
+    set(default)
+    set(long)
+    foreach(program IN LISTS ARGN)
+        file(RELATIVE_PATH name ${CMAKE_CURRENT_BINARY_DIR} ${program})
+        if(name MATCHES "${pattern}")
+            list(APPEND long ${program})
+        else()
+            list(APPEND default ${program})
+        endif()
+    endforeach()
+    add_custom_target(${target} ALL DEPENDS ${default})
+    add_custom_target(${target}_long DEPENDS ${long})
+    stopline_for_long_tests(${target}_long)
+endfunction()
