@@ -10,6 +10,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 from checkpoint_case import MPI, NO_RERUN, Case, job  # noqa: E402, F401
 
 SOURCES = Path(__file__).resolve().parent / "programs"
+DEMO = Path(__file__).resolve().parents[3] / "resources/demo"
 COMPILERS = {".c": "mpicc", ".cpp": "mpicxx", ".f90": "mpif90"}
 REFERENCE = ("--reference", "good.stopline")
 

@@ -2,15 +2,15 @@
 import subprocess
 import unittest
 
-from explain_case import SOURCES, ExplainCase, job
+from explain_case import DEMO, ExplainCase, job
 
-VENT = "late_growth.in:6: vent 200 500 17.5 1.62"
+VENT = "room.in:6: vent 200 500 17.5 1.62"
 
 
 class Tests(ExplainCase):
     def room(self, *edits, options="-O2", setting=("", "")):
-        (self.folder / "late_growth.in").write_text((SOURCES / "growth/late_growth.in").read_text().replace(*setting))
-        return job(self.build("growth/late_growth.c", *edits, options=options))
+        (self.folder / "room.in").write_text((DEMO / "room.in").read_text().replace(*setting))
+        return job(self.build(DEMO / "room.c", *edits, options=options))
 
     def rod(self, *edits, steps=400, dt=0.4, omega=0, limit=0):
         (self.folder / "rod.in").write_text(f"steps {steps}\ndt {dt}\nomega {omega}\nlimit {limit}\n")

@@ -5,7 +5,7 @@ import shutil
 import struct
 import unittest
 
-from explain_case import REFERENCE, SOURCES, ExplainCase, job
+from explain_case import DEMO, REFERENCE, SOURCES, ExplainCase, job
 
 KEYS = ("unused", "mapped", "streamed", "scaled", "digits", "sent")
 PLAIN = "\n" + "".join(f"{key} 25\n" for key in KEYS)
@@ -16,10 +16,10 @@ class Tests(ExplainCase):
     def explain(self, *arguments, code=1):
         return super().explain("--budget", 400, *arguments, code=code)  # each search gets only a share
 
-    def case(self, source, options="-O2"):
-        for file in (SOURCES / "inputs").glob(source.split(".")[0] + ".*"):
+    def case(self, source, options="-O2", folder=SOURCES / "inputs"):
+        for file in folder.glob(source.split(".")[0] + ".*"):
             shutil.copy(file, self.folder)
-        return self.build(f"inputs/{source}", options=options)
+        return self.build(folder / source, options=options)
 
     def edit(self, name, old, new):
         text = (self.folder / name).read_text()
@@ -75,17 +75,17 @@ class Tests(ExplainCase):
         self.expect_no_symptom(*job(program))
 
     def test_misspelt_key(self):
-        program = self.case("misspelt_key.c")
+        program = self.case("rod.c", folder=DEMO)
         before = self.files()
         self.explain(*job(program))
         self.assertEqual(self.reply["result"], "lead", self.reply)
-        self.expect_text("facts", "misspelt_key.in:6: conductivty = 401", "has `conductivity`")
+        self.expect_text("facts", "rod.in:6: conductivty = 401", "has `conductivity`")
         self.assertEqual(self.files(), before)
 
     def test_misspelt_key_and_a_number_in_a_table(self):
-        self.case("misspelt_key.c")
-        self.edit("misspelt_key.in", "1358", "1e9")
-        program = self.build("inputs/misspelt_key.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
+        self.case("rod.c", folder=DEMO)
+        self.edit("rod.in", "1358", "1e9")
+        program = self.build(DEMO / "rod.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
                                                        'rank == 0 ? fopen("table.dat", "a") : NULL;'),
                              ('printf("step %d: hottest = %.2f', 'fprintf(table, "%d %.6f'))
         self.record(program)
@@ -95,11 +95,11 @@ class Tests(ExplainCase):
         self.assertNotIn("second job", output)
 
     def test_inputs_of_a_saved_run(self):
-        program = self.case("misspelt_key.c")
+        program = self.case("rod.c", folder=DEMO)
         self.script("run; wait; save run.stopline", *job(program))
-        self.edit("misspelt_key.in", "conductivty", "conductivity")
+        self.edit("rod.in", "conductivty", "conductivity")
         self.explain("run.stopline")
-        self.expect_text("facts", "misspelt_key.in:6: conductivty = 401")
+        self.expect_text("facts", "rod.in:6: conductivty = 401")
 
     def test_default_behind_a_grid(self):
         self.explain("--number", "mass =", *job(self.case("shell.f90", "-O0"), "print"))
@@ -123,21 +123,21 @@ class Tests(ExplainCase):
         self.expect_text("symptom", "mean magnitude of shell.bin")
 
     def test_harmless_misspelling_is_no_cause(self):
-        program = self.case("misspelt_key.c")
-        self.edit("misspelt_key.in", "melting = 1358", "melting = 13.58")
+        program = self.case("rod.c", folder=DEMO)
+        self.edit("rod.in", "melting = 1358", "melting = 13.58")
         self.explain(*job(program))
         self.assertEqual(self.reply["result"], "lead", self.reply)
-        self.assertIn("misspelt_key.in:10: melting = 13.58", str(self.reply))
+        self.assertIn("rod.in:10: melting = 13.58", str(self.reply))
 
     def test_input_edited_since_the_good_run(self):
-        program = self.case("misspelt_key.c")
-        self.edit("misspelt_key.in", "conductivty", "conductivity")
+        program = self.case("rod.c", folder=DEMO)
+        self.edit("rod.in", "conductivty", "conductivity")
         self.record(program)
-        self.edit("misspelt_key.in", "conductivity = 401\n", "")
-        self.edit("misspelt_key.in", "dt = 0.05\n", "dt =\t0.05 # as before\r\n")
+        self.edit("rod.in", "conductivity = 401\n", "")
+        self.edit("rod.in", "dt = 0.05\n", "dt =\t0.05 # as before\r\n")
         self.explain(*REFERENCE, *job(program))
         self.assertEqual([(step["location"]["function"], step["text"]) for step in self.reply["verdicts"][0]["steps"]],
-                         [("misspelt_key.in", "lacks the good run's line: conductivity = 401")], self.reply)
+                         [("rod.in", "lacks the good run's line: conductivity = 401")], self.reply)
         self.assertIn("as before (good", str(self.reply["facts"]))
 
     def test_several_changes(self):

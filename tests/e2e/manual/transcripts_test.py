@@ -19,8 +19,6 @@ ROOT = Path(__file__).resolve().parents[3]
 sys.path.append(str(ROOT / "tests/e2e/checkpoints"))
 from checkpoint_case import BUILD, Case  # noqa: E402
 
-BUILT_PROFILE = ("$ cp $E2E/memory_check/programs/profile_overruns_heap.f90 profile.f90; "
-                 "$ mpif90 -g -O3 profile.f90 -o profile")
 FINISHED = "> run; > wait exited"
 DROPPED = "$ stopline --cli -n 1 $BUILT/registers/dropped_O2 2000"
 
@@ -78,7 +76,10 @@ class Tests(Case):
                           if transcripts_of(page) and page.name not in checked], [])
 
     def test_readme(self) -> None:
-        self.check("../../README.md", demo("rows"))
+        self.check("../../README.md", demo("seasons"))
+
+    def test_explain(self) -> None:
+        self.check("explain.md", demo("rows"))
 
     def test_guide_tutorial(self) -> None:
         self.check("tutorial.md", f"{demo('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait", demo("rows"))
@@ -87,11 +88,10 @@ class Tests(Case):
         self.check("tutorial-hang.md", demo("heat"), demo("rows"), demo("seasons"))
 
     def test_guide_crash(self) -> None:
-        self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), BUILT_PROFILE)
+        self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), demo("profile"))
 
     def test_blow_up(self) -> None:
-        case = "explain/programs/growth/late_growth"
-        self.check("tutorial-blow-up.md", f"{compiled(case + '.c', 'room')}; $ cp $E2E/{case}.in .")
+        self.check("tutorial-blow-up.md", f"{demo('room')}; $ cp {BUILD}/demo/room.in .")
 
     def test_guide_number(self) -> None:
         river, old = demo("river"), demo("river_old")
@@ -99,8 +99,8 @@ class Tests(Case):
                    f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
 
     def test_input(self) -> None:
-        case = "explain/programs/inputs/misspelt_key"
-        self.check("tutorial-input.md", f"{compiled(case + '.c', 'rod')}; $ cp $E2E/{case}.in .")
+        rod = f"{demo('rod')}; $ cp {BUILD}/demo/rod.in ."
+        self.check("tutorial-input.md", rod, rod)
 
     def test_guide_check(self) -> None:
         self.check("tutorial-check.md", demo("heat"))
@@ -130,7 +130,7 @@ class Tests(Case):
         self.check("going-back.md", demo("tally"))
 
     def test_memory(self) -> None:
-        self.check("memory.md", f"{BUILT_PROFILE}; $ stopline --cli -n 2 ./profile; > run; > findings wait")
+        self.check("memory.md", f"{demo('profile')}; $ stopline --cli -n 2 ./profile; > run; > findings wait")
 
     def test_one_sided(self) -> None:
         self.check("one-sided.md", compiled("manual/programs/open_epoch.c"))

@@ -1,5 +1,5 @@
 // An oscillation starts in one wall cell in step 500, and the program aborts in step 718.
-// C reaches line 75 of rank 1 in the last step, without the cell, the rate or the first step.
+// The third vent of room.in has too large a rate.
 
 #include <math.h>
 #include <mpi.h>
@@ -82,7 +82,7 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &ranks);
-    readRoom(argc > 1 ? argv[1] : "late_growth.in");
+    readRoom(argc > 1 ? argv[1] : "room.in");
     for (int j = 0; j <= ROWS + 1; j++)
         for (int i = 0; i <= NX + 1; i++)
             air[j][i] = 20 + 0.004 * (rank * ROWS + j);

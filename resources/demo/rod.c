@@ -99,7 +99,7 @@ int main(int argc, char **argv)
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &ranks);
-    load(argc > 1 ? argv[1] : "misspelt_key.in");
+    load(argc > 1 ? argv[1] : "rod.in");
     configure(&rod);
 
     const int n = rod.cells / ranks;
