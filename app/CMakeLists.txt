@@ -33,6 +33,9 @@ if(STOPLINE_DIAGRAM)
     target_link_libraries(stopline PRIVATE stopline_dap_diagram)
 endif()
 
+stopline_join_units(stopline_script stopline_dispatch stopline_verbs)
+stopline_join_units(stopline_batch stopline_app_core stopline_commands stopline_dap stopline_prompt stopline_serve)
+
 if(NOT STOPLINE_GUI)
     return()
 endif()
@@ -59,4 +62,16 @@ set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)
 # The Help menu shows the manual.
 file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/docs/internals/*.md
     ../resources/screenshots/*.png ../resources/screenshots/*.gif)
-qt_add_resources(stopline_app manual PREFIX / BASE ${PROJECT_SOURCE_DIR} FILES ${manual})
+set(entries)
+foreach(path IN LISTS manual)
+    file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${path})
+    string(REPLACE "&" "&amp;" path ${path})
+    string(APPEND entries "<file alias=\"${name}\">${path}</file>\n")
+endforeach()
+file(CONFIGURE OUTPUT manual.qrc CONTENT "<RCC><qresource>\n@entries@</qresource></RCC>\n" @ONLY)
+qt_add_big_resources(manual_object ${CMAKE_CURRENT_BINARY_DIR}/manual.qrc)
+target_compile_options(rcc_object_manual PRIVATE -fno-lto) # rcc writes the data into the object file
+target_sources(stopline_app PRIVATE ${manual_object})
+
+stopline_join_units(stopline_widgets stopline_panels)
+stopline_join_units(stopline_app stopline_source stopline_views stopline_analysis_panels)

@@ -32,6 +32,8 @@ add_executable(stopline-agent ${agent_sources})
 set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD})
 stopline_compile_apart(stopline-agent agent/program "images;past" ${agent_sources})
 target_link_libraries(stopline-agent PRIVATE stopline_containment stopline_files stopline_host stopline_warnings stopline_sanitizers)
+stopline_precompile(stopline-agent standard)
+stopline_join_units(stopline-agent)
 # It runs on compute nodes too: ask for as little as possible there.
 target_link_options(stopline-agent PRIVATE LINKER:--as-needed)
 if(NOT STOPLINE_SANITIZE)

@@ -9,6 +9,11 @@
 #include <QTextBrowser>
 #include <QTextTable>
 
+// Q_INIT_RESOURCE cannot be used in a namespace.
+static void registerManual() {
+    Q_INIT_RESOURCE(manual);
+}
+
 namespace stopline::app {
 
 namespace {
@@ -25,6 +30,7 @@ QString pageText(const QString& path) {
 
 /// The README, the index, and then the pages in the order of the index.
 QList<GuidePage> guidePages() {
+    registerManual();
     const QString folder = QStringLiteral("resources/docs/");
     QList<GuidePage> pages{{Guide::tr("Overview"), QStringLiteral("README.md")},
                            {Guide::tr("Index"), folder + QStringLiteral("index.md")}};
