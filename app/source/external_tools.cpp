@@ -22,10 +22,15 @@ QStringList editorCommand(const QString& editor, const QString& file, int line) 
     QStringList words = QProcess::splitCommand(editor);
     if (!words.isEmpty() && !editor.contains(u"%f")) {
         const QString name = QFileInfo(words.first()).fileName();
-        words += name == u"code" || name == u"codium"  ? QStringList{u"-g"_s, u"%f:%l"_s}
-                 : name == u"kate" || name == u"clion" ? QStringList{u"--line"_s, u"%l"_s, u"%f"_s}
-                 : name == u"xdg-open"                 ? QStringList{u"%f"_s}
-                                                       : QStringList{u"+%l"_s, u"%f"_s};
+        if (name == u"code" || name == u"codium") {
+            words << u"-g"_s << u"%f:%l"_s;
+        } else if (name == u"kate" || name == u"clion") {
+            words << u"--line"_s << u"%l"_s << u"%f"_s;
+        } else if (name == u"xdg-open") {
+            words << u"%f"_s;
+        } else {
+            words << u"+%l"_s << u"%f"_s;
+        }
     }
     return words.replaceInStrings(u"%l"_s, QString::number(line)).replaceInStrings(u"%f"_s, file);
 }

@@ -94,10 +94,13 @@ void FilesDock::listFiles() {
         m_rows.appendRow(root.takeRow(0));
     }
     files.size() <= kMostExpanded ? m_view->expandAll() : m_view->expandToDepth(0);
-    m_view->setNote(!m_index->done() ? tr("Reading the program's symbols…")
-                    : !m_index->problem().isEmpty()
-                        ? m_index->problem()
-                        : tr("No source files are known. Compile the program with -g."));
+    if (!m_index->done()) {
+        m_view->setNote(tr("Reading the program's symbols…"));
+    } else if (!m_index->problem().isEmpty()) {
+        m_view->setNote(m_index->problem());
+    } else {
+        m_view->setNote(tr("No source files are known. Compile the program with -g."));
+    }
 }
 
 /// A large program has too many to list them all at once.

@@ -50,11 +50,15 @@ void QuickOpen::search() {
         }
     }
     m_view->setCurrentIndex(m_rows.index(0, 0));
-    m_view->setNote(
-        !m_index->done()                ? tr("Reading the program's symbols…")
-        : !m_index->problem().isEmpty() ? tr("Some files are not listed: %1").arg(m_index->problem())
-        : m_index->entries().isEmpty()  ? tr("The program has no debug information. Compile it with -g.")
-                                        : tr("Nothing matches."));
+    if (!m_index->done()) {
+        m_view->setNote(tr("Reading the program's symbols…"));
+    } else if (!m_index->problem().isEmpty()) {
+        m_view->setNote(tr("Some files are not listed: %1").arg(m_index->problem()));
+    } else if (m_index->entries().isEmpty()) {
+        m_view->setNote(tr("The program has no debug information. Compile it with -g."));
+    } else {
+        m_view->setNote(tr("Nothing matches."));
+    }
 }
 
 void QuickOpen::choose() {
@@ -70,10 +74,12 @@ void QuickOpen::choose() {
 }
 
 void QuickOpen::keyPressEvent(QKeyEvent* event) {
-    const int by = event->key() == Qt::Key_Down ? 1 : event->key() == Qt::Key_Up ? -1 : 0;
-    if (by == 0) {
+    if (event->key() != Qt::Key_Down && event->key() != Qt::Key_Up) {
         QDialog::keyPressEvent(event);
-    } else if (const QModelIndex next = m_rows.index(m_view->currentIndex().row() + by, 0); next.isValid()) {
+        return;
+    }
+    const int by = event->key() == Qt::Key_Down ? 1 : -1;
+    if (const QModelIndex next = m_rows.index(m_view->currentIndex().row() + by, 0); next.isValid()) {
         m_view->setCurrentIndex(next);
     }
 }

@@ -42,9 +42,10 @@ Counts countsOfIncrement(QString code, const QString& head) {
         }
         return stride == u"dt" ? Counts::Steps : Counts::Unknown;
     }
-    return stride.isEmpty() || stride == u"1"                      ? Counts::Steps
-           : head.contains(counter) && !stride.contains(kDuration) ? Counts::Blocks
-                                                                   : Counts::Unknown;
+    if (stride.isEmpty() || stride == u"1") {
+        return Counts::Steps;
+    }
+    return head.contains(counter) && !stride.contains(kDuration) ? Counts::Blocks : Counts::Unknown;
 }
 
 } // namespace
