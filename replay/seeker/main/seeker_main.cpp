@@ -166,18 +166,22 @@ seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, debug_bui
     return query.is<verify::DigestOrder>() ? verify::answerDigest(inquiry, query) : seeker.answer(query);
 }
 
-void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& outer,
-                        bool isOvertaken) {
+void answerInBackground(seek::Inquiry& inquiry, seek::Seeker& seeker, memory::RaceAudit& races,
+                        const seek::Query& outer, bool isOvertaken) {
     seek::Query query = outer.as<seek::BackgroundRequest>().value_or(seek::BackgroundRequest()).inner;
     query.mark = outer.mark;
     query.libraries = outer.libraries;
     seek::searchedBuild = query.mark.build;
     queryPriority = isOvertaken || query.name().empty() ? Priority::Overtaken : Priority::Background;
     setProgressTimer(std::chrono::milliseconds(5));
-    seek::Answer answer = seeker.answer(query);
+    seek::Answer answer = races.audited([&] { return seeker.answer(query); });
     setProgressTimer({});
+    if (const trust::Doubt& doubt = inquiry.trust.doubt; doubt.sign != trust::Sign::None) {
+        answer.doubts.push_back(doubt.reason);
+    }
     if (queryPriority.exchange(Priority::Command) == Priority::Overtaken ||
         inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
+        races.forgetLastQuery();
         answer = {};
         answer.error = "has given way to another query";
         answer.dropped = seek::Answer::Dropped::GaveWay;
@@ -231,6 +235,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.remarkOnStore = std::bind_front(bounds::remarkOnStore, std::cref(seeker.search()));
     debug_build::BuildRun run(inquiry, seeker.search().replays(), seeker.search().image());
     memory::RaceAudit races(inquiry, seeker.search());
+    memory::RaceAudit backgroundRaces(inquiry, seeker.search()); // it must not spend the commands' time
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);
@@ -254,7 +259,7 @@ void serve(trace::DataControl& control, const char* gdb) {
             inquiry.trust = {};
             inquiry.checkEnd = {};
             if (query->is<seek::BackgroundRequest>()) {
-                answerInBackground(inquiry, seeker, *query, &frame != &frames.back());
+                answerInBackground(inquiry, seeker, backgroundRaces, *query, &frame != &frames.back());
                 continue;
             }
             setProgressTimer(std::chrono::milliseconds(200));

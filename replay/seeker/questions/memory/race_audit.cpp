@@ -39,9 +39,10 @@ trust::Doubt doubtOfRace(const Problem& problem, const seek::ProgramImage& image
 
 seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery) {
     constexpr int kSearchPerAudit = 8;
+    m_beforeQuery = m_progress;
     const auto begin = std::chrono::steady_clock::now();
     seek::Answer answer = answerQuery();
-    m_allowance += (std::chrono::steady_clock::now() - begin) / kSearchPerAudit;
+    m_progress.allowance += (std::chrono::steady_clock::now() - begin) / kSearchPerAudit;
     const trust::Report& report = m_inquiry.trust;
     if (!report.hasThreads || report.state() != trust::State::Unchecked || seek::searchedBuild != 0 ||
         !m_search.image().hasLines() || !translation::missingFeature().empty()) {
@@ -82,8 +83,8 @@ std::optional<trust::Doubt> RaceAudit::findRace() {
         if (i + 1 < roots.size() && roots[i + 1].firstSegment <= report.firstSegment) {
             continue;
         }
-        Searched& searched = m_searched[roots[i].firstSegment];
-        if (!searched.race && searched.lastEvent < report.lastEvent && m_allowance > 0s) {
+        Searched& searched = m_progress.searched[roots[i].firstSegment];
+        if (!searched.race && searched.lastEvent < report.lastEvent && m_progress.allowance > 0s) {
             searched.lastEvent = UINT64_MAX; // a search that throws is not repeated
             if (canRace(roots[i])) {
                 searched = searchFrom(roots[i]);
@@ -140,7 +141,7 @@ RaceAudit::Searched RaceAudit::searchFrom(const seek::Root& root) {
     Summary summary;
     const Ending ending = searchRaces(stretch, keepFirst, summary).ending;
     searched.lastEvent = ending.isCutOff() || ending.kind == Ending::Kind::Failed ? UINT64_MAX : ending.event;
-    m_allowance -= std::chrono::steady_clock::now() - begin;
+    m_progress.allowance -= std::chrono::steady_clock::now() - begin;
     STOPLINE_LOG("the search for races has covered events ", root.info.event, " to ", ending.event);
     return searched;
 }

@@ -16,11 +16,17 @@ class RaceAudit {
 
     /// Answers a query. A race in its replays becomes a doubt of the inquiry, and a part of a verdict.
     [[nodiscard]] seek::Answer audited(const std::function<seek::Answer()>& answerQuery);
+    /// Its search was interrupted, so the next query repeats it.
+    void forgetLastQuery() { m_progress = m_beforeQuery; }
 
   private:
     struct Searched {
         std::uint64_t lastEvent = 0; ///< the maximum if the time did not suffice
         std::optional<trust::Doubt> race;
+    };
+    struct Progress {
+        std::chrono::nanoseconds allowance = std::chrono::seconds(1);
+        std::map<std::uint64_t, Searched> searched; ///< by first segment
     };
 
     [[nodiscard]] std::optional<trust::Doubt> findRace();
@@ -30,8 +36,8 @@ class RaceAudit {
 
     seek::Inquiry& m_inquiry;
     const seek::HistorySearch& m_search;
-    std::chrono::nanoseconds m_allowance = std::chrono::seconds(1);
-    std::map<std::uint64_t, Searched> m_searched; ///< by first segment
+    Progress m_progress;
+    Progress m_beforeQuery;
 };
 
 } // namespace stopline::memory
