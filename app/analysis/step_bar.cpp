@@ -55,6 +55,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     connect(m_loops->menu(), &QMenu::aboutToShow, this, &StepBar::fillMenu);
     connect(&TimeSteps::of(session), &TimeSteps::changed, this, &StepBar::present);
     connect(look, &Look::stackChanged, this, &StepBar::present);
+    connect(look, &Look::mainThreadChanged, this, &StepBar::present);
     for (const auto signal :
          {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::operationChanged,
           &SessionEvents::timelineChanged, &SessionEvents::verbsChanged}) {
@@ -117,8 +118,10 @@ void StepBar::present() {
     if (m_slider->isSliderDown() || m_wanted != 0 || !m_session.control().operation().isEmpty()) {
         return;
     }
-    const int count = int(steps.countOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
-    const int step = int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->frames()));
+    const int count =
+        int(steps.countOf(m_session.ranks().rank(m_look->rank()), m_look->framesWithMainThread()));
+    const int step =
+        int(steps.stepOf(m_session.ranks().rank(m_look->rank()), m_look->framesWithMainThread()));
     const QSignalBlocker quietSlider(m_slider);
     const QSignalBlocker quietNumber(m_number);
     setEnabled(!steps.loops(m_look->rank()).empty());

@@ -25,6 +25,7 @@ struct VariableNode {
     Kind kind = Kind::Root;
     QString name; ///< as shown; of a part with its index's brackets
     QString value;
+    QString bounds; ///< of a Fortran array that is a variable of the frame
     QString type;
     bool argument = false;
     bool changed = false; ///< since the stop before

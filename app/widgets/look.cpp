@@ -159,6 +159,7 @@ void Look::refresh() {
         const bool gone = otherRank || !resumes;
         if (gone) {
             m_frames.clear();
+            m_mainFrames.clear();
             m_frame = -1;
         }
         m_stale = !m_frames.isEmpty();
@@ -174,6 +175,7 @@ void Look::refresh() {
     }
     if (otherRank) { // nothing of the one shown before may be taken for this one's
         m_frames.clear();
+        m_mainFrames.clear();
         m_frame = -1;
         m_problem.clear();
     }
@@ -210,6 +212,15 @@ void Look::loadStack() {
         emit self->stackChanged();
         self->announceFrame();
         self->selectId(self->m_wanted);
+    });
+    m_session.inspector().mainThreadStack(m_standing.rank, [self = QPointer(this), request](const Result<QVector<mi::Frame>>& answer) {
+        if (self && self->m_request == request) {
+            const bool wasWorker = !self->m_mainFrames.isEmpty();
+            self->m_mainFrames = answer ? answer.value() : QVector<mi::Frame>{};
+            if (wasWorker || !self->m_mainFrames.isEmpty()) {
+                emit self->mainThreadChanged();
+            }
+        }
     });
 }
 

@@ -27,6 +27,8 @@ class Look : public QObject {
     [[nodiscard]] RankId rank() const { return m_session.ranks().shownRank(); }
     /// Innermost first; of the last stop while the rank runs (then stale() is true).
     [[nodiscard]] const QVector<mi::Frame>& frames() const { return m_frames; }
+    /// A worker's frames are followed by those of the main thread, which runs the time loop.
+    [[nodiscard]] QVector<mi::Frame> framesWithMainThread() const { return m_frames + m_mainFrames; }
     [[nodiscard]] bool stale() const { return m_stale; }
     [[nodiscard]] QString problem() const {
         return m_problem;
@@ -48,6 +50,7 @@ class Look : public QObject {
 
   signals:
     void stackChanged();
+    void mainThreadChanged();
     void readingStarted(); ///< reading() from now on, until the next frameChanged()
     void frameChanged();
     void callChanged();
@@ -78,6 +81,7 @@ class Look : public QObject {
 
     Access m_session;
     QVector<mi::Frame> m_frames;
+    QVector<mi::Frame> m_mainFrames;
     QString m_problem;
     int m_frame = -1;
     replay::FrameId m_wanted;

@@ -47,6 +47,7 @@ struct Variable {
     QString value;
     bool argument = false;
     bool composite = false; ///< an array or a structure: it has parts
+    QString bounds = {};    ///< of a Fortran array, such as "(1:6,0:5)"
 };
 
 /// A value that gdb keeps, to be looked into: a variable, a member, an element. Members of base classes stand under

@@ -23,6 +23,10 @@ QString withoutReference(const QString& value) {
     return value.startsWith(u"@0x") && value.contains(u' ') ? value.section(u' ', 1) : value;
 }
 
+QString boundsPrefix(const VariableNode& node) {
+    return node.bounds.isEmpty() ? QString() : node.bounds + u' ';
+}
+
 QString editableText(QString value) {
     static const QRegularExpression glyph(QStringLiteral("(?<=\\d) '.+'$"));
     replay::takeDoubt(value);
@@ -69,6 +73,7 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
         const auto last = m_last.constFind(variable.name);
         node.changed = last != m_last.cend() && *last != variable.value;
         node.value = variable.value;
+        node.bounds = variable.bounds;
         node.expandable = mayHaveParts(variable);
         if (!node.expandable) {
             dropParts(node, true);
@@ -358,7 +363,7 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
         return index.column() == Name     ? node.name
-               : index.column() == Value  ? shortValue(withoutReference(node.value))
+               : index.column() == Value  ? boundsPrefix(node) + shortValue(withoutReference(node.value))
                : node.kind == Kind::Watch ? (m_watchCallers.value(node.name).isEmpty()
                                                  ? tr("watched")
                                                  : tr("in %1").arg(m_watchCallers.value(node.name)))

@@ -134,6 +134,7 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
     connect(&replay::TimeSteps::of(session), &replay::TimeSteps::changed, due, qOverload<>(&QTimer::start));
     connect(look, &Look::stackChanged, due, qOverload<>(&QTimer::start));
+    connect(look, &Look::mainThreadChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::historyChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
     connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
@@ -144,11 +145,12 @@ PastBanner::PastBanner(Access session, const Look* look, Actions* actions, QWidg
 QString PastBanner::momentText() const {
     const replay::RankView view = m_session.ranks().rank(m_look->rank());
     const replay::TimeSteps& steps = replay::TimeSteps::of(m_session);
-    const QString step = steps.textOf(view, m_look->frames());
-    QString text = step.isEmpty() || !view.past
-                       ? QString()
-                       : tr(", %1").arg(step) +
-                             otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->frames()));
+    const QString step = steps.textOf(view, m_look->framesWithMainThread());
+    QString text =
+        step.isEmpty() || !view.past
+            ? QString()
+            : tr(", %1").arg(step) +
+                  otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->framesWithMainThread()));
     for (const replay::UserBookmark& one : m_session.saving().bookmarks()) {
         if (one.shown == view.rank && one.where == replay::lineText(view.location) &&
             one.targets.at(std::size_t(view.rank.value())).place == view.place) {

@@ -47,6 +47,14 @@ Task<QVector<mi::Frame>> framesIfStopped(Context& c, RankId rank) {
     co_return frames;
 }
 
+/// A worker's frames are followed by those of the main thread, which runs the time loop.
+Task<QVector<mi::Frame>> framesWithMainThread(Context& c, RankId rank) {
+    const QVector<mi::Frame> own = co_await framesIfStopped(c, rank);
+    const auto outer = co_await c.ask<QVector<mi::Frame>>(
+        [&](const auto& done) { c.session.inspector().mainThreadStack(rank, done); });
+    co_return own + outer;
+}
+
 /// By its number, or the innermost one around FILE:LINE.
 Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString& name) {
     if (const std::size_t number = name.toUInt(); number >= 1 && number <= loops.size()) {
@@ -86,7 +94,7 @@ Task<> timeStepsVerb(Context& c) {
                             {u"line"_s, loop.place.line},
                             {u"chosen"_s, chosen}};
     }
-    const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
+    const QVector<mi::Frame> frames = co_await framesWithMainThread(c, rank);
     const RankView view = c.session.ranks().rank(rank);
     if (const QString text = steps->textOf(view, frames); !text.isEmpty()) {
         c.print(rank, u"in "_s + text);
@@ -98,7 +106,7 @@ Task<> timeStepsVerb(Context& c) {
 Task<> gotoTimeStepVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
     const QString word = c.line.words.first();
-    const QVector<mi::Frame> before = co_await framesIfStopped(c, rank);
+    const QVector<mi::Frame> before = co_await framesWithMainThread(c, rank);
     const TimeSteps* steps = co_await awaitSteps(c, rank, TimeSteps::Effort::Little);
     if (steps->chosen(rank) == nullptr) {
         co_return failure(

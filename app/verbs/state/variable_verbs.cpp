@@ -12,7 +12,6 @@
 #include "replay/causes/chains/pointer_target.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/frames/user_frames.h"
-#include "replay/session/api/plain_parts.h"
 #include "replay/session/language/value_doubt.h"
 
 #include <QJsonDocument>
@@ -211,11 +210,10 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression, bool showsValue
     const mi::ValueTree& whole = opened.result().value();
     const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
     const Pending<QVector<mi::ValueTree>> inside(c.waiter);
-    const auto request = [&] { c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside); };
     if (showsValues) {
-        request();
+        c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside);
     } else {
-        PlainParts::request(request);
+        c.session.inspector().plainParts(rank, whole.handle, 0, kMost, inside);
     }
     co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
     if (!inside.result()) {

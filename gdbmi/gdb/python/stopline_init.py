@@ -22,7 +22,7 @@ _CALLED = {
 # The functions and modules that only read, with a factor for their time limit. Some search all symbols.
 _READING = {"fortran": 8, "evaluation": 8, "arrays": 8, "scopes": 8, "statement_order": 8, "optimised": 1,
             "line_values": 1, "bad_operands": 1, ("fortran", "variables"): 1, ("evaluation", "corrected_variables"): 1,
-            "scalars": 1, "summaries": 1}
+            "scalars": 1, "summaries": 1, ("fortran", "bounds"): 1}
 _LEAST_INDEXED_BYTES = 16 << 20  # as in gdb_session_symbols.cpp
 
 

@@ -12,6 +12,11 @@ namespace stopline::replay {
 class InspectorApi : public Interface {
   public:
     virtual void stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) = 0;
+    /// The stack of the rank's first thread, for which a worker runs. Empty if that thread is the selected
+    /// one.
+    virtual void mainThreadStack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) {
+        handler(QVector<mi::Frame>());
+    }
     virtual void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) = 0;
     [[nodiscard]] virtual std::optional<mi::Frame> selectedFrame(RankId rank) const = 0;
 
@@ -34,6 +39,11 @@ class InspectorApi : public Interface {
                            const ResultHandler<mi::ValueTree>& handler) = 0;
     virtual void valueParts(RankId rank, const QString& handle, int from, int to,
                             const ResultHandler<QVector<mi::ValueTree>>& handler) = 0;
+    /// As valueParts(), with gdb's placeholders such as "[6]" instead of summaries. Scripts match them.
+    virtual void plainParts(RankId rank, const QString& handle, int from, int to,
+                            const ResultHandler<QVector<mi::ValueTree>>& handler) {
+        valueParts(rank, handle, from, to, handler);
+    }
     virtual void updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) = 0;
     virtual void closeValue(RankId rank, const QString& handle) = 0;
 

@@ -6,7 +6,6 @@
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/user_frames.h"
 #include "replay/job/rank_table.h"
-#include "replay/session/api/plain_parts.h"
 #include "replay/session/core/core.h"
 #include "replay/session/language/python_console.h"
 #include "replay/session/language/value_doubt.h"
@@ -24,6 +23,8 @@
 namespace stopline::replay {
 
 namespace {
+
+constexpr int kDeepestStack = 256;
 
 QString keeperOf(const RankProcess& process) {
     return QStringLiteral("%1.%2").arg(process.link()->status().pid).arg(process.link()->status().gdbPid);
@@ -163,7 +164,24 @@ void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    readSourceStack(process, process->thread(), 256, handler);
+    readSourceStack(process, process->thread(), kDeepestStack, handler);
+}
+
+void VariableInspector::mainThreadStack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) {
+    const QPointer process = m_ranks.current(rank);
+    if (!process || !process->stopped() || process->thread() <= 1) {
+        handler(QVector<mi::Frame>());
+        return;
+    }
+    process->gdb()->threads([process, handler](const Result<QVector<mi::Thread>>& listed) {
+        if (!listed) {
+            handler(listed.error());
+        } else if (!process || listed.value().isEmpty() || listed.value().first().id == process->thread()) {
+            handler(QVector<mi::Frame>());
+        } else {
+            readSourceStack(process, listed.value().first().id, kDeepestStack, handler);
+        }
+    });
 }
 
 void VariableInspector::variables(RankId rank, FrameId frame,
@@ -171,9 +189,12 @@ void VariableInspector::variables(RankId rank, FrameId frame,
     inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
         const auto doubts = askAbout(language, in, "statement_order.doubts");
         const auto corrected = askAbout(language, in, "evaluation.corrected_variables");
+        const auto bounds = language.hasModules() ? askAbout(language, in, "fortran.bounds")
+                                                  : std::make_shared<QJsonObject>();
         language.variables(in, [=](Result<QVector<mi::Variable>> rows) {
             for (qsizetype i = 0; rows && i < rows.value().size(); ++i) {
                 mi::Variable& row = rows.value()[i];
+                row.bounds = bounds->take(row.name).toString();
                 row.value = corrected->take(row.name).toString(row.value);
                 row.value = withDoubt(row.value, doubts->value(row.name).toString());
             }
@@ -333,6 +354,16 @@ std::optional<mi::Frame> VariableInspector::selectedFrame(RankId rank) const {
 
 void VariableInspector::valueParts(RankId rank, const QString& handle, int from, int to,
                                    const ResultHandler<QVector<mi::ValueTree>>& handler) {
+    listParts(rank, handle, from, to, PartTexts::Summaries, handler);
+}
+
+void VariableInspector::plainParts(RankId rank, const QString& handle, int from, int to,
+                                   const ResultHandler<QVector<mi::ValueTree>>& handler) {
+    listParts(rank, handle, from, to, PartTexts::Placeholders, handler);
+}
+
+void VariableInspector::listParts(RankId rank, const QString& handle, int from, int to, PartTexts texts,
+                                  const ResultHandler<QVector<mi::ValueTree>>& handler) {
     RankProcess* process = m_ranks.current(rank);
     const auto name = process != nullptr ? gdbNameOf(*process, handle) : std::nullopt;
     if (!name || !process->stopped()) {
@@ -340,8 +371,9 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
                name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
         return;
     }
-    const auto done = PlainParts::areRequested() ? withHandlesOf<mi::ValueTree>(*process, handler)
-                                                 : withSummaries(*process, &PartSummaries::describe, handler);
+    const auto done = texts == PartTexts::Placeholders
+                          ? withHandlesOf<mi::ValueTree>(*process, handler)
+                          : withSummaries(*process, &PartSummaries::describe, handler);
     const auto listed = [process, handler, done,
                          whole = *name](const Result<QVector<mi::ValueTree>>& answer) {
         answer ? KeptValueDoubts::of(*process->gdb()).markParts(whole, answer.value(), done)

@@ -36,6 +36,8 @@ class VariableInspector final : public QObject, public InspectorApi {
                    const ResultHandler<mi::ValueTree>& handler) override;
     void valueParts(RankId rank, const QString& handle, int from, int to,
                     const ResultHandler<QVector<mi::ValueTree>>& handler) override;
+    void plainParts(RankId rank, const QString& handle, int from, int to,
+                    const ResultHandler<QVector<mi::ValueTree>>& handler) override;
     void updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) override;
     void closeValue(RankId rank, const QString& handle) override;
     [[nodiscard]] QString returnedValue(RankId rank) const override;
@@ -54,6 +56,7 @@ class VariableInspector final : public QObject, public InspectorApi {
     void describeArray(RankId rank, FrameId frame, const QString& expression,
                        const ResultHandler<QJsonValue>& handler) override;
 
+    void mainThreadStack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) override;
     void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
     [[nodiscard]] std::optional<mi::Frame> selectedFrame(RankId rank) const override;
 
@@ -63,6 +66,10 @@ class VariableInspector final : public QObject, public InspectorApi {
     void assigned(const stopline::replay::RankProcess& rank, const QString& expression, int frame);
 
   private:
+    enum class PartTexts : std::uint8_t { Summaries, Placeholders };
+
+    void listParts(RankId rank, const QString& handle, int from, int to, PartTexts texts,
+                   const ResultHandler<QVector<mi::ValueTree>>& handler);
     /// Makes `handler` emit assigned() first, if the expression is an assignment and succeeds.
     template <typename T>
     ResultHandler<T> loggingAssignment(RankProcess* rank, const Language& language, mi::Scope scope,

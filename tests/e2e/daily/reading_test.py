@@ -52,6 +52,12 @@ class Tests(ExplainCase):
                              *job(self.build(PROGRAMS / "strides.c")))
         self.assertEqual(re.findall(r"in time step (.*)", output), ["10 of 10", "30 of 30"])
 
+    def test_step_of_a_worker(self):
+        output = self.script("break app.c:12 if step % 4 == 3 && me == 1; run; wait; continue; wait; time-steps; "
+                             "continue; wait; undo; time-steps",
+                             *job(self.build(PROGRAMS / "team.c", options="-fopenmp"), ranks=1))
+        self.assertEqual(re.findall(r"in time step (\d+)", output), ["7", "7"])
+
     def test_step_in_the_selected_frame(self):
         output = self.in_slabs("delete; goto-time-step 2; step frame; expect where 0 app.f90:61; "
                                "expect where 2 app.f90:61; goto-time-step 3; step over; expect where 0 app.f90:34; "

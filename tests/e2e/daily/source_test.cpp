@@ -244,6 +244,41 @@ class SourceWindowTest : public LaptopWindow {
                 u"The time step now counts the loop at nested_steps.c:28, not that at nested_steps.c:24."_s);
     }
 
+    void aWorkerIsInTheStepOfItsMainThread() {
+        runTo(u"team.c"_s, u"mpicc -fopenmp"_s, 12, u"step == 7 && me == 1"_s);
+        SOON(button(u"of 7"_s) != nullptr);
+        QCOMPARE(named<QSlider>(u"timeStep"_s)->value(), 7);
+    }
+
+    void aDeclaredArrayIsNoOperand() {
+        runTo(u"team.c"_s, u"mpicc -fopenmp"_s, 20, u"step == 2"_s);
+        BECOMES(noteAt(20), u"step: 2"_s);
+        SOON(!isReading());
+        QVERIFY(!named<QLabel>(u"runRemarks"_s)->toolTip().contains(u"data race"));
+    }
+
+    void valuesNameADataRace() {
+        runTo(u"team.c"_s, u"mpicc -fopenmp -DRACE"_s, 21, u"step == 2"_s);
+        SOON(named<QLabel>(u"runRemarks"_s)->toolTip().contains(u"has a data race on `counts[0]`"));
+        shoot(u"race"_s);
+    }
+
+    void fortranArraysShowTheirBounds() {
+        runTo(u"bounds.f90"_s, u"mpif90"_s, 13, u"n > 0"_s);
+        const auto valueOf = [rows = in<QTreeView>(u"variables"_s)->model()](const QString& name) {
+            return rows->match(rows->index(0, 0), Qt::DisplayRole, name)
+                .value(0)
+                .siblingAtColumn(1)
+                .data()
+                .toString();
+        };
+        BECOMES(valueOf(u"heap"_s), u"(4:5) (3, 3)"_s);
+        QCOMPARE(valueOf(u"shaped"_s), u"(0:2,1:2) ((7, 7, 7) (7, 7, 7))"_s);
+        QCOMPARE(valueOf(u"sized"_s), u"(1:3) (7, 7, 7)"_s);
+        QCOMPARE(valueOf(u"unused"_s), u"<not allocated>"_s);
+        shoot(u"bounds"_s);
+    }
+
     void copiesAValueAndDatesAnExplanation() {
         runTo(u"sums.c"_s, u"mpicc"_s, 15, u"step == 2"_s);
         auto* view = in<QTreeView>(u"variables"_s);

@@ -1,10 +1,12 @@
 """The variables of a Fortran frame and of modules, for the list of variables."""
+import contextlib
 from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import frame_locals, remembering
 from stopline_gdb.expressions.modules import modules
+from stopline_gdb.values.summaries import fortran_bounds
 
 
 def layout(module: str) -> List[List[str]]:
@@ -18,6 +20,20 @@ def layout(module: str) -> List[List[str]]:
         except gdb.error as error:
             result.append([name, str(error)])
     return result
+
+
+def bounds() -> Dict[str, str]:
+    """The bounds of the selected frame's arrays. gdb lists their declared types, such as `real (:)`."""
+    found = {}
+    with remembering():
+        own = frame_locals()
+        for name, _ in own.names():
+            with contextlib.suppress(RuntimeError, ValueError, OverflowError, AttributeError):
+                value = own.value(name)
+                if value.type.strip_typedefs().code == gdb.TYPE_CODE_REF:
+                    value = value.referenced_value()
+                found[name] = fortran_bounds(value.type)
+    return found
 
 
 def variables(always: bool) -> Optional[List[Dict[str, Any]]]:

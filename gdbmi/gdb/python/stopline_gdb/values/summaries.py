@@ -5,7 +5,7 @@ Python has no access to a variable object, but gdb passes each new value of one 
 import contextlib
 import itertools
 import re
-from typing import Any, Callable, Dict, Iterable, Iterator
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Tuple
 
 import gdb  # type: ignore
 
@@ -42,20 +42,34 @@ def _elements(array: Any) -> Iterator[Any]:
         yield from _elements(element) if _is_array(element) else [element]
 
 
+def _ranges(kind: Any) -> List[Tuple[int, int]]:
+    kind = kind.strip_typedefs()
+    return [kind.range(), *_ranges(kind.target())] if kind.code == gdb.TYPE_CODE_ARRAY else []
+
+
+def _is_unallocated(kind: Any) -> bool:
+    return re.search(r"\(:[,:]*\)$", str(kind.strip_typedefs())) is not None
+
+
+def fortran_bounds(kind: Any) -> str:
+    """Such as "(1:6,0:5)". Empty for anything but a Fortran array that has bounds."""
+    ranges = _ranges(kind)
+    name = str(kind.strip_typedefs()) if ranges else ""
+    if not name.endswith(")") or "[" in name or _is_unallocated(kind):
+        return ""
+    texts = [f"{low}:{high}" for low, high in reversed(ranges)]
+    if name.endswith("*)"):  # of assumed size
+        texts[-1] = f"{ranges[0][0]}:*"
+    return "(" + ",".join(texts) + ")"
+
+
 def _of_array(value: Any, level: int) -> str:
-    kind, ranges = value.type.strip_typedefs(), []
-    name = str(kind)
-    if re.search(r"\(:[,:]*\)$", name):  # it is not allocated or associated
+    if _is_unallocated(value.type):
         return str(value)
-    while kind.code == gdb.TYPE_CODE_ARRAY:
-        ranges.append(kind.range())
-        kind = kind.target().strip_typedefs()
-    if name.endswith(")") and "[" not in name:
-        bounds = "(" + ",".join(f"{low}:{high}" for low, high in reversed(ranges)) + ")"
-    elif kind.name == "char" and len(ranges) == 1:
+    bounds = fortran_bounds(value.type)
+    if not bounds and value.type.strip_typedefs().target().strip_typedefs().name == "char":
         return str(value.format_string(max_elements=_LONGEST_SCALAR))
-    else:
-        bounds = "".join(f"[{high + 1}]" for _, high in ranges)
+    bounds = bounds or "".join(f"[{high + 1}]" for _, high in _ranges(value.type))
     return f"{bounds} {_braced((summary(one, level + 1) for one in _elements(value)), level)}"
 
 
