@@ -1,4 +1,4 @@
-# One source folder is one static library. See resources/docs/architecture.md for the folder map.
+# One source folder is one static library. See resources/docs/internals/folders.md for the folder map.
 include_guard(GLOBAL)
 
 option(STOPLINE_PRECOMPILED_HEADERS "Precompile the headers of Qt and of the standard library" ON)

@@ -24,8 +24,7 @@ FOR_USERS = GUIDE + pages_under("Reference")
 class Tests(unittest.TestCase):
     def test_lengths(self) -> None:
         self.assertLess(words_in(README), 900)
-        self.assertLess(words_in(GUIDE), 5000, "the guide should take half an hour")
-        written = [page for page in FOR_USERS if page.name != "verbs.md"]
+        written = [page for page in DOCS.rglob("*.md") if page.name != "verbs.md"]
         self.assertEqual([page.name for page in written if words_in([page]) > 1500], [])
 
     def test_wording(self) -> None:

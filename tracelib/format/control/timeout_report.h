@@ -1,4 +1,4 @@
-// resources/docs/internals/preload.md lists the waits of the live job that have a time limit.
+// resources/docs/internals/preload-rules.md lists the waits of the live job that have a time limit.
 #pragma once
 
 #include <cerrno>

@@ -1,5 +1,5 @@
 // Logs the order in which atomic instructions succeed, and makes a replay repeat it. All have one sequence of
-// turns, apart from that of locks. See resources/docs/internals/threads.md.
+// turns, apart from that of locks. See resources/docs/internals/atomics.md.
 #pragma once
 
 #include "tracelib/preload/features/threads/atomic_patches.h"
