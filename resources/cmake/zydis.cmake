@@ -7,7 +7,7 @@ block()
         PATH_SUFFIXES lib lib64 lib/${CMAKE_SYSTEM_PROCESSOR}-linux-gnu NO_CMAKE_FIND_ROOT_PATH)
     find_path(STOPLINE_ZYDIS_HEADERS Zydis/Disassembler.h HINTS ${roots} PATHS /usr PATH_SUFFIXES include NO_CMAKE_FIND_ROOT_PATH)
     if(NOT STOPLINE_ZYDIS_LIBRARY OR NOT EXISTS ${STOPLINE_ZYDIS_HEADERS}/Zycore)
-        message(FATAL_ERROR "Zydis 4 with Zycore was not found. Install libzydis-dev or zydis-devel, or set Zydis_ROOT to a prefix with both; see resources/docs/install.md.")
+        message(FATAL_ERROR "Zydis 4 or 5 with Zycore was not found. Install libzydis-dev or zydis-devel, or set Zydis_ROOT to a prefix with both; see resources/docs/install.md.")
     endif()
 
     # The other headers and libraries of that prefix stay out of the search paths.

@@ -11,6 +11,7 @@ namespace stopline::flow {
 namespace {
 
 constexpr ZydisMachineMode kLongMode = ZYDIS_MACHINE_MODE_LONG_64;
+constexpr ZydisBroadcastMode kNoBroadcast{}; // Zydis 4 and 5 name it differently
 constexpr ZydisAccessedFlagsMask kConditionFlags = ZYDIS_CPUFLAG_CF | ZYDIS_CPUFLAG_PF | ZYDIS_CPUFLAG_AF |
                                                    ZYDIS_CPUFLAG_ZF | ZYDIS_CPUFLAG_SF | ZYDIS_CPUFLAG_OF;
 
@@ -38,6 +39,16 @@ Location locationOf(ZydisRegister reg) {
     default:
         return 0;
     }
+}
+
+/// Zydis 5 decodes APX, but we model neither its 32 registers nor its new operand forms.
+bool usesApx([[maybe_unused]] const ZydisDecodedInstruction& decoded) {
+#ifdef ZYDIS_ATTRIB_HAS_REX2
+    return (decoded.attributes & (ZYDIS_ATTRIB_HAS_REX2 | ZYDIS_ATTRIB_HAS_EEVEX)) != 0 ||
+           decoded.apx.uses_egpr != 0 || decoded.meta.isa_ext == ZYDIS_ISA_EXT_APXEVEX;
+#else
+    return false;
+#endif
 }
 
 bool onlyNamesMemory(const ZydisDecodedInstruction& decoded) {
@@ -78,8 +89,7 @@ Argument argumentOf(const ZydisDecodedInstruction& decoded, const ZydisDecodedOp
         one.index = locationOf(memory.index);
         one.scale = std::max<std::uint64_t>(memory.scale, 1);
         one.threadLocal = memory.segment == ZYDIS_REGISTER_FS;
-        one.broadcast = decoded.avx.broadcast.mode != ZYDIS_BROADCAST_MODE_INVALID &&
-                        decoded.avx.broadcast.is_static == 0;
+        one.broadcast = decoded.avx.broadcast.mode != kNoBroadcast && decoded.avx.broadcast.is_static == 0;
     } else {
         const bool fillsHalf = decoded.mnemonic == ZYDIS_MNEMONIC_MOV && decoded.operand_width == 32;
         one.kind = Argument::Kind::Immediate;
@@ -142,7 +152,7 @@ std::optional<Lanes> lanesOf(const ZydisDecodedInstruction& decoded, const Instr
         lanes.count = memory->size / lanes.bytes;
     } else if (instruction.mask == 0 || (!memory->writes && ignoresMaskWhenReading(decoded))) {
         return std::nullopt;
-    } else if (decoded.avx.broadcast.mode != ZYDIS_BROADCAST_MODE_INVALID) {
+    } else if (decoded.avx.broadcast.mode != kNoBroadcast) {
         const std::uint64_t result = isVector(arguments.front().base) ? arguments.front().elementBytes : 0;
         lanes = {lanes.mask, instruction.vectorBytes / std::max(lanes.bytes, result), memory->size};
     }
@@ -206,6 +216,7 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     ZydisDecodedOperand operands[ZYDIS_MAX_OPERAND_COUNT];
     if (!ZYAN_SUCCESS(ZydisDecoderInit(&decoder, kLongMode, ZYDIS_STACK_WIDTH_64)) ||
         !ZYAN_SUCCESS(ZydisDecoderDecodeFull(&decoder, code.data(), code.size(), &decoded, operands)) ||
+        usesApx(decoded) ||
         isAmong(decoded.meta.isa_ext, {ZYDIS_ISA_EXT_KNC, ZYDIS_ISA_EXT_KNCE, ZYDIS_ISA_EXT_KNCV})) {
         return std::nullopt;
     }
