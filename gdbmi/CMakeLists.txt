@@ -10,7 +10,7 @@ stopline_component(stopline_native base/native QT core)
 stopline_component(stopline_mi mi QT core USES stopline_native)
 stopline_component(stopline_environment gdb/environment)
 # Preloaded into gdb. It needs no C++ runtime.
-add_library(stopline-gdb MODULE gdb/preload/${STOPLINE_PROCESSOR}/extended_state.cpp)
+add_library(stopline-gdb MODULE gdb/preload/content_id.cpp gdb/preload/${STOPLINE_PROCESSOR}/extended_state.cpp)
 target_compile_options(stopline-gdb PRIVATE -O2 -g0 -fno-exceptions -fno-threadsafe-statics -fvisibility=hidden -fno-sanitize=all)
 target_link_libraries(stopline-gdb PRIVATE stopline_warnings -Wl,--as-needed ${CMAKE_DL_LIBS})
 set_target_properties(stopline-gdb PROPERTIES LINKER_LANGUAGE C)

@@ -21,23 +21,42 @@ class Tests(Case):
         subprocess.run(["objcopy", "--add-section", f".padding={self.gates}/padding", self.folder / name], check=True,
                        timeout=120)
 
-    def build_large(self) -> None:
-        self.build("libpart.so", "large_part.c", *LIBRARY, "-Wl,--build-id")
-        self.build("app", "large_main.c", "-lpart", "-Wl,--build-id")
+    def build_large(self, build_id: str = "sha1") -> None:
+        self.build("libpart.so", "large_part.c", *LIBRARY, f"-Wl,--build-id={build_id}")
+        self.build("app", "large_main.c", "-lpart", f"-Wl,--build-id={build_id}")
         self.enlarge("libpart.so")
         self.enlarge("app")
 
     def indexes(self) -> dict[Path, int]:
         return {path: path.stat().st_mtime_ns for path in self.cache.glob("*/*.gdb-index")}
 
-    def test_index_is_built_once(self) -> None:
-        self.build_large()
+    def check_index_is_built_once(self, build_id: str) -> None:
+        self.build_large(build_id)
         self.script(TOUR, *job("./app"))
         built = self.indexes()
         self.assertEqual(len(built), 2)
         self.assertEqual(self.cache.stat().st_mode & 0o777, 0o700)
         self.script(f"{TOUR}; expect sources triple contains large_part.c:2", *job("./app"))
         self.assertEqual(self.indexes(), built)
+
+    def test_index_is_built_once(self) -> None:
+        self.check_index_is_built_once("sha1")
+
+    def test_without_build_id(self) -> None:
+        self.check_index_is_built_once("none")
+
+    def test_changed_file_with_same_size_and_time(self) -> None:
+        self.build_large("none")
+        for name, indexes in ("triple", 2), ("treble", 4):
+            for file in self.folder / "app", self.folder / "libpart.so":
+                before = file.stat()
+                # The first occurrence is the dynamic symbol, whose hash must stay valid.
+                head, symbol, rest = file.read_bytes().partition(b"triple")
+                file.write_bytes(head + symbol + rest.replace(symbol, name.encode()))
+                os.utime(file, ns=(before.st_atime_ns, before.st_mtime_ns))
+            output = self.script(f"break main; run; wait; gdb 0 whatis {name}", *job("./app", ranks=1))
+            self.assertIn("type = int (int)", output)
+            self.assertEqual(len(self.indexes()), indexes)
 
     def test_oldest_entries_are_removed(self) -> None:
         self.build_large()

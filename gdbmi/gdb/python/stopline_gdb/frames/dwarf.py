@@ -28,9 +28,12 @@ def _ask(address: int, *question: str) -> Any:
     objfile, text = objfile_at(address), _text_of(gdb.solib_name(address))
     if objfile is None or text is None:
         return None
+    build_id = objfile.build_id or ""
+    if build_id.startswith(b"content id ".hex()):  # only gdb sees it; see preload/content_id.cpp
+        build_id = ""
     # The second path leads to the running build after a rebuild.
-    for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if objfile.build_id else 1]:
-        reply = run_seeker("--describe", path, objfile.build_id or "", text, address, *question)
+    for path in (objfile.filename, f"/proc/{gdb.selected_inferior().pid}/exe")[:2 if build_id else 1]:
+        reply = run_seeker("--describe", path, build_id, text, address, *question)
         if reply is None:
             return None
         found = json.loads(reply)

@@ -2,6 +2,7 @@
 
 gdb's own cache has no bound, and every gdb that misses it builds the index. So it is on only while one large file is
 read, and points to an entry: a directory for that version of the file. The first gdb fills the entry under a lock.
+A file without a build id gets a hash of its contents in that place, from preload/content_id.cpp.
 """
 import contextlib
 import fcntl
@@ -74,7 +75,7 @@ def _lock(file: int) -> None:
 
 @contextlib.contextmanager
 def _turn(entry: str) -> Iterator[None]:
-    """Waits while another gdb fills the entry. A file without a build id leaves only the mark."""
+    """Waits while another gdb fills the entry. A file without debug information leaves only the mark."""
     mark = os.path.join(entry, "complete")
     with contextlib.ExitStack() as held:
         if not os.path.exists(mark):
