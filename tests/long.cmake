@@ -40,7 +40,7 @@ set(STOPLINE_REPETITIONS
     "^e2e.record.(interrupt|kill_rank|abort|kill_agent|races_guarded)$"
     "^e2e.failures.*[.](launcher_crashes|launcher_deadlocks.prte|other_exit_code)$"
     # Further cases of launching, and of what a program may do.
-    "^e2e.install.(failed_launch_matches_doctor|missing_library|address_sanitizer)$" "^e2e.isolation.*[.]doctor$"
+    "^e2e.install.(failed_launch_matches_doctor|doctor_without_debug_registers|missing_library|address_sanitizer)$" "^e2e.isolation.*[.]doctor$"
     "^e2e.(vendors.mpich.event_queue|check.mpich|one_sided.correct_program)$"
     "^e2e.(concurrent.*[.]checks|background.*[.]end_of_script|latin1.*[.]record_and_replay)$"
     "^e2e.gpu.*[.](context_with_host_buffers|driver_without_context|invalid_buffer)$"

@@ -50,6 +50,7 @@ class Doctor {
         }
         if (passed(u"gdb") && passed(u"ptrace")) {
             checkCall();
+            checkHardwareBreakpoint();
         }
         if (!launch.command) {
             say(Level::Problem, u"launcher"_s, launch.command.error().text,
@@ -165,6 +166,38 @@ class Doctor {
                 u"gdb cannot call a function in an expression or a condition: %1"_s.arg(
                     trial.output.section(u'\n', -1)),
                 u"Install gdb 14 or later (conda-forge: gdb), and name it in STOPLINE_GDB."_s);
+        }
+    }
+
+    /// Some sandboxes accept a hardware breakpoint and never fire it. The trial's shell then runs to its end.
+    void checkHardwareBreakpoint() {
+        constexpr int kFired = 40;
+        constexpr int kMissed = 41;
+        constexpr int kRefused = 42;
+        const QStringList commands{u"set confirm off"_s,
+                                   u"set startup-with-shell off"_s,
+                                   u"set disable-randomization off"_s,
+                                   u"set debug-file-directory /nonexistent"_s,
+                                   u"set $outcome = %1"_s.arg(kRefused),
+                                   u"starti"_s,
+                                   u"hbreak *$pc if ($outcome = %1)"_s.arg(kFired),
+                                   u"jump *$pc"_s,
+                                   u"quit $_isvoid($_exitcode) ? $outcome : %1"_s.arg(kMissed)};
+        QStringList arguments;
+        for (const QString& command : commands) {
+            arguments << u"-ex"_s << command;
+        }
+        const Trial trial = gdb(arguments << u"--args"_s << u"/bin/sh"_s << u"-c"_s << u":"_s);
+        const QString subject = u"hardware breakpoints"_s;
+        const QString remedy =
+            u"`watch`, `origin`, reverse steps and other searches need them. Run outside the sandbox or emulator."_s;
+        if (trial.code == kFired) {
+            say(Level::Ok, subject, u"A process stops at one."_s);
+        } else if (trial.code == kMissed) {
+            say(Level::Warning, subject, u"This host accepts one, but it never fires."_s, remedy);
+        } else {
+            say(Level::Warning, subject, u"gdb cannot set one: %1"_s.arg(trial.output.section(u'\n', -1)),
+                remedy);
         }
     }
 

@@ -71,6 +71,7 @@ class Tests(Case):
 
     def test_doctor(self):
         printed = self.call(self.stopline, "doctor", "-n2", RING)
+        self.assertRegex(printed, "ok +hardware breakpoints")
         self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),
                          ["gdb", "ptrace", "function calls", "launcher", "slots", "program", "MPI library",
                           "MPI module", "debug information", "shared memory", "checkpoints"])
@@ -91,6 +92,15 @@ class Tests(Case):
             self.assertIn(text, launch)
             self.assertIn(remedy, launch)
         return launch
+
+    def test_doctor_without_debug_registers(self):
+        gdb = self.folder / "gdb"
+        gdb.write_text(f'#!/bin/sh\nLD_PRELOAD="$LD_PRELOAD {self.folder}/sandbox.so" exec gdb "$@"\n')
+        gdb.chmod(0o755)
+        self.environment["STOPLINE_GDB"] = str(gdb)
+        for error, text in ("0", "This host accepts one, but it never fires"), ("EIO", "gdb cannot set one: .*output"):
+            self.call("gcc", "-shared", "-fPIC", f"-DERROR={error}", PROGRAMS / "no_debug_registers.c", "-osandbox.so")
+            self.assertRegex(self.call(self.stopline, "doctor"), f"warning +hardware breakpoints: {text}.*\n +Remedy")
 
     def test_failed_launch_matches_doctor(self):
         self.environment.pop("OMPI_MCA_rmaps_base_oversubscribe", None)
