@@ -4,6 +4,7 @@
 #include "app/window/question_dialog.h"
 #include "app/window/served_window.h"
 #include "app/window/main_window.h"
+#include "app/cli/qt_platform.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/cli/session_setup.h"
 #include "app/batch/script_files.h"
@@ -99,26 +100,20 @@ int performScript(MainWindow& window, replay::UsesAll session, const CommandLine
 
 int runWindow(char* programName, const CommandLine& line) {
     const bool unattended = !line.scriptFile.isEmpty() || !line.screenshotFile.isEmpty();
-    if (!hasDisplay()) {
-        if (!unattended) {
-            std::fputs(
-                "stopline: there is no display (neither DISPLAY nor WAYLAND_DISPLAY is set).\n"
-                "Log in with X forwarding (ssh -X), or work without a window: stopline --cli …, or stopline --batch FILE …\n",
-                stderr);
-            return kScriptWrong;
-        }
-        qputenv("QT_QPA_PLATFORM", "offscreen");
+    if (!hasDisplay() && !unattended) {
+        std::fputs(
+            "stopline: there is no display (neither DISPLAY nor WAYLAND_DISPLAY is set).\n"
+            "Log in with X forwarding (ssh -X), or work without a window: stopline --cli …, or stopline --batch FILE …\n",
+            stderr);
+        return kScriptWrong;
     }
     if (unattended) {
         keepFromSettings();
     }
     usualHandler = qInstallMessageHandler(quietHandler);
-    int argc = 1;
-    char* argv[] = {programName, nullptr};
-    QApplication application(argc, argv);
-    if (unattended) {
-        QApplication::setCursorFlashTime(0); // a blinking cursor would make screenshots differ between runs
-    }
+    WindowPlatform platform(programName, hasDisplay());
+    QApplication application(platform.count(), platform.arguments());
+    QApplication::setCursorFlashTime(0); // blinking would keep a remote display busy, and make screenshots differ
     QApplication::setOrganizationName(QStringLiteral("stopline"));
     QApplication::setApplicationName(QStringLiteral("stopline"));
     QApplication::setApplicationDisplayName(QStringLiteral("Stopline"));
