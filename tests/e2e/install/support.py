@@ -28,6 +28,9 @@ class Case(unittest.TestCase):
         self.assertEqual(done.returncode, code, f"{command}\n{done.stdout}")
         return done.stdout
 
+    def pictures(self):
+        return Path(os.environ.get("STOPLINE_SCREENSHOTS", self.folder))
+
     def script(self, verbs, *job, code=0):
         return self.call(self.stopline, "--batch", "-", *job, stdin=verbs.replace("; ", "\n") + "\n", code=code)
 
@@ -36,6 +39,21 @@ class Case(unittest.TestCase):
         e2e = HERE.parent
         self.call(sys.executable, e2e / "run_script.py", "--stopline", self.stopline, "--script",
                   e2e / "scripts/story.script", "--expected", e2e / "scripts/story.expected", "--", *job, 8, 8)
+
+    def write_data_files(self, folder):
+        """Writes out.nc and out.h5 into `folder`/good, and with one other value into `folder`/bad."""
+        flags = self.call("pkg-config", "--cflags", "--libs", "netcdf", "hdf5-serial").split()
+        self.call("gcc", PROGRAMS / "data_files.c", *flags, "-o", "data_files")
+        for name, value in ("good", 5.5), ("bad", 7.25):
+            (folder / name).mkdir()
+            self.call("./data_files", value, folder / name / "out.nc", folder / name / "out.h5")
+
+    def expect_data_files_read(self, call, stopline, *launch):
+        """After write_data_files(), with copy_file built."""
+        for name in "out.nc", "out.h5":
+            self.assertIn(f"{name}:u[1,1] is 7.25 instead of 5.5",
+                          call(stopline, "explain", "--reference", "good", *launch, "./copy_file", f"bad/{name}", name,
+                               code=1))
 
     def install(self, name, build=BUILD):
         """Installs, then moves the tree to `name`."""
