@@ -2,7 +2,6 @@
 stopline_component(stopline_viewer_model model QT ${STOPLINE_PAINT_HEADERS} USES stopline_words ${STOPLINE_PAINT_LIBRARY})
 stopline_component(stopline_viewer_geometry geometry QT ${STOPLINE_PAINT_HEADERS} USES stopline_viewer_model)
 stopline_component(stopline_viewer_paint paint QT ${STOPLINE_PAINT_HEADERS} USES stopline_viewer_geometry)
-stopline_join_units(stopline_viewer_model stopline_viewer_geometry stopline_viewer_paint)
 if(NOT STOPLINE_GUI)
     return()
 endif()
