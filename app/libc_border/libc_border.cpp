@@ -134,6 +134,12 @@ bool takesMode(int flags) {
         va_end(rest);                                                                                        \
         return BORDER_CALL(int, name, path, flags, mode);                                                    \
     }
+// Before glibc 2.33, only the static part of libc has stat() and lstat(), so there is no next definition.
+int statAt(int at, const char* path, void* out, int flags) __asm__("fstatat64");
+#define BORDER_STAT(name, flags)                                                                             \
+    BORDER_FUNCTION(int, name, (const char* path, void* out)) {                                              \
+        return statAt(AT_FDCWD, NativePath(path), out, flags);                                               \
+    }
 
 BORDER_OPEN(open)
 BORDER_OPEN(open64)
@@ -143,10 +149,10 @@ BORDER_FORWARD(void*, fopen, (const char* path, const char* mode), path, mode)
 BORDER_FORWARD(void*, fopen64, (const char* path, const char* mode), path, mode)
 BORDER_FORWARD(void*, opendir, (const char* path), path)
 BORDER_FORWARD(int, access, (const char* path, int mode), path, mode)
-BORDER_FORWARD(int, stat, (const char* path, void* out), path, out)
-BORDER_FORWARD(int, stat64, (const char* path, void* out), path, out)
-BORDER_FORWARD(int, lstat, (const char* path, void* out), path, out)
-BORDER_FORWARD(int, lstat64, (const char* path, void* out), path, out)
+BORDER_STAT(stat, 0)
+BORDER_STAT(stat64, 0)
+BORDER_STAT(lstat, AT_SYMLINK_NOFOLLOW)
+BORDER_STAT(lstat64, AT_SYMLINK_NOFOLLOW)
 BORDER_FORWARD(int, __xstat, (int version, const char* path, void* out), version, path, out)
 BORDER_FORWARD(int, __xstat64, (int version, const char* path, void* out), version, path, out)
 BORDER_FORWARD(int, __lxstat, (int version, const char* path, void* out), version, path, out)
