@@ -71,10 +71,9 @@ class Tests(Case):
 
     def test_doctor(self):
         printed = self.call(self.stopline, "doctor", "-n2", RING)
-        self.assertRegex(printed, "ok +hardware breakpoints")
         self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),
-                         ["gdb", "ptrace", "function calls", "launcher", "slots", "program", "MPI library",
-                          "MPI module", "debug information", "shared memory", "checkpoints"])
+                         ["gdb", "ptrace", "function calls", "hardware breakpoints", "launcher", "slots", "program",
+                          "MPI library", "MPI module", "debug information", "shared memory", "checkpoints"])
         self.assertIn("warning  display: Neither DISPLAY", printed)
         self.assertIn("0 problems found.", self.call(self.stopline, "doctor"))
         self.call("strip", "-g", "-o", "stripped", RING)
