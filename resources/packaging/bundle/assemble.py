@@ -23,6 +23,11 @@ UNUSED_PYTHON = shutil.ignore_patterns(
     "__pycache__", "site-packages", "config-*", "_sysconfig*", "build-details.json", "test", "_test*", "*_test.*",
     "xx*", "_xx*", "ensurepip", "venv", "idlelib", "tkinter", "_tkinter*", "turtle*", "pydoc_data", "sqlite3",
     "_sqlite3*")
+# Without the plugins of xcbglintegrations, Qt never asks for an OpenGL driver.
+QT_PLUGINS = ["platforms/libqxcb.so", "platforms/libqoffscreen.so", "iconengines/libqsvgicon.so",
+              "imageformats/libqsvg.so", "imageformats/libqgif.so", "imageformats/libqjpeg.so",
+              "platforminputcontexts/libcomposeplatforminputcontextplugin.so"]
+FONTS = ["DejaVuSans.ttf", *(f"SourceCodePro-{style}.ttf" for style in ("Regular", "Bold", "It", "BoldIt"))]
 STATICALLY_LINKED = ["zlib", "xxhash"]
 # Packages whose licence texts are in another package of the same source.
 LICENSED_ELSEWHERE = {"libfreetype6": "freetype", "gxx_impl_linux-64": "gcc_impl_linux-64"}
@@ -84,11 +89,13 @@ class Bundle:
         compileall.compile_dir(self.private, quiet=1, stripdir=str(self.root),
                                invalidation_mode=py_compile.PycInvalidationMode.UNCHECKED_HASH)
 
-    def add_painting(self) -> None:
-        """`stopline dap` paints the diagram without a display."""
-        plugin = "plugins/platforms/libqoffscreen.so"
-        self.copy(self.environment / "lib/qt6" / plugin, self.private / plugin)
-        self.copy(self.environment / "fonts/DejaVuSans.ttf", self.private / "fonts/DejaVuSans.ttf")
+    def add_window(self) -> None:
+        """app/cli/qt_platform.cpp looks for these folders."""
+        for plugin in QT_PLUGINS:
+            self.copy(self.environment / "lib/qt6/plugins" / plugin, self.private / "plugins" / plugin)
+        for font in FONTS:
+            self.copy(self.environment / "fonts" / font, self.private / "fonts" / font)
+        shutil.copy(Path(__file__).with_name("fonts.conf"), self.private / "fonts")
 
     def add_libraries(self) -> None:
         folder = self.runtime / "lib"
@@ -128,8 +135,10 @@ class Bundle:
             shutil.copytree(texts[0], folder / name)
             shutil.copytree(unpacked / "info/recipe", folder / name / "recipe")
             rows.append(f"| {name} | {package['version']} | {package['license']} | {package['fn']} |\n")
+        shutil.copytree(self.environment / "qscintilla/licences", folder / "qscintilla")
         (folder / "README.md").write_text(
             "# Other software in this bundle\n\nZydis (MIT) comes from the host that built the bundle.\n"
+            "QScintilla (GPL-3.0-only) is linked into the program. Its recipe names Debian's source archive.\n"
             "These packages come from conda-forge. Each folder holds a package's "
             "licence and its recipe, which names the\nsource archive and the patches. "
             "The text of the GPL is in ../LICENSE.\n\n| Package | Version | Licence | File |\n|---|---|---|---|\n"
@@ -157,7 +166,7 @@ def main() -> None:
     output("cmake", "--install", build, "--prefix", root)
     bundle = Bundle(root, environment)
     bundle.add_gdb()
-    bundle.add_painting()
+    bundle.add_window()
     bundle.add_libraries()
     bundle.add_licences()
     archive = build / f"{root.name}-linux-x86_64.tar.gz"

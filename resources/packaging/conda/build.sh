@@ -6,11 +6,15 @@ export CFLAGS="-isystem $PREFIX/include" CXXFLAGS="-isystem $PREFIX/include" LDF
 export PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig
 : "${mpi:?is set by the recipe}"
 read -ra options <<<"${STOPLINE_CMAKE_OPTIONS:-}"
-cmake --preset bundle -DCMAKE_PREFIX_PATH="$PREFIX" -DCMAKE_INSTALL_PREFIX="$PREFIX" \
-    "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include" "${options[@]}"
 jobs=$(app/build_jobs)
-cmake --build build/bundle --parallel "$((jobs < CPU_COUNT ? jobs : CPU_COUNT))"
+export CMAKE_BUILD_PARALLEL_LEVEL=$((jobs < CPU_COUNT ? jobs : CPU_COUNT))
+qscintilla=$PWD/build/qscintilla
+resources/packaging/qscintilla/build-qscintilla "$qscintilla" -DCMAKE_PREFIX_PATH="$PREFIX"
+cmake --preset bundle -DCMAKE_PREFIX_PATH="$PREFIX;$qscintilla" -DCMAKE_INSTALL_PREFIX="$PREFIX" \
+    "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include" "${options[@]}"
+cmake --build build/bundle
 cmake --install build/bundle
+cp -r "$qscintilla/licences" "$PREFIX/share/doc/stopline/third-party/qscintilla"
 # conda's compiler adds its own directory to the search path.
 patchelf --remove-rpath "$PREFIX"/lib/stopline/libstopline-*.so
 

@@ -1,4 +1,4 @@
-# Stopline without the window, for rattler-build. conda-forge has no QScintilla for Qt 6.
+# For rattler-build. conda-forge has no QScintilla for Qt 6, so build.sh builds it and links it statically.
 package:
   name: stopline
   version: 0.5.0
@@ -14,6 +14,7 @@ build:
       mpi: ${{ mpi }}
       Zydis_ROOT: ${{ env.get("Zydis_ROOT", default="") }}
       STOPLINE_CMAKE_OPTIONS: ${{ env.get("STOPLINE_CMAKE_OPTIONS", default="") }}
+      STOPLINE_QSCINTILLA_ARCHIVE: ${{ env.get("STOPLINE_QSCINTILLA_ARCHIVE", default="") }}
   dynamic_linking:
     # A search path in a preloaded library would also apply to the program's calls of dlopen.
     binary_relocation:
@@ -37,7 +38,10 @@ requirements:
     - ${{ mpi }} * h*
     - bzip2
     - elfutils >=0.188
+    - hdf5 * nompi*
+    - libgl-devel
     - liblzma-devel
+    - libnetcdf * nompi*
     - ncurses
     - openssl
     - qt6-main >=6.4
@@ -46,6 +50,7 @@ requirements:
     - zlib
     - zstd
   run:
+    - fonts-conda-forge
     - gdb >=13
   ignore_run_exports:
     # The module is not linked with MPI. An mpirun in the environment would hide that of the site.
@@ -58,5 +63,5 @@ tests:
 
 about:
   summary: Debugger for MPI programs that can go back in time
-  license: GPL-3.0-or-later AND MIT
+  license: GPL-3.0-or-later AND GPL-3.0-only AND HPND AND MIT
   license_file: LICENSE

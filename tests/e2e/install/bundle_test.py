@@ -4,10 +4,12 @@ import shutil
 import subprocess
 import sys
 import unittest
+from pathlib import Path
 
 from old_system import HOME, SYSROOT, TOOLS, OldSystem
 from support import BUILD, HERE, PROGRAMS, ROOT, Case
 from toolchains import CACHE, need_micromamba, toolchain
+from x_display import Display
 
 GLIBC_FILES = {"libc.so.6", "libdl.so.2", "libpthread.so.0", "librt.so.1", "ld-linux-x86-64.so.2"}
 INSTALLED = HOME / "my tools"
@@ -49,9 +51,10 @@ class Tests(Case):
         for name in preloaded:
             self.assertLessEqual(set(re.findall(r"Shared library: \[(.*)\]", headers[name])), GLIBC_FILES, name)
             self.assertNotIn("RPATH", headers[name])
-        self.assertNotRegex(" ".join(headers), "Widgets|scintilla")
         licences = prefix / "share/doc/stopline/third-party"
-        for package in ("gdb", "python", "qt6-main", "openssl", "readline", "elfutils", "xxhash"):
+        self.assertIn("GNU GENERAL PUBLIC LICENSE", (licences / "qscintilla/LICENSE").read_text())
+        for package in ("gdb", "python", "qt6-main", "openssl", "readline", "elfutils", "xxhash", "hdf5", "libnetcdf",
+                        "font-ttf-source-code-pro"):
             self.assertIn(f"| {package} |", (licences / "README.md").read_text())
             self.assertNotEqual({path.name for path in (licences / package).iterdir()}, {"recipe"}, package)
         self.check_interposed_functions(prefix / "lib/stopline/libstopline-mpi-openmpi.so")
@@ -88,7 +91,14 @@ class Tests(Case):
         self.call(self.stopline, "record", *launch, "sh", "-c", 'env > variables; exec "$0"', BUILD / "demo/ring")
         added = set((self.folder / "variables").read_text().splitlines()) - plain
         self.assertEqual([entry for entry in added if re.match(f"LD_L|QT|PY|.*{prefix}", entry)], [])
-        self.assertIn("this build has no window", self.call(self.stopline, code=2))
+        plugins = next(Path("/usr/lib").glob("*/qt6/plugins"))
+        with Display() as display:
+            self.environment.update(DISPLAY=display.name, QT_QPA_PLATFORM="wayland", QT_PLUGIN_PATH=str(plugins),
+                                    QT_QPA_PLATFORM_PLUGIN_PATH=str(plugins / "platforms"))
+            mapped = self.call(self.stopline, "--session-script", "-", *launch, BUILD / "demo/ring",
+                               stdin="shell cat /proc/$PPID/maps\n")
+        self.assertIn(f"{prefix}/lib/stopline/plugins/platforms/libqxcb.so", mapped)
+        self.assertNotIn(str(plugins), mapped)
 
     def test_explain(self):
         self.unpack()
@@ -101,6 +111,12 @@ class Tests(Case):
         self.unpack()
         self.environment.update(STOPLINE_TEST_PROGRAM=str(self.stopline), TEST_LAUNCHER="mpirun.openmpi")
         self.call(sys.executable, "-B", HERE.parent / "dap/protocol_test.py", "Tests.test_deadlock")
+
+    def test_remote_display(self):
+        """The bundle's Qt is much newer than the system's."""
+        self.unpack()
+        self.environment.update(STOPLINE_TEST_PROGRAM=str(self.stopline))
+        self.call(sys.executable, "-B", HERE / "remote_display_test.py", seconds=1200)
 
     def old_system(self, mpi, *visible):
         """The user unpacks the bundle."""
@@ -156,6 +172,48 @@ class Tests(Case):
 
     def test_minimal_root_openmpi(self):
         self.check_minimal_root("openmpi5")
+
+    def test_window_on_old_glibc(self):
+        """The system has no fonts, no OpenGL and no X library. Keys give the commands, and verbs check the results."""
+        self.old_system("mpich42")
+        self.compile(DEMOS / "rows.c")
+        display = self.enterContext(Display())
+        self.system.connect(display)
+        command = self.system.command("stopline", "--serve", "old", "-n", 4, "./rows", 8, 8, DISPLAY=display.name)
+        process = self.enterContext(subprocess.Popen(list(map(str, command)), stderr=subprocess.PIPE, text=True))
+        self.addCleanup(process.kill)
+        window = display.focus_window()
+
+        def do(*verbs):
+            return self.inside("stopline", "do", "--all", "--wait", 300, *verbs)
+
+        def use(name, key, *expectations):
+            display.press(key)
+            do(*(f"expect {text} within 60" for text in expectations), "wait")
+            display.tool("import", "-window", window, self.pictures() / f"bundle-{name}.png")
+
+        do("break rows.c:36 if worker == 3", "break take_rows")
+        use("launch", "F5", "where 0 rows.c:36", "print worker rank 0 = 3")
+        rank = do("gdb 0 python print(*(open(f'/proc/{gdb.selected_inferior().pid}/{name}').read().replace(chr(0), ' ')"
+                  " for name in ('environ', 'maps')))")
+        self.assertRegex(rank, r"(?s)DISPLAY=.*libstopline-mpi-mpich")
+        self.assertNotRegex(rank, r"LD_LIBRARY_PATH|QT_|FONTCONFIG|XKB|XLOCALE|HDF5|PYTHON|LC_|runtime/lib")
+        do("delete all", "point 0 7 after", "stopline past")
+        use("stopline", "ctrl+F5", "place 0 after 8", "print worker rank 0 = 1")
+        use("undo", "ctrl+z", "print worker rank 0 = 3")
+        do("focus 0")
+        use("message-back", "alt+Left", "print worker rank 0 = 2", "print i rank 0 = 3")
+        mapped = do("shell cat /proc/$PPID/maps")
+        for name in "DejaVuSans.ttf", "SourceCodePro-Regular.ttf", "libqsvg.so":
+            self.assertIn(name, mapped)
+        do("quit")
+        self.assertEqual((process.communicate(timeout=60)[1], process.returncode), ("", 0))
+
+    def test_data_files_on_old_glibc(self):
+        self.old_system("mpich42")
+        self.write_data_files(self.system.home)
+        self.compile(PROGRAMS / "copy_file.c")
+        self.expect_data_files_read(self.inside, "stopline", "-n", 1)
 
     def test_files_on_old_glibc(self):
         """The tests of file protection and clocks, with this system's Python replaced by the build's."""

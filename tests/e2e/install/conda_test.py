@@ -1,7 +1,8 @@
 """The conda recipe. The argument names one test."""
 import unittest
 
-from support import ROOT, Case
+from remote_window import RemoteWindow
+from support import PROGRAMS, ROOT, Case
 from toolchains import toolchain
 
 
@@ -20,6 +21,14 @@ class Tests(Case):
         self.stopline = prefix / "bin/stopline"
         self.call("mpicc.mpich", "-g", ROOT / "resources/demo/rows.c", "-lm", "-o", "rows")
         self.story("mpirun.mpich", "-n", 4, "./rows")
+        self.write_data_files(self.folder)
+        self.call("mpicc.mpich", "-g", PROGRAMS / "copy_file.c", "-o", "copy_file")
+        self.expect_data_files_read(self.call, self.stopline, "mpirun.mpich", "-n", 1)
+        self.assertTrue((prefix / "share/doc/stopline/third-party/qscintilla/LICENSE").exists())
+        with RemoteWindow() as remote:
+            remote.open(self.stopline, self.folder / "rows", "mpirun.mpich")
+            remote.press("F10")
+            remote.do("expect where 0 rows.c:34 within 60", f"screenshot {self.pictures()}/conda")
 
 
 unittest.main()

@@ -26,6 +26,7 @@ class OldSystem:
         self.home = root / HOME.relative_to("/")
         shell = toolchain("shell")
         self.visible = [shell, *visible]
+        self.sockets = []
         self.path = [folder / "bin" for folder in self.visible] + ["/bin"]
         shutil.copytree(SYSROOT / "lib64", root / "lib64", symlinks=True)
         shutil.copytree(SYSROOT / "usr/lib/locale/C.utf8", root / "usr/lib/locale/C.utf8")
@@ -40,6 +41,12 @@ class OldSystem:
         (root / "etc/hosts").write_text("127.0.0.1 localhost old\n")
         subprocess.run([TOOLS / "bin/gcc", PROGRAMS / "old_kernel.c", "-o", root / "bin/old_kernel"], check=True)
 
+    def connect(self, display):
+        socket = self.root / display.socket.lstrip("/")
+        socket.parent.mkdir()
+        socket.touch()
+        self.sockets.append(display.socket)
+
     def command(self, *words, **environment):
         """The command line that runs `words` in the user's home directory."""
         setup = ["hostname old", "ip link set lo up", f"cd {shlex.quote(str(self.root))}", "mount -t proc proc proc",
@@ -48,6 +55,7 @@ class OldSystem:
                  "ln -s /proc/self/fd dev/fd", "cp -a /dev/null /dev/zero /dev/full /dev/*random /dev/std* dev"]
         for folder in (shlex.quote(str(folder)) for folder in self.visible):
             setup += [f"mkdir -p .{folder}", f"mount --bind -o ro {folder} .{folder}"]
+        setup += [f"mount --bind {socket} .{socket}" for socket in self.sockets]
         variables = {name: value for name, value in os.environ.items() if name.startswith(("OMPI_", "PRTE_"))}
         variables["PMIX_MCA_gds"] = "hash"  # PMIx 5.0 cannot map its shared store here, also without Stopline
         variables.update(HOME=HOME, PATH=":".join(map(str, self.path)), **environment)

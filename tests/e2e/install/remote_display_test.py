@@ -1,4 +1,5 @@
 """The window on an X server without shared memory. The argument names one test."""
+import os
 import unittest
 
 from remote_window import RemoteWindow
@@ -11,7 +12,7 @@ class Tests(Case):
     def setUp(self):
         super().setUp()
         self.remote = self.enterContext(RemoteWindow())
-        self.remote.open(self.stopline, BUILD / "demo/rows")
+        self.remote.open(os.environ.get("STOPLINE_TEST_PROGRAM", self.stopline), BUILD / "demo/rows")
 
     def expect_silence(self, state):
         self.assertTrue(self.remote.await_silence(seconds=10), state)
