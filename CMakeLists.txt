@@ -62,7 +62,8 @@ set(STOPLINE_CORE_HEADERS ${STOPLINE_STANDARD_HEADERS} <QCoreApplication> <QDir>
     <QPointer> <QProcess> <QRegularExpression> <QString> <QTimer> <QVariant>)
 set(STOPLINE_WIDGET_HEADERS ${STOPLINE_CORE_HEADERS} <QAction> <QApplication> <QDockWidget> <QKeyEvent> <QLabel>
     <QPainter> <QTreeView>)
-stopline_header_set(standard HEADERS ${STOPLINE_STANDARD_HEADERS} <cmath> <filesystem> <fstream> <mutex> <sstream> <thread>)
+stopline_header_set(standard HEADERS ${STOPLINE_STANDARD_HEADERS} <cmath> <filesystem> <fstream> <mutex> <sstream> <thread>
+    LIBRARIES Threads::Threads)
 stopline_header_set(core HEADERS ${STOPLINE_CORE_HEADERS} LIBRARIES Qt6::Core stopline_qt)
 if(STOPLINE_GUI)
     find_package(Qt6 6.4 REQUIRED COMPONENTS Gui Widgets)

@@ -138,8 +138,12 @@ FileSearch searchNan(NanWeight least, std::set<NanWeight>& skipped, const QStrin
 void searchUnpacked(FileSearch& found, const QString& path, QDeadlineTimer deadline,
                     const std::function<FileSearch(const QString&, QDeadlineTimer)>& search) {
     const UnpackedFile contents(path, deadline);
-    const FileSearch own = contents.error().isEmpty() ? search(contents.path(), deadline)
-                                                      : FileSearch{{}, {{path, contents.error()}}};
+    if (!contents.error().isEmpty()) {
+        found.gaps.push_back({path, contents.error()});
+        found.first.reset();
+        return;
+    }
+    const FileSearch own = search(contents.path(), deadline);
     for (const FileGap& gap : own.gaps) {
         found.gaps.push_back({path, gap.reason});
     }
