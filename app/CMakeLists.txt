@@ -57,7 +57,7 @@ target_link_libraries(stopline_app PRIVATE ${CMAKE_DL_LIBS})
 target_link_options(stopline PRIVATE LINKER:--dynamic-list=${CMAKE_CURRENT_SOURCE_DIR}/window/exports.list)
 target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DIR})
 target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
-set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)
+set_target_properties(stopline_widgets PROPERTIES AUTORCC ON AUTOGEN_ORIGIN_DEPENDS OFF)
 
 # The Help menu shows the manual.
 file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/docs/internals/*.md

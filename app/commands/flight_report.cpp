@@ -26,7 +26,7 @@ namespace {
 
 /// Has another Stopline restore the rank, so that a failure there cannot change the job's exit code.
 QString variablesOfSavedRank(const QString& recording, RankId rank) {
-    constexpr int kPatienceMs = 120'000;
+    constexpr int kReportPatienceMs = 120'000;
     const QString number = QString::number(rank.value());
     QProcess debugger;
     debugger.setProcessChannelMode(QProcess::MergedChannels);
@@ -35,7 +35,7 @@ QString variablesOfSavedRank(const QString& recording, RankId rank) {
         {u"--batch"_s, u"-"_s, u"--rank"_s, number, u"open"_s, QFileInfo(recording).absoluteFilePath()});
     debugger.write(u"focus %1\nwhere\nstack\nlocals\n"_s.arg(number).toUtf8());
     debugger.closeWriteChannel();
-    const bool finished = debugger.waitForFinished(kPatienceMs);
+    const bool finished = debugger.waitForFinished(kReportPatienceMs);
     const QString text = QString::fromUtf8(debugger.readAll());
     if (!finished) {
         debugger.kill();

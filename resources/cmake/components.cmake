@@ -90,6 +90,9 @@ function(stopline_component target folder)
         set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/moc.cmake)
         add_custom_command(OUTPUT ${target}_moc.cpp DEPENDS ${script} ${sources} VERBATIM
             COMMAND ${CMAKE_COMMAND} -D MOC=$<TARGET_FILE:Qt6::moc> "-DHEADERS=${sources}" -D OUTPUT=${target}_moc.cpp -P ${script})
+        # Without a target of its own, moc would wait for all used libraries, and the units would compile one by one.
+        add_custom_target(${target}_moc DEPENDS ${target}_moc.cpp)
+        add_dependencies(${target} ${target}_moc)
         target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${target}_moc.cpp)
         target_link_libraries(${target} PUBLIC Qt6::Core)
         stopline_precompile(${target} ${arg_QT})

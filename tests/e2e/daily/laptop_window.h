@@ -234,7 +234,9 @@ class LaptopWindow : public QObject {
         QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_home.path());
         qputenv("XDG_STATE_HOME", m_home.path().toUtf8());
     }
-    void init() { applyStyle(ColourStyle::Light); }
+    void init() {
+        applyStyle(qEnvironmentVariableIsSet("STOPLINE_TEST_DARK") ? ColourStyle::Dark : ColourStyle::Light);
+    }
     void cleanup() {
         shoot(QString::fromLatin1(QTest::currentTestFunction()));
         m_window.reset();
