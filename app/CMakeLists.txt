@@ -56,8 +56,6 @@ stopline_component(stopline_app window QT widgets USES stopline_analysis_panels 
 target_link_libraries(stopline_app PRIVATE ${CMAKE_DL_LIBS})
 target_link_options(stopline PRIVATE LINKER:--dynamic-list=${CMAKE_CURRENT_SOURCE_DIR}/window/exports.list)
 target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DIR})
-target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
-set_target_properties(stopline_widgets PROPERTIES AUTORCC ON AUTOGEN_ORIGIN_DEPENDS OFF)
 
 # The Help menu shows the manual.
 file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/docs/internals/*.md
@@ -71,7 +69,10 @@ endforeach()
 file(CONFIGURE OUTPUT manual.qrc CONTENT "<RCC><qresource>\n@entries@</qresource></RCC>\n" @ONLY)
 qt_add_big_resources(manual_object ${CMAKE_CURRENT_BINARY_DIR}/manual.qrc)
 target_compile_options(rcc_object_manual PRIVATE -fno-lto) # rcc writes the data into the object file
-target_sources(stopline_app PRIVATE ${manual_object})
+add_library(stopline_resources STATIC ../resources/stopline.qrc ${manual_object})
+set_target_properties(stopline_resources PROPERTIES AUTORCC ON)
+target_link_libraries(stopline_resources PRIVATE Qt6::Core)
+target_link_libraries(stopline_widgets PRIVATE stopline_resources)
 
 stopline_join_units(stopline_widgets stopline_panels)
 stopline_join_units(stopline_app stopline_source stopline_views stopline_analysis_panels)

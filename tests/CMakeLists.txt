@@ -19,6 +19,10 @@ add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-O0>)
 stopline_header_set(gtest HEADERS ${STOPLINE_CORE_HEADERS} <random> <gtest/gtest.h>
     LIBRARIES GTest::gtest Qt6::Core stopline_qt)
 
+# Qt Test's other definitions name the folder of each test, which a shared precompiled header forbids.
+find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
+set_target_properties(Qt6::Test PROPERTIES INTERFACE_COMPILE_DEFINITIONS QT_TESTLIB_LIB)
+
 add_library(stopline_test_main OBJECT unit/main.cpp)
 stopline_precompile(stopline_test_main gtest)
 

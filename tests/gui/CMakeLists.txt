@@ -1,4 +1,3 @@
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_header_set(qtest HEADERS ${STOPLINE_WIDGET_HEADERS} <QMainWindow> <QSettings> <QSignalSpy> <QTest>
     LIBRARIES Qt6::Network Qt6::Test Qt6::Widgets stopline_qt)
 

@@ -32,7 +32,6 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
 endif()
 add_custom_target(comparing_programs ALL DEPENDS ${built})
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(comparing_window_test window_test.cpp)
 target_compile_definitions(comparing_window_test PRIVATE STOPLINE="$<TARGET_FILE:stopline>"
     DRIFT="${CMAKE_CURRENT_BINARY_DIR}/openmpi/drift")

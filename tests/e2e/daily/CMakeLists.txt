@@ -4,7 +4,6 @@ stopline_case_tests(daily daily openmpi ${MPIRUN_OPENMPI} .
     "time_steps|setup_and_blocks|length_of_a_pointer|saved_run_as_reference|breakpoints_follow")
 stopline_case_tests(daily reading openmpi ${MPIRUN_OPENMPI} . global_bounds)
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 foreach(part window source)
     stopline_window_test(daily_${part}_test ${part}_test.cpp laptop_window.h)
     target_compile_definitions(daily_${part}_test PRIVATE SOURCES="${CMAKE_CURRENT_SOURCE_DIR}/programs"

@@ -76,7 +76,6 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
 endif()
 stopline_program_targets(faithful_programs "^mpich/" ${built})
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(question_window_test question_window_test.cpp)
 target_compile_definitions(question_window_test PRIVATE
     STOPLINE="$<TARGET_FILE:stopline>" PROGRAM="${CMAKE_CURRENT_BINARY_DIR}/openmpi/commands")

@@ -47,7 +47,6 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
 endif()
 stopline_program_targets(stopline_findings_programs "^mpich/" ${built})
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(findings_window_test window_test.cpp)
 target_compile_definitions(findings_window_test PRIVATE PROGRAMS="${folder}")
 add_test(NAME e2e.findings.window COMMAND findings_window_test)

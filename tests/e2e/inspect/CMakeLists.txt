@@ -23,7 +23,6 @@ stopline_case_tests(inspect gdb_habits openmpi ${MPIRUN_OPENMPI} . "sample_sessi
 stopline_case_tests(inspect moments openmpi ${MPIRUN_OPENMPI} . "whole_array_and_align")
 
 # The real window on a real job.
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(inspect_window_test window_test.cpp)
 target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}")
 add_test(NAME e2e.inspect.window COMMAND inspect_window_test settingsOfTheFirstReleaseLoad cxx fortran)

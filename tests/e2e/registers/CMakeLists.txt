@@ -25,7 +25,6 @@ add_test(NAME e2e.last_values.assignments COMMAND ${CMAKE_COMMAND} -E env STOPLI
     $<TARGET_FILE:Python3::Interpreter> -B ${CMAKE_CURRENT_SOURCE_DIR}/assignments_test.py)
 set_tests_properties(e2e.last_values.assignments PROPERTIES LABELS "e2e;registers")
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(registers_window_test window_test.cpp)
 target_compile_definitions(registers_window_test PRIVATE PROGRAM="${here}/dropped_fortran")
 add_dependencies(registers_window_test registers_programs)

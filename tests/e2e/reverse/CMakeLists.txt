@@ -110,7 +110,6 @@ stopline_program_targets(reverse_programs "^mpich/" ${built})
 add_test(NAME e2e.origin.statements COMMAND ${CMAKE_COMMAND} -E env STOPLINE_BIN=$<TARGET_FILE_DIR:stopline-seeker>
     $<TARGET_FILE:Python3::Interpreter> -B ${CMAKE_CURRENT_SOURCE_DIR}/statements_test.py)
 
-find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_window_test(reverse_window_test window_test.cpp)
 target_compile_definitions(reverse_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/nan_through_halo")
 add_test(NAME e2e.origin.window COMMAND reverse_window_test)
