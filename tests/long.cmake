@@ -88,6 +88,9 @@ set(STOPLINE_REPETITIONS
     "^e2e.(inputs.*[.]untidy_text_gives_the_same_lines|chains.*[.]lines_of_files|reference.*[.]result_with_unit)$"
     "^e2e.(dependences.*[.]loop_leaves_out_a_row|growth.*[.]fill_value_behind_a_tail_call)$"
     "^e2e.(bulk_copies.*[.]snapshots_beside_a_sleeping_thread|evidence.*[.]integers_stay_undecided)$"
+    "^e2e.(examined.openmpi.cxx|truth.openmpi.c|reference.*[.]harmless_change_first|flight.*[.]stalled_reader_is_no_hang)$"
+    "^e2e.(instructions.*[.](gaps_of_vectors|gather_avx512)|chains.*[.]good_run_optimised|busy_log.*[.]large_chunks)$"
+    "^e2e.(threads.*[.]runtime_from_dlopen|answers.*[.]caught_exception|python_window.*[.]origin_through_a_put)$"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.

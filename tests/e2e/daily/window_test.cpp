@@ -196,6 +196,7 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(picture->scan()->count(), 256);
         QVERIFY(picture->plotRect().height() >= 300);
         QCOMPARE(named(u"timeStep"_s)->geometry(), slider);
+        SOON(output->extraSelections().value(0).cursor.selectedText().startsWith(u"[0] step 9 row 1:"));
         shoot(u"array"_s);
 
         QTest::mouseClick(picture, Qt::LeftButton, {}, picture->plotRect().center().toPoint() + QPoint(4, 4));
