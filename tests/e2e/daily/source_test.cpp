@@ -64,6 +64,14 @@ class SourceWindowTest : public LaptopWindow {
         }
         return cells.join(u' ');
     }
+    QString valueOf(const QString& name) {
+        const QAbstractItemModel* rows = in<QTreeView>(u"variables"_s)->model();
+        return rows->match(rows->index(0, 0), Qt::DisplayRole, name)
+            .value(0)
+            .siblingAtColumn(1)
+            .data()
+            .toString();
+    }
     QString rangeOfPicture() {
         const ArrayScan* scan = m_window->findChild<ArrayPicture*>()->scan();
         return scan != nullptr ? u"%1 %2"_s.arg(scan->range().low).arg(scan->range().high) : QString();
@@ -263,19 +271,19 @@ class SourceWindowTest : public LaptopWindow {
         shoot(u"race"_s);
     }
 
+    void anOptimisedDescriptorGivesNoBounds() {
+        runTo(u"bounds.f90"_s, u"mpif90 -O2"_s, 13, u"1 > 0"_s);
+        SOON(!valueOf(u"heap"_s).isEmpty());
+        QVERIFY2(!valueOf(u"heap"_s).contains(u':'), qPrintable(valueOf(u"heap"_s)));
+    }
+
     void fortranArraysShowTheirBounds() {
         runTo(u"bounds.f90"_s, u"mpif90"_s, 13, u"n > 0"_s);
-        const auto valueOf = [rows = in<QTreeView>(u"variables"_s)->model()](const QString& name) {
-            return rows->match(rows->index(0, 0), Qt::DisplayRole, name)
-                .value(0)
-                .siblingAtColumn(1)
-                .data()
-                .toString();
-        };
         BECOMES(valueOf(u"heap"_s), u"(4:5) (3, 3)"_s);
         QCOMPARE(valueOf(u"shaped"_s), u"(0:2,1:2) ((7, 7, 7) (7, 7, 7))"_s);
         QCOMPARE(valueOf(u"sized"_s), u"(1:3) (7, 7, 7)"_s);
         QCOMPARE(valueOf(u"unused"_s), u"<not allocated>"_s);
+        QVERIFY(valueOf(u"endless"_s).startsWith(u'<')); // gdb knows none of its bounds
         shoot(u"bounds"_s);
     }
 

@@ -86,7 +86,7 @@ class Tests(ExplainCase):
         self.case("rod.c", folder=DEMO)
         self.edit("rod.in", "1358", "1e9")
         program = self.build(DEMO / "rod.c", ("    configure(&rod);", 'configure(&rod); FILE* table = '
-                                                       'rank == 0 ? fopen("table.dat", "a") : NULL;'),
+                                              'rank == 0 ? fopen("table.dat", "a") : NULL;'),
                              ('printf("step %d: hottest = %.2f', 'fprintf(table, "%d %.6f'))
         self.record(program)
         row = (self.folder / "table.dat").read_text().splitlines()[1]

@@ -82,6 +82,9 @@ class ArrayVariable:
     def type_text(self) -> str:
         return f"{self.kind} ({','.join(':' * len(self._array['dimensions']))})"
 
+    def has_descriptor(self) -> bool:
+        return bool(self._array["data"])
+
     def _memory(self) -> Tuple[Storage, int]:
         """The array or its descriptor, and the address of its data."""
         whole = self._owner.storage(self._entry["location"])

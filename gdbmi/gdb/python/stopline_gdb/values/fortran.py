@@ -6,6 +6,7 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import frame_locals, remembering
 from stopline_gdb.expressions.modules import modules
+from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.values.summaries import fortran_bounds
 
 
@@ -25,10 +26,15 @@ def layout(module: str) -> List[List[str]]:
 def bounds() -> Dict[str, str]:
     """The bounds of the selected frame's arrays. gdb lists their declared types, such as `real (:)`."""
     found = {}
+    view = Viewpoint.of_frame()
+    is_optimised = view is not None and view.may_be_optimised
     with remembering():
         own = frame_locals()
         for name, _ in own.names():
             with contextlib.suppress(RuntimeError, ValueError, OverflowError, AttributeError):
+                array = own.array(name) if is_optimised else None
+                if array is not None and array.has_descriptor():
+                    continue  # gfortran fills it late, and can give a wrong place for it
                 value = own.value(name)
                 if value.type.strip_typedefs().code == gdb.TYPE_CODE_REF:
                     value = value.referenced_value()

@@ -55,12 +55,10 @@ def fortran_bounds(kind: Any) -> str:
     """Such as "(1:6,0:5)". Empty for anything but a Fortran array that has bounds."""
     ranges = _ranges(kind)
     name = str(kind.strip_typedefs()) if ranges else ""
-    if not name.endswith(")") or "[" in name or _is_unallocated(kind):
+    has_assumed_size = name.endswith("*)")
+    if not name.endswith(")") or "[" in name or has_assumed_size or _is_unallocated(kind):
         return ""
-    texts = [f"{low}:{high}" for low, high in reversed(ranges)]
-    if name.endswith("*)"):  # of assumed size
-        texts[-1] = f"{ranges[0][0]}:*"
-    return "(" + ",".join(texts) + ")"
+    return "(" + ",".join(f"{low}:{high}" for low, high in reversed(ranges)) + ")"
 
 
 def _of_array(value: Any, level: int) -> str:
