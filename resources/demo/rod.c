@@ -33,7 +33,7 @@ static void load(const char *path)
         FILE *file = fopen(path, "r");
         if (!file || fread(text, 1, MAX_TEXT - 1, file) == 0)
             fail("cannot read the input");
-        fclose(file);
+        fclose(file); // NOLINT(clang-analyzer-unix.Stream): fail() does not return
     }
     int size = (int)strlen(text) + 1;
     MPI_Bcast(&size, 1, MPI_INT, 0, MPI_COMM_WORLD);

@@ -27,8 +27,8 @@ void readRoom(const char* path) {
     if (rank == 0) {
         FILE* file = fopen(path, "r");
         if (!file)
-            MPI_Abort(MPI_COMM_WORLD, 2);
-        char line[200];
+            exit(MPI_Abort(MPI_COMM_WORLD, 2));
+        char line[200]; // NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion)
         while (fgets(line, sizeof line, file) && room.ventCount < MAX_VENTS) {
             struct Vent* vent = &room.vents[room.ventCount];
             sscanf(line, "steps %d", &room.steps);
@@ -37,7 +37,7 @@ void readRoom(const char* path) {
                        &vent->rate) == 4)
                 room.ventCount++;
         }
-        fclose(file);
+        fclose(file); // NOLINTEND(bugprone-unchecked-string-to-number-conversion)
     }
     MPI_Bcast(&room, sizeof room, MPI_BYTE, 0, MPI_COMM_WORLD);
 }

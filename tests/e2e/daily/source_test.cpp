@@ -136,7 +136,6 @@ class SourceWindowTest : public LaptopWindow {
     void countsLeadToVisitsAndReasons() {
         QFETCH(QString, file);
         QFETCH(QString, compiler);
-        applyStyle(ColourStyle::Dark);
         runTo(file, compiler, 15, u"step == 3"_s);
         clickInMenu(named<QAction>(u"showCounts"_s));
         BECOMES(noteAt(13), u"◆0"_s);

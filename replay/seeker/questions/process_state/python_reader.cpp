@@ -95,8 +95,8 @@ std::string PythonReader::stringAt(Address object) {
 std::string PythonReader::integerAt(Address object) {
     const auto size = std::int64_t(word(object + kObjectBody));
     const bool negative = m_layout.minor < 12 ? size < 0 : (size & 3) == 2;
-    const std::uint64_t count =
-        m_layout.minor < 12 ? std::uint64_t(negative ? -size : size) : std::uint64_t(size) >> 3;
+    const auto magnitude = negative ? -size : size;
+    const std::uint64_t count = m_layout.minor < 12 ? std::uint64_t(magnitude) : std::uint64_t(size) >> 3;
     const auto digit = [&](std::uint64_t i) {
         return i < count ? word(object + kObjectItems + 4 * i) & 0x3fff'ffff : 0;
     };
