@@ -53,7 +53,7 @@ TEST(ProcessStat, RejectsWhatIsNoUnsignedNumber) {
 }
 
 TEST(ProcessStat, FindsExactlyTheCompleteFieldsAfterAnyName) {
-    std::mt19937_64 random(1);
+    std::mt19937_64 random(1); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 2000; ++round) {
         const std::string name = awkwardStatText(random, 15);
         std::string text = "12 (" + name + ") t ";
@@ -75,7 +75,7 @@ TEST(ProcessStat, FindsExactlyTheCompleteFieldsAfterAnyName) {
 }
 
 TEST(ProcessStat, InventsNothingInRandomText) {
-    std::mt19937_64 random(2);
+    std::mt19937_64 random(2); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 20000; ++round) {
         const std::string text = awkwardStatText(random, 30);
         const std::vector<char> unterminated(text.begin(), text.end());
