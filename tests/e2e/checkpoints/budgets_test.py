@@ -17,7 +17,9 @@ class Tests(Case):
     def megabytes_of_copies(self):
         """The private memory of all forks of the ranks."""
         total = 0
-        for pid in self.processes():
+        for pid, name in self.processes().items():
+            if name == "stopline-copier":
+                continue  # it shares the address space of its replay, so /proc lists the same pages for both
             with contextlib.suppress(OSError, TypeError):
                 if Path(f"/proc/{pid}/oom_score_adj").read_text() == "1000\n":
                     total += int(re.search(r"RssAnon:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1])
