@@ -20,7 +20,9 @@ class Tests(ProcessCase):
         """The clock reading shows that the past has the rank's values, and not those of the earlier process."""
         printed = self.script(f"run; wait exited; output; {BACK}; checkpoints", "--rewind", mode, *wrapped(script))
         self.assertEqual(printed.count("] result 2\n"), 2, printed)
-        self.assertNotIn("warning", printed)
+        repeats_a_command = mode == "rerun"  # the wrapper runs again
+        self.assertEqual(re.findall(r"warning[^,\n]*", printed),
+                         ["warning: If the program starts commands or contacts a server"] * repeats_a_command, printed)
         self.assertEqual("in the past" in printed, mode == "checkpoint", printed)
         return printed
 
