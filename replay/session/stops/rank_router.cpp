@@ -105,7 +105,8 @@ void RankRouter::watch(RankProcess* rank) {
     });
     connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {
         const bool forAllRanks = rank->link()->status().gdbOutdated;
-        if (m_ranks.current(rank->rank()) == rank && (!forAllRanks || m_notices.firstTime(text))) {
+        const bool isInUse = m_ranks.current(rank->rank()) == rank || m_ranks.live(rank->rank()) == rank;
+        if (isInUse && (!forAllRanks || m_notices.firstTime(text))) {
             m_notices.say(Severity::Warning, text, remedy);
         }
     });

@@ -10,6 +10,7 @@ from pathlib import Path
 from checkpoint_case import FINISH, MEANWHILE, NO_RERUN, RING, TO_END, Case, go_to, job, line
 
 RARELY = ("--checkpoint-interval", "100s")
+ALL = slice(None)
 
 
 class Tests(Case):
@@ -22,7 +23,13 @@ class Tests(Case):
         self.assertRegex(output, rf"Re-executing the job \(about \d+ s\), because .*{reason}")
         self.expect_true_past(output, "sums[8]")
 
-    def kill(self, name: str, newest: int = 1000) -> None:
+    def kill(self, name: str, which: slice = ALL) -> None:
+        """`which` counts in the order of the start. Process ids do not tell that, because they wrap around."""
+        def start_time(pid: int) -> int:
+            with contextlib.suppress(OSError):
+                return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[19])
+            return 0
+
         def is_background_replay(pid: int) -> bool:
             with contextlib.suppress(OSError):
                 tracer = Path(f"/proc/{pid}/status").read_text().partition("TracerPid:")[2].split()[0]
@@ -30,14 +37,14 @@ class Tests(Case):
             return name == "ring"
 
         named = [pid for pid, own in self.processes().items() if own.startswith(name)]
-        for pid in sorted(pid for pid in named if not is_background_replay(pid))[-newest:]:
+        for pid in sorted((pid for pid in named if not is_background_replay(pid)), key=start_time)[which]:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
     def killed_in_the_past(self, name: str, newest: int = 1,
                            noticed: str = "expect not state all stopped at stopline within 60") -> None:
         output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; {noticed}; {go_to(8)}; print sum",
-                             *job(RING, 20, 10), meanwhile=lambda: self.kill(name, newest))
+                             *job(RING, 20, 10), meanwhile=lambda: self.kill(name, slice(-newest, None)))
         self.assertRegex(output, "warning: |error: ")
         self.expect_true_past(output, "sums[8]")
 
@@ -118,6 +125,13 @@ class Tests(Case):
 
     def test_killed_gdb(self) -> None:
         self.killed_in_the_past("gdb", noticed="-stack; stack; expect state all stopped at stopline")
+
+    def test_killed_gdb_of_the_present(self) -> None:
+        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; {go_to(8)}; print sum; {FINISH}",
+                             *job(RING, 20, 10), meanwhile=lambda: self.kill("gdb", slice(1)))
+        self.assertIn("has been replaced. The rank is still stopped at the same place.", output)
+        self.expect_true_past(output, "sums[8]")
+        self.expect_steps_written_once(20)
 
     def test_killed_agent(self) -> None:
         self.killed_in_the_past("stopline-agent")
