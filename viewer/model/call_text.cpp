@@ -34,7 +34,7 @@ QString lengthText(std::int64_t units, Axis axis) {
         return replay::durationText(units);
     }
     const std::int64_t count = (units + kUnitsPerEvent / 2) / kUnitsPerEvent;
-    return QString::number(count) + QLatin1StringView(axis == Axis::Events ? " event" : " step") + QLatin1StringView(count == 1 ? "" : "s");
+    return QString::number(count) + QLatin1StringView(axis == Axis::Events ? " event" : " logical step") + QLatin1StringView(count == 1 ? "" : "s");
 }
 
 } // namespace stopline::viewer
