@@ -14,7 +14,8 @@ void readAsSource(const std::string& text, bool fortran) {
     using namespace stopline;
     const source::SourceFile file(text, fortran ? source::Form::FreeFortran : source::Form::C);
     for (const source::Statement& statement : file.statements()) {
-        if (expression::assignedBy(statement).size() > statement.tokens.size() ||
+        if (expression::associatedBy(statement).size() > statement.tokens.size() ||
+            expression::assignedBy(statement).size() > statement.tokens.size() ||
             expression::designatorsIn(statement).size() > statement.tokens.size()) {
             std::abort();
         }

@@ -112,6 +112,13 @@ class Tests(Case):
                             f"delete all; continue; wait exited; expect values count at @LOOP contains {doubt}")
         self.assertIn(f"can miss stops: {doubt}", output)
 
+    def test_pending_allocation(self):
+        self.build("mpif90", "-O2 allocated.f90")
+        doubt = "the assignment at line 12 may still be pending"
+        self.check("break @FRESH; break @SETTLED; run; wait",
+                   f"expect print heap contains {doubt}; expect print ubound(heap, 1) contains {doubt}",
+                   "continue; wait", ("print heap", "(3, 3)"), ("print ubound(heap, 1)", "5"))
+
     def test_marks_stay_out_of_values(self):
         self.build("mpicxx", "-O2 -DOMPI_SKIP_MPICXX optimised.cpp")
         first, second = (f"the assignment at line {number} may still be pending" for number in (47, 48))

@@ -98,6 +98,29 @@ std::vector<AssignedName> assignedWithCounters(const source::Statement& statemen
     return found;
 }
 
+std::vector<AssignedName> associatedBy(const source::Statement& statement) {
+    static const std::set<std::string> associating{"allocate", "deallocate", "nullify", "move_alloc"};
+    std::vector<AssignedName> found;
+    bool hasList = false;
+    int depth = 0;
+    for (std::size_t at = 0; statement.ignoresCase && at < statement.tokens.size(); ++at) {
+        const std::string before = wordAt(statement, at - 1);
+        depth += source::depthChange(wordAt(statement, at), "()[]");
+        if (!beginsDesignator(statement, at)) {
+            continue;
+        }
+        AssignedName name;
+        const std::string after = wordAt(statement, readDesignator(statement, at, name));
+        const bool beginsItem = before == "(" || before == "," || before.ends_with(':');
+        const bool isListed = hasList && depth == 1 && beginsItem && (after == "," || after == ")");
+        if (isListed || (depth == 0 && !beginsItem && after == "=>")) {
+            found.push_back(name);
+        }
+        hasList = hasList || (depth == 0 && associating.contains(name.variable));
+    }
+    return found;
+}
+
 std::vector<AssignedName> designatorsIn(const source::Statement& statement) {
     static const std::set<std::string> declaring{"integer",   "real",      "double", "complex",
                                                  "logical",   "character", "type",   "class",

@@ -18,6 +18,8 @@ struct AssignedName {
 /// Without the counters of loops. Fortran's names are in lower case, as for the next functions.
 [[nodiscard]] std::vector<AssignedName> assignedBy(const source::Statement& statement);
 [[nodiscard]] std::vector<AssignedName> assignedWithCounters(const source::Statement& statement);
+/// The Fortran allocatables and pointers that get other memory, or lose theirs.
+[[nodiscard]] std::vector<AssignedName> associatedBy(const source::Statement& statement);
 /// All that it reads or writes. A declaration of Fortran has only those in its bounds.
 [[nodiscard]] std::vector<AssignedName> designatorsIn(const source::Statement& statement);
 [[nodiscard]] std::set<std::string> namesIn(const source::Statement& statement);

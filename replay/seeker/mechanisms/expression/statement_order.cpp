@@ -49,9 +49,20 @@ class ReadVariables {
                           : source::scanC(expression);
         m_names = namesIn({tokens, scope.fortran});
         m_length = tokens.size();
+        const std::string first = wordAt({tokens, scope.fortran}, 0);
+        m_readsOnlyBounds = scope.fortran && (first == "lbound" || first == "ubound");
     }
 
     [[nodiscard]] bool has(const std::string& name) const { return m_names.contains(name); }
+
+    /// The variables that a statement changes in a way that this kind of expression can show.
+    [[nodiscard]] std::vector<AssignedName> changedBy(const source::Statement& statement) const {
+        std::vector<AssignedName> changed = associatedBy(statement);
+        if (!m_readsOnlyBounds) {
+            std::ranges::move(assignedBy(statement), std::back_inserter(changed));
+        }
+        return changed;
+    }
 
     const names::Meaning& meaningOf(const std::string& name) {
         return m_meanings.contains(name) ? m_meanings.at(name)
@@ -82,6 +93,7 @@ class ReadVariables {
     const Scope& m_scope;
     std::set<std::string> m_names;
     std::size_t m_length = 0; ///< in tokens
+    bool m_readsOnlyBounds = false;
     std::map<std::string, names::Meaning> m_meanings;
 };
 
@@ -372,7 +384,7 @@ std::string StatementOrder::doubtAbout(const std::string& expression, const Scop
     for (const auto& [file, own] : lines) {
         for (const source::Statement& one : statementsOf(file)) {
             const bool isNear = one.lastLine() >= *own.begin() && one.firstLine() <= *own.rbegin();
-            for (const AssignedName& name : isNear ? assignedBy(one) : std::vector<AssignedName>()) {
+            for (const AssignedName& name : isNear ? used.changedBy(one) : std::vector<AssignedName>()) {
                 // Looking a name up takes longer than the test for a store.
                 const bool mayMatter = used.has(name.part) || used.has(name.variable) ||
                                        (m_fortran && !doubtAbout(file, one, true, around).empty());

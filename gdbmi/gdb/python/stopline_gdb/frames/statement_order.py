@@ -9,7 +9,7 @@ from stopline_gdb.frames.dwarf import about_line
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import assigns
 
-_READS_NO_ELEMENT = re.compile(r"^\s*(?:&|(?:sizeof|[lu]bound)\b)|\._M_|\.size\(\)$")
+_READS_NO_ELEMENT = re.compile(r"^\s*(?:&|sizeof\b)|\._M_|\.size\(\)$")
 
 
 def _code_file(symtab: Any) -> str:
