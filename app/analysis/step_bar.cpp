@@ -100,7 +100,8 @@ void StepBar::refresh() {
 
 void StepBar::announceLoop() {
     const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
-    if (loop == nullptr || loop->lastLine == 0) {
+    if (loop == nullptr || !loop->place.known() ||
+        m_session.ranks().rank(m_look->rank()).phase == RankPhase::Running) {
         return;
     }
     const QString before = std::exchange(m_loopPlace, lineText(loop->place));

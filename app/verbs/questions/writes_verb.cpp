@@ -133,7 +133,7 @@ class WritesReport {
         const StepLoop* loop = steps.chosen(rank);
         QVector<SourceLocation> stack;
         for (const seek::SourceFrame& frame : write.stack) {
-            stack.append({QString::fromStdString(frame.file), frame.line, {}, {}});
+            stack.prepend({QString::fromStdString(frame.file), frame.line, {}, {}});
         }
         const auto isInLoop = [loop](const SourceLocation& frame) {
             return loop->holds(frame.file, frame.line);

@@ -263,12 +263,16 @@ void serve(trace::DataControl& control, const char* gdb) {
                 continue;
             }
             setProgressTimer(std::chrono::milliseconds(200));
-            const std::string answer =
-                wire::encode(races.audited([&] { return answerQuery(inquiry, seeker, run, *query); }));
+            seek::Answer answer = races.audited([&] { return answerQuery(inquiry, seeker, run, *query); });
+            const bool isCancelled =
+                inquiry.order.verifier == 0 && control.cancelledQuery.load() >= inquiry.context.number;
+            if (isCancelled && !answer.error.empty()) {
+                answer.dropped = seek::Answer::Dropped::GaveWay;
+            }
             if (inquiry.trust.hasReplayed() && seek::searchedBuild == 0) {
                 sendToAgent({DataHeader::Kind::Trust, inquiry.context.number}, wire::encode(inquiry.trust));
             }
-            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, answer);
+            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number}, wire::encode(answer));
             setProgressTimer({});
         }
     }

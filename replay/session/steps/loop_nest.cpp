@@ -116,8 +116,10 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
                    std::uint64_t peers) {
     const auto [place, isNew] = m_places.try_emplace({stack, site});
     if (isNew) {
-        place->second = {m_places.size(), loopsAround(stack)};
+        place->second = {m_places.size(), loopsAround(stack),
+                         std::make_shared<const seek::SourceStack>(stack)};
     }
+    m_placesOfCalls.emplace_back(call, &place->second);
     const std::vector<std::size_t>& around = place->second.loops;
     const auto shared = std::size_t(
         m_last != nullptr ? std::ranges::mismatch(around, m_last->second.loops).in1 - around.begin() : 0);
@@ -138,6 +140,12 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
     }
     m_last = &*place;
     ++m_calls;
+}
+
+std::shared_ptr<const seek::SourceStack> LoopNest::stackBefore(std::uint32_t end) const {
+    const auto next =
+        std::ranges::partition_point(m_placesOfCalls, [end](const auto& one) { return one.first < end; });
+    return next == m_placesOfCalls.begin() ? nullptr : std::prev(next)->second->stack;
 }
 
 std::vector<NestedLoop> LoopNest::loops(bool isOver) const {

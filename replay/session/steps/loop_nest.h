@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <vector>
 
 namespace stopline::replay {
@@ -47,11 +48,14 @@ class LoopNest {
     /// Those that hold a fair share of the calls. The likely time loop comes first. Unless the run
     /// `isOver`, that one may have only begun.
     [[nodiscard]] std::vector<NestedLoop> loops(bool isOver = true) const;
+    /// Of the last call before `end`. Null if there is none.
+    [[nodiscard]] std::shared_ptr<const seek::SourceStack> stackBefore(std::uint32_t end) const;
 
   private:
     struct Place {
         std::size_t order = 0;          ///< of its first visit
         std::vector<std::size_t> loops; ///< outermost first
+        std::shared_ptr<const seek::SourceStack> stack;
     };
     using Places = std::map<std::pair<seek::SourceStack, std::uint64_t>, Place>;
 
@@ -63,6 +67,7 @@ class LoopNest {
     std::map<seek::SourceStack, std::size_t> m_numbers; ///< of the loops, by the stack of their heads
     std::vector<NestedLoop> m_loops;
     Places m_places;
+    std::vector<std::pair<std::uint32_t, const Place*>> m_placesOfCalls;
     const Places::value_type* m_last = nullptr;
     std::uint32_t m_calls = 0;
 };

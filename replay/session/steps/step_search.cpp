@@ -125,7 +125,9 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
     const seek::Answer answer = co_await answered;
     std::optional<Data> data = wire::decode<Data>(answer.data);
     if (!data) {
-        co_return failure(QString::fromStdString(answer.error));
+        const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;
+        co_return Error{gaveWay ? ErrorCode::Cancelled : ErrorCode::Unavailable,
+                        QString::fromStdString(answer.error)};
     }
     co_return std::move(*data);
 }
@@ -207,6 +209,9 @@ std::vector<StepLoop> StepSearch::loopsOfSource() const {
         loops.push_back({std::make_shared<Iterations>(timeline(), m_rank, loop.starts, end), head,
                          loop.lastLine, loop.hasInner, loop.callLines});
         loops.back().opening = loop.opening;
+        for (std::uint32_t step = 1; step <= loops.back().steps->count(); ++step) {
+            loops.back().closings.push_back(m_nest.stackBefore(loops.back().steps->calls(step).end));
+        }
         loops.back().isSetup = !isOver() && loop.counts == SourceLoop::Counts::Unknown &&
                                isOneWay(timeline(), *loops.back().steps);
     }
@@ -235,12 +240,19 @@ Task<std::vector<StepLoop>> StepSearch::loopsOfSequence() {
 
 Task<std::vector<StepLoop>> StepSearch::run(bool readsStacks) {
     bool knowsStacks = m_read == endOfCalls();
+    bool isInterrupted = false;
+    m_awaitsStacks = readsStacks && !knowsStacks && !m_stacksWereInVain;
     if (readsStacks && !knowsStacks) {
         const Status read = co_await attempt(readStacks());
         knowsStacks = read.ok();
+        isInterrupted = !read && read.error().code == ErrorCode::Cancelled;
     }
     std::vector<StepLoop> loops = knowsStacks ? loopsOfSource() : std::vector<StepLoop>();
     std::vector<StepLoop> repeating = co_await loopsOfSequence();
+    if (readsStacks && !isInterrupted) {
+        m_awaitsStacks = false;
+        m_stacksWereInVain = loops.empty() && !repeating.empty();
+    }
     if (!loops.empty() && !repeating.empty()) {
         repeating.resize(1); // it may be a loop inside a library
     }

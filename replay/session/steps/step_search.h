@@ -20,6 +20,8 @@ struct StepLoop {
     SourceLoop callLines = {};      ///< as in NestedLoop
     bool isSetup = false;           ///< it seems to deal out data before the time loop, so it is no default
     seek::SourceStack opening = {}; ///< as in NestedLoop
+    /// The stack of each step's last call. Empty if only its calls are known.
+    std::vector<std::shared_ptr<const seek::SourceStack>> closings = {};
 
     [[nodiscard]] bool holds(const QString& file, int line) const;
     /// "12 steps of the loop at heat.c:55 in main"
@@ -36,6 +38,8 @@ class StepSearch {
 
     [[nodiscard]] bool canReadStacks() const;
     [[nodiscard]] bool hasStacks() const { return m_read > 0; }
+    /// Their replays run or have been interrupted, and are likely to find other loops than the sequence has.
+    [[nodiscard]] bool awaitsStacks() const { return m_awaitsStacks; }
     /// The replays for the missing stacks take a few seconds at most.
     [[nodiscard]] bool isCheap() const;
     /// For a TaskGroup. The likely time loop comes first. A later run reads only the new stacks.
@@ -59,6 +63,8 @@ class StepSearch {
     LoopNest m_nest;
     std::uint32_t m_read = 0; ///< the calls that the nest has seen
     std::int64_t m_builtAt = 0;
+    bool m_awaitsStacks = false;
+    bool m_stacksWereInVain = false; ///< only the sequence had loops at the last try
 };
 
 } // namespace stopline::replay

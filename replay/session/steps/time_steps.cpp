@@ -1,6 +1,7 @@
 #include "replay/session/steps/time_steps.h"
 
 #include <algorithm>
+#include <compare>
 #include <utility>
 
 namespace stopline::replay {
@@ -9,25 +10,52 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// The stack lies in the loop's body, before the first call of an iteration. A rank whose innermost line
-/// leads to that call must be at the start of the line.
-bool precedesFirstCall(const StepLoop& loop, const QVector<mi::Frame>& frames) {
-    auto frame = std::find_if(frames.rbegin(), frames.rend(), [&loop](const mi::Frame& one) {
+using Stack = QVector<SourceLocation>;
+
+Stack stackOf(const QVector<mi::Frame>& frames) {
+    Stack stack;
+    for (const mi::Frame& frame : frames) {
+        stack.append({frame.file, frame.line, {}, {}});
+    }
+    return stack;
+}
+
+/// The order of a stack and of a call in the loop's body. They are equivalent if the innermost line leads to
+/// the call.
+std::partial_ordering orderInBody(const StepLoop& loop, const Stack& stack,
+                                  std::span<const seek::SourceFrame> call) {
+    auto frame = std::find_if(stack.rbegin(), stack.rend(), [&loop](const SourceLocation& one) {
         return one.line > loop.place.line && loop.holds(one.file, one.line);
     });
-    for (const seek::SourceFrame& opening : loop.opening) {
-        if (frame == frames.rend() ||
-            frame->file.section(u'/', -1) != QString::fromStdString(opening.file).section(u'/', -1)) {
-            return false;
+    for (const seek::SourceFrame& own : call) {
+        if (frame == stack.rend() ||
+            frame->file.section(u'/', -1) != QString::fromStdString(own.file).section(u'/', -1)) {
+            break;
         }
-        if (frame->line != opening.line) {
-            return frame->line < opening.line;
+        if (frame->line != own.line) {
+            return frame->line <=> own.line;
         }
-        if (++frame == frames.rend()) {
-            return true;
+        if (++frame == stack.rend()) {
+            return std::partial_ordering::equivalent;
         }
     }
-    return false;
+    return std::partial_ordering::unordered;
+}
+
+/// A rank whose innermost line leads to the first call of an iteration must be at the start of the line.
+bool precedesFirstCall(const StepLoop& loop, const QVector<mi::Frame>& frames) {
+    return std::is_lteq(orderInBody(loop, stackOf(frames), loop.opening));
+}
+
+bool followsLastCall(const StepLoop& loop, std::uint32_t step, const Stack& stack) {
+    if (step == 0 || step > loop.closings.size() || !loop.closings[step - 1]) {
+        return false;
+    }
+    const seek::SourceStack& call = *loop.closings[step - 1];
+    const auto inLoop = std::ranges::find_if(call, [&loop](const seek::SourceFrame& one) {
+        return loop.holds(QString::fromStdString(one.file), one.line);
+    });
+    return std::is_gt(orderInBody(loop, stack, {inLoop, call.end()}));
 }
 
 } // namespace
@@ -91,6 +119,9 @@ void TimeSteps::update(RankId rank, Effort effort) {
                           }
                           emit changed();
                       });
+    if (state.search.awaitsStacks()) {
+        emit changed();
+    }
 }
 
 bool TimeSteps::busy(RankId rank) const {
@@ -122,7 +153,11 @@ const StepLoop* TimeSteps::chosen(RankId rank) const {
     };
     const std::span<const StepLoop> all = loops(rank);
     const auto best = std::ranges::max_element(all, {}, likeness);
-    return best == all.end() || (best->isSetup && likeness(*best) == 0) ? nullptr : &*best;
+    if (best == all.end()) {
+        return nullptr;
+    }
+    const bool isProvisional = best->lastLine == 0 && find(rank)->search.awaitsStacks();
+    return (best->isSetup || isProvisional) && likeness(*best) == 0 ? nullptr : &*best;
 }
 
 void TimeSteps::choose(const StepLoop* loop) {
@@ -144,8 +179,11 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event) const {
 std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<SourceLocation>& stack) const {
     const std::uint32_t step = stepAt(rank, event);
     const StepLoop* loop = chosen(rank);
-    if (loop == nullptr || step > loop->steps->count()) {
+    if (!isBetweenSteps(rank, event) || followsLastCall(*loop, step, stack)) {
         return step;
+    }
+    if (std::is_lt(orderInBody(*loop, stack, loop->opening))) {
+        return step + 1;
     }
     const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
     const bool isAtTop = std::ranges::any_of(stack, [loop](const SourceLocation& frame) {
@@ -155,14 +193,11 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<Sou
     // The last step may be unfinished, and a rank at its first call is still in it.
     const bool isUnfinished = begun == m_timeline->callCount(rank) &&
                               std::ranges::count(stack, loop->callLines.first, &SourceLocation::line) != 0;
-    return isBetweenSteps(rank, event) && isAtTop && !isUnfinished ? step + 1 : step;
+    return isAtTop && !isUnfinished ? step + 1 : step;
 }
 
 std::uint32_t TimeSteps::stepOf(const RankView& view, const QVector<mi::Frame>& frames) const {
-    QVector<SourceLocation> stack{view.location};
-    for (const mi::Frame& frame : frames) {
-        stack.append({frame.file, frame.line, {}, {}});
-    }
+    const Stack stack = frames.isEmpty() ? Stack{view.location} : stackOf(frames);
     if (isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*chosen(view.rank), frames)) {
         return stepAt(view.rank, view.place.event) + 1;
     }

@@ -34,14 +34,15 @@ class TimeSteps : public QObject {
 
     /// As of the last update.
     [[nodiscard]] std::span<const StepLoop> loops(RankId rank) const;
-    /// Null if the rank has no loop, or only those of its setup.
+    /// Null if the rank has no loop, only those of its setup, or only some that its stacks may still replace.
     [[nodiscard]] const StepLoop* chosen(RankId rank) const;
     /// The choice holds for all ranks and later runs that have this loop. Null returns to the default.
     void choose(const StepLoop* loop);
 
     /// From 1. It is 0 before the loop, and one more than the last step after it.
     [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event) const;
-    /// The same for a rank that may be between two calls. `stack` tells whether the next step has begun.
+    /// The same for a rank that may be between two calls. `stack`, innermost first, tells whether the next
+    /// step has begun.
     [[nodiscard]] std::uint32_t stepAt(RankId rank, EventIndex event,
                                        const QVector<SourceLocation>& stack) const;
     [[nodiscard]] std::uint32_t stepOf(const RankView& view, const QVector<mi::Frame>& frames) const;

@@ -183,7 +183,7 @@ class GrowthRule {
         const seek::ExecutedPlace place = co_await m_inquest.get<seek::ExecutedPlace>(store.rank, query);
         QVector<SourceLocation> stack;
         for (const seek::SourceFrame& frame : place.stack) {
-            stack.append({QString::fromStdString(frame.file), frame.line, {}, {}});
+            stack.prepend({QString::fromStdString(frame.file), frame.line, {}, {}});
         }
         const TimeSteps& steps = TimeSteps::of(StepSearch::Access(m_inquest.session));
         co_return steps.stepAt(store.rank, store.event, stack) > found.clear ? 1 : 0;
