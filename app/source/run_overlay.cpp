@@ -40,6 +40,12 @@ QString marginText(const FileVisits::Line& line, RankId rank) {
            QString::number(count) + u" kMGTPE"_s.mid(thousands, 1).trimmed();
 }
 
+/// A number without its last digits or its exponent would mislead.
+QString cutAfterElement(const QString& text, const QFontMetrics& metrics, int width) {
+    const QString fitting = metrics.elidedText(text, Qt::ElideRight, width);
+    return fitting.left(fitting.lastIndexOf(u',') + 1) + u'…';
+}
+
 QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
     constexpr qsizetype kLongestValue = 44;
     constexpr qsizetype kLongestName = 12;
@@ -162,8 +168,9 @@ void RunOverlay::paintPiece(QPainter& painter, int line, const Piece& piece) con
     colour.setAlpha(22);
     painter.fillRect(area, colours.base());
     painter.fillRect(area, colour);
-    // A number without its last digits or its exponent would mislead.
-    painter.drawText(area, Qt::AlignCenter, area.width() < piece.area.width() ? u"…"_s : piece.text);
+    const bool fits = area.width() >= piece.area.width();
+    painter.drawText(area, Qt::AlignCenter,
+                     fits ? piece.text : cutAfterElement(piece.text, painter.fontMetrics(), area.width()));
 }
 
 void RunOverlay::paintEvent(QPaintEvent* /*event*/) {

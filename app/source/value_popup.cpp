@@ -83,7 +83,7 @@ void ValuePopup::addButtons(const QString& expression) {
     add(tr("Watch"), [this, expression] { emit m_look->watchWanted(expression); });
     add(tr("Copy"), [value] { QApplication::clipboard()->setText(value); });
     add(tr("Origin"), [this, expression] { emit m_look->viewWanted(u"origin"_s, expression); });
-    add(tr("Picture"), [this, array] { emit m_look->viewWanted(u"array"_s, array); });
+    add(tr("Picture"), [this, array] { emit m_look->viewWanted(u"picture"_s, array); });
     row->addStretch();
     qobject_cast<QBoxLayout*>(layout())->addLayout(row);
 }

@@ -154,6 +154,13 @@ void ArrayDock::connectWholePage() {
     });
 }
 
+void ArrayDock::showPlot() {
+    const auto* pages = qobject_cast<QStackedWidget*>(m_heat->parentWidget());
+    if (pages->currentWidget() == m_table || pages->currentWidget() == m_statistics) {
+        m_page->setCurrentIndex(pages->indexOf(m_heat));
+    }
+}
+
 void ArrayDock::showWhole(QString text, const QString& ranks) {
     const PlacementRequest request = PlacementRequest::take(text);
     m_page->setCurrentIndex(m_page->count() - 1);

@@ -31,6 +31,8 @@ class ArrayDock : public FollowingDock {
     ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
     void setSlice(const QString& expression, const QString& ranks);
+    /// Turns from the table or the statistics to the heat map.
+    void showPlot();
     /// `text` is a slice with the clauses of `whole-array`.
     void showWhole(QString text, const QString& ranks);
     /// The whole array, as it is named in a function, with one cell selected.

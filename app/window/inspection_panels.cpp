@@ -58,6 +58,9 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
         } else if (name == u"visits" || name == u"print") {
             name == u"visits" ? values->listVisits(text) : values->print(text);
             open(values->objectName());
+        } else if (name == u"picture") {
+            m_array->showPlot();
+            open(m_array->objectName(), text);
         } else {
             open(name, text);
         }

@@ -2,7 +2,7 @@
 import contextlib
 import os
 import re
-from typing import Any, Dict, List, Optional, Tuple
+from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 import gdb  # type: ignore
 
@@ -13,6 +13,7 @@ from stopline_gdb.expressions.slices import (Axis, Shape, UnknownLength, address
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.statement_order import doubts
 from stopline_gdb.source.statements import masked
+from stopline_gdb.values.grids import grid_shape, has_own_brackets
 
 _MEMBER = re.compile(r"([\w:]+(?:\[_*]|(?:\.|->)\w+)*)(\.|->)(\w+)")
 _MAX_ROWS = 100000
@@ -86,6 +87,31 @@ def _whole(text: str) -> Any:
         return element(text)
 
 
+def _storages(value: Any) -> Iterator[range]:
+    """The addresses of those members of an object that are arrays of a known length."""
+    for field in value.type.strip_typedefs().fields():
+        if field.is_base_class:
+            yield from _storages(value.cast(field.type))
+        elif hasattr(field, "bitpos"):
+            start, length, _ = sequence_of(value[field]) or (None, None, False)
+            if start is not None and length is not None and length > 0:
+                yield range(int(start), int(start + length))
+
+
+def _grid_slice(name: str, value: Any, subscripts: List[str]) -> Optional[Shape]:
+    is_object = value.type.strip_typedefs().code == gdb.TYPE_CODE_STRUCT and sequence_of(value) is None
+    if not is_object or value.address is None or (subscripts and has_own_brackets(name)):
+        return None
+    grid = grid_shape(name, _storages(value))
+    if grid is None or len(subscripts) > len(grid.dimensions):
+        return None
+    subscripts = subscripts + [":"] * (len(grid.dimensions) - len(subscripts))
+    axes = [select(READER, subscript, lower, upper, stride, False)
+            for subscript, (lower, upper, stride) in zip(subscripts, grid.dimensions)]
+    offset = sum((axis.first - one.lower) * one.stride for axis, one in zip(axes, grid.dimensions))
+    return [grid.address + offset], axes, grid.kind
+
+
 def _c_shape(text: str) -> Shape:
     repeated = split(text, "@")
     if len(repeated) == 2:
@@ -95,7 +121,8 @@ def _c_shape(text: str) -> Shape:
     while group is not None:
         subscripts.insert(0, group)
         base, group = last_group(base, "[]")
-    return _c_slice(_whole(base), subscripts)
+    value = _whole(base)
+    return _grid_slice(f"({base})", value, subscripts) or _c_slice(value, subscripts)
 
 
 def element(text: str) -> Any:
