@@ -144,7 +144,8 @@ struct GdbSession::Impl {
 
     QHash<QString, int> extents; ///< how many parts an array section has, by gdb's name: gdb lists too many
     /// How gdb's printers show a value that is kept, and so what its parts are.
-    enum class Printed { List, Map };
+    enum class Printed { List, Map, Object };
+    void showAsObject(const QString& handle, Handler<Unit> handler);
     QHash<QString, Printed> printed;  ///< by gdb's name; nothing for what no printer shows
     QHash<QString, QString> mapOfKey; ///< both by gdb's name: a part of a map is named by its key
 

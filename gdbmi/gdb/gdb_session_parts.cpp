@@ -34,10 +34,9 @@ bool isAccessGroup(const ValueTree& tree) {
            (tree.name == u"public" || tree.name == u"protected" || tree.name == u"private");
 }
 
-/// gfortran keeps a polymorphic object in a container with these two parts.
+/// gfortran keeps a polymorphic object in a container with these parts. An unlimited one has a third.
 bool isClassContainer(const QVector<ValueTree>& parts) {
-    return parts.size() == 2 && parts[0].name == u"_data" && parts[1].name == u"_vptr" && parts[0].value.startsWith(u"0x") &&
-           parts[0].value != u"0x0" && parts[0].parts > 0;
+    return parts.size() >= 2 && parts[0].name == u"_data" && parts[1].name == u"_vptr";
 }
 
 /// A list whose access groups are replaced by what is in them, in the order in which they stand.
@@ -86,7 +85,9 @@ ValueTree GdbSession::Impl::toTree(const From& value) {
         return tree;
     }
     const std::string& hint = value["displayhint"].text();
-    printed.insert(tree.handle, hint == "map" ? Printed::Map : Printed::List);
+    if (hint != "object") {
+        printed.insert(tree.handle, hint == "map" ? Printed::Map : Printed::List);
+    }
     // The answer to -var-create says whether there are parts, that to a listing does not.
     tree.parts = hint != "string" && (value["has_more"].isNull() || value["has_more"].text() == "1") ? 1 : 0;
     return tree;
@@ -98,11 +99,24 @@ void GdbSession::Impl::pairUp(const QString& map, QVector<ValueTree>& parts, int
     for (qsizetype i = 0; i + 1 < parts.size(); i += 2) {
         const ValueTree& key = parts[i];
         ValueTree pair = parts[i + 1];
-        pair.name = key.parts > 0 ? tr("[key %1]").arg(from + i / 2) : QStringLiteral("[%1]").arg(key.value);
+        if (printed.value(map) == Printed::Map) {
+            pair.name = key.parts > 0 ? tr("[key %1]").arg(from + i / 2) : QStringLiteral("[%1]").arg(key.value);
+        }
         mapOfKey.insert(key.handle, map);
         pairs.append(pair);
     }
     parts = pairs;
+}
+
+/// The parts of a polymorphic object of Fortran become those of its present type. They are listed like a map's.
+void GdbSession::Impl::showAsObject(const QString& handle, Handler<Unit> handler) {
+    const auto isInside = [inside = handle + u'.'](const auto& entry) { return entry.key().startsWith(inside); };
+    printed.removeIf(isInside);
+    extents.removeIf(isInside);
+    printed.insert(handle, Printed::Object);
+    const QString visualizer = QStringLiteral("_stopline_module('values.summaries').observer(bytes.fromhex('%1').decode(), True)")
+                                   .arg(QString::fromLatin1(handle.toUtf8().toHex()));
+    request("-var-set-visualizer " + quoted(handle) + ' ' + quoted(visualizer), std::move(handler));
 }
 
 void GdbSession::openValue(const QString& expression, int threadId, int frame, Handler<ValueTree> handler) {
@@ -145,7 +159,7 @@ void GdbSession::valueParts(const QString& handle, int from, int to, Handler<QVe
         return;
     }
     const auto shown = m_impl->printed.constFind(handle);
-    const bool isMap = shown != m_impl->printed.cend() && *shown == Impl::Printed::Map;
+    const bool isMap = shown != m_impl->printed.cend() && *shown != Impl::Printed::List;
     const int perPart = isMap ? 2 : 1;
     if (shown != m_impl->printed.cend()) {
         // Or every update would list all that a printer shows, millions of elements perhaps.
@@ -172,8 +186,14 @@ void GdbSession::valueParts(const QString& handle, int from, int to, Handler<QVe
         for (const Value& child : answer.value().record["children"].children()) {
             job->listed.append(m_impl->toTree(child));
         }
-        if (isClassContainer(job->listed) && job->listed[0].parts < to) { // a larger object needs its own row, for paging
-            valueParts(job->listed[0].handle, 0, to, handler);
+        if (isClassContainer(job->listed)) {
+            m_impl->showAsObject(handle, [this, handle, to, handler](const Status& status) {
+                if (status) {
+                    valueParts(handle, 0, to, handler);
+                } else {
+                    handler(status.error());
+                }
+            });
             return;
         }
         if (isMap) {
@@ -232,6 +252,9 @@ void GdbSession::updateValues(Handler<QVector<ValueChange>> handler) {
             changes.append(change);
         }
         for (const QString& map : otherKeys) { // its parts have other names now
+            if (m_impl->printed.value(map) == Impl::Printed::Object) {
+                m_impl->showAsObject(map, {});
+            }
             changes.append({map, QStringLiteral("{...}"), {}, 1});
         }
         return changes;

@@ -52,6 +52,35 @@ class Tests(ExplainCase):
                              *job(self.build(PROGRAMS / "strides.c")))
         self.assertEqual(re.findall(r"in time step (.*)", output), ["10 of 10", "30 of 30"])
 
+    def test_steps_around_the_calls_of_a_function(self):
+        for edits in ((), (("step % 5 == 0", "step < 0"),)):
+            output = self.script("break app.c:23; run; wait; values step at app.c:12 rank 0; goto-visit 7; time-steps; "
+                                 "values step at app.c:7 rank 0; goto-visit 8; time-steps; "
+                                 "writes before rank 0; writes after rank 0",
+                                 *job(self.build(PROGRAMS / "rare_output.c", ("<= 400", "<= 11"), *edits), ranks=1))
+            self.assertEqual(re.findall(r"in time step (\d+) of", output), ["7", "8"])
+            print(output)
+
+    def test_dynamic_types(self):
+        output = self.script("break app.f90:27 if body%side == 4; run; wait; parts --values body; "
+                             "expect print body%height = 7; next; wait; next; wait; expect print both = (44, 1); walk; "
+                             "values body%marks(2) at app.f90:27; up; expect print row(3)%side = 22; "
+                             "expect print anything%side = 9; array row(:)%side; parts --values shelf; "
+                             "-print shelf(3)%item%side; down; origin both(1)",
+                             *job(self.build(PROGRAMS / "shapes.f90"), ranks=1))
+        for text in ("[0] side = 4 ", "[0] marks = (1:2) {3, 40} ", "[0] height = 7 ", "=> body%marks(2) = 40\n",
+                     "=> both(1) = 44\n", "[0] visit 1: 30\n", "[0]   2 21 22\n", "(1) = {item = {side = 3, ",
+                     "(3) = {item = <not allocated>}", "The polymorphic object is not allocated",
+                     "operand 1: body%marks(2) = 40\n", "operand 2: body%side = 4\n"):
+            self.assertIn(text, output)
+
+    def test_objects_with_a_call_operator(self):
+        output = self.script("break app.cpp:36; run; wait; array rows; array columns; -array triangle; "
+                             "origin columns[2][3]", *job(self.build(PROGRAMS / "grids.cpp"), ranks=1))
+        for text in ("double [0:3][0:4]: 12 values", "[1][:] 10 11 12 13\n", "int [1:4][1:5]: 12 values",
+                     "[3][:] 31 32 33 34\n", "triangle is not an array", "app.cpp:32  23  assigned"):
+            self.assertIn(text, output)
+
     def test_step_of_a_worker(self):
         output = self.script("break app.c:12 if step % 4 == 3 && me == 1; run; wait; continue; wait; time-steps; "
                              "continue; wait; undo; time-steps",

@@ -1,4 +1,5 @@
 // Time steps, edits and good runs in the window.
+#include "replay/session/steps/time_steps.h"
 #include "tests/e2e/daily/laptop_window.h"
 
 #include "app/source/run_overlay.h"
@@ -74,6 +75,11 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(hovered()->child(0)->text(1).left(3), u"(1:"_s);
         click(u"Watch"_s);
         QCOMPARE(m_window->findChild<VariablesDock*>()->model()->watches(), QStringList{u"s"_s});
+        expectHover(pointOf(kLine, u"t(i"_s), u"s%t(i, order(1)) = 6<"_s);
+        click(u"Picture"_s);
+        QVERIFY(std::ranges::any_of(named(u"array"_s)->findChildren<QComboBox*>(), [](const QComboBox* one) {
+            return one->isVisible() && one->currentText() == u"Heat map";
+        }));
     }
 
     void textsKeepTheirContent() {
@@ -82,6 +88,11 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(shortValue(u"{a = std::vector of length 2, capacity 4 = {1, 2}, b = {_M_elems = {3, 4}}}"_s),
                  u"{a = [2] {1, 2}, b = {3, 4}}"_s);
         QCOMPARE(shortValue(u"std::unique_ptr<int> = {get() = 0x10}"_s), u"{0x10}"_s);
+        QCOMPARE(shortValue(u"( base = ( root = (  ) ), n = 1 )"_s), u"( n = 1 )"_s);
+        QCOMPARE(shortValue(u"( _data = 0x10, _vptr = 0x20 <__a_b_MOD___vtab_a_b_Cell_t> )"_s),
+                 u"Cell_t at 0x10"_s);
+        QCOMPARE(shortValue(u"( _data = 0x10, _vptr = 0x20 <__a_b_MOD___vtab_29BA6EC> )"_s),
+                 u"object at 0x10"_s);
         QCOMPARE(shortValue(uR"("std::map with 2 elements")"_s), uR"("std::map with 2 elements")"_s);
     }
 
@@ -168,6 +179,26 @@ class DailyWindowTest : public LaptopWindow {
         const auto moves = api().history().entries().size();
         press(Qt::Key_F10, Qt::ControlModifier | Qt::ShiftModifier, 3);
         SOON(idle() && api().history().entries().size() == moves + 3);
+    }
+
+    void anInterruptedSearchShowsNoOtherSteps() {
+        run(u"rare_output.c"_s);
+        SOON(api().ranks().retired() && button(u"of 400"_s) != nullptr);
+        replay::TimeSteps& steps = replay::TimeSteps::of(api());
+        const RankId other(1);
+        QSet<quint32> counts;
+        const QObject listener;
+        connect(&steps, &replay::TimeSteps::changed, &listener, [&] {
+            if (const replay::StepLoop* loop = steps.chosen(other)) {
+                counts.insert(loop->steps->count());
+            }
+        });
+        steps.update(other);
+        start(u"values step at rare_output.c:12 rank 0"_s);
+        SOON(!steps.busy(other) && idle());
+        steps.update(other);
+        SOON(!steps.busy(other));
+        QCOMPARE(counts, QSet<quint32>{400});
     }
 
     void stepsThroughTime() {
@@ -413,3 +444,4 @@ class DailyWindowTest : public LaptopWindow {
 QTEST_MAIN(DailyWindowTest)
 #include "moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
 #include "window_test.moc"
+#include <QComboBox>

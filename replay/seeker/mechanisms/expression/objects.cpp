@@ -2,7 +2,7 @@
 
 #include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
-#include "replay/seeker/mechanisms/names/entries.h"
+#include "replay/seeker/mechanisms/names/fortran_types.h"
 
 #include <algorithm>
 #include <bit>
@@ -153,8 +153,7 @@ std::optional<Object> Object::member(std::string_view name) const {
         return Object{typeOf(field), storage.plus(Term::word(std::int64_t(offset.value_or(0))))};
     };
     const std::vector<Dwarf_Die> fields = childrenOf(type);
-    // gfortran keeps a polymorphic object in the first component of a container.
-    if (nameOf(type).starts_with("__class_") && !name.starts_with('_') && !fields.empty()) {
+    if (names::isClassContainer(type) && !name.starts_with('_') && !fields.empty()) {
         return part(fields[0]).target().member(name);
     }
     for (const Dwarf_Die field : fields) {
@@ -169,7 +168,8 @@ std::optional<Object> Object::member(std::string_view name) const {
             }
         }
     }
-    return std::nullopt;
+    const auto parent = names::parentComponentOf(type);
+    return parent ? part(*parent).member(name) : std::nullopt;
 }
 
 Object Object::element(const Term& index, const CodePoint& point) const {

@@ -4,6 +4,7 @@
 #include "gdbmi/debuginfo/dwarf_lines.h"
 #include "gdbmi/debuginfo/locations.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/mechanisms/names/fortran_types.h"
 #include "replay/seeker/mechanisms/names/statics.h"
 
 #include <algorithm>
@@ -87,6 +88,21 @@ bool isOverridden(Dwarf_Die global, const Scope& scope) {
 Object objectOf(Dwarf_Die entry, const CodePoint& point) {
     return {tagOf(entry) == DW_TAG_enumerator ? names::scopesAround(entry).at(0) : typeOf(entry),
             storageOf(entry, point)};
+}
+
+/// In a SELECT TYPE, a polymorphic scalar has the type of the guard.
+Object narrowed(const Object& variable, const std::string& guardedType, const Scope& scope) {
+    if (guardedType.empty()) {
+        return variable;
+    }
+    const bool isIndirect = variable.isPointer() || tagOf(variable.type) == DW_TAG_reference_type;
+    const Object container = isIndirect ? variable.target() : variable;
+    const auto data = names::isClassContainer(container.type) ? container.member("_data") : std::nullopt;
+    const auto type = names::derivedTypeNamed(scope, guardedType);
+    if (!data || !data->isPointer() || !type) {
+        return variable;
+    }
+    return {*type, {data->storage.load({})}};
 }
 
 /// The entries whose code has an address of the linker, innermost first. Empty outside of functions.
@@ -309,7 +325,7 @@ std::optional<Object> Scope::variable(const std::string& name) const {
             return Object{typeOf(meaning.entry), {Term::word(std::int64_t(meaning.address + point.bias))}};
         }
         return meaning.kind == Local || hasFixedPlace(meaning.entry)
-                   ? objectOf(meaning.entry, point)
+                   ? narrowed(objectOf(meaning.entry, point), meaning.guardedType, *this)
                    : throw Unsupported("a variable is in another frame");
     case Member: {
         const auto self = name != "this" ? variable("this") : std::nullopt;
@@ -318,7 +334,7 @@ std::optional<Object> Scope::variable(const std::string& name) const {
     case Global:
         if (const auto definition = names::definitionOf(*this, meaning.entry);
             definition && !isOverridden(*definition, *this)) {
-            return objectOf(*definition, point);
+            return narrowed(objectOf(*definition, point), meaning.guardedType, *this);
         }
         break;
     case Ambiguous:

@@ -69,6 +69,7 @@ class FortranLookup {
                     found = inProcedure(std::exchange(blocks, {}), name);
                 }
                 if (found) {
+                    found->guardedType = m_guardedType;
                     return *found;
                 }
             }
@@ -198,6 +199,9 @@ class FortranLookup {
             if (!construct.covers(m_from.line) || construct.firstLine == m_from.line) {
                 continue;
             }
+            if (construct.selector == name && m_guardedType.empty()) {
+                m_guardedType = originalTypeName(construct.guardAt(m_from.line), described.units[0]);
+            }
             if (construct.declared.contains(name)) {
                 return inBlocks(blocks, name, [&](Dwarf_Die one) { return construct.covers(lineOf(one)); })
                     .value_or(dropped);
@@ -224,7 +228,32 @@ class FortranLookup {
                        ? found
                        : inBlocks(blocks, name, isCommon).value_or(*found);
         }
+        if (name == unit.result && !m_from.optimised) {
+            for (const Dwarf_Die one : contentsOf(blocks.back())) {
+                if (isVariable(one) && nameOf(one).starts_with("__result")) {
+                    return inBlocks(blocks, std::string(nameOf(one)), isVariable);
+                }
+            }
+        }
         return unit.declared.contains(name) ? dropped : used(unit, name);
+    }
+
+    /// The procedure, or a scope around it, can rename a type.
+    std::string originalTypeName(const std::string& local, const ScopingUnit& procedure) {
+        std::vector<const ScopingUnit*> units{&procedure};
+        for (const Dwarf_Die scope : m_from.outer) {
+            if (isFunction(scope) || tagOf(scope) == DW_TAG_module) {
+                units.push_back(&describe(scope).units.front());
+            }
+        }
+        for (const ScopingUnit* unit : units) {
+            for (const auto& [module, use] : unit->uses) {
+                if (use.listed.contains(local)) {
+                    return use.listed.at(local);
+                }
+            }
+        }
+        return local;
     }
 
     /// A module's variable can be named from anywhere if no other module has that name.
@@ -246,6 +275,7 @@ class FortranLookup {
     std::map<std::string, debuginfo::FortranSource> m_sources;
     std::map<const void*, Described> m_described;
     Entries m_doubtful; ///< they have the name unless they are private
+    std::string m_guardedType;
 
     // Of one call of used().
     std::set<std::pair<std::string, std::string>> m_visited;

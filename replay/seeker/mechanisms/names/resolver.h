@@ -36,6 +36,7 @@ struct Meaning {
     std::vector<std::string> spellings = {}; ///< qualified: one for a global, or all that are ambiguous
     bool inScope = true;                     ///< otherwise it is only the program's one variable of that name
     std::uint64_t address = 0;               ///< of the linker, for a static variable whose `entry` lacks it
+    std::string guardedType = {};            ///< the type that a SELECT TYPE around the line has found
 };
 
 /// `name` may have scopes, as in a::b. A Fortran name is in lower case.

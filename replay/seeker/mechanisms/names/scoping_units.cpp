@@ -98,6 +98,12 @@ void addCommon(ScopingUnit& unit, std::string_view text) {
     }
 }
 
+std::string resultOf(std::string_view heading, std::string_view name) {
+    constexpr std::string_view kClause = ")result(";
+    const std::size_t clause = heading.find(kClause);
+    return clause != kNowhere ? leadingName(heading.substr(clause + kClause.size())) : std::string(name);
+}
+
 class UnitReader {
   public:
     std::vector<ScopingUnit> units{1};
@@ -135,11 +141,19 @@ class UnitReader {
             m_open.pop_back();
             return true;
         }
+        if (take(text, {"typeis(", "classis("})) {
+            units[m_open.back()].guards[line] = leadingName(text);
+            return true;
+        }
+        if (take(text, {"classdefault"})) {
+            units[m_open.back()].guards[line] = {};
+            return true;
+        }
         if (text != "block" && !take(text, {"associate(", "selecttype(", "selectrank(", "selectcase("})) {
             return false;
         }
         m_open.push_back(units.size());
-        units.push_back({line});
+        units.push_back({.firstLine = line, .selector = leadingName(text)});
         for (const std::string_view item : itemsOf(text)) {
             if (findOutside(item, "=>") != kNowhere) {
                 units.back().declared.insert(leadingName(item));
@@ -157,8 +171,7 @@ class UnitReader {
             addCommon(unit, text);
         } else if (take(text, {"include"})) {
             unit.includes = true;
-        } else if (!take(text, {"typeis(", "classis(", "classdefault"}) &&
-                   take(text, {"integer", "real", "complex", "logical", "character", "doubleprecision",
+        } else if (take(text, {"integer", "real", "complex", "logical", "character", "doubleprecision",
                                "doublecomplex", "type", "class", "dimension"})) {
             addDeclaration(unit, text);
         }
@@ -184,6 +197,12 @@ bool ScopingUnit::exports(const std::string& name) const {
     return found != isPublic.end() ? found->second : publicByDefault;
 }
 
+std::string ScopingUnit::guardAt(int line) const {
+    const auto next = guards.lower_bound(line);
+    const bool isBeingTested = next != guards.end() && next->first == line;
+    return next == guards.begin() || isBeingTested || line >= lastLine ? "" : std::prev(next)->second;
+}
+
 std::vector<ScopingUnit> readScopingUnits(const debuginfo::FortranSource& source, int line,
                                           std::string_view name) {
     if (!source.mentions(line, name)) {
@@ -194,7 +213,9 @@ std::vector<ScopingUnit> readScopingUnits(const debuginfo::FortranSource& source
     for (const auto& statement : source.statements()) {
         for (const std::string_view text :
              itemsOf(statement.lastLine >= line ? std::string_view(statement.text) : "", ";")) {
-            if (!isHeading && !reader.add(text, statement.firstLine)) {
+            if (isHeading) {
+                reader.units[0].result = resultOf(text, name);
+            } else if (!reader.add(text, statement.firstLine)) {
                 return reader.units;
             }
             isHeading = false;

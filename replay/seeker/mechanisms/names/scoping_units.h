@@ -26,9 +26,13 @@ struct ScopingUnit {
     std::set<std::string> declared = {};
     std::map<std::string, bool> isPublic = {};
     bool publicByDefault = true;
-    bool includes = false; ///< it has an INCLUDE line
+    bool includes = false;                  ///< it has an INCLUDE line
+    std::string result = {};                ///< the variable that has a function's value
+    std::string selector = {};              ///< the name whose type a SELECT TYPE tests
+    std::map<int, std::string> guards = {}; ///< its types by their lines; empty for the default
 
     [[nodiscard]] bool exports(const std::string& name) const;
+    [[nodiscard]] std::string guardAt(int line) const;
     [[nodiscard]] bool covers(int line) const { return firstLine <= line && line <= lastLine; }
 };
 

@@ -17,7 +17,7 @@ from stopline_gdb.source.statements import assigns, closing, masked, tokens
 
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
 _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
-_SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*\w+)")
+_SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*(\w+))")
 _COMPONENT = re.compile(r"""'[^']*'|"[^"]*"|%\s*\w+|(?<![\w$:])([A-Za-z]\w*)\s*%\s*(\w+)""")
 _unwinders: List[bool] = []  # empty until they have been loaded
 _remembered: List[List[Any]] = []
@@ -144,15 +144,19 @@ def reduce(call: Any, _frame: Any) -> Any:
 
 
 def _through_classes(text: str) -> str:
-    """gfortran keeps a polymorphic object in the component _data of a container."""
+    """Spells out the way into polymorphic objects, and to inherited components."""
+    from stopline_gdb.expressions.classes import owner_text
+
     match = _DESIGNATOR.search(text)
     while match is not None:
         start, end = match.span()
         more = _SELECTOR.match(masked(text[end:])) if match[1] else None
         while more is not None:
             with contextlib.suppress(gdb.error):
-                if "%_" not in more[0] and "__class_" in str(gdb.parse_and_eval(text[start:end]).type):
-                    text, end = f"{text[:end]}%_data{text[end:]}", end + len("%_data")
+                component = (more[2] or "").lower()
+                if not component.startswith("_"):
+                    owner = owner_text(text[start:end], component)
+                    text, end = text[:start] + owner + text[end:], start + len(owner)
             if more[1]:
                 inner = _through_classes(text[end + more.start(1):end + more.end(1)])
                 text = text[:end + more.start(1)] + inner + text[end + more.end(1):]
@@ -179,7 +183,7 @@ def qualify(expression: str) -> str:
     qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _check_components(qualified)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
-    return _through_classes(qualified) if "%" in qualified else qualified
+    return _through_classes(qualified) if "%" in qualified or "(" in qualified else qualified
 
 
 def refuse_assignment(text: str) -> None:

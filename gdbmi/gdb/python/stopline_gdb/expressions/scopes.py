@@ -96,6 +96,8 @@ def _spelling(view: Viewpoint, name: str, is_called: bool) -> Optional[str]:
         raise ValueError(f"{name} is ambiguous. Write {' or '.join(meaning.spellings)}.")
     if meaning.kind in ("unknown", "other"):
         return None
+    if view.fortran and meaning.kind == "local" and meaning.linkage.startswith("__result"):
+        return meaning.linkage
     taken, is_member = gdb.lookup_symbol(name, view.block)
     if meaning.kind == "member" and meaning.displaced:
         return f'$_stopline_named("this", $pc)->{name}'

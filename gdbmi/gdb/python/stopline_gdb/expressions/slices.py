@@ -4,6 +4,7 @@ from typing import Any, Callable, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.extension import is_container, parents_with
 from stopline_gdb.expressions.scopes import respelled
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.source.statements import masked
@@ -76,6 +77,8 @@ def address_of(value: Any) -> int:
 
 
 def member_of(kind: Any, name: str) -> Tuple[int, Any]:
+    for parent in parents_with(kind, name) or ():
+        kind = kind[parent].type
     for field in kind.fields():
         if field.name == name and not field.bitsize:
             return field.bitpos // 8, field.type.strip_typedefs()
@@ -100,6 +103,8 @@ def fortran_slice(reader: Reader, text: str) -> Shape:
     value = reader.evaluate(base)
     if value.type.code == gdb.TYPE_CODE_PTR:
         value = value.dereference()
+    if is_container(value.type) and value["_data"].type.code == gdb.TYPE_CODE_ARRAY:
+        value = reader.evaluate(f"$_stopline_dynamic({base})")
     kind = value.type.strip_typedefs()
     if kind.code != gdb.TYPE_CODE_ARRAY:
         raise NoArray(f"{base} is not an array.")

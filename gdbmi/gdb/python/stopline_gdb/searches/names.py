@@ -13,12 +13,13 @@ import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import READER, evaluate, frame_locals, in_region, remembering
 from stopline_gdb.expressions.scopes import meanings, names_in
-from stopline_gdb.expressions.slices import fortran_slice
+from stopline_gdb.expressions.slices import NoArray, fortran_slice, last_group
 from stopline_gdb.frames.dwarf import code_of
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.frames.viewpoint import Viewpoint
 from stopline_gdb.machine.processor import DWARF_REGISTERS, register
 from stopline_gdb.seeker import run_seeker
+from stopline_gdb.source.statements import references
 
 _MOST_FRAMES = 16
 _DEEPEST_FRAME = 64
@@ -162,6 +163,40 @@ def _by_position(candidate: _Candidate, cell: Cell) -> Optional[Name]:
     return None
 
 
+def _designators(code: str) -> Iterator[str]:
+    """Those of a Fortran statement, without their last subscripts."""
+    for reference in references(code, True):
+        yield last_group(reference.text, "()")[0]
+        for inner in reference.inner:
+            yield from _designators(inner)
+
+
+def _element_at(designator: str, address: int) -> str:
+    try:
+        (first,), axes, _ = fortran_slice(READER, designator)
+    except NoArray:
+        return designator
+    offset = address - first
+    subscripts: List[str] = []
+    for axis in reversed(axes):
+        index, offset = divmod(offset, axis.stride) if axis.stride > 0 else (0, offset)
+        if not 0 <= index < axis.length:
+            raise ValueError(f"The address is outside {designator}.")
+        subscripts.insert(0, str(axis.first + index))
+    return f"{designator}({','.join(subscripts)})"
+
+
+def _from_statement(statement: str, cell: Cell, read: Callable[[str], Any]) -> Optional[Name]:
+    """The seeker knows neither the dynamic type of a Fortran object, nor the name of a function's result."""
+    for designator in dict.fromkeys(_designators(statement)):
+        with contextlib.suppress(*_UNREADABLE):
+            read(designator)  # it fails if a subscript calls a function
+            name = _confirmed(_Candidate(False, "", "", _element_at(designator, cell.address)), cell, read)
+            if name is not None:
+                return name
+    return None
+
+
 def _is_declared_later(candidate: _Candidate, caller: Any) -> bool:
     """Until then, the compiler can use a variable's memory for something else."""
     symbol = gdb.lookup_symbol(candidate.variable, caller.block())[0]
@@ -204,6 +239,10 @@ def names_of(cells: List[Cell], statement: str, read: Callable[[str], Any]) -> D
                     candidates = [_as_written(one, words) for one in candidates]
                     best = next(filter(None, _valid_names(candidates, cell, frames, read)), None)
                     names.update({cell: best} if best else {})
+            frames[0].select()
+            for cell in cells if in_fortran() and not is_thorough else ():
+                written = _from_statement(statement, cell, read) if cell not in names else None
+                names.update({cell: written} if written else {})
             if is_thorough or all(cell in names and not names[cell].is_guess for cell in cells if cell.is_needed):
                 break
             facts += [line for caller in frames[1:] for line in _variables(caller, set())]

@@ -9,6 +9,10 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Tuple
 
 import gdb  # type: ignore
 
+from stopline_gdb.expressions.classes import ObjectPrinter, Polymorphic
+from stopline_gdb.expressions.extension import is_container, is_parent
+from stopline_gdb.frames.language import in_fortran
+
 _MOST_PARTS = 4
 _MOST_LEVELS = 2
 _LONGEST_SCALAR = 40
@@ -17,10 +21,10 @@ _ELLIPSIS = "..."
 _values: Dict[str, Any] = {}
 
 
-def observer(handle: str) -> Callable[[Any], Any]:
+def observer(handle: str, is_polymorphic: bool = False) -> Callable[[Any], Any]:
     def visualizer(value: Any) -> Any:
         _values[handle] = value
-        return gdb.default_visualizer(value)
+        return ObjectPrinter(value) if is_polymorphic else gdb.default_visualizer(value)
     return visualizer
 
 
@@ -86,6 +90,8 @@ def _members(value: Any, level: int) -> Iterator[str]:
             continue
         if field.is_base_class:
             yield from _members(value.cast(field.type), level)
+        elif is_parent(field) and in_fortran():
+            yield from _members(value[field], level)
         else:
             yield (f"{field.name} = " if field.name else "") + summary(value[field], level + 1)
 
@@ -105,10 +111,9 @@ def summary(value: Any, level: int = 0) -> str:
         names = [field.name for field in kind.fields()]
         if names == ["_M_elems"]:  # std::array
             return summary(value["_M_elems"], level)
-        if names == ["_data", "_vptr"]:  # a polymorphic object of gfortran
-            data = value["_data"]
-            is_pointer = data.type.code == gdb.TYPE_CODE_PTR and int(data) != 0
-            return summary(data.dereference() if is_pointer else data, level)
+        if is_container(kind):
+            found = Polymorphic(value)
+            return summary(found.value(), level) if found.address() != 0 else "<not allocated>"
         return _braced(_members(value, level), level)
     return str(value.format_string(max_elements=_LONGEST_SCALAR))
 
