@@ -59,11 +59,13 @@ class Tests(ExplainCase):
                                  "writes before rank 0; writes after rank 0",
                                  *job(self.build(PROGRAMS / "rare_output.c", ("<= 400", "<= 11"), *edits), ranks=1))
             self.assertEqual(re.findall(r"in time step (\d+) of", output), ["7", "8"])
-            print(output)
+            writes = re.findall(r"visit \d+: (\d+) at app.c:\d+, time step (\d+)", output)
+            self.assertEqual(writes, [(str(step), str(step)) for step in range(1, 8)] * 2)
 
     def test_dynamic_types(self):
         output = self.script("break app.f90:27 if body%side == 4; run; wait; parts --values body; "
-                             "expect print body%height = 7; next; wait; next; wait; expect print both = (44, 1); walk; "
+                             "expect print body%height = 7; break app.f90:32; continue; wait; "
+                             "expect print both = (44, 1); walk; "
                              "values body%marks(2) at app.f90:27; up; expect print row(3)%side = 22; "
                              "expect print anything%side = 9; array row(:)%side; parts --values shelf; "
                              "-print shelf(3)%item%side; down; origin both(1)",
@@ -80,6 +82,16 @@ class Tests(ExplainCase):
         for text in ("double [0:3][0:4]: 12 values", "[1][:] 10 11 12 13\n", "int [1:4][1:5]: 12 values",
                      "[3][:] 31 32 33 34\n", "triangle is not an array", "app.cpp:32  23  assigned"):
             self.assertIn(text, output)
+
+    def test_conditions_on_passed_variables(self):
+        for source, conditions in (("passed.f90", ("one == 5", "shaped(2) == 6", "sized(1) == 5")),
+                                   ("passed.cpp", ("one == 5", "own == 5"))):
+            program, place = self.build(PROGRAMS / source), f"app{Path(source).suffix}:13"
+            for condition in conditions:
+                with self.subTest(source=source, condition=condition):
+                    output = self.script(f"break {place} if {condition}; run; wait; values total at {place}",
+                                         *job(program, ranks=1))
+                    self.assertEqual(re.findall(r"visit \d+: (.*)", output), ["0", "1"])
 
     def test_step_of_a_worker(self):
         output = self.script("break app.c:12 if step % 4 == 3 && me == 1; run; wait; continue; wait; time-steps; "

@@ -286,6 +286,28 @@ class SourceWindowTest : public LaptopWindow {
         shoot(u"bounds"_s);
     }
 
+    void anOpenObjectFollowsItsType() {
+        runTo(u"shapes.f90"_s, u"mpif90"_s, 27, u"1 > 0"_s);
+        auto* view = in<QTreeView>(u"variables"_s);
+        const QAbstractItemModel* rows = view->model();
+        const auto body = [rows] {
+            return rows->match(rows->index(0, 0), Qt::DisplayRole, u"body"_s).value(0);
+        };
+        const auto components = [&] {
+            QStringList all;
+            for (int row = 0; body().isValid() && row < rows->rowCount(body()); ++row) {
+                all << rows->index(row, 0, body()).data().toString() + u'=' +
+                           rows->index(row, 1, body()).data().toString();
+            }
+            return all.join(u';');
+        };
+        SOON(valueOf(u"body"_s).startsWith(u"Square at 0x"));
+        view->expand(body());
+        BECOMES(components(), u"side=3;marks=(1:2) {1, 30}"_s);
+        click(u"Continue"_s);
+        BECOMES(components(), u"side=4;marks=(1:2) {3, 40};height=7"_s);
+    }
+
     void copiesAValueAndDatesAnExplanation() {
         runTo(u"sums.c"_s, u"mpicc"_s, 15, u"step == 2"_s);
         auto* view = in<QTreeView>(u"variables"_s);

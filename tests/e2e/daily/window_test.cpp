@@ -4,6 +4,8 @@
 
 #include "app/source/run_overlay.h"
 
+#include <QComboBox>
+
 class DailyWindowTest : public LaptopWindow {
     Q_OBJECT
 
@@ -444,4 +446,3 @@ class DailyWindowTest : public LaptopWindow {
 QTEST_MAIN(DailyWindowTest)
 #include "moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
 #include "window_test.moc"
-#include <QComboBox>

@@ -32,8 +32,9 @@ Term ifDescriptorIsComplete(const Term& field, Dwarf_Die type, const Term& descr
     constexpr std::int64_t kElementBytes = 16;
     constexpr std::int64_t kRank = 28;
     const std::string_view producer = names::textOf(names::unitOf(type), DW_AT_producer);
-    if (!attributeOf(type, DW_AT_data_location) || !producer.starts_with("GNU") ||
-        producer.find(" -O") == std::string_view::npos) {
+    const std::size_t level = producer.rfind(" -O");
+    const bool isOptimised = level != std::string_view::npos && !producer.substr(level).starts_with(" -O0");
+    if (!attributeOf(type, DW_AT_data_location) || !producer.starts_with("GNU") || !isOptimised) {
         return field;
     }
     const auto has = [&](std::int64_t offset, unsigned size, std::uint64_t value) {

@@ -145,7 +145,7 @@ class WriteSearch {
         for (const StackFrame& frame : stack) {
             if (frame.function != nullptr) {
                 const Row& row = frame.function->rowAt(frame.code);
-                write.stack.push_back({*row.file, row.line});
+                write.stack.insert(write.stack.begin(), {*row.file, row.line});
             }
         }
         if (hit.inCall) {

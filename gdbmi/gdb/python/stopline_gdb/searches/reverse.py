@@ -7,8 +7,10 @@ from typing import Any, Dict, Iterator, List
 import gdb  # type: ignore
 
 from stopline_gdb.expressions.evaluation import qualify
+from stopline_gdb.expressions.extension import is_container
 from stopline_gdb.frames.language import in_fortran
 from stopline_gdb.machine.processor import DWARF_REGISTERS, RED_ZONE, register, thread_pointer
+from stopline_gdb.searches.hidden_pointers import POINTER_BYTES, slots_behind
 from stopline_gdb.searches.libraries import load_described_libraries
 from stopline_gdb.searches.origin import Cell, cell_of, is_scalar, try_read
 from stopline_gdb.source.statements import references
@@ -88,8 +90,14 @@ def condition_cells(condition: str) -> List[Cell]:
             raise ValueError(f"{reference.text} is no variable.")
         if value.type.code != gdb.TYPE_CODE_ENUM or value.address is not None:
             cells.append(cell_of(reference.text, value))
-        pointers = map(try_read, reference.prefixes)
-        cells += [cell_of("", pointer) for pointer in pointers if pointer is not None and is_scalar(pointer)]
+        for owner in map(try_read, reference.prefixes):
+            if owner is not None and is_container(owner.type):
+                cells.append(cell_of("", owner["_data"]))
+            elif owner is not None and is_scalar(owner):
+                cells.append(cell_of("", owner))
+        name = re.findall(r"[\w:]+", reference.text)[0]
+        for slot in slots_behind(name.lower() if in_fortran() else name):
+            cells += _words(slot, POINTER_BYTES)
         for inner in reference.inner:
             cells += condition_cells(inner)
     return cells
