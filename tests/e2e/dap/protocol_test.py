@@ -409,7 +409,7 @@ class Tests(unittest.TestCase):
         self.assertEqual(values(client.children(local["ages"])), {'["ash"]': "3", '["elm"]': "5"})
         self.assertEqual(values(client.children(client.children(local["chain"])["more"])), {"[1000]": "1010"})
         self.assertEqual(values(client.children(client.evaluate("cells", 0))),
-                         {"[0]": "{mass = 0.5, corners = [2]}", "[1]": "{mass = 1.5, corners = [2]}"})
+                         {"[0]": "{mass = 0.5, corners = [2] {1, 2}}", "[1]": "{mass = 1.5, corners = [2] {3, 4}}"})
         self.assertEqual(self.value("week", 0), "{mon = 1, tue = 2, wed = 3, thu = 4, fri = 5, sat = 6, ...}")
         self.assertEqual(self.hover("sum += cells[depth - 1].mass;", "ass"), ("cells[depth - 1].mass", "1.5"))
         for text, offset in (("cells[depth--].mass", 16), ("depth", 5), ("", 1 << 30)):
