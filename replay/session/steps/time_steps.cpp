@@ -47,15 +47,19 @@ bool precedesFirstCall(const StepLoop& loop, const QVector<mi::Frame>& frames) {
     return std::is_lteq(orderInBody(loop, stackOf(frames), loop.opening));
 }
 
-bool followsLastCall(const StepLoop& loop, std::uint32_t step, const Stack& stack) {
-    if (step == 0 || step > loop.closings.size() || !loop.closings[step - 1]) {
-        return false;
+/// Before the first step, all of the loop's body lies ahead.
+std::partial_ordering orderToLastCall(const StepLoop& loop, std::uint32_t step, const Stack& stack) {
+    if (step == 0) {
+        return std::partial_ordering::less;
+    }
+    if (step > loop.closings.size() || !loop.closings[step - 1]) {
+        return std::partial_ordering::unordered;
     }
     const seek::SourceStack& call = *loop.closings[step - 1];
     const auto inLoop = std::ranges::find_if(call, [&loop](const seek::SourceFrame& one) {
         return loop.holds(QString::fromStdString(one.file), one.line);
     });
-    return std::is_gt(orderInBody(loop, stack, {inLoop, call.end()}));
+    return orderInBody(loop, stack, {inLoop, call.end()});
 }
 
 } // namespace
@@ -179,10 +183,15 @@ std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event) const {
 std::uint32_t TimeSteps::stepAt(RankId rank, EventIndex event, const QVector<SourceLocation>& stack) const {
     const std::uint32_t step = stepAt(rank, event);
     const StepLoop* loop = chosen(rank);
-    if (!isBetweenSteps(rank, event) || followsLastCall(*loop, step, stack)) {
+    if (!isBetweenSteps(rank, event)) {
         return step;
     }
-    if (std::is_lt(orderInBody(*loop, stack, loop->opening))) {
+    const std::partial_ordering toFirst = orderInBody(*loop, stack, loop->opening);
+    const std::partial_ordering toLast = orderToLastCall(*loop, step, stack);
+    if (std::is_gt(toLast)) {
+        return step;
+    }
+    if (std::is_lt(toFirst) || (std::is_eq(toFirst) && std::is_lt(toLast))) {
         return step + 1;
     }
     const std::uint32_t begun = callsBefore(*m_timeline, rank, EventIndex(event.value() + 1));
