@@ -142,6 +142,12 @@ std::vector<ProgramVariable> DebugFile::variablesAt(const trace::BufferPlace& pl
     return function ? DwarfVariables::localsAt(*function, place) : std::vector<ProgramVariable>();
 }
 
+CodeLine DebugFile::lineAt(std::uint64_t address) {
+    const std::lock_guard opening(m_openLock);
+    open();
+    return m_contents->lineAt(address);
+}
+
 std::optional<WrittenCall> DebugFile::writtenCallAt(std::uint64_t address) {
     const std::lock_guard opening(m_openLock);
     open();

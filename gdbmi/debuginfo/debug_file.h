@@ -35,6 +35,8 @@ class DebugFile {
     [[nodiscard]] Statements statementsAt(std::uint64_t fileOffset);
     /// The variables of fixed size that hold the first byte of a buffer. For a pointer, what it points to.
     [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);
+    /// As at(), for an address of the linker.
+    [[nodiscard]] CodeLine lineAt(std::uint64_t address);
     /// The Fortran call of MPI that ends at this address of the linker.
     [[nodiscard]] std::optional<WrittenCall> writtenCallAt(std::uint64_t address);
 

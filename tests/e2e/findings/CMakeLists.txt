@@ -8,6 +8,7 @@ set(shared irecv_into_strided_row.f90 receive_other_than_probed.f90 remainder_tr
 list(TRANSFORM shared PREPEND ../faithful/programs/)
 # These programs make mistakes that the compiler can see.
 set(bindings_options -w)
+set(dangling_options -w)
 set(data_options -w)
 set(causes_options -O3)
 set(fortran_causes_options -O3 -w)
@@ -24,7 +25,7 @@ foreach(topic check stacks hangs data causes transfers)
 endforeach()
 stopline_python_tests(libraries TIMEOUT 600)
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
-    foreach(name misuse lawful lookalikes data hangs places causes named)
+    foreach(name misuse lawful lookalikes dangling data hangs places causes named)
         stopline_mpi_program(${folder}/mpich/${name} COMPILER ${STOPLINE_MPICC_MPICH} SOURCES programs/${name}.c
             OPTIONS -fopenmp -Wno-stringop-overflow ${${name}_options})
         list(APPEND built ${folder}/mpich/${name})

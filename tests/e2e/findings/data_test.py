@@ -23,6 +23,10 @@ class Tests(MarkedCase):
             "negative: warning: The MPI_SUM of MPI_Reduce overflows: element 0 adds up to -9223372036854775809, but "
             "the limit of MPI_LONG_LONG_INT is -9223372036854775808. [integer-overflow]"])
 
+    def test_dangling_pointers(self):
+        self.assertEqual(self.run_marked("dangling.c", "named"), [
+            "named: warning: MPI_Bcast uses MPI_DOUBLE for `counts`, which holds int. [buffer-type]"])
+
     def test_leaks_and_files(self):
         self.assertEqual(self.run_marked("data.c", "leaks", "files"), [
             "overlap: error: Ranks 0 and 1 both write bytes 12-15 of the file `plot.bin`, and nothing orders the "

@@ -1,6 +1,7 @@
 #include "replay/checks/findings/ranks/variable_check.h"
 
 #include "gdbmi/debuginfo/debug_file.h"
+#include "gdbmi/source/source_file.h"
 #include "replay/checks/findings/ranks/member_types.h"
 #include "replay/timeline/background.h"
 
@@ -28,7 +29,46 @@ std::shared_ptr<DebugFile> unchangedFile(const std::string& path, std::uint64_t 
     return same ? DebugFile::atPath(path) : nullptr;
 }
 
+class StatementWords {
+  public:
+    /// With those of the calls into which the line was inlined.
+    std::set<std::string> at(const debuginfo::CodeLine& line) {
+        std::set<std::string> words;
+        add(line, words);
+        for (const debuginfo::CodeLine& caller : line.callers) {
+            add(caller, words);
+        }
+        return words;
+    }
+
+  private:
+    void add(const debuginfo::CodeLine& line, std::set<std::string>& words) {
+        if (source::isFortranFile(line.file)) {
+            return;
+        }
+        if (!m_files.contains(line.file)) {
+            m_files.try_emplace(line.file, source::readText(line.file), source::Form::C);
+        }
+        for (const source::Statement& statement : m_files.at(line.file).statements()) {
+            if (statement.firstLine() <= line.line && line.line <= statement.lastLine()) {
+                std::ranges::transform(statement.tokens, std::inserter(words, words.end()),
+                                       &source::Token::text);
+            }
+        }
+    }
+
+    std::map<std::string, source::SourceFile> m_files;
+};
+
+/// A freed block's address is soon reused, so a pointer that no statement on the stack names may dangle.
+bool mayDangle(const ProgramVariable& pointer, const std::set<std::string>& words) {
+    const std::string variable = pointer.name.substr(0, pointer.name.find('.'));
+    const std::string member = pointer.name.substr(pointer.name.rfind('.') + 1);
+    return !words.empty() && variable != "this" && !words.contains(variable) && !words.contains(member);
+}
+
 Answers lookUpVariables(const BufferQueries& queries) {
+    StatementWords statements;
     std::map<std::pair<std::string, std::uint64_t>, std::shared_ptr<DebugFile>> files;
     Answers found;
     for (const auto& [path, place] : queries) {
@@ -41,6 +81,9 @@ Answers lookUpVariables(const BufferQueries& queries) {
             answer.call = file->second->writtenCallAt(place.code);
         } else if (file->second) {
             answer.variables = file->second->variablesAt(place);
+            if (place.use == PlaceUse::Pointer && place.code != 0) {
+                answer.words = statements.at(file->second->lineAt(place.code));
+            }
         }
     }
     return found;
@@ -54,6 +97,7 @@ class ArgumentComparison {
 
     void run(std::span<const VariableCheck::Answer> answers) {
         std::vector<ProgramVariable> targets;
+        std::set<std::string> words;
         const std::vector<trace::CheckRecord>& records = m_rank.buffers();
         for (std::size_t i = 0; i < records.size(); ++i) {
             const trace::CheckRecord& record = records[i];
@@ -61,8 +105,9 @@ class ArgumentComparison {
             if (record.buffer.use == PlaceUse::Pointer) {
                 // The pointers to one buffer are consecutive, and the innermost comes first.
                 targets.insert(targets.end(), variables.begin(), variables.end());
+                words.insert(answers[i].words.begin(), answers[i].words.end());
                 if (i + 1 == records.size() || !isSameBuffer(record, records[i + 1])) {
-                    compareType(record, std::exchange(targets, {}));
+                    comparePointers(record, std::exchange(targets, {}), std::exchange(words, {}));
                 }
             } else if (answers[i].call) {
                 compareArgumentList(record, *answers[i].call);
@@ -129,6 +174,15 @@ class ArgumentComparison {
         return record.buffer.use == PlaceUse::Statuses && record.buffer.bytes <= kLargestStatus
                    ? u"status"_s
                    : QString::fromLatin1(trace::arrayName(record.buffer.use));
+    }
+
+    void comparePointers(const trace::CheckRecord& record, std::vector<ProgramVariable> targets,
+                         const std::set<std::string>& words) {
+        const auto doubtful = std::ranges::stable_partition(
+            targets, [&words](const ProgramVariable& one) { return !mayDangle(one, words); });
+        if (doubtful.size() < targets.size()) {
+            compareType(record, targets);
+        }
     }
 
     /// Programs also view memory through several types, so one that fits is enough.

@@ -4,6 +4,7 @@
 #include "replay/checks/findings/evidence/check_results.h"
 
 #include <future>
+#include <set>
 
 namespace stopline::replay {
 
@@ -18,6 +19,7 @@ class VariableCheck {
     struct Answer {
         std::vector<debuginfo::ProgramVariable> variables;
         std::optional<debuginfo::WrittenCall> call;
+        std::set<std::string> words; ///< of the C or C++ statement in a pointer's frame
     };
 
   private:

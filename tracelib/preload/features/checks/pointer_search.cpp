@@ -32,6 +32,9 @@ class PointerSearch {
             if (frame.stackPointer > stackPointer && mayHaveVariables(frame.returnAddress)) {
                 innermost = frames++ == 0 ? moduleAt(frame.returnAddress) : innermost;
                 describeFrame(frame, m_record.buffer);
+                if (frames <= std::ssize(m_statements)) {
+                    m_statements[std::size_t(frames - 1)] = m_record.buffer.code;
+                }
                 std::ranges::transform(kSavedRegisters, m_registers.begin(),
                                        [&frame](int number) { return frame.savedRegister(number); });
             }
@@ -39,6 +42,9 @@ class PointerSearch {
         });
         m_record.buffer.code = m_record.buffer.frameAddress = 0;
         runGuarded([&] { searchStatics(innermost); });
+        if (m_logged > 0) {
+            logStatements();
+        }
     }
 
   private:
@@ -67,6 +73,17 @@ class PointerSearch {
             if (segment.p_type == PT_LOAD && (segment.p_flags & PF_W) != 0) {
                 const Word begin = module.base + Word(segment.p_vaddr);
                 searchEnds(begin, begin + Word(segment.p_memsz), kMostBytes, 0);
+            }
+        }
+    }
+
+    /// As places without an address. The names in them tell the buffer's pointers from dangling ones.
+    void logStatements() {
+        m_record.buffer.address = m_record.buffer.inTarget = 0;
+        for (const std::uint64_t code : m_statements) {
+            if (code != 0) {
+                m_record.buffer.code = code;
+                writePlace(m_record);
             }
         }
     }
@@ -111,6 +128,7 @@ class PointerSearch {
     CheckRecord m_record;
     const ProcessMemory& m_memory;
     std::array<Word, std::size(kSavedRegisters)> m_registers{};
+    std::array<std::uint64_t, 3> m_statements{}; ///< the code of the innermost frames
     int m_logged = 0;
 };
 
