@@ -115,6 +115,7 @@ void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, Ti
         m_processorTime = m_interimWork;
     }
     m_next = now;
+    m_libraries = LoggedLibrary::ownCount();
     // gdb holds the rank at each fork. A wait that does not recur, or that far exceeds the fork itself, comes
     // from a busy host instead.
     const TimeNs wait = std::clamp<TimeNs>(now - info.time - cost, 0, kMostWaitPerFork * cost);

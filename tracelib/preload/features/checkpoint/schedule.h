@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/preload/features/inputs/logged_library.h"
 
 namespace stopline::preload {
 
@@ -23,6 +24,11 @@ class CheckpointSchedule {
         }
         if (control.everyEvents != 0) {
             return event >= m_event + control.everyEvents;
+        }
+        // Searches know only the code of the newest checkpoint.
+        if (m_libraries != LoggedLibrary::ownCount() && m_leftForLibraries > 0) [[unlikely]] {
+            --m_leftForLibraries;
+            return true;
         }
         return now >= m_next && hasPaidOff(control, now);
     }
@@ -63,8 +69,10 @@ class CheckpointSchedule {
     std::int64_t m_writtenPages = 0; ///< at the last decision
     std::int64_t m_copiedPages = 0;
     TimeNs m_costOfAllCopies = 0;
-    TimeNs m_copyCost = 0;    ///< into reused pages; 0: unknown
-    TimeNs m_interimWork = 0; ///< the processor time at the last checkpoint of any kind
+    TimeNs m_copyCost = 0;         ///< into reused pages; 0: unknown
+    TimeNs m_interimWork = 0;      ///< the processor time at the last checkpoint of any kind
+    std::uint32_t m_libraries = 0; ///< at the last checkpoint
+    int m_leftForLibraries = 4;    ///< a JIT compiler can load hundreds
     bool m_hasCopied = false;
     bool m_copiesLittle = false;
     bool m_isInterimDue = false;

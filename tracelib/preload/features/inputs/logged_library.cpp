@@ -146,6 +146,9 @@ void LoggedLibrary::finish(void* handle) const {
         dataLog.replayer.noteDifference("%s %s, unlike the live run", loaded != 0 ? "loads" : "cannot load",
                                         m_name);
     }
+    if (handle != nullptr && m_file.bytes > 0 && (m_file.generated != 0 || !isInstalled(m_name))) {
+        ++ownLibraries;
+    }
     if (handle != nullptr && m_file.generated != 0) {
         rank.mappedFiles.add(rangeOf(moduleAt(toWord(static_cast<const link_map*>(handle)->l_ld))),
                              MappedFiles::Kind::Library);

@@ -2,6 +2,7 @@
 // the data log keeps their contents.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <span>
 
@@ -28,6 +29,8 @@ class LoggedLibrary {
 
     /// Call it with the result of dlopen. A replay is marked if the live rank had another one.
     void finish(void* handle) const;
+    /// Of the libraries that were loaded so far, those that are not installed: plugins and generated code.
+    [[nodiscard]] static std::uint32_t ownCount() { return ownLibraries.load(std::memory_order_relaxed); }
 
   private:
     struct File {
@@ -41,6 +44,8 @@ class LoggedLibrary {
     };
 
     [[nodiscard]] File examine() const;
+
+    static inline std::atomic<std::uint32_t> ownLibraries = 0;
 
     const char* m_name;
     const char* m_path;
