@@ -120,6 +120,19 @@ class Tests(TrustCase):
         self.expect_doubt(got["values"], "incomplete", "visit 3, which depends on an unset stack", "return used")
         self.expect_no_doubt(got["when"])
 
+    def test_late_plugin(self):
+        self.build("late_plugin.c")
+        subprocess.run(["cc", "-g", "-shared", "-fPIC", "-DPLUGIN", SOURCES / "late_plugin.c", "-o", "plugin.so"],
+                       cwd=self.folder, check=True, timeout=60)
+        got = self.replies(f"{self.to_end()}; values u[0] at late_plugin.c:4; origin u[0]", ranks=1)
+        self.assertEqual(visits(got["values"]), [0, 1, 3])
+        self.assertIn("late_plugin.c:4  7  assigned to u[0]", got["origin"]["text"][1])
+
+    def test_reliance_on_unset_memory(self):
+        self.build("relies_on_unset.c")
+        got = self.replies(f"break {self.at('STOP')}; run; wait; verify all", ranks=1)
+        self.assertEqual(got["verify"]["data"]["trust"], {"state": "verified"})
+
     def test_opencl(self):
         try:
             self.build("opencl_ring.c", "-lOpenCL")

@@ -27,6 +27,9 @@ using seek::SearchError;
 using trace::CheckpointKind;
 using State = Verdict::State;
 
+/// Each includes the later ones. A program that relies on unset memory survives only a narrow fill.
+enum class FillReach : std::uint8_t { Heap, Stack, DifferingLocals };
+
 std::string signOf(const trace::ReplayControl& control) {
     const auto& cause = control.difference.cause;
     return trace::isSerious(control.differs.load()) ? std::string(cause, ::strnlen(cause, sizeof cause))
@@ -413,22 +416,22 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
                  " objects, of which ", differences.entries().size(), " differ");
 
     const trust::Report unfilled = m_inquiry.trust;
-    // A program that relies on new heap blocks being zero survives only the second attempt.
-    for (const bool heap : {true, false}) {
+    for (const FillReach reach : {FillReach::Heap, FillReach::Stack, FillReach::DifferingLocals}) {
+        const bool heap = reach == FillReach::Heap;
         if ((differences.entries().empty() && !hasOtherData) || (heap && !view.files.hasGlibcMalloc())) {
             continue;
         }
         constexpr std::uint8_t kUsualFill = 0xa5;
-        order.fill = differences.entries().empty() ? kUsualFill : differences.rarestByte();
+        const std::uint8_t fill = differences.entries().empty() ? kUsualFill : differences.rarestByte();
+        order.fill = reach == FillReach::DifferingLocals ? 0 : fill;
         order.fillsHeap = heap;
         try {
-            const RestingProbe filled = replay(start, end, {differences, order.fill});
+            const RestingProbe filled = replay(start, end, {differences, fill});
             if (filled.probe->trust().excusedUnset != 0 && signOf(filled.probe->replay()).empty()) {
                 sign.clear(); // all data that differs has unset bytes, such as padding
             }
-            differences.excuseUnset(*filled.view,
-                                    Sides(view, *filled.view, image, m_pythonModules, m_inquiry.tick).roots,
-                                    order.fill);
+            differences.excuseUnset(
+                *filled.view, Sides(view, *filled.view, image, m_pythonModules, m_inquiry.tick).roots, fill);
             break;
         } catch (const SearchError& error) {
             STOPLINE_LOG("with unset memory filled, the replay ", error.what());
