@@ -9,6 +9,7 @@
 #include "replay/seeker/mechanisms/probe/program_lines.h"
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 
 namespace stopline::seek {
@@ -26,6 +27,32 @@ std::string readableName(const std::string& symbol) {
     }
     return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
 }
+
+/// Unwinding reads many words that lie close together.
+class StackPage {
+  public:
+    explicit StackPage(const ProcessMemory& memory) : m_memory(memory) {}
+
+    std::uint64_t word(Address address) {
+        constexpr std::uint64_t kBytes = 4096;
+        const std::uint64_t offset = address % kBytes;
+        if (m_begin != address - offset) {
+            m_begin = address - offset;
+            m_bytes = m_memory.read(m_begin, kBytes);
+        }
+        std::uint64_t value = 0;
+        if (offset + sizeof value > m_bytes.size()) {
+            return m_memory.word(address);
+        }
+        std::memcpy(&value, &m_bytes[offset], sizeof value);
+        return value;
+    }
+
+  private:
+    const ProcessMemory& m_memory;
+    Address m_begin = 0;
+    std::string m_bytes;
+};
 
 } // namespace
 
@@ -152,8 +179,9 @@ Stack ProgramImage::unwind(const Tracee& tracee, const Registers& stopped, std::
     if (m_process.fileAt(registers.pc()).empty()) { // a library that was loaded after the newest checkpoint
         m_process.map(tracee.pid());
     }
+    StackPage page(tracee.memory());
     const debuginfo::ThreadState thread{registers.inDwarfOrder(),
-                                        [&tracee](Address address) { return tracee.memory().word(address); }};
+                                        [&page](Address address) { return page.word(address); }};
     Stack stack;
     for (const debuginfo::UnwoundFrame& frame : m_process.unwind(thread, most)) {
         stack.push_back({frame.pc, frame.code, frame.cfa, functionAt(frame.code)});
