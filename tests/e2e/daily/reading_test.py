@@ -68,6 +68,9 @@ class Tests(ExplainCase):
                              "expect print both = (44, 1); walk; "
                              "values body%marks(2) at app.f90:27; up; expect print row(3)%side = 22; "
                              "expect print anything%side = 9; array row(:)%side; parts --values shelf; "
+                             "expect print size(row) = 3; expect print ubound(row, 1) = 3; "
+                             "expect print allocated(shelf(2)%item) = .TRUE.; expect print allocated(row) = .TRUE.; "
+                             "expect print allocated(shelf(3)%item) = .FALSE.; expect print size(shelf) = 3; "
                              "-print shelf(3)%item%side; down; origin both(1)",
                              *job(self.build(PROGRAMS / "shapes.f90"), ranks=1))
         for text in ("[0] side = 4 ", "[0] marks = (1:2) {3, 40} ", "[0] height = 7 ", "=> body%marks(2) = 40\n",
@@ -82,6 +85,30 @@ class Tests(ExplainCase):
         for text in ("double [0:3][0:4]: 12 values", "[1][:] 10 11 12 13\n", "int [1:4][1:5]: 12 values",
                      "[3][:] 31 32 33 34\n", "triangle is not an array", "app.cpp:32  23  assigned"):
             self.assertIn(text, output)
+
+    def test_last_lines_of_constructs(self):
+        output = self.script("break app.f90:14; break app.f90:19; run; wait; expect print a = (5, 0, 5); delete 1; "
+                             "break app.f90:23; continue; wait; expect where 0 app.f90:23; "
+                             "values a(i) at app.f90:12; values a(3) at app.f90:14; values i at app.f90:19; "
+                             "counts app.f90", *job(self.build(PROGRAMS / "associated.f90"), ranks=1))
+        self.assertEqual(re.findall(r"visit \d+: (.*)", output), ["5", "10", "5", "115"])
+        self.assertRegex(output, r" 0 +19 +total = -1")
+        output = self.script("break app.f90:27; break app.f90:28; run; wait; walk; continue; wait; "
+                             "expect print body%marks = (1, 30)", *job(self.build(PROGRAMS / "shapes.f90"), ranks=1))
+        self.assertEqual(re.findall(r"(?m)^ +\d+ +\d+ +(\d+)  ", output), ["21", "26"])
+
+    def test_looking_calls_no_function(self):
+        counting = ("{ return cells[i * width + j]; }", "{ ++calls; return cells[i * width + j]; } int calls = 0;")
+        output = self.script("break app.cpp:36; run; wait; -array rows; expect print rows.calls = 12",
+                             *job(self.build(PROGRAMS / "grids.cpp", counting), ranks=1))
+        self.assertIn("rows is not an array", output)
+        by_function = ("both(1) = body%marks(2)", "both(1) = body%marks(second())")
+        counted = ("end function", "end function; integer function second(); calls = calls + 1; second = 2; "
+                   "end function")
+        program = self.build(PROGRAMS / "shapes.f90", by_function, counted,
+                             ("contains", "integer :: calls = 0; contains"))
+        self.script("break app.f90:28; run; wait; origin both(1); expect print calls = 0; present; "
+                    "expect print calls = 1", *job(program, ranks=1))
 
     def test_conditions_on_passed_variables(self):
         for source, conditions in (("passed.f90", ("one == 5", "shaped(2) == 6", "sized(1) == 5")),

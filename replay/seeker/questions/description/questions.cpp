@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/description/questions.h"
 
 #include "gdbmi/debuginfo/dwarf_lines.h"
+#include "replay/seeker/mechanisms/expression/construct_heads.h"
 #include "replay/seeker/mechanisms/expression/loop_counters.h"
 #include "replay/seeker/mechanisms/expression/statement_order.h"
 #include "replay/seeker/mechanisms/expression/unused_arguments.h"
@@ -60,6 +61,22 @@ Json describeRows(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::pat
             std::filesystem::path(row.file).filename() == file) {
             addresses.push_back(jsonNumber(row.address + bias));
         }
+    }
+    return jsonList(addresses);
+}
+
+Json describeHeads(Dwarf_Die unit, std::uint64_t bias, const std::filesystem::path& file) {
+    std::map<std::uint64_t, int> lines;
+    for (const debuginfo::LineRow& row : debuginfo::lineRowsOf(&unit)) {
+        if (!row.endsSequence && row.file != nullptr &&
+            std::filesystem::path(row.file).filename() == file.filename()) {
+            lines[row.address + bias] = row.line;
+        }
+    }
+    std::vector<Json> addresses;
+    for (const std::uint64_t address :
+         expression::rowsOfConstructHeads(debuginfo::FortranSource::read(file), lines)) {
+        addresses.push_back(jsonNumber(address));
     }
     return jsonList(addresses);
 }
@@ -129,6 +146,9 @@ std::string answerQuestion(const std::vector<std::string>& words) {
     const std::string& question = words[4];
     if (question == "frame") {
         return describeFrame(code);
+    }
+    if (words.size() == 6 && question == "heads") {
+        return code.root.addr != nullptr ? describeHeads(code.root, code.bias, words[5]) : kJsonNull;
     }
     if (words.size() == 7 && question == "rows") {
         return code.root.addr != nullptr ? describeRows(code.root, code.bias, words[5], int(number(6)))

@@ -12,6 +12,7 @@ namespace stopline::description {
 ///   functions NAME OWNER
 ///   steps DEPTH LINE
 ///   names SOURCE CALL-LINE LINE "NAME..." LOADED-FILE...
+///   heads PATH, for rowsOfConstructHeads() in the unit
 ///   rows FILE-NAME LINE, for the addresses in the unit at which that line begins a statement
 ///   stops SOURCE CALL-LINE LINE CODE-FILE
 ///   copies SOURCE CALL-LINE LINE CODE-FILE

@@ -3,7 +3,7 @@
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/expression/types.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
-#include "replay/seeker/questions/lines/do_loop_exits.h"
+#include "replay/seeker/questions/lines/misplaced_rows.h"
 
 #include <dwarf.h>
 #include <filesystem>
@@ -124,13 +124,13 @@ void CallReader::addFunction(const Function& function) {
             m_points.push_back({Role::Row, start, {}, {}, &m_lines[{start.file, start.line}]});
         }
     }
-    DoLoopExits loopExits(m_memory.pid());
+    MisplacedRows misplaced(m_memory.pid());
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
     const Function* returned = nullptr; // whose result is still in its register
     for (const flow::Instruction* one : m_code.instructionsOf(m_memory, function)) {
         if (function.rowAt(one->address).address == one->address && one->address >= function.body &&
-            !loopExits.contains(function, one->address)) {
+            !misplaced.contains(function, one->address)) {
             add(Role::Row, one->address, valuesOfRow(one->address));
         }
         const Function* callee = m_image.functionAt(one->target());

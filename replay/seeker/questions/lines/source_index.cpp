@@ -47,7 +47,7 @@ bool pathEndsWith(const std::string& path, const std::string& name) {
 }
 
 SourceIndex::SourceIndex(ProgramImage& image, int checkpoint, const std::function<void()>& tick)
-    : m_image(image), m_tick(tick), m_loopExits(checkpoint) {
+    : m_image(image), m_tick(tick), m_misplaced(checkpoint) {
     for (Dwfl_Module* module : image.ownModules()) {
         Dwarf_Addr bias = 0;
         for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
@@ -172,7 +172,7 @@ std::optional<LineCount> SourceIndex::countLine(const std::string& file, int lin
     LineCount result{line};
     for (const Code& code : m_files.at(file).at(line)) {
         const Function* function = m_image.functionAt(code.begin);
-        if (function == nullptr || m_loopExits.contains(*function, code.begin) ||
+        if (function == nullptr || m_misplaced.contains(*function, code.begin) ||
             (function->symbol == "main" && source::isFortranFile(file))) {
             continue;
         }

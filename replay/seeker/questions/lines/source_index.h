@@ -4,7 +4,7 @@
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 #include "replay/seeker/mechanisms/scan/code_counts.h"
-#include "replay/seeker/questions/lines/do_loop_exits.h"
+#include "replay/seeker/questions/lines/misplaced_rows.h"
 
 #include <climits>
 
@@ -60,7 +60,7 @@ class SourceIndex {
 
     ProgramImage& m_image;
     const std::function<void()>& m_tick;
-    mutable DoLoopExits m_loopExits;
+    mutable MisplacedRows m_misplaced;
     std::vector<Unit> m_units;
     std::map<std::string, std::map<int, std::vector<Code>>> m_files;
 };

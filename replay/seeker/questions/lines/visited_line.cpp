@@ -2,7 +2,7 @@
 
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/translation/tap.h"
-#include "replay/seeker/questions/lines/do_loop_exits.h"
+#include "replay/seeker/questions/lines/misplaced_rows.h"
 
 namespace stopline::seek {
 
@@ -12,10 +12,10 @@ VisitedLine::VisitedLine(const HistorySearch& search, const VisitRequest& reques
         texts.push_back(request.condition);
     }
     const ProcessMemory memory(search.replays().roots().back().slot->pid.load());
-    DoLoopExits exits(memory.pid());
+    MisplacedRows misplaced(memory.pid());
     const auto skipPrologue = [&](Address at) -> Address {
         const Function* function = search.image().functionAt(at);
-        if (function == nullptr || exits.contains(*function, at)) {
+        if (function == nullptr || misplaced.contains(*function, at)) {
             return 0;
         }
         return at == function->begin ? function->body : at;

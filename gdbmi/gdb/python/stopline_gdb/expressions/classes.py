@@ -132,6 +132,18 @@ def owner_text(designator: str, component: str) -> str:
     return "%".join([designator, *(parents_with(element_type(kind), component) or [])])
 
 
+def inquiry_text(function: str, arguments: str) -> str:
+    """Respells a call such as size(x) or allocated(x), whose first argument may be polymorphic."""
+    parts = re.fullmatch(r"(.*?)\s*(,\s*\w+\s*)?", arguments)
+    assert parts is not None
+    with contextlib.suppress(gdb.error):
+        value = followed(gdb.parse_and_eval(parts[1]))
+        if is_container(value.type.strip_typedefs()):
+            is_scalar_test = function.lower() == "allocated" and not Polymorphic(value).is_array
+            return f"{'associated' if is_scalar_test else function}({parts[1]}%_data{parts[2] or ''})"
+    return f"{function}({arguments})"
+
+
 class ObjectPrinter:
     """For a variable object. gdb keeps the names of its children, so a key before each shows a change of type."""
 

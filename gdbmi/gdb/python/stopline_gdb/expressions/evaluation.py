@@ -17,6 +17,7 @@ from stopline_gdb.source.statements import assigns, closing, masked, tokens
 
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])((?:\w+::)?[A-Za-z][\w%]*)\s*\(""")
 _DESIGNATOR = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|([A-Za-z$]\w*(?:::\w+)?)""")
+_INQUIRIES = ("allocated", "associated", "lbound", "shape", "size", "ubound")
 _SELECTOR = re.compile(r"\s*(?:\((_*)\)|%\s*(\w+))")
 _COMPONENT = re.compile(r"""'[^']*'|"[^"]*"|%\s*\w+|(?<![\w$:])([A-Za-z]\w*)\s*%\s*(\w+)""")
 _unwinders: List[bool] = []  # empty until they have been loaded
@@ -145,12 +146,16 @@ def reduce(call: Any, _frame: Any) -> Any:
 
 def _through_classes(text: str) -> str:
     """Spells out the way into polymorphic objects, and to inherited components."""
-    from stopline_gdb.expressions.classes import owner_text
+    from stopline_gdb.expressions.classes import inquiry_text, owner_text
 
     match = _DESIGNATOR.search(text)
     while match is not None:
         start, end = match.span()
         more = _SELECTOR.match(masked(text[end:])) if match[1] else None
+        if more is not None and more[1] and match[0].lower() in _INQUIRIES:
+            arguments = text[end:end + more.end()].strip()[1:-1]
+            call = inquiry_text(match[0], _through_classes(arguments))
+            text, end, more = text[:start] + call + text[end + more.end():], start + len(call), None
         while more is not None:
             with contextlib.suppress(gdb.error):
                 component = (more[2] or "").lower()

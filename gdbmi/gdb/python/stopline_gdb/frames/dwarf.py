@@ -68,6 +68,11 @@ def statement_rows(address: int, file_name: str, line: int) -> List[int]:
     return _ask(address, "rows", file_name, str(line)) or []
 
 
+def construct_heads(address: int, path: str) -> List[int]:
+    """The rows that begin an ASSOCIATE or a SELECT TYPE, but have a later line."""
+    return _ask(address, "heads", path) or []
+
+
 def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
     return _ask(address, "steps", str(depth), str(line))  # type: ignore
 

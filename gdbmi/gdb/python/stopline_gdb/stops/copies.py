@@ -9,7 +9,7 @@ import re
 from typing import Any, Dict, Iterator, List, Tuple
 
 import gdb  # type: ignore
-from stopline_gdb.frames.dwarf import pieces_in_do_loops, statement_rows
+from stopline_gdb.frames.dwarf import construct_heads, pieces_in_do_loops, statement_rows
 from stopline_gdb.frames.statement_order import doubt_at, stops_for
 from stopline_gdb.frames.viewpoint import may_be_optimised
 from stopline_gdb.source.files import source_file
@@ -167,6 +167,18 @@ def _doubt_if_moved(place: Any, line: int) -> List[str]:
             "Choose another line, or compile the file with -O0."]
 
 
+def _after_construct_head(places: List[Any]) -> List[int]:
+    """The line's own code, if gdb would break at the head of the construct around it. Usually empty."""
+    producer = (places[0].symtab.producer or "") if places else ""
+    if not producer.startswith("GNU Fortran") or _OPTIMISED_FORTRAN.match(producer):
+        return []
+    first = min(places, key=lambda place: int(place.pc))
+    lines = [(entry.pc, entry.line) for entry in first.symtab.linetable() if entry.pc > first.pc]
+    later = sorted(address for address, line in lines if line == first.line)
+    heads = construct_heads(first.pc, first.symtab.fullname()) if later else []
+    return [row for row in later if row not in heads][:1] if first.pc in heads else []
+
+
 def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str, Any]:
     """An address in each further copy of a line. `instead`: they replace gdb's own places. `counts`: the number of
     stops matters. `line`: gdb names another one for the addresses."""
@@ -185,6 +197,9 @@ def missed(location: str, condition: str = "", counts: bool = False) -> Dict[str
     calls = call_instruction(places[0], line, subroutine) if subroutine else []
     if calls:
         return {"addresses": calls, "instead": True, "doubt": [], "line": line}
+    own_code = _after_construct_head(places)
+    if own_code:
+        return {"addresses": own_code, "instead": True, "doubt": []}
     known = [place.pc for place in places]
     pieces = list(_in_do_loops(places))
     copied = {one.symtab.filename: one for one in places
