@@ -118,7 +118,7 @@ bool IterationBar::find(Deadline deadline) {
 
 void IterationBar::present(std::shared_ptr<const Iterations> iterations, const std::vector<Loop>& loops) {
     m_iterations = std::move(iterations);
-    m_diagram->setIterations(m_iterations, !isVisible());
+    m_diagram->setIterations(m_iterations, !isVisible() && !TimeSteps::of(m_session).isGuess(m_rank));
     m_loops->clear();
     for (const Loop& loop : loops) {
         m_loops->addItem(tr("of %L1").arg(loop.iterations));

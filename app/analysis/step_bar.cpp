@@ -35,7 +35,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     m_loops->setFocusPolicy(Qt::NoFocus);
     m_loops->setMenu(new QMenu(this));
     m_loops->setPopupMode(QToolButton::InstantPopup);
-    fixWidthFor(*m_loops, {tr("of 000,000")});
+    fixWidthFor(*m_loops, {tr("of 000,000?")});
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(14, 0, 4, 0);
     row->addWidget(new QLabel(tr("Time step"), this));
@@ -130,10 +130,16 @@ void StepBar::present() {
     m_number->setEnabled(loop != nullptr);
     const bool counts =
         steps.busy(m_look->rank()) && m_session.ranks().rank(m_look->rank()).phase != RankPhase::Running;
-    const QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("none");
+    QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("none");
+    QString tip = loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString();
+    if (steps.isGuess(m_look->rank())) {
+        total += u'?';
+        tip += tr("<p>These time steps are a guess from repeating MPI calls. Click to find the loop in the "
+                  "source.</p>");
+    }
     m_loops->setText(counts ? tr("of …") : total);
+    m_loops->setToolTip(tip);
     announceLoop();
-    m_loops->setToolTip(loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString());
     const int shown = step <= count ? step : 0;
     if (m_number->maximum() != count ||
         m_number->value() != shown) { // either call discards a half-typed number
@@ -154,7 +160,8 @@ void StepBar::fillMenu() {
     };
     menu->clear();
     for (const StepLoop& loop : steps.loops(m_look->rank())) {
-        QAction* action = add(loop.text(), QString::number(menu->actions().size() + 1));
+        QAction* action = add(loop.isGuess() ? tr("%1 (a guess)").arg(loop.text()) : loop.text(),
+                              QString::number(menu->actions().size() + 1));
         action->setCheckable(true);
         action->setChecked(&loop == steps.chosen(m_look->rank()));
     }

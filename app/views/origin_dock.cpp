@@ -236,7 +236,10 @@ void OriginDock::showSteps() {
     for (int row = 0; row < std::min(int(links.size()), m_links->topLevelItemCount()); ++row) {
         const QString step =
             TimeSteps::of(m_session).numberText(links[row].rank, links[row].event, links[row].location);
-        m_links->topLevelItem(row)->setText(kStepColumn, step);
+        const bool isGuess = !step.isEmpty() && TimeSteps::of(m_session).isGuess(links[row].rank);
+        m_links->topLevelItem(row)->setText(kStepColumn, isGuess ? step + u'?' : step);
+        m_links->topLevelItem(row)->setToolTip(kStepColumn,
+                                               isGuess ? tr("A guess from repeating MPI calls") : QString());
         hasSteps = hasSteps || !step.isEmpty();
     }
     m_links->setColumnHidden(kStepColumn, !hasSteps);

@@ -79,8 +79,10 @@ QString otherStepsText(PastBanner::Access session, RankId shown, std::uint32_t s
     std::map<QString, QVector<RankId>> others;
     for (int number = 0; number < session.ranks().rankCount(); ++number) {
         const replay::RankView view = session.ranks().rank(RankId(number));
+        const replay::TimeSteps& steps = replay::TimeSteps::of(session);
+        const bool isComparable = steps.isGuess(view.rank) == steps.isGuess(shown);
         const QString own =
-            replay::TimeSteps::of(session).numberText(view.rank, view.place.event, view.location);
+            isComparable ? steps.numberText(view.rank, view.place.event, view.location) : QString();
         if (view.past && view.rank != shown && !own.split(u'–').contains(QString::number(step))) {
             others[own] << view.rank;
         }
@@ -146,11 +148,11 @@ QString PastBanner::momentText() const {
     const replay::RankView view = m_session.ranks().rank(m_look->rank());
     const replay::TimeSteps& steps = replay::TimeSteps::of(m_session);
     const QString step = steps.textOf(view, m_look->framesWithMainThread());
-    QString text =
-        step.isEmpty() || !view.past
-            ? QString()
-            : tr(", %1").arg(step) +
-                  otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->framesWithMainThread()));
+    QString text;
+    if (!step.isEmpty() && view.past) {
+        text = (steps.isGuess(view.rank) ? tr(", %1 (a guess)") : tr(", %1")).arg(step) +
+               otherStepsText(m_session, view.rank, steps.stepOf(view, m_look->framesWithMainThread()));
+    }
     for (const replay::UserBookmark& one : m_session.saving().bookmarks()) {
         if (one.shown == view.rank && one.where == replay::lineText(view.location) &&
             one.targets.at(std::size_t(view.rank.value())).place == view.place) {

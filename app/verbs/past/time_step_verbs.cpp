@@ -63,7 +63,7 @@ Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString
     const StepLoop* found = nullptr;
     for (const StepLoop& loop : loops) {
         if (loop.holds(name.section(u':', 0, -2), name.section(u':', -1).toInt()) && loop.place.known() &&
-            (found == nullptr || (loop.lastLine != 0 && loop.place.line > found->place.line))) {
+            (found == nullptr || (!loop.isGuess() && loop.place.line > found->place.line))) {
             found = &loop;
         }
     }
@@ -71,6 +71,14 @@ Result<const StepLoop*> namedLoop(std::span<const StepLoop> loops, const QString
         return failure(u"`%1` names no loop with many MPI calls; `time-steps` lists them"_s.arg(name));
     }
     return found;
+}
+
+void noteGuessedSteps(Context& c, const TimeSteps& steps, RankId rank) {
+    if (steps.isGuess(rank)) {
+        c.print(
+            u"note: these time steps are a guess from repeating MPI calls; with sources, `time-steps search` finds the loop"_s);
+        c.reply.set(u"guessed", true);
+    }
 }
 
 Task<> timeStepsVerb(Context& c) {
@@ -100,6 +108,7 @@ Task<> timeStepsVerb(Context& c) {
         c.print(rank, u"in "_s + text);
         c.reply.set(u"step", qint64(steps->stepOf(view, frames)));
     }
+    noteGuessedSteps(c, *steps, rank);
     co_return Unit{};
 }
 
@@ -137,6 +146,7 @@ Task<> gotoTimeStepVerb(Context& c) {
         c.session.inspector().selectFrame(rank, *frame);
     }
     c.print(rank, u"in "_s + steps->text(rank, number));
+    noteGuessedSteps(c, *steps, rank);
     co_return Unit{};
 }
 

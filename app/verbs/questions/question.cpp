@@ -51,7 +51,7 @@ Task<> limitToSteps(Context& c, const QuestionLine& line, RankRanges& ranges) {
         const std::uint32_t end = loop->steps->calls(std::min(line.lastStep, count)).end;
         range.from = borderBefore(timeline, rank, loop->steps->calls(line.firstStep).first);
         range.to = borderBefore(timeline, rank, end);
-        const bool knowsHead = loop->lastLine != 0 && !loop->place.file.endsWith(u".py");
+        const bool knowsHead = !loop->isGuess() && !loop->place.file.endsWith(u".py");
         if (knowsHead) {
             range.loop = {loop->place.file.toStdString(), loop->place.line, loop->callLines.first};
         }

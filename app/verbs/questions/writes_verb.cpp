@@ -138,7 +138,7 @@ class WritesReport {
         const auto isInLoop = [loop](const SourceLocation& frame) {
             return loop->holds(frame.file, frame.line);
         };
-        if (loop == nullptr || loop->lastLine == 0 || std::ranges::none_of(stack, isInLoop)) {
+        if (loop == nullptr || loop->isGuess() || std::ranges::none_of(stack, isInLoop)) {
             return 0;
         }
         return steps.stepAt(rank, EventIndex(write.spot.event), stack);

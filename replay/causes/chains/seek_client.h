@@ -23,6 +23,7 @@ class SeekClient : public QObject {
     void ask(seek::Query query, Handler handler);
     /// The open queries get errors as their answers.
     void cancel();
+    [[nodiscard]] bool isBusy() const { return !m_open.empty(); }
     /// The same up to the last open scan, if there is one.
     void cancelScans();
 

@@ -48,6 +48,8 @@ class SearchApi : public Interface {
     /// A query that moves no rank. The rank must have a seeker.
     virtual void askSeeker(RankId rank, const seek::Query& query,
                            const std::function<void(const seek::Answer&)>& handler) = 0;
+    /// A query has not been answered yet.
+    [[nodiscard]] virtual bool seekerIsBusy(RankId rank) const = 0;
 };
 
 } // namespace stopline::replay

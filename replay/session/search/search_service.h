@@ -40,6 +40,9 @@ class SearchService final : public SearchApi {
     }
     void stopVerifying() override { m_verifier.cancel(); }
     bool hasSeeker(RankId rank) const override { return m_ranks.live(rank) != nullptr; }
+    [[nodiscard]] bool seekerIsBusy(RankId rank) const override {
+        return hasSeeker(rank) && SeekClient::of(*m_ranks.live(rank)).isBusy();
+    }
     void askSeeker(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) override {
         SeekClient::of(*m_ranks.live(rank)).ask(query, handler);
     }

@@ -1,5 +1,6 @@
 #include "replay/session/steps/step_search.h"
 
+#include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/source/kept_sources.h"
@@ -8,6 +9,7 @@
 
 #include <QDateTime>
 #include <QFileInfo>
+#include <QTimer>
 
 #include <algorithm>
 #include <optional>
@@ -61,7 +63,7 @@ bool StepLoop::holds(const QString& file, int line) const {
 }
 
 QString StepLoop::text() const {
-    QString text = (lastLine != 0 ? u"%1 %2 of the loop"_s : u"%1 %2 from the call"_s)
+    QString text = (isGuess() ? u"%1 %2 from the call"_s : u"%1 %2 of the loop"_s)
                        .arg(steps->count())
                        .arg(steps->count() == 1 ? u"step" : u"steps");
     text += place.known() ? u" at "_s + lineText(place) : QString();
@@ -106,11 +108,34 @@ bool StepSearch::isCheap() const {
     return computing <= kLongest;
 }
 
+/// Other queries go first, such as that for the values in the source, unless they take long.
+Task<seek::Answer> StepSearch::askAfterOthers(seek::Query query) {
+    constexpr int kPatienceMs = 1000;
+    constexpr int kLookMs = 20;
+    SearchApi& searches = m_session.searches();
+    while (true) {
+        for (int waited = 0; waited < kPatienceMs && searches.seekerIsBusy(m_rank); waited += kLookMs) {
+            Future<Unit> due;
+            QTimer::singleShot(kLookMs, [wake = due.handler()] { wake(Unit{}); });
+            co_await due;
+        }
+        if (!searches.hasSeeker(m_rank)) {
+            co_return failure(u"the job has ended"_s);
+        }
+        const bool givesWay = !searches.seekerIsBusy(m_rank);
+        Future<seek::Answer> answered;
+        searches.askSeeker(m_rank, givesWay ? seek::inBackground(query) : query, answered.handler());
+        seek::Answer answer = co_await answered;
+        const bool isOvertaken =
+            answer.dropped == seek::Answer::Dropped::GaveWay && searches.seekerIsBusy(m_rank);
+        if (!isOvertaken) {
+            co_return std::move(answer);
+        }
+    }
+}
+
 template <typename Data>
 Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
-    if (!m_session.searches().hasSeeker(m_rank)) {
-        co_return failure(u"the job has ended"_s);
-    }
     seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
     if (callsFromPython(m_session.recording(), m_rank)) {
         seek::ScanRange unread{.to = {event.value() - 1, event.value()}, .exited = true};
@@ -120,9 +145,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
         }
         query = seek::PythonStacksRequest{unread, true};
     }
-    Future<seek::Answer> answered;
-    m_session.searches().askSeeker(m_rank, query, answered.handler());
-    const seek::Answer answer = co_await answered;
+    const seek::Answer answer = co_await askAfterOthers(query);
     std::optional<Data> data = wire::decode<Data>(answer.data);
     if (!data) {
         const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;
@@ -132,9 +155,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
     co_return std::move(*data);
 }
 
-/// Each answer has the last few thousand calls before an event, so the lists come latest first.
 Task<> StepSearch::readStacks() {
-    constexpr std::uint32_t kSetupCalls = 8; // the first listed call follows MPI_Init and the like
     const std::uint32_t end = endOfCalls();
     if (m_builtAt == 0 && callsFromPython(m_session.recording(), m_rank)) {
         m_builtAt = QDateTime::currentSecsSinceEpoch();
@@ -147,8 +168,17 @@ Task<> StepSearch::readStacks() {
     if (m_builtAt == 0) {
         co_return failure(u"the program has no source lines"_s);
     }
-    std::vector<seek::CallList> lists;
-    for (std::uint32_t first = end; first > m_read;) {
+    co_await completeBacklog();
+    m_backlog = {end, end};
+    co_return co_await completeBacklog();
+}
+
+/// Each answer has the last few thousand calls before an event.
+Task<> StepSearch::completeBacklog() {
+    constexpr std::uint32_t kSetupCalls = 8; // the first listed call follows MPI_Init and the like
+    std::vector<seek::CallList>& lists = m_backlog.lists;
+    std::uint32_t& first = m_backlog.first;
+    while (first > m_read) {
         const EventIndex event = beginEvent(timeline(), {m_rank, CallIndex{first - 1}});
         seek::CallList list = co_await ask<seek::CallList>(seek::PathRequest::Kind::Calls, event);
         const std::uint32_t reached =
@@ -163,7 +193,7 @@ Task<> StepSearch::readStacks() {
         addStacks(lists.back());
         co_await nextTurn();
     }
-    m_read = end;
+    m_read = m_backlog.end;
     co_return Unit{};
 }
 

@@ -23,6 +23,8 @@ struct StepLoop {
     /// The stack of each step's last call. Empty if only its calls are known.
     std::vector<std::shared_ptr<const seek::SourceStack>> closings = {};
 
+    /// It comes from repeating calls, and not from a loop of the source.
+    [[nodiscard]] bool isGuess() const { return lastLine == 0; }
     [[nodiscard]] bool holds(const QString& file, int line) const;
     /// "12 steps of the loop at heat.c:55 in main"
     [[nodiscard]] QString text() const;
@@ -46,13 +48,22 @@ class StepSearch {
     Task<std::vector<StepLoop>> run(bool readsStacks);
 
   private:
+    /// The stacks of the calls from `first` to `end`, latest first. They outlast an interrupted search.
+    struct Backlog {
+        std::uint32_t first = 0;
+        std::uint32_t end = 0;
+        std::vector<seek::CallList> lists = {};
+    };
+
     [[nodiscard]] const Timeline& timeline() const { return m_session.recording().timeline(); }
     /// The calls before MPI_Finalize.
     [[nodiscard]] std::uint32_t endOfCalls() const;
     [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
     template <typename Data>
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
+    Task<seek::Answer> askAfterOthers(seek::Query query);
     Task<> readStacks();
+    Task<> completeBacklog();
     void addStacks(const seek::CallList& list);
     [[nodiscard]] std::vector<SourceLoop> loopsOfFile(const std::string& file) const;
     [[nodiscard]] std::vector<StepLoop> loopsOfSource() const;
@@ -62,6 +73,7 @@ class StepSearch {
     RankId m_rank;
     LoopNest m_nest;
     std::uint32_t m_read = 0; ///< the calls that the nest has seen
+    Backlog m_backlog;
     std::int64_t m_builtAt = 0;
     bool m_awaitsStacks = false;
     bool m_stacksWereInVain = false; ///< only the sequence had loops at the last try

@@ -160,8 +160,13 @@ const StepLoop* TimeSteps::chosen(RankId rank) const {
     if (best == all.end()) {
         return nullptr;
     }
-    const bool isProvisional = best->lastLine == 0 && find(rank)->search.awaitsStacks();
+    const bool isProvisional = best->isGuess() && find(rank)->search.awaitsStacks();
     return (best->isSetup || isProvisional) && likeness(*best) == 0 ? nullptr : &*best;
+}
+
+bool TimeSteps::isGuess(RankId rank) const {
+    const StepLoop* loop = chosen(rank);
+    return loop != nullptr && loop->isGuess();
 }
 
 void TimeSteps::choose(const StepLoop* loop) {
@@ -247,7 +252,7 @@ QString TimeSteps::numberText(RankId rank, EventIndex event, const SourceLocatio
     }
     const StepLoop& loop = *chosen(rank);
     const bool isAtEnd =
-        loop.holds(place.file, place.line) && place.line > loop.callLines.last && loop.lastLine != 0;
+        loop.holds(place.file, place.line) && place.line > loop.callLines.last && !loop.isGuess();
     const bool isOpen =
         isBetweenSteps(rank, event) && step == stepAt(rank, event) && !isAtEnd &&
         lineText(place) !=

@@ -36,6 +36,8 @@ class TimeSteps : public QObject {
     [[nodiscard]] std::span<const StepLoop> loops(RankId rank) const;
     /// Null if the rank has no loop, only those of its setup, or only some that its stacks may still replace.
     [[nodiscard]] const StepLoop* chosen(RankId rank) const;
+    /// See StepLoop::isGuess(), for the chosen loop.
+    [[nodiscard]] bool isGuess(RankId rank) const;
     /// The choice holds for all ranks and later runs that have this loop. Null returns to the default.
     void choose(const StepLoop* loop);
 

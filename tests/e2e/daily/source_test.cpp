@@ -286,6 +286,13 @@ class SourceWindowTest : public LaptopWindow {
         shoot(u"bounds"_s);
     }
 
+    void valuesPrecedeTheTimeSteps() {
+        runTo(u"rare_output.c"_s, u"mpicc -DSTEPS=9000"_s, 12, u"step == 9000"_s);
+        SOON(noteAt(7) == u"before = 9000");
+        QVERIFY(button(u"of 9,000"_s) == nullptr);
+        SOON(button(u"of 9,000"_s) != nullptr);
+    }
+
     void anOpenObjectFollowsItsType() {
         runTo(u"shapes.f90"_s, u"mpif90"_s, 27, u"1 > 0"_s);
         auto* view = in<QTreeView>(u"variables"_s);

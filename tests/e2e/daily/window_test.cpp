@@ -203,6 +203,18 @@ class DailyWindowTest : public LaptopWindow {
         QCOMPARE(counts, QSet<quint32>{400});
     }
 
+    void guessedStepsAreMarked() {
+        run(u"rare_output.c"_s, u"mpicc -DSTEPS=10000"_s);
+        SOON(api().ranks().retired() && button(u"of 2,000?"_s) != nullptr);
+        named<QSlider>(u"timeStep"_s)->setValue(9);
+        SOON(idle() && in<QLabel>(u"pastBanner"_s)->text().contains(u"time step 9 of 2000 (a guess)"));
+        shoot(u"guessed"_s);
+        start(u"time-steps search"_s);
+        SOON(button(u"of 10,000"_s) != nullptr);
+        SOON(in<QLabel>(u"pastBanner"_s)->text().contains(u" of 10000"));
+        QVERIFY(!in<QLabel>(u"pastBanner"_s)->text().contains(u"guess"));
+    }
+
     void stepsThroughTime() {
         runToStep(6);
         VariablesModel* variables = m_window->findChild<VariablesDock*>()->model();

@@ -12,9 +12,13 @@ static void advance(int step) {
     after = step;
 }
 
+#ifndef STEPS
+#define STEPS 400
+#endif
+
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
-    for (int step = 1; step <= 400; ++step) {
+    for (int step = 1; step <= STEPS; ++step) {
         advance(step);
         if (step % 5 == 0) {
             MPI_Barrier(MPI_COMM_WORLD);
