@@ -25,6 +25,7 @@ verify_program(openmpi/paused_stripped ${STOPLINE_MPICC} paused.c -Wno-unknown-p
 verify_program(openmpi/joining ${STOPLINE_MPICC} joining.c -pthread)
 verify_program(openmpi/thread_keys ${STOPLINE_MPICC} thread_keys.c -pthread)
 verify_program(openmpi/libpackage.so ${CMAKE_C_COMPILER} package.c -shared -fPIC -pthread -Wl,--strip-debug)
+verify_program(openmpi/libextension.so ${CMAKE_C_COMPILER} extension.c -shared -fPIC)
 verify_program(openmpi/freed ${STOPLINE_MPICC} freed.c -fopenmp)
 verify_program(openmpi/noisy ${STOPLINE_MPICXX} noisy.cpp -fopenmp -DOMPI_SKIP_MPICXX)
 verify_program(openmpi/noisy_stripped ${STOPLINE_MPICXX} noisy.cpp -fopenmp -DOMPI_SKIP_MPICXX -O2 -s)

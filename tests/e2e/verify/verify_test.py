@@ -204,6 +204,10 @@ class Tests(Case):
             output = verify(*arguments)
             self.assertEqual((names(output), "data race" in output), (expected, race), output)
 
+    def test_pointers_to_python_objects(self) -> None:
+        self.expect_names(set(), f"break {line('LAST', 'package.py')}; run; wait", *NEVER,
+                          *job(self.python(), SOURCES / "package.py", PROGRAMS / "libextension.so", ranks=1))
+
     def test_library_beside_the_interpreter(self) -> None:
         for folder in "bin", "lib":
             (self.gates / folder).mkdir()

@@ -46,6 +46,13 @@ bool isAggregate(Dwarf_Die type) {
     return tag == DW_TAG_structure_type || tag == DW_TAG_class_type || tag == DW_TAG_union_type;
 }
 
+/// The interpreter puts its objects at other addresses in each replay.
+bool pointsToPythonObject(Dwarf_Die type) {
+    const auto target =
+        tagOf(type) == DW_TAG_pointer_type ? debuginfo::referenceOf(type, DW_AT_type) : std::nullopt;
+    return target && nameOf(*target).starts_with("Py") && nameOf(*target).ends_with("Object");
+}
+
 bool isNumber(Dwarf_Die type) {
     return tagOf(type) == DW_TAG_base_type || tagOf(type) == DW_TAG_enumeration_type ||
            nameOf(type).starts_with("complex<");
@@ -70,6 +77,7 @@ void PathFinder::takeTypeOf(Dwarf_Die entry, TypedPath& path) const {
         alias = debuginfo::referenceOf(*alias, DW_AT_type);
         path.ignored = path.ignored || (alias && isOpaqueType(nameOf(*alias)));
     }
+    path.ignored = path.ignored || (path.type && pointsToPythonObject(*path.type));
     if (path.type && isAggregate(*path.type) && dwarf_hasattr(&*path.type, DW_AT_declaration) != 0) {
         path.type = m_types(std::string(nameOf(*path.type)));
     }
