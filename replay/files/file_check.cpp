@@ -84,6 +84,9 @@ FileFindings checkFiles(const files::Store& store) {
     });
     store.forEach(files::kInputs, [&](std::string_view host, const files::Path& path) {
         const auto read = store.get(files::kInputs, path);
+        if (host.empty()) {
+            found.inputs << fromNative(path.c_str());
+        }
         if (host.empty() && read &&
             !read->sameVersion(
                 store.get(files::kOriginals, path).value_or(files::FileState::of(path.c_str())))) {

@@ -13,6 +13,7 @@ struct FileFindings {
     QStringList outputs;            ///< paths that the job has changed
     QStringList remoteOutputs = {}; ///< the same on the own disks of other hosts, as HOST:PATH
     bool listsAll = false;          ///< there is a journal, and it is complete
+    QStringList inputs = {};        ///< paths that the job has read
 };
 
 /// Compares the journal with the files as they are now. It reads the disk: keep it off the window's thread.
