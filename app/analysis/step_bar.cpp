@@ -83,7 +83,12 @@ void StepBar::refresh() {
         return;
     }
     if (const int number = std::exchange(m_wanted, 0); number > 0) {
-        emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number)});
+        const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
+        if (loop != nullptr && std::cmp_greater(number, loop->steps->count())) { // it has made no call yet
+            emit m_look->commandWanted(u"present"_s, {});
+        } else {
+            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number)});
+        }
         return;
     }
     TimeSteps::of(m_session).update(m_look->rank());

@@ -54,6 +54,7 @@ void RunAnnotator::buildCorner() {
     m_status = new QLabel(m_view);
     m_status->setObjectName(u"runRemarks"_s);
     m_status->setForegroundRole(QPalette::PlaceholderText);
+    m_status->setTextFormat(Qt::PlainText);
     m_status->setMargin(4);
     m_view->setCorner(m_status);
 }
@@ -159,6 +160,10 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
     RunOverlay::of(*m_editor).setNotes(notes);
     m_hasCall = !notes.isPartial;
     Remark& remark = m_remarks[Part::Recent] = {tr("Note on the values"), notes.doubts};
+    if (!notes.doubts.isEmpty()) { // a doubt about the replay comes last
+        remark.headline = m_status->fontMetrics().elidedText(tr("Note: %1").arg(notes.doubts.last()),
+                                                             Qt::ElideRight, m_view->width() / 2);
+    }
     if (notes.isBlurred) {
         remark.details << tr("the code is optimised, so iterations and values in registers are missing; a "
                              "debug build gives them all");

@@ -77,7 +77,7 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
             const bool isNamed = value.name.size() <= kLongestName || note.values.size() > 1 ||
                                  value.role == NotedValue::Role::Argument;
             pieces.append(
-                {PieceKind::Value, (isNamed ? value.name + u" = "_s : u"= "_s) + shown(value.text)});
+                {PieceKind::Value, (isNamed ? value.name + u" = "_s : u"→ "_s) + shown(value.text)});
         }
         if (!value.good.isEmpty()) {
             pieces.append({PieceKind::Good, RunOverlay::tr("good: %1").arg(shown(value.good))});
@@ -176,7 +176,7 @@ void RunOverlay::paintPiece(QPainter& painter, int line, const Piece& piece) con
 void RunOverlay::paintEvent(QPaintEvent* /*event*/) {
     QPainter painter(this);
     QColor veil = m_editor.palette().color(QPalette::Base);
-    veil.setAlpha(150);
+    veil.setAlpha(125);
     const int last = m_editor.lineAtHeight(height());
     for (int line = m_editor.lineAtHeight(0); line <= last; ++line) {
         if (isDimmed(line) && !m_editor.isMarked(line)) {

@@ -36,7 +36,7 @@ WholeArrayView::WholeArrayView(QWidget* parent) : QWidget(parent) {
     addField(m_ghosts, u"arrayGhosts"_s, tr("Ghost width"),
              tr("The cells to leave out on each side: one number, or one for each subscript. By default, "
                 "the values decide."),
-             tr("none found"));
+             tr("automatic"));
     m_plane->setObjectName(u"arrayPlane"_s);
     m_plane->setToolTip(tr("The subscript that is fixed"));
     m_plane->setSizeAdjustPolicy(QComboBox::AdjustToContents);

@@ -44,4 +44,19 @@ std::optional<AxisView> recentView(const DiagramModel& model, std::span<const Ro
     return AxisView{shown.begin - margin / 2, end + margin, std::max(1, width)};
 }
 
+AxisView withPlaceOf(RankId rank, AxisView view, const DiagramModel& model, std::span<const RowState> rows,
+                     Axis axis) {
+    constexpr int kMarginsInView = 30;
+    const auto row = std::size_t(rank.value());
+    if (row >= rows.size() || rank.value() >= model.ranks() || rows[row].running) {
+        return view;
+    }
+    const EventIndex event = std::min(rows[row].place.event, model.timeline()->lastEvent(rank));
+    const std::int64_t place = event.value() != 0 ? model.position(rank.value(), event, axis) : view.begin;
+    if (place < view.begin) {
+        view.begin = place - (view.end - place) / kMarginsInView;
+    }
+    return view;
+}
+
 } // namespace stopline::viewer

@@ -9,4 +9,8 @@ namespace stopline::viewer {
 [[nodiscard]] std::optional<AxisView> recentView(const DiagramModel& model, std::span<const RowState> rows,
                                                  std::optional<RankId> focus, Axis axis, int width);
 
+/// Widens a view that begins after the place of a stopped rank.
+[[nodiscard]] AxisView withPlaceOf(RankId rank, AxisView view, const DiagramModel& model,
+                                   std::span<const RowState> rows, Axis axis);
+
 } // namespace stopline::viewer

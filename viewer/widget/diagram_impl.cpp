@@ -80,6 +80,9 @@ void DiagramWidget::Impl::applyFit() {
     const int width = frame.plot.width();
     const auto recent = fitTo == FitTo::Recent ? recentView(model, rows, focus, axis, width) : std::nullopt;
     view = recent ? *recent : fitTo == FitTo::Whole ? wholeView(model, axis, width) : workView(model, axis, width);
+    if (fitTo == FitTo::Recent && !recent && focus) {
+        view = withPlaceOf(*focus, view, model, rows, axis);
+    }
 }
 
 void DiagramWidget::Impl::rememberView() {

@@ -272,7 +272,11 @@ void DiagramWidget::setCurrentLink(std::optional<int> index) {
     d.chain.setCurrent(index);
     if (const ChainLink* link = d.chain.link(index); link != nullptr && d.model.timeline() != nullptr) {
         if (const auto call = d.model.timeline()->callAt(link->rank, std::max(link->event, EventIndex{1}))) {
-            reveal(*call);
+            if (link->event.value() != 0 && !d.model.timeline()->isBegin(link->rank, link->event)) {
+                revealEnd(*call);
+            } else {
+                reveal(*call);
+            }
         }
     }
     update();
@@ -321,6 +325,20 @@ void DiagramWidget::reveal(CallRef ref) {
         d.setLayout(d.layout.scrolledTo(d.layout.slotOf(row) * d.layout.rowHeight), true);
     } else if (d.layout.bottom(row) > d.layout.viewportHeight) {
         d.setLayout(d.layout.scrolledTo((d.layout.slotOf(row) + 1) * d.layout.rowHeight - d.layout.viewportHeight), true);
+    }
+}
+
+void DiagramWidget::revealEnd(CallRef ref) {
+    reveal(ref);
+    Impl& d = *m_impl;
+    if (!d.known(ref)) {
+        return;
+    }
+    const int row = ref.rank.value();
+    const std::int64_t end = d.model.end(row, d.model.calls(row)[ref.call.value()], d.axis);
+    if (end > d.view.end) {
+        const std::int64_t by = end + d.view.span() / 2 - d.view.end;
+        d.setView({d.view.begin + by, d.view.end + by, d.view.width}, true);
     }
 }
 

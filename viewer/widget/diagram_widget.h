@@ -88,6 +88,8 @@ class DiagramWidget : public QWidget {
     void select(std::optional<replay::CallRef> call);
     [[nodiscard]] std::optional<replay::CallRef> selection() const;
     void reveal(replay::CallRef call); ///< moves the view by the minimum needed
+    /// The same, but of a long call it shows the end.
+    void revealEnd(replay::CallRef call);
     void fitAll();
     void fitLastStop();
     void fitWork(); ///< as a run looks at first: all of it, without MPI_Init, and what comes

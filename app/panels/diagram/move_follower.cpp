@@ -33,8 +33,13 @@ void followMovesOn(viewer::DiagramWidget* diagram, Uses<RankApi, RecordingApi> s
                 const QSignalBlocker keepsSource(diagram);
                 look->showCall(here, false);
             }
-            if (keepsZoom) {
-                diagram->reveal(look->call().value_or(*here));
+            const CallRef shown = look->call().value_or(*here);
+            const bool hasReturned = !session.recording().timeline().isBegin(
+                shown.rank, session.ranks().rank(shown.rank).place.event);
+            if (keepsZoom && hasReturned) {
+                diagram->revealEnd(shown);
+            } else if (keepsZoom) {
+                diagram->reveal(shown);
             }
         }
         if (!keepsZoom && session.ranks().jobExists()) {

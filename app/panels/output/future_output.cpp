@@ -1,6 +1,7 @@
 #include "app/panels/output/future_output.h"
 
 #include "gdbmi/agent/protocol/search_requests.h"
+#include "replay/session/steps/patient_query.h"
 #include "replay/session/steps/time_steps.h"
 
 #include <algorithm>
@@ -26,15 +27,25 @@ void FutureOutput::clear() {
     m_arrivals.erase(m_arrivals.begin(), gone > 0 && gone < std::ssize(m_arrivals) ? m_arrivals.begin() + gone
                                                                                    : m_arrivals.end());
     m_tasks.cancel();
+    m_isSearching = false;
     m_lines.clear();
     m_printed.clear();
     m_borders.clear();
 }
 
+/// A replay that is under way ends first, since its answer stays useful.
 void FutureOutput::update() {
-    m_tasks.cancel();
-    if (m_session.control().operation().isEmpty()) {
-        m_tasks.start(findBorders(), [this](const Status& /*done*/) { m_changed(); });
+    m_isOutdated = m_isSearching;
+    if (!m_isSearching && m_session.control().operation().isEmpty()) {
+        m_isSearching = true;
+        m_tasks.start(findBorders(), [this](const Status& /*done*/) {
+            m_isSearching = false;
+            if (m_isOutdated) {
+                update();
+            } else {
+                m_changed();
+            }
+        });
     }
 }
 
@@ -59,13 +70,16 @@ Task<bool> FutureOutput::isPrinted(qsizetype index, bool replays) {
             query.occurrence =
                 quint64(std::count_if(m_log.lines().begin(), m_log.lines().begin() + index + 1, isEqual));
         }
-        Future<seek::Answer> answered;
-        m_session.searches().askSeeker(line.rank, query, answered.handler());
-        const seek::Answer answer = co_await answered;
-        if (!m_session.control().operation().isEmpty()) {
+        const seek::Query request = query;
+        const seek::Answer answer = co_await askAfterOthers(m_session.searches(), line.rank, request);
+        if (answer.dropped == seek::Answer::Dropped::GaveWay) {
+            m_isOutdated = true;
             co_return failure(QStringLiteral("a search has taken over"));
         }
         m_printed[index] = answer.spot;
+        if (m_isOutdated) {
+            co_return failure(QStringLiteral("the ranks have moved"));
+        }
     }
     const auto known = m_printed.find(index);
     if (known == m_printed.end() || known->second.event == 0) {

@@ -43,6 +43,8 @@ class FutureOutput {
     qint64 m_dropped = 0;              ///< by the log, before those
     std::map<qsizetype, seek::Spot> m_printed;
     std::map<Stream, qsizetype> m_borders; ///< the first line that is ahead
+    bool m_isSearching = false;
+    bool m_isOutdated = false; ///< that search has to begin again
     TaskGroup m_tasks;
 };
 

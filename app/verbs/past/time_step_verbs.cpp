@@ -129,6 +129,10 @@ Task<> gotoTimeStepVerb(Context& c) {
     } else if (word == u"next") {
         number = now + 1;
     }
+    if (number > loop.steps->count() && number == steps->countOf(rank)) {
+        co_return failure(
+            u"time step %1 has made no MPI call yet; return to the present to see it"_s.arg(number));
+    }
     if (number == 0 || number > loop.steps->count()) {
         co_return failure(u"there is no such step; rank %1 has the steps 1 to %2"_s.arg(rankText(rank))
                               .arg(loop.steps->count()));

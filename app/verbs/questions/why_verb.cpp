@@ -52,7 +52,7 @@ QStringList describeReasons(Context& c, Question& question, RankId rank, const Q
                          {u"operands"_s, namedValuesJson(one.operands)}};
         if (one.spot.pc != 0) { // racing threads can go another way in each replay
             const qint64 row = question.addRow(rank, one.spot, operands);
-            text += u" (visit %1)"_s.arg(row);
+            text += u" (goto-visit %1)"_s.arg(row);
             json[u"visit"] = row;
         }
         lines << text;

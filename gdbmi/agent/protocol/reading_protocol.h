@@ -30,11 +30,12 @@ struct ReadingRequest {
     int line = 0;                     ///< where the frame stands
     std::vector<ReadLoop> loops = {}; ///< an outer one before its inner ones
     std::vector<std::string> pythonOperands = {};
-    bool onlyRecent = false; ///< a long call is read only from recentStart() on
+    bool onlyRecent = false;      ///< a long call is read only from recentStart() on
+    std::string keptSources = {}; ///< see source::setKeptSources()
     [[nodiscard]] static Mark recentStart(const Mark& end) {
         return {end.calls - std::min<std::uint64_t>(end.calls, 2)};
     }
-    auto fields() { return std::tie(frame, fileName, line, loops, pythonOperands, onlyRecent); }
+    auto fields() { return std::tie(frame, fileName, line, loops, pythonOperands, onlyRecent, keptSources); }
 };
 
 /// A statement, in the shown iterations of its loops.

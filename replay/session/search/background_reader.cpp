@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "gdbmi/source/kept_sources.h"
 #include "replay/causes/chains/rank_debug_build.h"
 #include "replay/causes/differences/run_pair.h"
 #include "replay/job/rank_table.h"
@@ -30,6 +31,29 @@ QStringList doubtsOfAnswer(RankId rank, const seek::Answer& answer) {
         doubts << rankSentence(rank, doubt);
     }
     return doubts;
+}
+
+/// Without the top of a module or of a running function, which can precede the history.
+std::vector<int> unvisitedStatements(const std::vector<PythonStatement>& outline, const FileVisits& visits) {
+    const auto hasRun = [&visits](const PythonStatement& one) {
+        return visits.lines.lower_bound(one.first) != visits.lines.upper_bound(one.last);
+    };
+    std::map<int, int> firstVisited; // by owner
+    for (const PythonStatement& one : outline) {
+        if (hasRun(one)) {
+            firstVisited.try_emplace(one.owner, one.first);
+        }
+    }
+    std::vector<int> lines;
+    for (const PythonStatement& one : outline) {
+        const auto first = firstVisited.find(one.owner);
+        const bool isInHistory =
+            first != firstVisited.end() ? first->second < one.first : one.owner != 0 && one.keyword != u"def";
+        if (isInHistory && one.hasCode() && !hasRun(one)) {
+            lines.push_back(one.first);
+        }
+    }
+    return lines;
 }
 
 /// Lines of one file, with those of the good run's version; 0 where that has none.
@@ -77,7 +101,9 @@ Task<seek::Answer> BackgroundReader::ask(RankId rank, seek::Query query) const {
 }
 
 Task<CallNotes> BackgroundReader::readCall(CallQuestion question) {
-    seek::Query query = requestFor(question);
+    seek::ReadingRequest request = requestFor(question);
+    request.keptSources = source::keptSources();
+    seek::Query query = request;
     query.mark = co_await m_search.currentMark(question.rank);
     const seek::Answer answer = co_await ask(question.rank, query);
     const auto reading = dataOfAnswer<seek::CallReading>(answer);
@@ -211,13 +237,8 @@ Task<FileVisits> BackgroundReader::countLines(QString file, QString source, QVec
     visits.doubts << doubtsOfAnswer(ranks.first(), answers.front().value());
     if (languageOfFile(file) == LanguageId::Python) {
         const std::vector<PythonStatement> outline = pythonOutline(source);
-        bool hasBegun = false; // the top of a module can run before the history
-        for (const PythonStatement& one : outline) {
-            const bool hasRun = visits.lines.lower_bound(one.first) != visits.lines.upper_bound(one.last);
-            hasBegun = hasBegun || (hasRun && one.owner == 0);
-            if (!hasRun && one.hasCode() && (hasBegun || (one.owner != 0 && one.keyword != u"def"))) {
-                visits.lines.try_emplace(one.first);
-            }
+        for (const int line : unvisitedStatements(outline, visits)) {
+            visits.lines.try_emplace(line);
         }
     }
     for (auto& [number, line] : visits.lines) {

@@ -1,15 +1,14 @@
 #include "replay/session/steps/step_search.h"
 
-#include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/job/task_group.h"
+#include "replay/session/steps/patient_query.h"
 
 #include <QDateTime>
 #include <QFileInfo>
-#include <QTimer>
 
 #include <algorithm>
 #include <optional>
@@ -108,32 +107,6 @@ bool StepSearch::isCheap() const {
     return computing <= kLongest;
 }
 
-/// Other queries go first, such as that for the values in the source, unless they take long.
-Task<seek::Answer> StepSearch::askAfterOthers(seek::Query query) {
-    constexpr int kPatienceMs = 1000;
-    constexpr int kLookMs = 20;
-    SearchApi& searches = m_session.searches();
-    while (true) {
-        for (int waited = 0; waited < kPatienceMs && searches.seekerIsBusy(m_rank); waited += kLookMs) {
-            Future<Unit> due;
-            QTimer::singleShot(kLookMs, [wake = due.handler()] { wake(Unit{}); });
-            co_await due;
-        }
-        if (!searches.hasSeeker(m_rank)) {
-            co_return failure(u"the job has ended"_s);
-        }
-        const bool givesWay = !searches.seekerIsBusy(m_rank);
-        Future<seek::Answer> answered;
-        searches.askSeeker(m_rank, givesWay ? seek::inBackground(query) : query, answered.handler());
-        seek::Answer answer = co_await answered;
-        const bool isOvertaken =
-            answer.dropped == seek::Answer::Dropped::GaveWay && searches.seekerIsBusy(m_rank);
-        if (!isOvertaken) {
-            co_return std::move(answer);
-        }
-    }
-}
-
 template <typename Data>
 Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
     seek::Query query = seek::PathRequest{.kind = kind, .call = event.value()};
@@ -145,7 +118,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
         }
         query = seek::PythonStacksRequest{unread, true};
     }
-    const seek::Answer answer = co_await askAfterOthers(query);
+    const seek::Answer answer = co_await askAfterOthers(m_session.searches(), m_rank, query);
     std::optional<Data> data = wire::decode<Data>(answer.data);
     if (!data) {
         const bool gaveWay = answer.dropped == seek::Answer::Dropped::GaveWay;

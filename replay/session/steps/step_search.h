@@ -61,7 +61,6 @@ class StepSearch {
     [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
     template <typename Data>
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
-    Task<seek::Answer> askAfterOthers(seek::Query query);
     Task<> readStacks();
     Task<> completeBacklog();
     void addStacks(const seek::CallList& list);

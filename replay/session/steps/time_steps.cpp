@@ -236,7 +236,19 @@ std::uint32_t TimeSteps::countOf(const RankView& view, const QVector<mi::Frame>&
         return 0;
     }
     const bool begins = isBetweenSteps(view.rank, view.place.event) && precedesFirstCall(*loop, frames);
-    return std::max(loop->steps->count(), begins ? stepOf(view, frames) : 0);
+    if (begins && stepOf(view, frames) > loop->steps->count()) {
+        find(view.rank)->begun = {lineText(loop->place), stepOf(view, frames)};
+    }
+    return countOf(view.rank);
+}
+
+std::uint32_t TimeSteps::countOf(RankId rank) const {
+    const StepLoop* loop = chosen(rank);
+    if (loop == nullptr) {
+        return 0;
+    }
+    const auto& [head, begun] = find(rank)->begun;
+    return head == lineText(loop->place) ? std::max(begun, loop->steps->count()) : loop->steps->count();
 }
 
 QString TimeSteps::textOf(const RankView& view, const QVector<mi::Frame>& frames) const {
@@ -264,7 +276,7 @@ QString TimeSteps::text(RankId rank, std::uint32_t step) const {
     const StepLoop* loop = chosen(rank);
     return loop == nullptr || step == 0 || step > loop->steps->count()
                ? QString()
-               : u"time step %1 of %2"_s.arg(step).arg(loop->steps->count());
+               : u"time step %1 of %2"_s.arg(step).arg(countOf(rank));
 }
 
 } // namespace stopline::replay

@@ -49,6 +49,8 @@ class TimeSteps : public QObject {
                                        const QVector<SourceLocation>& stack) const;
     [[nodiscard]] std::uint32_t stepOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     /// Includes a step that the rank has begun, but in which it has made no call yet.
+    [[nodiscard]] std::uint32_t countOf(RankId rank) const;
+    /// The same, after a look at the rank's place.
     [[nodiscard]] std::uint32_t countOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     [[nodiscard]] QString textOf(const RankView& view, const QVector<mi::Frame>& frames) const;
     /// "5", or "5–6" for a place between the calls of two steps that only its stack could tell apart.
@@ -69,6 +71,8 @@ class TimeSteps : public QObject {
         bool triedStacks = false; ///< in that update
         bool busy = false;
         std::optional<Effort> next; ///< an update that has to wait
+        /// The head and the number of a step that the rank was seen to begin before its first call.
+        mutable std::pair<QString, std::uint32_t> begun;
         TaskGroup tasks;
     };
     struct Choice {

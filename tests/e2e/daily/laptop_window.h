@@ -173,6 +173,11 @@ class LaptopWindow : public QObject {
         QCoreApplication::sendEvent(editor()->viewport(), &click);
         SOON(!user.isActive());
     }
+    bool diagramShowsEndOfInit() {
+        const viewer::AxisView view = m_window->findChild<viewer::DiagramWidget*>()->geometry().view;
+        const auto time = qint64(api().recording().timeline().axisTime(RankId(0), EventIndex(2)));
+        return view.begin <= time && time <= view.end;
+    }
     void shoot(const QString& name) {
         if (const QString folder = qEnvironmentVariable("STOPLINE_SCREENSHOTS");
             m_window && !folder.isEmpty()) {

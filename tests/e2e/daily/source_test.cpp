@@ -125,6 +125,7 @@ class SourceWindowTest : public LaptopWindow {
         BECOMES(noteAt(6), u"total: 4.5 | step: 1 | j: 1"_s);
         QCOMPARE(noteAt(5), u"j = 1"_s);
         QVERIFY(!overlay().isDimmed(13)); // it lies ahead
+        SOON(diagramShowsEndOfInit());
         QCOMPARE(api().pastValues().values().query.expression, u"i == 3"_s);
 
         clickInMenu(named<QAction>(u"showRun"_s));
@@ -140,6 +141,8 @@ class SourceWindowTest : public LaptopWindow {
         clickInMenu(named<QAction>(u"showCounts"_s));
         BECOMES(noteAt(13), u"◆0"_s);
         QCOMPARE(noteAt(6), u"18 | total = 30.5"_s);
+        QVERIFY(!compiler.isEmpty() || !overlay().isDimmed(23)); // it has imported MPI
+        SOON(button(u"of 3"_s) != nullptr);
         clickPiece(13, Kind::Count);
         SOON(editor()->annotation(12).contains(u"led away 3 times, last with rank = 0"));
         QCOMPARE(api().breakpoints().list().size(), 1);
@@ -159,6 +162,9 @@ class SourceWindowTest : public LaptopWindow {
                           table->visualRect(table->model()->index(1, 3)).center());
         m_window->sourceView()->closePages();
         BECOMES(noteAt(9), u"3 | total: 8"_s);
+        SOON(says(u"pastBanner"_s, u"time step 2 of 3"_s));
+        named<QSlider>(u"timeStep"_s)->setValue(3);
+        SOON(allStandAt(15));
     }
 
     void showsTheGoodValue_data() { addCompiled(); }
@@ -267,6 +273,7 @@ class SourceWindowTest : public LaptopWindow {
     void valuesNameADataRace() {
         runTo(u"team.c"_s, u"mpicc -fopenmp -DRACE"_s, 21, u"step == 2"_s);
         SOON(named<QLabel>(u"runRemarks"_s)->toolTip().contains(u"has a data race on `counts[0]`"));
+        QVERIFY(named<QLabel>(u"runRemarks"_s)->text().contains(u"data race"));
         shoot(u"race"_s);
     }
 
@@ -274,6 +281,8 @@ class SourceWindowTest : public LaptopWindow {
         runTo(u"bounds.f90"_s, u"mpif90 -O2"_s, 13, u"1 > 0"_s);
         SOON(!valueOf(u"heap"_s).isEmpty());
         QVERIFY2(!valueOf(u"heap"_s).contains(u':'), qPrintable(valueOf(u"heap"_s)));
+        SOON(!isReading());
+        QCOMPARE(noteAt(2), QString());
     }
 
     void fortranArraysShowTheirBounds() {
@@ -284,6 +293,15 @@ class SourceWindowTest : public LaptopWindow {
         QCOMPARE(valueOf(u"unused"_s), u"<not allocated>"_s);
         QVERIFY(valueOf(u"endless"_s).startsWith(u'<')); // gdb knows none of its bounds
         shoot(u"bounds"_s);
+    }
+
+    void valuesOutlastAnEdit() {
+        runToStep(3);
+        edit(u"1.0 *"_s, u"1.1 *"_s);
+        build();
+        SOON(editor()->showsCopy());
+        named<QSlider>(u"timeStep"_s)->setValue(5);
+        BECOMES(noteAt(27), u"load: 5"_s);
     }
 
     void valuesPrecedeTheTimeSteps() {

@@ -9,6 +9,10 @@
 class DailyWindowTest : public LaptopWindow {
     Q_OBJECT
 
+    QString firstDimmedOutput() {
+        return in<QPlainTextEdit>(u"output"_s)->extraSelections().value(0).cursor.selectedText();
+    }
+
   private slots:
     /// Rank 0 sends twelve rows with the events 3 to 26, broadcasts, and then waits for a result.
     void fourBasicUses() {
@@ -112,6 +116,8 @@ class DailyWindowTest : public LaptopWindow {
         SOON(isInStep(11) && m_window->look()->call() == here());
         QVERIFY(diagram->geometry().view.begin > before.begin);
         QCOMPARE(diagram->geometry().view.span(), before.span());
+        start(u"when argc > 0 at nested_steps.c:21 rank 0"_s);
+        SOON(idle() && diagramShowsEndOfInit());
     }
 
     void printedOutputIsNotDimmed() {
@@ -181,6 +187,7 @@ class DailyWindowTest : public LaptopWindow {
         const auto moves = api().history().entries().size();
         press(Qt::Key_F10, Qt::ControlModifier | Qt::ShiftModifier, 3);
         SOON(idle() && api().history().entries().size() == moves + 3);
+        SOON(firstDimmedOutput().startsWith(u"[0] step 5 row 1:"));
     }
 
     void anInterruptedSearchShowsNoOtherSteps() {
@@ -275,6 +282,7 @@ class DailyWindowTest : public LaptopWindow {
         named<QSlider>(u"timeStep"_s)->setValue(9);
         SOON(isInStep(9) && picture->scan() != nullptr && picture->scan()->range().high > highest);
         QVERIFY(picture->scan()->array().extent == before.extent);
+        SOON(firstDimmedOutput().startsWith(u"[0] step 9 row 1:"));
     }
 
     void comparesAFailedRun() {
@@ -336,6 +344,7 @@ class DailyWindowTest : public LaptopWindow {
         QVERIFY(in<QTextBrowser>(u"explanation"_s)
                     ->toPlainText()
                     .contains(QRegularExpression(uR"(mass = 0\.333333\b)"_s)));
+        SOON(diagramShowsEndOfInit());
     }
 
     void longNamesLoseTheirClass() {

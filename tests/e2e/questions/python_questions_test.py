@@ -45,14 +45,14 @@ class Tests(QuestionCase):
             f"why {place('CAUGHT')}; walk Grid.sift 3; walk inverse 1; walk factorial 2", python)
         self.assertEqual(added["text"], [
             f"[0] {place('ADD')} ran 16 times", f"  {place('SKIP')}: if (i % 2 == 1  # SKIP",
-            "    led there 16 times, last with i = 6, self.limit = 7 (visit 1)",
-            "    led away 24 times, last with i = 9, self.limit = 7 (visit 2)"])
+            "    led there 16 times, last with i = 6, self.limit = 7 (goto-visit 1)",
+            "    led away 24 times, last with i = 9, self.limit = 7 (goto-visit 2)"])
         self.assertEqual(assigned(current), ["total = 0.5", "i = 0, 1, 2, ..., 6", "calls limit",
                                              "total = 0.5, 6.5, 18.5; calls scaled"])
         self.assertEqual(current["text"][-1], "  has not returned")
         self.assertEqual(never["text"][:3], [f"[0] {place('RESCUE')} did not run; never called: rescue",
                                              f"  {place('GUARD')}: if result < 0:  # GUARD",
-                                             "    led away 4 times, last with result = 39.5 (visit 1)"])
+                                             "    led away 4 times, last with result = 39.5 (goto-visit 1)"])
         self.assertEqual([(one["location"]["line"], one["count"]) for one in caught["data"]["reasons"][0]["branches"]],
                          [(line("TRY"), 1), (line("TRY"), 3)])
         self.assertEqual(loop["text"][0], "[0] Grid.sift(self = <Grid>, step = 2, names = ('a',)), call 3 of 4")

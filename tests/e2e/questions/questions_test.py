@@ -61,14 +61,14 @@ class Tests(QuestionCase):
         self.assertEqual(skipped["text"], [
             f"[0,1] {at('ADD')} ran 5 times",
             f"  {at('SKIP')}: if (i % 2 == 1 || u[i] > limit) /* SKIP */",
-            "    led there 5 times, last with i = 8, u[i] = 2008, limit = 2008 (visit 1)",
-            "    led away 7 times, last with i = 11, u[i] = 2011, limit = 2008 (visit 2)"])
+            "    led there 5 times, last with i = 8, u[i] = 2008, limit = 2008 (goto-visit 1)",
+            "    led away 7 times, last with i = 11, u[i] = 2011, limit = 2008 (goto-visit 2)"])
         self.assertEqual(never["text"], [
             f"[0] {at('RESCUE')} did not run; never called: rescue",
             f"  {at('GUARD')}: if (step > 1 && total < 0) /* GUARD */",
-            "    led away 5 times, last with step = 5, total = 50040 (visit 1)"])
-        self.assertEqual(some["text"][2::3], ["    led there once, with rank = 0 (visit 1)",
-                                              "    led away once, with rank = 1 (visit 1)"])
+            "    led away 5 times, last with step = 5, total = 50040 (goto-visit 1)"])
+        self.assertEqual(some["text"][2::3], ["    led there once, with rank = 0 (goto-visit 1)",
+                                              "    led away once, with rank = 1 (goto-visit 1)"])
 
     def test_why_after_an_inner_loop(self):
         source = "binning.f90"

@@ -118,7 +118,9 @@ void CallReader::addFunction(const Function& function) {
     m_call.isBlurred = m_call.isBlurred || !scope || scope->optimised;
     if (function.hotPart == 0) {
         add(Role::Entry, function.begin);
-        add(Role::Arguments, function.body, scope ? argumentsIn(*scope) : std::vector<SourceValue>());
+        const bool hasArguments =
+            scope && !(scope->fortran && function.symbol == "main"); // which is generated
+        add(Role::Arguments, function.body, hasArguments ? argumentsIn(*scope) : std::vector<SourceValue>());
         for (const Spot& start : m_listed) {
             addTap(start.pc, {Term::inRegister(processor::kSp)});
             m_points.push_back({Role::Row, start, {}, {}, &m_lines[{start.file, start.line}]});

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/lines/line_questions.h"
 
+#include "gdbmi/source/kept_sources.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
 #include "replay/seeker/questions/lines/visit_search.h"
 #include "replay/seeker/questions/python/python_calls.h"
@@ -29,6 +30,9 @@ std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search,
         return wire::encode(walkCall(asked, *request));
     }
     if (const auto request = query.as<ReadingRequest>()) {
+        if (!request->keptSources.empty()) {
+            source::setKeptSources(request->keptSources);
+        }
         return wire::encode(readCall(asked, *request));
     }
     if (const auto request = query.as<PythonStacksRequest>()) {

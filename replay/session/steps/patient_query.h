@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/job/task.h"
+#include "replay/session/api/search_api.h"
+
+namespace stopline::replay {
+
+/// For a question that can wait. Other queries go first, such as that for the values in the source, unless
+/// they take long.
+Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query);
+
+} // namespace stopline::replay
