@@ -388,8 +388,10 @@ Task<> ResultComparison::compareFiles() {
             const std::function<QString()> search = std::bind_front(originalOfCopy, path, originals);
             const QString original = co_await Inquest::inBackground(search);
             if (!original.isEmpty()) {
-                found = {.gap = u"it is a copy of %1, which no rank of the good run has made itself"_s.arg(
-                             OutputName::ofFile(original, m_directory).file)};
+                m_inquest.noteAbout(
+                    u"Copies of other files were left out: %1"_s,
+                    u"%1 of %2"_s.arg(name.file, OutputName::ofFile(original, m_directory).file));
+                continue;
             }
         }
         if (!writers.isEmpty() && goodName.file != name.file) { // the pairing can be wrong

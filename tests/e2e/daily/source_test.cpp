@@ -164,7 +164,7 @@ class SourceWindowTest : public LaptopWindow {
         BECOMES(noteAt(9), u"3 | total: 8"_s);
         SOON(says(u"pastBanner"_s, u"time step 2 of 3"_s));
         named<QSlider>(u"timeStep"_s)->setValue(3);
-        SOON(allStandAt(15));
+        SOON(file.endsWith(u".f90") ? isInStep(3) : allStandAt(15)); // only there the step has made a call
     }
 
     void showsTheGoodValue_data() { addCompiled(); }

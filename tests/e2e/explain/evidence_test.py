@@ -184,7 +184,8 @@ class Tests(ExplainCase):
         (self.folder / "after.sh").write_text("cp table.txt backup.txt; cp after.sh used.sh")
         self.record_as("good.stopline", program, "d")
         self.expect_no_symptom(*REFERENCE, *job(program, "d"))
-        self.assertRegex(str(self.reply["notRuledOut"]), "it is a copy of (table.txt|after.sh)")
+        for copy in "backup.txt of table.txt", "used.sh of after.sh":
+            self.assertIn(copy, str(self.reply["notes"]))
         (self.folder / "after.sh").write_text("tail -n 1 table.txt > last.txt; cp last.txt backup.txt")
         self.assertIn("last.txt", self.expect_undecided(*REFERENCE, *job(program, "d")))
 
