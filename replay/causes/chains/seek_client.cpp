@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/search_requests.h"
+#include "gdbmi/agent/protocol/verify_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "replay/causes/chains/rank_debug_build.h"
@@ -51,6 +52,9 @@ void SeekClient::ask(seek::Query query, Handler handler) {
         cancelScans(); // the seeker answers in order, and a command waits for these
     }
     m_open[++m_asked] = std::move(handler);
+    if (!query.is<verify::Request, verify::CancelRequest>()) {
+        m_lastSearch = m_asked;
+    }
     if (query.is<seek::VisitRequest, seek::CountRequest, seek::WhyRequest, seek::WriteRequest,
                  seek::WalkRequest, seek::PythonStacksRequest>()) {
         m_lastScan = m_asked;

@@ -23,7 +23,8 @@ class SeekClient : public QObject {
     void ask(seek::Query query, Handler handler);
     /// The open queries get errors as their answers.
     void cancel();
-    [[nodiscard]] bool isBusy() const { return !m_open.empty(); }
+    /// A verification does not count, since it has its own process.
+    [[nodiscard]] bool isBusy() const { return m_open.contains(m_lastSearch); }
     /// The same up to the last open scan, if there is one.
     void cancelScans();
 
@@ -37,6 +38,7 @@ class SeekClient : public QObject {
 
     RankProcess& m_live;
     quint64 m_asked = 0;
+    quint64 m_lastSearch = 0;
     quint64 m_lastScan = 0;
     std::map<quint64, Handler> m_open;
 };

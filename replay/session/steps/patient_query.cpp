@@ -8,10 +8,9 @@
 namespace stopline::replay {
 
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query) {
-    constexpr int kPatienceMs = 1000;
     constexpr int kLookMs = 20;
     while (true) {
-        for (int waited = 0; waited < kPatienceMs && searches.seekerIsBusy(rank); waited += kLookMs) {
+        while (searches.seekerIsBusy(rank)) {
             Future<Unit> due;
             QTimer::singleShot(kLookMs, [wake = due.handler()] { wake(Unit{}); });
             co_await due;
@@ -19,9 +18,8 @@ Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query 
         if (!searches.hasSeeker(rank)) {
             co_return failure(QStringLiteral("the job has ended"));
         }
-        const bool givesWay = !searches.seekerIsBusy(rank);
         Future<seek::Answer> answered;
-        searches.askSeeker(rank, givesWay ? seek::inBackground(query) : query, answered.handler());
+        searches.askSeeker(rank, seek::inBackground(query), answered.handler());
         seek::Answer answer = co_await answered;
         const bool isOvertaken =
             answer.dropped == seek::Answer::Dropped::GaveWay && searches.seekerIsBusy(rank);

@@ -5,8 +5,7 @@
 
 namespace stopline::replay {
 
-/// For a question that can wait. Other queries go first, such as that for the values in the source, unless
-/// they take long.
+/// For a question that can wait. Other queries go first, such as that for the values in the source.
 Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query);
 
 } // namespace stopline::replay
