@@ -173,9 +173,9 @@ class LaptopWindow : public QObject {
         QCoreApplication::sendEvent(editor()->viewport(), &click);
         SOON(!user.isActive());
     }
-    bool diagramShowsEndOfInit() {
+    bool diagramShows(EventIndex event) {
         const viewer::AxisView view = m_window->findChild<viewer::DiagramWidget*>()->geometry().view;
-        const auto time = qint64(api().recording().timeline().axisTime(RankId(0), EventIndex(2)));
+        const auto time = qint64(api().recording().timeline().axisTime(RankId(0), event));
         return view.begin <= time && time <= view.end;
     }
     void shoot(const QString& name) {

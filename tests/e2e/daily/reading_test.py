@@ -54,10 +54,10 @@ class Tests(ExplainCase):
 
     def test_steps_around_the_calls_of_a_function(self):
         for edits in ((), (("step % 5 == 0", "step < 0"),)):
-            output = self.script("break app.c:23; run; wait; values step at app.c:12 rank 0; goto-visit 7; time-steps; "
+            output = self.script("break app.c:27; run; wait; values step at app.c:12 rank 0; goto-visit 7; time-steps; "
                                  "values step at app.c:7 rank 0; goto-visit 8; time-steps; "
                                  "writes before rank 0; writes after rank 0",
-                                 *job(self.build(PROGRAMS / "rare_output.c", ("<= 400", "<= 11"), *edits), ranks=1))
+                                 *job(self.build(PROGRAMS / "rare_output.c", ("<= STEPS", "<= 11"), *edits), ranks=1))
             self.assertEqual(re.findall(r"in time step (\d+) of", output), ["7", "8"])
             writes = re.findall(r"visit \d+: (\d+) at app.c:\d+, time step (\d+)", output)
             self.assertEqual(writes, [(str(step), str(step)) for step in range(1, 8)] * 2)

@@ -125,7 +125,7 @@ class SourceWindowTest : public LaptopWindow {
         BECOMES(noteAt(6), u"total: 4.5 | step: 1 | j: 1"_s);
         QCOMPARE(noteAt(5), u"j = 1"_s);
         QVERIFY(!overlay().isDimmed(13)); // it lies ahead
-        SOON(diagramShowsEndOfInit());
+        SOON(diagramShows(api().ranks().rank(RankId(0)).place.event));
         QCOMPARE(api().pastValues().values().query.expression, u"i == 3"_s);
 
         clickInMenu(named<QAction>(u"showRun"_s));

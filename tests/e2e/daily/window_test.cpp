@@ -117,7 +117,7 @@ class DailyWindowTest : public LaptopWindow {
         QVERIFY(diagram->geometry().view.begin > before.begin);
         QCOMPARE(diagram->geometry().view.span(), before.span());
         start(u"when argc > 0 at nested_steps.c:21 rank 0"_s);
-        SOON(idle() && diagramShowsEndOfInit());
+        SOON(idle() && diagramShows(EventIndex(2)));
     }
 
     void printedOutputIsNotDimmed() {
@@ -344,7 +344,7 @@ class DailyWindowTest : public LaptopWindow {
         QVERIFY(in<QTextBrowser>(u"explanation"_s)
                     ->toPlainText()
                     .contains(QRegularExpression(uR"(mass = 0\.333333\b)"_s)));
-        SOON(diagramShowsEndOfInit());
+        SOON(diagramShows(EventIndex(2)));
     }
 
     void longNamesLoseTheirClass() {
