@@ -2,6 +2,7 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "replay/causes/explanation/output_files.h"
 #include "replay/files/file_check.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/api/comparison_api.h"
@@ -20,6 +21,15 @@ using explain::OutputDifference;
 using trace::varied::kVariations;
 
 namespace {
+
+/// Empty if the file is empty, or a copy of none of them.
+QString originalOfCopy(const QString& path, const QStringList& candidates) {
+    const qint64 size = QFileInfo(path).size();
+    const auto found = std::ranges::find_if(candidates, [&](const QString& one) {
+        return size != 0 && QFileInfo(one).size() == size && explain::haveEqualBytes(path, one);
+    });
+    return found != candidates.end() ? *found : QString();
+}
 
 bool hasUnknownType(const OutputDifference& one) {
     return one.kind == OutputDifference::Kind::Bytes &&
@@ -343,9 +353,16 @@ Task<> ResultComparison::compareFiles() {
     const QString obstacle = co_await loadAllRanks();
     const QMap<QString, QVector<RankId>> writersByFile(m_good.writersByFile());
     QStringList names;
+    QSet<QString> knownFiles(journal.inputs.begin(), journal.inputs.end());
     for (const QString& path : journal.outputs) {
         names << OutputName::ofFile(path, m_directory).file;
+        if (writersByFile.contains(names.last())) {
+            knownFiles.insert(path);
+        } else {
+            knownFiles.remove(path);
+        }
     }
+    const QStringList originals = knownFiles.values();
     const QSet<QString> uneven =
         hasSameLayout() ? QSet<QString>() : explain::unevenSeries(names, writersByFile.keys());
     QStringList unwritten = filledGoodFiles();
@@ -359,13 +376,23 @@ Task<> ResultComparison::compareFiles() {
                                   writersByFile.contains(name.file) ? name.file : renamed.value(name.file)};
         const QVector<RankId> writers = writersByFile.value(goodName.file);
         unwritten.removeOne(goodName.file);
-        OutputComparison found{.gap = obstacle, .doubt = u"the good run has not written it"_s};
+        OutputComparison found{
+            .gap = obstacle, .doubt = u"the good run has not written it, or only through a child process"_s};
         if (obstacle.isEmpty() && !writers.isEmpty()) {
             const QByteArray own = QByteArray::fromStdString(toNative(path));
             found = co_await compareOutput(writers, goodName, own);
             m_coverage.hasReadFile |= found.agreeing != 0;
         } else if (name.file.contains(u"__pycache__/")) {
             continue;
+        } else if (obstacle.isEmpty()) { // a replay starts no child process, such as cp
+            const std::function<QString()> search = std::bind_front(originalOfCopy, path, originals);
+            const QString original = co_await Inquest::inBackground(search);
+            if (!original.isEmpty()) {
+                m_inquest.noteAbout(
+                    u"Copies of other files were left out: %1"_s,
+                    u"%1 of %2"_s.arg(name.file, OutputName::ofFile(original, m_directory).file));
+                continue;
+            }
         }
         if (!writers.isEmpty() && goodName.file != name.file) { // the pairing can be wrong
             m_inquest.noteAbout(u"Files with other names were paired: %1"_s,

@@ -179,6 +179,16 @@ class Tests(ExplainCase):
         self.assertIn("table.txt", self.expect_undecided(*REFERENCE, *job(program, "none")))
         self.assertIn("98 instead of 99", str(self.reply["notes"]))
 
+    def test_files_of_child_processes(self):
+        program = self.case("fortran_text_forms.f90", ("close(10)", "close(10); call system('sh after.sh')"))
+        (self.folder / "after.sh").write_text("cp table.txt backup.txt; cp after.sh used.sh")
+        self.record_as("good.stopline", program, "d")
+        self.expect_no_symptom(*REFERENCE, *job(program, "d"))
+        for copy in "backup.txt of table.txt", "used.sh of after.sh":
+            self.assertIn(copy, str(self.reply["notes"]))
+        (self.folder / "after.sh").write_text("tail -n 1 table.txt > last.txt; cp last.txt backup.txt")
+        self.assertIn("last.txt", self.expect_undecided(*REFERENCE, *job(program, "d")))
+
     def test_missing_file(self):
         program = self.case("fortran_text_forms.f90", ("if (rank == 0)", "if (ranks == 1)"))
         self.record_as("good.stopline", program, "d", ranks=1)
