@@ -23,7 +23,7 @@ void FileTally::add(const QString& name, const explain::OutputComparison& found)
 }
 
 void FileTally::report(Inquest& inquest) const {
-    constexpr qsizetype kMostReasons = 5;
+    constexpr qsizetype kMostReasons = 8;
     if (!excused.isEmpty()) {
         inquest.note(u"Only rounding, formatting, names, clocks, seeds or the number of ranks differ in "_s +
                      compare::shortListText(excused));
