@@ -51,10 +51,11 @@ find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network)
 add_library(stopline_qt INTERFACE)
-target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400
-    STOPLINE_VERSION="${PROJECT_VERSION}")
+target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400)
 
-include_directories(${PROJECT_SOURCE_DIR})
+# With a compile definition instead, a new version would rebuild every file.
+file(CONFIGURE OUTPUT include/stopline_version.h CONTENT "#define STOPLINE_VERSION \"@PROJECT_VERSION@\"\n")
+include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/include)
 include(resources/cmake/components.cmake)
 set(STOPLINE_STANDARD_HEADERS <algorithm> <array> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span>
     <string> <unordered_map> <variant> <vector>)

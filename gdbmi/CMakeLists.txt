@@ -21,7 +21,6 @@ find_package(OpenSSL 1.1.1 REQUIRED)
 stopline_component(stopline_protocol agent/protocol USES stopline_diagnostics stopline_trace_format OpenSSL::SSL)
 # A rank's process, program file and mapping. The agent uses them, and so does the debugger after an agent has died.
 stopline_component(stopline_host agent/host USES stopline_environment stopline_debuginfo stopline_protocol Threads::Threads)
-target_compile_definitions(stopline_host PRIVATE STOPLINE_VERSION="${PROJECT_VERSION}")
 stopline_component(stopline_containment agent/containment USES stopline_host)
 stopline_component(stopline_link agent/link QT core USES stopline_trace_reader stopline_gdb stopline_host Qt6::Network)
 stopline_component(stopline_launcher agent/launcher QT core USES stopline_mi stopline_protocol)

@@ -13,6 +13,7 @@
 #include "app/cli/usage_errors.h"
 #include "replay/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
+#include "stopline_version.h"
 #include "tracelib/format/each_job.h"
 
 #include <QCommandLineParser>

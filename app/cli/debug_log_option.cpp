@@ -1,6 +1,7 @@
 #include "app/cli/debug_log_option.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
+#include "stopline_version.h"
 
 #include <QFile>
 #include <QLoggingCategory>

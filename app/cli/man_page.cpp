@@ -1,6 +1,7 @@
 #include "app/cli/man_page.h"
 
 #include "app/cli/help_text.h"
+#include "stopline_version.h"
 
 #include <QRegularExpression>
 

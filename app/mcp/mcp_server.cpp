@@ -2,6 +2,7 @@
 
 #include "app/mcp/rpc_message.h"
 #include "app/mcp/tool_call.h"
+#include "stopline_version.h"
 
 #include <QCoreApplication>
 #include <QJsonArray>

@@ -17,6 +17,7 @@
 #include "app/script/text.h"
 #include "app/verbs/state/source_library.h"
 #include "replay/session/inspect/source_index.h"
+#include "stopline_version.h"
 
 #include <QCoreApplication>
 #include <QDir>

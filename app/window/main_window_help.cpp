@@ -6,6 +6,7 @@
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/window/guide.h"
 #include "app/widgets/icons.h"
+#include "stopline_version.h"
 
 #include <QMenuBar>
 #include <QMessageBox>

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "stopline_version.h"
 #include "tracelib/format/control/mpi_family.h"
 
 #include <algorithm>

@@ -1,5 +1,7 @@
 #include "replay/checks/report/report.h"
 
+#include "stopline_version.h"
+
 #include <QDir>
 #include <QJsonArray>
 #include <QJsonDocument>

@@ -13,6 +13,7 @@
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/recording/recording_sites.h"
+#include "stopline_version.h"
 
 #include <QDateTime>
 #include <QDir>

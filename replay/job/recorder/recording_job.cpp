@@ -13,6 +13,7 @@
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
+#include "stopline_version.h"
 
 #include <QDateTime>
 #include <QDir>
