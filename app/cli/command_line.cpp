@@ -13,12 +13,13 @@
 #include "app/cli/usage_errors.h"
 #include "replay/job/launch/slurm_step.h"
 #include "app/cli/rewind_options.h"
-#include "stopline_version.h"
 #include "tracelib/format/each_job.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>
 #include <QProcess>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -1,11 +1,12 @@
 #include "app/cli/debug_log_option.h"
 
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "stopline_version.h"
 
 #include <QFile>
 #include <QLoggingCategory>
 #include <QSysInfo>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -1,9 +1,10 @@
 #include "app/cli/man_page.h"
 
 #include "app/cli/help_text.h"
-#include "stopline_version.h"
 
 #include <QRegularExpression>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -2,7 +2,6 @@
 
 #include "app/mcp/rpc_message.h"
 #include "app/mcp/tool_call.h"
-#include "stopline_version.h"
 
 #include <QCoreApplication>
 #include <QJsonArray>
@@ -12,6 +11,8 @@
 #include <cstdio>
 #include <map>
 #include <unistd.h>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -17,7 +17,6 @@
 #include "app/script/text.h"
 #include "app/verbs/state/source_library.h"
 #include "replay/session/inspect/source_index.h"
-#include "stopline_version.h"
 
 #include <QCoreApplication>
 #include <QDir>
@@ -25,6 +24,8 @@
 #include <QPointer>
 #include <QSettings>
 #include <QTimer>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -6,11 +6,12 @@
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/window/guide.h"
 #include "app/widgets/icons.h"
-#include "stopline_version.h"
 
 #include <QMenuBar>
 #include <QMessageBox>
 #include <QSplitter>
+
+#include <stopline_version.h>
 
 namespace stopline::app {
 

@@ -2,7 +2,6 @@
 
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/debuginfo/elf_file.h"
-#include "stopline_version.h"
 #include "tracelib/format/control/mpi_family.h"
 
 #include <algorithm>
@@ -15,6 +14,8 @@
 #include <sys/wait.h>
 #include <tuple>
 #include <unistd.h>
+
+#include <stopline_version.h>
 
 namespace stopline::agent {
 namespace {

@@ -1,12 +1,12 @@
 #include "replay/checks/report/report.h"
 
-#include "stopline_version.h"
-
 #include <QDir>
 #include <QJsonArray>
 #include <QJsonDocument>
 #include <QJsonObject>
 #include <QUrl>
+
+#include <stopline_version.h>
 
 namespace stopline::replay {
 

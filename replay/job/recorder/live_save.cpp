@@ -13,7 +13,6 @@
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/recording/recording_sites.h"
-#include "stopline_version.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -22,6 +21,8 @@
 #include <QSysInfo>
 
 #include <vector>
+
+#include <stopline_version.h>
 
 namespace stopline::replay {
 

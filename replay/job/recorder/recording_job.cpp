@@ -13,7 +13,6 @@
 #include "replay/job/recorder/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
-#include "stopline_version.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -26,6 +25,8 @@
 #include <cstring>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include <stopline_version.h>
 
 namespace stopline::replay {
 
