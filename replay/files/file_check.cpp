@@ -76,6 +76,7 @@ FileFindings checkFiles(const files::Store& store) {
             return;
         }
         found.outputs << fromNative(path.c_str());
+        found.firstWriters.insert(found.outputs.last(), original->writer);
         if (files::Path source; S_ISREG(original->mode) && original->flags != files::FileState::kDiscarded &&
                                 store.has(files::kInputs, path) && !store.has(files::kProblems, path) &&
                                 !files::Journal(store).findContents(path, *original, source)) {

@@ -3,6 +3,7 @@
 
 #include "tracelib/files/store.h"
 
+#include <QHash>
 #include <QStringList>
 
 namespace stopline::replay {
@@ -14,6 +15,8 @@ struct FileFindings {
     QStringList remoteOutputs = {}; ///< the same on the own disks of other hosts, as HOST:PATH
     bool listsAll = false;          ///< there is a journal, and it is complete
     QStringList inputs = {};        ///< paths that the job has read
+    /// FileState::writer of each output.
+    QHash<QString, std::uint32_t> firstWriters = {};
 };
 
 /// Compares the journal with the files as they are now. It reads the disk: keep it off the window's thread.

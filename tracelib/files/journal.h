@@ -17,6 +17,11 @@ enum class Change : std::uint8_t {
 /// Libraries and system configuration. Reads of these files are not journaled.
 bool isSystemFile(std::string_view path);
 
+/// A process's value of FileState::writer. `host` is as in Settings.
+inline std::uint32_t writerOfProcess(std::string_view host, std::int64_t pid) {
+    return static_cast<std::uint32_t>(hashOf(host) + static_cast<std::uint64_t>(pid));
+}
+
 class Journal {
   public:
     explicit Journal(const Store& store) : m_store(store) {}

@@ -8,6 +8,7 @@
 #include "replay/session/api/comparison_api.h"
 #include "replay/session/explain/written_values.h"
 #include "replay/session/jobs/job_files.h"
+#include "tracelib/files/journal.h"
 #include "tracelib/format/control/varied_replay.h"
 
 #include <QDir>
@@ -29,6 +30,18 @@ QString originalOfCopy(const QString& path, const QStringList& candidates) {
         return size != 0 && QFileInfo(one).size() == size && explain::haveEqualBytes(path, one);
     });
     return found != candidates.end() ? *found : QString();
+}
+
+/// False if `writer` is a rank, or if the ranks' processes are unknown.
+bool isHelperProcess(const Inquest& inquest, std::uint32_t writer) {
+    const std::vector<RankProcess*> ranks = inquest.ranks.liveProcesses();
+    if (replaysRecording(inquest) || std::ssize(ranks) != inquest.ranks.count()) {
+        return false;
+    }
+    return std::ranges::all_of(ranks, [writer](const RankProcess* rank) {
+        const RankView& view = rank->view();
+        return view.pid != 0 && writer != files::writerOfProcess(view.host.toStdString(), view.pid);
+    });
 }
 
 bool hasUnknownType(const OutputDifference& one) {
@@ -384,7 +397,8 @@ Task<> ResultComparison::compareFiles() {
             m_coverage.hasReadFile |= found.agreeing != 0;
         } else if (name.file.contains(u"__pycache__/")) {
             continue;
-        } else if (obstacle.isEmpty()) { // a replay starts no child process, such as cp
+        } else if (obstacle.isEmpty() && isHelperProcess(m_inquest, journal.firstWriters.value(path))) {
+            // A replay starts no child process, such as cp.
             const std::function<QString()> search = std::bind_front(originalOfCopy, path, originals);
             const QString original = co_await Inquest::inBackground(search);
             if (!original.isEmpty()) {

@@ -189,6 +189,13 @@ class Tests(ExplainCase):
         (self.folder / "after.sh").write_text("tail -n 1 table.txt > last.txt; cp last.txt backup.txt")
         self.assertIn("last.txt", self.expect_undecided(*REFERENCE, *job(program, "d")))
 
+    def test_copy_that_only_one_run_writes(self):
+        extra = "if (rank == 1) then; open(11, file='extra.txt'); write(11, *) 'results'; close(11); end if"
+        program = self.case("fortran_text_forms.f90", ("call MPI_Finalize", extra + "\ncall MPI_Finalize"))
+        self.record_as("good.stopline", program, "none", ranks=1)
+        self.assertIn("extra.txt", self.expect_undecided(*REFERENCE, *job(program, "none")))
+        self.assertEqual((self.folder / "extra.txt").read_text(), (self.folder / "table.txt").read_text())
+
     def test_missing_file(self):
         program = self.case("fortran_text_forms.f90", ("if (rank == 0)", "if (ranks == 1)"))
         self.record_as("good.stopline", program, "d", ranks=1)

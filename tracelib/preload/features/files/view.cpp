@@ -80,8 +80,7 @@ View* View::current() {
 
 View::View(const Settings& settings)
     : m_store(settings), m_own(Layer::ofRun(settings.run)),
-      m_writer(static_cast<std::uint32_t>(hashOf(settings.host) +
-                                          static_cast<std::uint64_t>(syscall(SYS_getpid)))) {
+      m_writer(writerOfProcess(settings.host, syscall(SYS_getpid))) {
     for (const std::string_view name : {"OMPI_MCA_orte_top_session_dir", "PMIX_SERVER_TMPDIR"}) {
         const std::string_view directory = variable(name);
         // Some launchers name /tmp itself. A session directory has a job or user number after a dot.
