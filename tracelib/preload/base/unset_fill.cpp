@@ -2,6 +2,7 @@
 
 #include "tracelib/machine/stack_fill.h"
 
+#include <algorithm>
 #include <cstring>
 
 // NOLINTNEXTLINE(bugprone-reserved-identifier): the linker defines them
@@ -20,6 +21,16 @@ bool UnsetFill::shows(std::span<const std::byte> data) const {
     const std::uint8_t run[] = {m_value, m_value, m_value};
     return m_value != 0 && !data.empty() &&
            memmem(data.data(), data.size(), run, data.size() <= kShortBytes ? 2 : 3) != nullptr;
+}
+
+bool UnsetFill::explains(std::span<const std::byte> data, std::span<const std::byte> live) const {
+    if (live.empty()) {
+        return shows(data);
+    }
+    const auto isEqualOrFilled = [this](std::byte now, std::byte then) {
+        return now == then || now == std::byte{m_value};
+    };
+    return m_value != 0 && std::ranges::equal(data, live, isEqualOrFilled);
 }
 
 const void* programsStack() {

@@ -33,6 +33,8 @@ class UnsetFill {
     void enterInit() { m_nextBytes = m_value != 0 ? kInitStackBytes : kCallStackBytes; }
     /// True if the data has a run of filled bytes.
     [[nodiscard]] bool shows(std::span<const std::byte> data) const;
+    /// True if all bytes that differ from `live` are filled. If `live` is empty, any run of them is enough.
+    [[nodiscard]] bool explains(std::span<const std::byte> data, std::span<const std::byte> live) const;
     [[nodiscard]] bool fillsHeap() const { return m_heap; }
     /// Fills a block of malloc from an offset on, and returns it.
     void* block(void* memory, std::size_t from = 0) const;

@@ -685,9 +685,10 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
                                (!m_data->descendsFromLive() && m_control->probe.enabled == 0 && !verifies());
         if (!mustMatch) {
             const std::span message(bytes, bytes != nullptr ? effect.value : 0);
-            if (unsetFill.shows(message)) {
+            const std::span live = stackResidue.liveMessage(hash);
+            if (unsetFill.explains(message, live)) {
                 trust().excusedUnset = 1;
-            } else if (!stackResidue.explains(message, hash)) {
+            } else if (!stackResidue.explains(message, live)) {
                 noteDoubt(trace::kDifferent, call.site, "sends other data in %s than it did live",
                           call.spec->name);
             }

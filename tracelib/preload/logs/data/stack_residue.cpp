@@ -63,15 +63,22 @@ void StackResidue::noteReturn() {
     }
 }
 
-bool StackResidue::explains(std::span<const std::byte> message, std::uint64_t liveHash) const {
+std::span<const std::byte> StackResidue::liveMessage(std::uint64_t liveHash) const {
+    if (m_live.empty() || trace::contentHash(m_live.data(), m_live.size()) != liveHash) {
+        return {};
+    }
+    return m_live;
+}
+
+bool StackResidue::explains(std::span<const std::byte> message, std::span<const std::byte> live) const {
     const Word begin = toWord(message.data());
-    if (m_copy == nullptr || begin < m_lowest || begin + std::ssize(message) > m_highest ||
-        m_live.size() != message.size() || trace::contentHash(m_live.data(), m_live.size()) != liveHash) {
+    if (m_copy == nullptr || begin < m_lowest || begin + std::ssize(message) > m_highest || live.empty() ||
+        live.size() != message.size()) {
         return false;
     }
     const std::byte* dead = m_copy + (begin - m_begin);
     for (std::size_t i = 0; i < message.size(); ++i) {
-        if (message[i] != m_live[i] && message[i] != dead[i]) {
+        if (message[i] != live[i] && message[i] != dead[i]) {
             return false;
         }
     }

@@ -15,9 +15,11 @@ class StackResidue {
     void exchange(const LoggedCall& call);
     /// In a replay, before the library returns to the program: copies the stack that is then dead.
     void noteReturn();
+    /// The bytes that the present call has sent live. Empty if the log has only their hash.
+    [[nodiscard]] std::span<const std::byte> liveMessage(std::uint64_t liveHash) const;
     /// True if the present call's message differs from the live one only in bytes that the program has left
     /// as they were when their stack was dead.
-    [[nodiscard]] bool explains(std::span<const std::byte> message, std::uint64_t liveHash) const;
+    [[nodiscard]] bool explains(std::span<const std::byte> message, std::span<const std::byte> live) const;
 
   private:
     static constexpr Word kCopyBytes = Word{8} << 20;
