@@ -47,6 +47,8 @@ if(STOPLINE_SANITIZE)
     endif()
 endif()
 
+# Qt asks for this flag later. Before glibc 2.34, the second configuration would otherwise add it and rebuild everything.
+set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network)

@@ -110,6 +110,17 @@ class Tests(Case):
         self.environment["STOPLINE_LIBRARIES"] = str(build / "bin")
         self.story("-n", 4, build / "demo/rows")
 
+    def test_second_configuration(self):
+        """With glibc 2.28, it changes no compiler flag, because that would rebuild everything."""
+        build = self.folder / "build"
+        configure = ["micromamba", "run", "-p", self.use("build"), "cmake", "-S", ROOT, "-B", build,
+                     "--preset", "nogui", "-DSTOPLINE_MPI_COMPILERS=mpicc"]
+        commands = build / "compile_commands.json"
+        self.call(*configure)
+        first = set(commands.read_text().splitlines())
+        self.call(*configure)
+        self.assertEqual(set(commands.read_text().splitlines()) - first, set())
+
     def test_debian_package(self):
         self.call("cpack", "--config", BUILD / "CPackConfig.cmake", "-B", self.folder, seconds=1200)
         package, = self.folder.glob("stopline_*.deb")
