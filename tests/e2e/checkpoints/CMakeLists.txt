@@ -47,5 +47,5 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPIC
     checkpoint_tests(cuts mpich ${STOPLINE_MPIRUN_MPICH} "one_program")
 endif()
 stopline_program_targets(checkpoint_programs "^mpich/" ${built})
-# The companion gets ahead of its replay only on a free core.
+# The companion ends if its replay makes no progress for about a second.
 set_tests_properties(e2e.bulk_copies.openmpi.replay_copies_into_huge_pages PROPERTIES RUN_SERIAL ON)

@@ -83,30 +83,34 @@ class Tests(Case):
         self.assertEqual(values(output, "hot[4000000]"), ["4000002"] * 3)
         self.assertIn("same: 0 wrong", output)
 
-    def huge_megabytes_of_the_past(self, mode):
-        sizes = []
+    def mappings_of_the_past(self, mode):
+        """The mappings of all replays, each with its size, its unshared part and its huge pages in MiB."""
+        mappings = []
 
         def measure():
             self.wait_until(lambda: "stopline-copier" not in self.processes().values())
             for pid, name in self.processes().items():
                 with contextlib.suppress(OSError):
                     if name == "hot_arrays" and Path(f"/proc/{pid}/oom_score_adj").read_text() == "1000\n":
-                        sizes.extend(re.findall(r"AnonHugePages: +(\d+)",
-                                                Path(f"/proc/{pid}/smaps_rollup").read_text()))
+                        found = re.findall(r"(?s)\nSize: +(\d+).*?Private_Dirty: +(\d+).*?AnonHugePages: +(\d+)",
+                                           Path(f"/proc/{pid}/smaps").read_text())
+                        mappings.extend([int(kilobytes) >> 10 for kilobytes in mapping] for mapping in found)
 
         output = self.script(f"{TO_END}; point 0 19 before; stopline past; go; print hot[5]; print hot[6000000]; "
                              f"{MEANWHILE}; present; verify all", *NO_RERUN, "--checkpoint-interval", "6events",
                              *self.job(9, mode), meanwhile=measure)
         self.assertEqual(values(output, "hot[5]") + values(output, "hot[6000000]"), ["21", "6000016"])
         self.assertRegex(output, r"(?s)> verify all.*verified")
-        return sum(map(int, sizes)) >> 10
+        return mappings
 
     @unittest.skipUnless(kernel_has(COLLAPSE), "there are no huge pages")
     def test_replay_copies_into_huge_pages(self):
-        self.assertGreaterEqual(self.huge_megabytes_of_the_past("plain"), 24)
+        """The sweep is slow, so the companion keeps up with it. Huge pages that a checkpoint shares do not count."""
+        own = [huge - (size - unshared) for size, unshared, huge in self.mappings_of_the_past("slow")]
+        self.assertGreaterEqual(max(own), 24)
 
     def test_replay_without_huge_pages(self):
-        self.assertEqual(self.huge_megabytes_of_the_past("small"), 0)
+        self.assertEqual({huge for _, _, huge in self.mappings_of_the_past("small")}, {0})
 
     def test_interim_checkpoints_are_replaced(self):
         dropped = r"checkpoint [1-9]\d* dropped at event (\d+)"

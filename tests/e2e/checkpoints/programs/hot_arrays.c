@@ -1,6 +1,6 @@
 // hot_arrays STEPS [MODE]: each step rewrites one array and only reads another. The modes:
 // small: forbids huge pages. idle: has a sleeping thread. forks: a thread keeps forking.
-// pages, small-pages: reports what has happened to its pages.
+// pages, small-pages: reports what has happened to its pages. slow: each sweep takes its time.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <mpi.h>
@@ -95,6 +95,17 @@ __attribute__((noinline)) static void sweep(void) {
         hot[i] = hot[i] + constant[i]; /* SWEEP */
 }
 
+// It computes for a while in each block of 2 MiB, so that another process can keep up with it.
+static void sweep_slowly(void) {
+    enum { PER_BLOCK = (2 << 20) / sizeof(double), DELAY_ROUNDS = 5000000 };
+    for (int i = 0; i < N; ++i) {
+        hot[i] = hot[i] + constant[i];
+        if (i % PER_BLOCK == PER_BLOCK / 4 * 3)
+            for (volatile int round = 0; round < DELAY_ROUNDS; ++round)
+                continue;
+    }
+}
+
 int main(int argc, char** argv) {
     const char* mode = argc > 2 ? argv[2] : "";
     const int steps = atoi(argv[1]), reports = strstr(mode, "pages") != 0;
@@ -115,7 +126,10 @@ int main(int argc, char** argv) {
             read_pages(hot, before);
         MPI_Barrier(MPI_COMM_WORLD);
         last_faults = reports ? faults() : 0;
-        sweep();
+        if (!strcmp(mode, "slow"))
+            sweep_slowly();
+        else
+            sweep();
         last_faults = reports ? faults() - last_faults : 0;
         for (int i = 0; i < N; i += 512 * 16)
             sparse[i] = step;
