@@ -140,15 +140,18 @@ class Tests(Case):
         self.assertEqual(past, live)
 
     def test_watchpoints(self):
+        """Live, gdb can report a change of `total` for a thread whose attempt has just failed in our library.
+        So gdb's own frame is checked at `counters`, which only one thread changes."""
         for level in "-O0", "-O2":
             output = self.debug(
                 f"break {line('SEND')} if step == 3; run; wait; focus 0; delete; watch total; reverse-continue; "
                 f"expect where 0 {line('ADD')}; print total; reverse-continue; expect where 0 {line('ADD')}; "
                 f"print total; continue; wait; expect where 0 {line('ADD')}; gdb 0 bt 1; present; continue; wait; "
-                f"expect print total = 0; continue; wait; expect where 0 {line('ADD')}; gdb 0 bt 1; delete; "
+                f"expect print total = 0; continue; wait; expect where 0 {line('ADD')}; delete; "
+                "watch counters[4]; continue; wait; expect print counters[4] = 1; gdb 0 bt 1; delete; "
                 "continue; wait exited; verify all 0", *self.build("atomics.c", level))
             self.assertEqual([bin(int(value)).count("1") for value in values(output, "total")[:2]], [4, 3], output)
-            self.assertEqual(len(re.findall(r"#0 .*accumulate", output)), 2, output)
+            self.assertEqual(re.findall(r"#0 +(?:0x\S+ in )?(\w+)", output), ["accumulate", "count"], output)
 
     def test_origin(self):
         """Each thread adds another bit, so the chain has to pass through all four."""
