@@ -18,7 +18,7 @@ install(TARGETS stopline-gdb DESTINATION ${STOPLINE_PRIVATE_DIR})
 add_dependencies(stopline_environment stopline-gdb)
 stopline_component(stopline_gdb gdb QT core USES stopline_diagnostics stopline_environment stopline_mi)
 find_package(OpenSSL 1.1.1 REQUIRED)
-stopline_component(stopline_protocol agent/protocol USES stopline_diagnostics stopline_trace_format OpenSSL::SSL)
+stopline_component(stopline_protocol agent/protocol USES stopline_diagnostics stopline_processor stopline_trace_format OpenSSL::SSL)
 # A rank's process, program file and mapping. The agent uses them, and so does the debugger after an agent has died.
 stopline_component(stopline_host agent/host USES stopline_environment stopline_debuginfo stopline_protocol Threads::Threads)
 stopline_component(stopline_containment agent/containment USES stopline_host)

@@ -48,7 +48,7 @@ static void startFlight(replay::RecordingJob& job, const replay::FlightOptions& 
     onInterrupt(&job, [&job](int number) {
         job.signalLauncher(SIGSTOP);
         job.flight()->saveBeforeEnd(QStringLiteral("Stopline got signal %1 (%2)").arg(number).arg(QString::fromLocal8Bit(::strsignal(number))),
-                                    [&job] { job.signalLauncher(SIGCONT); });
+                                    [&job] { job.signalLauncher(SIGCONT); }, number == SIGTERM);
     });
     replay::SignalRelay& relay = replay::SignalRelay::start(replay::SignalRelay::Scope::All);
     relay.reserve(options.saveSignal);

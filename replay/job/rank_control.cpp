@@ -6,6 +6,7 @@
 #include "replay/job/agent_tracer.h"
 #include "replay/job/call_after.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/final_stop.h"
 #include "replay/job/frames/inlined_program.h"
 #include "replay/job/frames/inlined_step.h"
 #include "replay/job/frames/python_frames.h"
@@ -29,6 +30,15 @@ constexpr int kAnswerMs = 1000;       ///< for the agent to answer within, at th
 void RankProcess::resume(mi::Resume how, int frame) {
     m_lastResume = how;
     m_lastFrame = frame;
+    const auto report = [this](const mi::StopEvent& event) {
+        m_thread = event.threadId;
+        m_pauseWanted = true;
+        m_plan = Plan::None;
+        stopHere(event);
+    };
+    if (FinalStop* saved = FinalStop::of(*this); saved != nullptr && saved->answerResume(report)) {
+        return;
+    }
     if (tracedByAgent() && lacksGdb() && how == mi::Resume::Continue && !mi::ResumeGate::of(*m_gdb).held()) {
         // A request that has just been made asks for gdb from the event loop, and must find the rank stopped.
         QMetaObject::invokeMethod(this, &RankProcess::resumeByAgent, Qt::QueuedConnection);

@@ -11,6 +11,7 @@
 #include "replay/history/describe/words.h"
 #include "replay/job/agent_tracer.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/final_stop.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
@@ -120,6 +121,9 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
             readLast(lost);
         }
     });
+    if (config.data.use == agent::DataUse::Restored) {
+        new FinalStop(*this);
+    }
     if (config.deferGdb) {
         useTracer();
     }

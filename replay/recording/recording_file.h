@@ -88,7 +88,8 @@ enum class ChunkType : std::uint32_t {
     Places = 26,       ///< of the job: the user's bookmarks (replay/job/stored/saved_places.h)
     CodeData = 27,     ///< of the job: a piece of a program or library
     CodeEnd = 28,      ///< fields of the file whose pieces precede it: path, build, sha256
-    Stack = 29,        ///< of a rank that was computing when it was saved (replay/job/stored/saved_stack.h)
+    Stack = 29,        ///< of a rank when it was saved (replay/job/stored/saved_stack.h)
+    ImageSpace = 31,   ///< in place of ImageData: `position` bytes of data follow the chunk; see image_space.h
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/recording/file_bytes.h"
+#include "replay/recording/image_space.h"
 #include "tracelib/reader/clock_shift.h"
 
 #include <zlib.h>
@@ -145,6 +146,9 @@ class Parser {
             m_at = begin + header.storedBytes;
             return true;
         }
+        if (header.type == static_cast<std::uint32_t>(ChunkType::ImageSpace) && header.rank >= 0) {
+            return takeImageSpace(header, begin);
+        }
         if (header.type == static_cast<std::uint32_t>(ChunkType::CodeData) && !m_visit &&
             begin + header.storedBytes <= m_bytes.size()) {
             m_codePieces.resize(header.position == 0 ? 0 : m_codePieces.size());
@@ -173,6 +177,28 @@ class Parser {
             m_visit ? m_visit(header, bytes) : take(header, bytes);
         }
         m_at = begin + header.storedBytes;
+        return true;
+    }
+
+    /// A visitor gets the space as ImageData chunks.
+    bool takeImageSpace(const ChunkHeader& header, std::uint64_t begin) {
+        constexpr std::uint64_t kPieceBytes = 1 << 20;
+        const ImageSpace space = ImageSpace::after(begin, header.storedBytes, std::min(header.position, m_bytes.size()));
+        if (space.offset + space.bytes > m_bytes.size()) {
+            problem(header.rank, m_number, name(header) + ": it is cut off");
+            return false;
+        }
+        std::vector<BlockPiece> pieces;
+        for (std::uint64_t at = 0; at < space.bytes; at += kPieceBytes) {
+            const auto size = static_cast<std::uint32_t>(std::min(kPieceBytes, space.bytes - at));
+            pieces.push_back({space.offset + at, size, size, 0});
+            if (m_visit) {
+                m_visit({.type = static_cast<std::uint32_t>(ChunkType::ImageData), .rank = header.rank, .position = at},
+                        m_bytes.at(space.offset + at, size));
+            }
+        }
+        rank(header.rank).unfinishedImage = std::move(pieces);
+        m_at = space.end();
         return true;
     }
 

@@ -205,6 +205,28 @@ int RecordingWriter::append(const std::string& path, ChunkType type, std::int32_
     return writer.add(type, rank, bytes) ? 0 : writer.fault() != 0 ? writer.fault() : EFBIG;
 }
 
+std::optional<ImageSpace> RecordingWriter::addImageSpace(std::int32_t rank, std::uint64_t bytes, std::string_view mark) {
+    const auto before = static_cast<off_t>(m_size);
+    const ImageSpace space = ImageSpace::after(m_size + sizeof(ChunkHeader), mark.size(), bytes);
+    if (mark.size() >= kWorthCompressing || !add(ChunkType::ImageSpace, rank, mark, bytes)) {
+        return std::nullopt;
+    }
+    const bool grown = ::ftruncate(m_fd, static_cast<off_t>(space.end())) == 0;
+    if (!grown) {
+        m_fault = errno;
+        std::ignore = ::ftruncate(m_fd, before);
+    }
+    m_size = grown ? space.end() : static_cast<std::uint64_t>(before);
+    ::lseek(m_fd, static_cast<off_t>(m_size), SEEK_SET);
+    ::sync_file_range(m_fd, before, static_cast<off_t>(space.offset) - before, SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+    return grown ? std::optional(space) : std::nullopt;
+}
+
+void RecordingWriter::freeImageSpace(const ImageSpace& space) const {
+    ::fallocate(m_fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, static_cast<off_t>(space.offset),
+                static_cast<off_t>(space.end() - space.offset));
+}
+
 bool RecordingWriter::addInPieces(ChunkType type, std::string_view bytes) {
     constexpr std::size_t kPiece = kMaxChunkBytes / 2;
     for (std::size_t at = 0; at < bytes.size(); at += kPiece) {

@@ -2,10 +2,12 @@
 #pragma once
 
 #include "replay/recording/bookmarks.h"
+#include "replay/recording/image_space.h"
 #include "replay/recording/recording_file.h"
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace stopline::replay {
@@ -33,6 +35,11 @@ class RecordingWriter {
 
     /// Appends a chunk to a finished recording. Returns an errno, or 0. After a failure the file is as before.
     [[nodiscard]] static int append(const std::string& path, ChunkType type, std::int32_t rank, std::string_view bytes);
+
+    /// Leaves a hole for another process to fill. Other hosts can read the short `mark` when this returns.
+    [[nodiscard]] std::optional<ImageSpace> addImageSpace(std::int32_t rank, std::uint64_t bytes, std::string_view mark);
+    /// Gives the disk back what has been written there.
+    void freeImageSpace(const ImageSpace& space) const;
 
     /// Appends chunks of the job that the reader joins.
     bool addInPieces(ChunkType type, std::string_view bytes);

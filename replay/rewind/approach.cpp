@@ -3,6 +3,7 @@
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
+#include "replay/job/final_stop.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/rewind/arrival_check.h"
 #include "tracelib/format/control/python_stops.h"
@@ -229,6 +230,13 @@ void Approach::stopped(RankProcess* rank) {
     Traveller& traveller = of(rank);
     const RankView& view = rank->view();
     const Target& target = targetOf(rank->rank());
+    if (m_acceptsFailures && FinalStop::of(*rank) != nullptr && traveller.leg != Leg::There) { // it is the saved end
+        m_targets[std::size_t(rank->rank().value())] = {view.place, {}};
+        traveller.approximate = true;
+        rank->link()->setThreshold(kNoThreshold);
+        there(rank);
+        return;
+    }
     switch (traveller.leg) {
     case Leg::RunningOn:
         if (traveller.follower) {

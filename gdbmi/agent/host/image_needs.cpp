@@ -109,4 +109,10 @@ std::optional<FaultText> findUnmetNeed(const CheckpointImage& image, const std::
     return need;
 }
 
+bool canShowFinalState(const CheckpointImage& image, const ImagePlaces& places) {
+    const auto program = std::ranges::find(image.files, image.process.program, &ImageFile::path);
+    return image.isFinalState() && image.protocol <= kLibraryProtocol && program != image.files.end() &&
+           !findImageFile(image, *program, places).empty();
+}
+
 } // namespace stopline::agent

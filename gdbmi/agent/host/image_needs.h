@@ -25,4 +25,7 @@ struct ImagePlaces {
                                                      const std::vector<CarriedFile>& carried,
                                                      const ImagePlaces& places);
 
+/// The image is a final state, and this host has its program. That suffices for stacks and variables.
+[[nodiscard]] bool canShowFinalState(const CheckpointImage& image, const ImagePlaces& places);
+
 } // namespace stopline::agent

@@ -170,12 +170,9 @@ std::optional<FaultText> Session::startRestored(const Fields& config) {
         return problem;
     }
     m_rewind = RewindService::create(m_window, m_mapping, config, m_setup.signalMask);
-    auto problem = m_rewind ? m_rewind->restore(config, m_child) : FaultText{"image", "there is no memory for its data log", {}};
+    auto problem = m_rewind ? m_rewind->restore(config, m_child) : FaultText{"image", "cannot be restored, because there is no memory for its data log", {}};
     if (problem) {
-        const char* effect = m_child <= 0                        ? " cannot be restored"
-                             : problem->code == kCrashImageCode ? " needs a replay to reach its crash"
-                                                                : " has only its newest checkpoint";
-        problem->text = "Rank " + std::to_string(m_setup.rank) + effect + ", because " + problem->text + ".";
+        problem->text = "Rank " + std::to_string(m_setup.rank) + " " + problem->text + ".";
         if (m_child <= 0) {
             problem->code = kUnrestoredCode;
             return problem;

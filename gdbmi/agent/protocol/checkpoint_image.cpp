@@ -3,6 +3,7 @@
 #include "gdbmi/agent/protocol/wire.h"
 
 #include <algorithm>
+#include <csignal>
 #include <sys/mman.h>
 
 namespace stopline::agent {
@@ -58,7 +59,31 @@ bool hasSoundCarriedFiles(const CheckpointImage& image) {
            });
 }
 
+bool hasSoundFinalState(const CheckpointImage& image) {
+    const FinalState& state = image.finalState;
+    const auto isSound = [](const ImageThread& thread) {
+        return thread.registers.size() == std::size(processor::Registers().words) &&
+               thread.vectors.bytes.size() <= thread.vectors.size;
+    };
+    const auto isRegion = [&image](const ImageRange& range) {
+        const auto region = std::ranges::lower_bound(image.regions, range.begin, {},
+                                                     [](const ImageRegion& one) { return one.range.begin; });
+        return region != image.regions.end() && region->range.begin == range.begin &&
+               region->range.end == range.end;
+    };
+    return !image.isFinalState() ||
+           (image.isOfEnd() && state.shown < state.threads.size() &&
+            std::ranges::all_of(state.threads, isSound) && std::ranges::all_of(state.unsaved, isRegion) &&
+            state.reason <= trace::StopReason::ExitNoFinalize &&
+            (state.signal == 0 ||
+             (isCrashSignal(state.signal) && state.signalInfo.size() == sizeof(siginfo_t))));
+}
+
 } // namespace
+
+bool isCrashSignal(int signal) {
+    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL || signal == SIGABRT;
+}
 
 std::uint64_t CheckpointImage::dataBytes() const {
     std::uint64_t bytes = logEnd.totalBytes() - checkpoint.position.totalBytes();
@@ -80,11 +105,12 @@ std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& 
         return std::nullopt;
     }
     const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 3U : 0U);
-    const std::string absent(laterFields * sizeof version, '\0');
+    const std::string absent =
+        std::string(laterFields * sizeof version, '\0') + (version < 5 ? wire::encode(FinalState()) : "");
     std::optional<CheckpointImage> image = wire::decode<CheckpointImage>(std::string(bytes) + absent);
     const auto isNegative = [](const ImageDescriptor& one) { return one.number < 0; };
     if (!image || !hasSoundMemory(*image) || !hasSoundLog(*image) || !hasSoundCarriedFiles(*image) ||
-        std::ranges::any_of(image->process.descriptors, isNegative) ||
+        !hasSoundFinalState(*image) || std::ranges::any_of(image->process.descriptors, isNegative) ||
         image->process.auxiliaryVector.size() > kImagePageBytes / 2) {
         problem = "is damaged";
         return std::nullopt;

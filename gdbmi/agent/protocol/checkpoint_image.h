@@ -1,11 +1,14 @@
-// The description of a checkpoint that a flight recorder has saved. It is stored in recordings.
+// The description of a checkpoint or a final state that a flight recorder has saved. It is stored in
+// recordings.
 //
 // An image's data is one stream of bytes: the files that it carries, its part of the call stream, its part of
 // the content stream, and then the memory of each of its runs.
 #pragma once
 
+#include "gdbmi/base/processor/thread_state.h"
 #include "tracelib/format/control/checkpoint_info.h"
 #include "tracelib/format/control/image_control.h"
+#include "tracelib/format/mapping.h"
 
 #include <optional>
 #include <string>
@@ -14,9 +17,9 @@
 
 namespace stopline::agent {
 
-/// Version 2 has added `protocol` and `carried`, version 3 the image of a crash, and version 4 `rings` and
-/// the signature.
-inline constexpr std::uint64_t kImageVersion = 4;
+/// Version 2 has added `protocol` and `carried`, version 3 the checkpoint of a crash, version 4 `rings` and
+/// the signature, and version 5 the final state, which has replaced that checkpoint.
+inline constexpr std::uint64_t kImageVersion = 5;
 /// What a restored library and this release's tools expect of each other. Raise it with each addition, and
 /// use an addition only with an image that has it. resources/docs/internals/images.md has the rules.
 inline constexpr std::uint64_t kLibraryProtocol = 1;
@@ -105,6 +108,41 @@ struct ImageRing {
     auto fields() { return std::tie(slot, length, words); }
 };
 
+struct ImageThread {
+    std::int32_t id = 0;
+    bool belongsToMpi = false;
+    std::vector<std::uint64_t> registers; ///< the words of processor::Registers
+    processor::VectorRegisters vectors;
+    std::uint64_t blockedSignals = 0;
+
+    auto fields() { return std::tie(id, belongsToMpi, registers, vectors, blockedSignals); }
+};
+
+/// What the image of a stopped live process has beyond that of a checkpoint.
+struct FinalState {
+    std::vector<ImageThread> threads; ///< the main one first; none for a checkpoint
+    std::uint64_t shown = 0;          ///< index of the one that has failed, or has called MPI last
+    int signal = 0;                   ///< of a crash; 0: none
+    std::string signalInfo;
+    // As in trace::MappingHeader.
+    trace::StopReason reason = trace::StopReason::None;
+    std::int32_t code = 0;
+    bool insideCall = false;
+    bool pollOpen = false;
+    bool inCall = false;             ///< as in trace::DataControl
+    std::int64_t joinWordOffset = 0; ///< as in trace::EndControl
+    std::int64_t savedNs = 0;        ///< time of day
+    std::vector<ImageRange> unsaved; ///< regions without contents, such as a device's memory
+
+    auto fields() {
+        return std::tie(threads, shown, signal, signalInfo, reason, code, insideCall, pollOpen, inCall,
+                        joinWordOffset, savedNs, unsaved);
+    }
+};
+
+/// A signal that a program causes itself.
+[[nodiscard]] bool isCrashSignal(int signal);
+
 struct CheckpointImage {
     std::uint64_t version = kImageVersion;
     std::uint64_t save = 0;  ///< counts the saves of a job
@@ -128,11 +166,15 @@ struct CheckpointImage {
     std::vector<ImageRing> rings; ///< only in the newest image
     std::string keyName;          ///< the recording's user can derive the image's secret key from it
     std::string signature;        ///< the ImageSum of the data with that key
+    FinalState finalState;
 
     [[nodiscard]] bool hasImageSum() const { return version >= 4; }
     [[nodiscard]] std::uint64_t dataBytes() const;
-    /// Taken at the rank's fatal signal. It comes last in its save, and no other image depends on it.
-    [[nodiscard]] bool isOfCrash() const { return checkpoint.kind == trace::CheckpointKind::AtStop; }
+    /// It comes first in its save.
+    [[nodiscard]] bool isFinalState() const { return !finalState.threads.empty(); }
+    /// A final state, or the checkpoint of a crash, which comes last in its save. No replay starts there, and
+    /// no other image depends on its memory.
+    [[nodiscard]] bool isOfEnd() const { return checkpoint.kind == trace::CheckpointKind::AtStop; }
     auto fields() {
         trace::CheckpointInfo& at = checkpoint;
         return std::tie(version, save, order, age, at.kind, at.replayed, at.event, at.position.calls,
@@ -140,7 +182,7 @@ struct CheckpointImage {
                         logEnd.calls, logEnd.bytes[0], logEnd.bytes[1], lastEvent, instructions, registers,
                         controlBytes, entry.entry, entry.stack, entry.threadPointer, entry.control,
                         entry.programBreak, header, process, files, regions, runs, digest, protocol, carried,
-                        rings, keyName, signature);
+                        rings, keyName, signature, finalState);
     }
 };
 

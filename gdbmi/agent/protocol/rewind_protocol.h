@@ -11,10 +11,10 @@
 // budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
 // (trace::PastEnd) and why.
 //
-// Commands for saving a rank: keep (the checkpoints and the log as they are now; near: an event that is to be
-// quick to reach), save (save, order and age: see CheckpointImage), resume (last: 1 lets failing ranks go on;
-// nan: 1 does so for those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks
-// for Kind::Blocks). The Config field nan 1 makes a rank hold at a NaN.
+// Commands for saving a rank: keep, save and write (see flight_protocol.h), unstop (the stopped rank goes on,
+// unless it is at its end), resume (the save is over. last: 1 lets failing ranks go on; nan: 1 does so for
+// those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks for Kind::Blocks).
+// The Config field nan 1 makes a rank hold at a NaN.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
@@ -75,6 +75,12 @@ struct DataHeader {
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h
         Trust,  ///< agent: see trust_protocol.h
+        // From the agent; see flight_protocol.h.
+        Kept = 32,
+        ImageSize,      ///< `value` is the size of the data
+        ImageProgress,  ///< `value` bytes of it are in the file
+        ImageUnwritten, ///< `value` is the errno of a write to the file
+        FinalStop,
     };
     Kind kind;
     std::uint64_t value;

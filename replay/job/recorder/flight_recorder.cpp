@@ -1,9 +1,9 @@
 #include "replay/job/recorder/flight_recorder.h"
 
+#include "gdbmi/agent/protocol/checkpoint_image.h"
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
-#include "replay/job/recorder/stack_sampler.h"
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/format/control/recorder_holds.h"
 
@@ -25,8 +25,13 @@ FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
 void FlightRecorder::relayOutputOf(QProcess& launcher) {
     m_output = std::make_unique<OutputRelay>(launcher, m_options.savePattern);
     connect(m_output.get(), &OutputRelay::matched, this, [this] {
-        const Request matched{tr("A line of the output has matched --save-on-output"), std::nullopt, false};
-        saving() && !m_next ? void(m_next = matched) : request(matched);
+        const Request matched{.cause = tr("A line of the output has matched --save-on-output"),
+                              .stopping = flight::Stopping::WithoutHistory};
+        if (saving() && !m_next) {
+            m_next = matched;
+        } else {
+            request(matched);
+        }
     });
 }
 
@@ -82,8 +87,23 @@ void FlightRecorder::onStatus(RankId rank, const agent::RankStatus& now) {
         const QString what =
             now.reason == trace::StopReason::Abort ? tr("called MPI_Abort") : tr("got a fatal MPI error");
         request({tr("Rank %1 %2").arg(rankText(rank), what), rank, true});
+    } else if (now.reason == trace::StopReason::ExitNoFinalize) {
+        RankEnd end;
+        end.kind = RankEnd::Kind::ExitWithoutFinalize;
+        end.code = now.code;
+        request(
+            {.cause = tr("Rank %1 %2").arg(rankText(rank), rankEndText(end)), .failed = rank, .last = true});
+    } else if (const int signal = trace::signalOfStopCode(now.code); signal != 0) {
+        m_terminates = m_terminates || signal == SIGTERM;
+        // Other signals than those of a crash are sent to the whole job.
+        request({.cause = tr("Rank %1 was %2").arg(rankText(rank), killedText(signal)),
+                 .failed = agent::isCrashSignal(signal) ? std::optional(rank) : std::nullopt,
+                 .last = true});
     } else if (now.code == trace::kNanStopCode && !std::exchange(m_nanRequested, true)) {
-        request({tr("Rank %1 has passed a NaN to a reduction").arg(rankText(rank)), rank, false, true});
+        request({.cause = tr("Rank %1 has passed a NaN to a reduction").arg(rankText(rank)),
+                 .failed = rank,
+                 .atNan = true,
+                 .stopping = flight::Stopping::WithoutHistory});
     }
 }
 
@@ -113,7 +133,8 @@ void FlightRecorder::saveNow(const QString& cause) {
     request({cause, std::nullopt, false});
 }
 
-void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<void()>& end) {
+void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<void()>& end, bool terminates) {
+    m_terminates = m_terminates || terminates;
     if (std::exchange(m_endRequested, true) && saving()) {
         m_next.reset();
         m_save->stop(tr("the job was told to end once more"));
@@ -121,8 +142,24 @@ void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<voi
     request({cause, std::nullopt, true});
     if (saving()) {
         m_endJob = end;
+        spareGrace();
     } else {
         end();
+    }
+}
+
+/// A program that handles SIGTERM may need all its time for a restart file. Its history is saved meanwhile.
+void FlightRecorder::spareGrace() {
+    const bool hasFailed = m_current.last && m_current.failed;
+    if (!saving() || !m_terminates || !m_save->programHandlesTermination() || hasFailed) {
+        return;
+    }
+    m_save->unstopRanks();
+    if (std::exchange(m_current.last, false)) { // it can still fail on its way out
+        m_lastRequested = false;
+    }
+    if (m_endJob) {
+        std::exchange(m_endJob, nullptr)();
     }
 }
 
@@ -142,34 +179,25 @@ void FlightRecorder::start(const Request& request) {
     emit said(tr("%1. Saving the recent past.").arg(request.cause));
     m_current = request;
     m_nanSaved = m_nanSaved || request.atNan;
-    m_save = new FlightSave(m_links, m_file, m_options, request.failed, ++m_saves, this);
+    const SaveOrder order{.serial = ++m_saves,
+                          .failed = request.failed,
+                          .stopping = request.stopping,
+                          .jobGoesOn = !request.last,
+                          .terminates = m_terminates,
+                          .programs = &m_programs};
+    m_save = new FlightSave(m_links, m_file, m_options, order, this);
     connect(m_save, &FlightSave::said, this, &FlightRecorder::said);
-    connect(m_save, &FlightSave::finished, this, &FlightRecorder::onImagesSaved);
-}
-
-void FlightRecorder::onImagesSaved() {
-    FlightLinks sampled;
-    for (const int rank : m_current.last && !m_current.failed ? m_save->savedRanks() : QVector<int>()) {
-        sampled.insert(*m_links.find(RankId(rank)));
-    }
-    if (!m_save->savedRanks().isEmpty()) {
-        storeOutput();
-        const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
-            return m_file.add(type, RankId(-1), bytes, position);
-        };
-        QStringList remarks = m_programs.storeCode(add);
-        for (const QString& remark : remarks << m_programs.storeSources(add)) {
-            emit said(remark);
-        }
-    }
-    connect(new StackSampler(sampled, m_file, m_programs, m_save), &StackSampler::finished, this,
-            &FlightRecorder::onSaved);
+    connect(m_save, &FlightSave::terminationIsHandled, this, &FlightRecorder::spareGrace);
+    connect(m_save, &FlightSave::finished, this, &FlightRecorder::onSaved);
 }
 
 void FlightRecorder::onSaved() {
     FlightSave* save = std::exchange(m_save, nullptr);
     save->deleteLater();
-    const QVector<int>& ranks = save->savedRanks();
+    const QVector<int> ranks = save->savedRanks();
+    if (!ranks.isEmpty()) {
+        storeOutput();
+    }
     m_hasSaved = m_hasSaved || !ranks.isEmpty();
     emit said(ranks.isEmpty() ? tr("No rank was saved.")
                               : tr("Saved %1 %2 (%3 in %4 s).")

@@ -28,10 +28,13 @@ class FlightRecorder : public QObject {
     /// launcher.
     void onEnded(RankId rank);
 
-    /// Saves a job that goes on. `cause` is a sentence without its full stop, as in the next one.
+    /// Saves a job that goes on, and stops it while its final states are written. `cause` is a sentence
+    /// without its full stop, as in the next one.
     void saveNow(const QString& cause);
     /// Saves a job that is about to be ended, and then calls `end`. A second call stops the saving.
-    void saveBeforeEnd(const QString& cause, const std::function<void()>& end);
+    /// With `terminates`, the job has got SIGTERM. `end` then comes at once if the program handles that
+    /// signal.
+    void saveBeforeEnd(const QString& cause, const std::function<void()>& end, bool terminates = false);
     [[nodiscard]] bool saving() const { return m_save != nullptr; }
     /// The job is going on after the present save, and may need the disk.
     [[nodiscard]] bool jobGoesOn() const { return !m_current.last; }
@@ -46,16 +49,17 @@ class FlightRecorder : public QObject {
   private:
     struct Request {
         QString cause;
-        std::optional<RankId> failed;
+        std::optional<RankId> failed = std::nullopt;
         bool last = false;
         bool atNan = false; ///< `failed` holds until the save is over
+        flight::Stopping stopping = flight::Stopping::All;
     };
 
     void onStatus(RankId rank, const agent::RankStatus& now);
     void warnOfLimits(RankId rank);
     void request(const Request& request);
     void start(const Request& request);
-    void onImagesSaved();
+    void spareGrace();
     void onSaved();
     void storeOutput();
     void release();
@@ -79,6 +83,7 @@ class FlightRecorder : public QObject {
     bool m_outputAwaited = false;
     bool m_lastRequested = false;
     bool m_endRequested = false;
+    bool m_terminates = false;
     bool m_hasSaved = false;
     std::set<trace::DataLimit> m_warned;
 };

@@ -1,8 +1,10 @@
 #include "replay/job/recorder/flight_save.h"
 
+#include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
-#include "replay/job/recorder/image_signer.h"
+#include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/stack_sampler.h"
 #include "replay/job/recorder/suspects.h"
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/recording/loaded_recording.h"
@@ -15,9 +17,7 @@ namespace stopline::replay {
 namespace {
 
 constexpr int kTracePatienceMs = 3000;
-constexpr int kImagePatienceMs = 60'000;
-constexpr std::uint64_t kImagesPerRank =
-    3; ///< the newest checkpoint, the oldest, and that of a crash or a bookmark
+constexpr int kLatePatienceMs = 60'000;
 
 bool isConnected(const QPointer<agent::AgentLink>& link) {
     return link && link->connected();
@@ -25,34 +25,32 @@ bool isConnected(const QPointer<agent::AgentLink>& link) {
 
 } // namespace
 
-FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options,
-                       std::optional<RankId> failed, std::uint64_t serial, QObject* parent,
-                       const std::map<RankId, EventIndex>& visited)
+FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options, SaveOrder order,
+                       QObject* parent)
     : QObject(parent), m_links(std::move(links)), m_file(std::move(file)), m_options(std::move(options)),
-      m_failed(failed), m_serial(serial) {
+      m_order(std::move(order)), m_queue(m_order.jobGoesOn) {
     m_clock.start();
     m_patience.setSingleShot(true);
-    m_patience.callOnTimeout(
-        this, [this] { m_awaitsImage ? skipRank(tr("its agent does not answer")) : onFetched(); });
+    m_patience.callOnTimeout(this, &FlightSave::onFetched);
     std::erase_if(m_links, [](const auto& one) { return !isConnected(one.second); });
     m_fetching = m_links.size();
     m_patience.start(m_links.empty() ? 0 : kTracePatienceMs);
     for (const auto& [number, link] : m_links) {
-        const RankId rank = number;
         connect(link, &agent::AgentLink::dataReceived, this,
-                std::bind_front(&FlightSave::onData, this, rank));
-        connect(link, &agent::AgentLink::closed, this, [this, rank] {
-            if (m_awaitsImage && m_queue[m_rank] == rank) {
-                skipRank(tr("its agent was ended"));
-            }
-        });
-        const std::uint64_t near = visited.contains(rank) ? visited.at(rank).value() : 0;
-        link->requestRewind({{"do", "keep"}, {"near", std::to_string(near)}});
+                [this, rank = number](agent::DataHeader header, const QByteArray& bytes) {
+                    if (header.kind == agent::DataHeader::Kind::Kept) {
+                        onKept(rank, bytes);
+                    }
+                });
+        const auto visited = m_order.visited.find(number);
+        const flight::KeepRequest request{.nearEvent =
+                                              visited != m_order.visited.end() ? visited->second.value() : 0,
+                                          .stopping = m_order.stopping,
+                                          .jobGoesOn = m_order.jobGoesOn,
+                                          .terminates = m_order.terminates};
+        link->requestRewind({{"do", "keep"}, {"request", wire::encode(request)}});
         link->pull([self = QPointer(this)](bool) { // so the trace covers what is kept
-            if (!self || self->m_fetching <= 0) {
-                return;
-            }
-            if (--self->m_fetching == 0) {
+            if (self && self->m_fetching > 0 && --self->m_fetching == 0) {
                 self->m_patience.start(0);
             }
         });
@@ -66,11 +64,44 @@ FlightSave::~FlightSave() {
     }
 }
 
-/// The traces go first: images are of no use without them, and may fill the disk.
+QVector<int> FlightSave::savedRanks() const {
+    QVector<int> numbers;
+    for (const RankId rank : m_queue.savedRanks()) {
+        numbers << rank.value();
+    }
+    return numbers;
+}
+
+std::uint64_t FlightSave::bytes() const {
+    std::uint64_t sum = m_bytes;
+    for (const auto& [rank, transfer] : m_transfers) {
+        sum += transfer->storedBytes();
+    }
+    return sum;
+}
+
+void FlightSave::onKept(RankId rank, const QByteArray& bytes) {
+    const flight::Kept& kept = m_kept[rank] =
+        wire::decode<flight::Kept>(bytes.toStdString()).value_or(flight::Kept());
+    if (kept.handlesTermination && !std::exchange(m_handlesTermination, true)) {
+        emit terminationIsHandled();
+    }
+    if (m_late.erase(rank) != 0) {
+        m_links[rank]->pull([self = QPointer(this), rank](bool) {
+            if (self && !self->m_finished) {
+                std::ignore = self->m_file.flush();
+                self->m_chosen.erase(rank);
+                self->enqueue({rank});
+            }
+        });
+    }
+}
+
+/// The traces and the program go first: images are of no use without them, and may fill the disk.
 void FlightSave::onFetched() {
     m_fetching = 0;
     const QString path = m_file.flush();
-    std::vector<RankId> ranks(m_failed ? 1 : 0, m_failed.value_or(RankId(0)));
+    std::vector<RankId> ranks(m_order.failed ? 1 : 0, m_order.failed.value_or(RankId(0)));
     if (m_options.ranks == FlightOptions::Ranks::Listed) {
         std::ranges::transform(m_options.listed, std::back_inserter(ranks),
                                [](int rank) { return RankId(rank); });
@@ -78,7 +109,42 @@ void FlightSave::onFetched() {
     } else {
         findRanks(path);
     }
+    if (m_order.programs != nullptr) {
+        storePrograms();
+        sampleStacks();
+    }
     enqueue(ranks);
+}
+
+void FlightSave::storePrograms() {
+    const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
+        return m_file.add(type, RankId(-1), bytes, position);
+    };
+    QStringList remarks = m_order.programs->storeCode(add);
+    for (const QString& remark : remarks << m_order.programs->storeSources(add)) {
+        emit said(remark);
+    }
+}
+
+void FlightSave::sampleStacks() {
+    if (m_order.stopping != flight::Stopping::All) {
+        return;
+    }
+    std::vector<StackSampler::Subject> subjects;
+    for (const auto& [rank, kept] : m_kept) {
+        if (isConnected(m_links[rank]) && kept.hasFinalState) {
+            subjects.push_back({.rank = rank,
+                                .link = m_links[rank],
+                                .registers = kept.registers,
+                                .hasFailed = rank == m_order.failed});
+        }
+    }
+    m_samplesStacks = true;
+    connect(new StackSampler(subjects, m_file, *m_order.programs, this), &StackSampler::finished, this,
+            [this] {
+                m_samplesStacks = false;
+                advance();
+            });
 }
 
 void FlightSave::findRanks(const QString& path) {
@@ -93,13 +159,13 @@ void FlightSave::findRanks(const QString& path) {
         if (m_options.ranks == FlightOptions::Ranks::All) {
             others.push_back(rank);
         }
-        if (firstRanks.size() + (m_failed ? 1 : 0) < RestoredRanks::kMostAtOnce) {
+        if (firstRanks.size() + (m_order.failed ? 1 : 0) < RestoredRanks::kMostAtOnce) {
             firstRanks.push_back(rank);
         }
     }
     // Ranks that end meanwhile append to the file, and a trace is incomplete between two of their chunks.
     const auto flushed = std::uint64_t(QFileInfo(path).size());
-    m_analysis = inBackground([this, path, flushed, keptFrom, others, firstRanks, failed = m_failed] {
+    m_analysis = inBackground([this, path, flushed, keptFrom, others, firstRanks, failed = m_order.failed] {
         LoadedRecording loaded;
         const QString problem = loadRecording(path, loaded, &m_cancelled, kRecentEvents, Tallied::No, nullptr,
                                               0, {.fileBytes = flushed});
@@ -123,94 +189,137 @@ void FlightSave::findRanks(const QString& path) {
 }
 
 void FlightSave::enqueue(const std::vector<RankId>& ranks) {
-    std::set<RankId> queued(m_queue.begin(), m_queue.end());
-    std::ranges::copy_if(ranks, std::back_inserter(m_queue),
-                         [&](RankId rank) { return queued.insert(rank).second; });
-    if (!m_awaitsImage) {
-        requestImage();
-    }
-}
-
-void FlightSave::requestImage() {
-    m_patience.stop();
-    for (; !m_finished && m_rank < m_queue.size(); ++m_rank, m_age = 0) {
-        const auto link = m_links.find(m_queue[m_rank]);
+    for (const RankId rank : m_finished ? std::vector<RankId>() : ranks) {
+        if (!m_chosen.insert(rank).second) {
+            continue;
+        }
+        const auto link = m_links.find(rank);
+        const auto kept = m_kept.find(rank);
         if (link == m_links.end() || !isConnected(link->second)) {
             emit said(tr("Rank %1 is not saved, because it has no agent any more, or does not exist.")
-                          .arg(rankText(m_queue[m_rank])));
-        } else if (m_age < kImagesPerRank) {
-            link->second->requestRewind({{"do", "save"},
-                                         {"age", std::to_string(m_age)},
-                                         {"save", std::to_string(m_serial)},
-                                         {"order", std::to_string(m_rank)}});
-            m_signer = std::make_unique<ImageSigner>();
-            m_awaitsImage = true;
-            m_patience.start(kImagePatienceMs);
-            return;
+                          .arg(rankText(rank)));
+        } else if (kept == m_kept.end()) {
+            awaitLateRank(rank);
+        } else if (!kept->second.hasFinalState && kept->second.checkpoints == 0) {
+            emit said(tr("Rank %1 is not saved, because %2.").arg(rankText(rank), whyNoImage(rank)));
+        } else {
+            if (!kept->second.whyNoFinalState.empty()) {
+                m_withoutFinalState[fromNative(kept->second.whyNoFinalState)] << rank.value();
+            }
+            m_queue.add(rank, link->second->hello().host, kept->second.hasFinalState,
+                        kept->second.checkpoints);
         }
     }
-    if (m_queueIsComplete) {
+    advance();
+}
+
+/// The other ranks' images do not wait for it.
+void FlightSave::awaitLateRank(RankId rank) {
+    m_late.insert(rank);
+    const auto giveUp = [this, rank] {
+        if (m_late.erase(rank) != 0 && !m_finished) {
+            emit said(tr("Rank %1 is not saved, because its agent does not answer.").arg(rankText(rank)));
+            advance();
+        }
+    };
+    QTimer::singleShot(kLatePatienceMs, this, giveUp);
+    connect(m_links[rank], &agent::AgentLink::closed, this, giveUp);
+}
+
+QString FlightSave::whyNoImage(RankId rank) const {
+    const flight::Kept& kept = m_kept.at(rank);
+    const agent::RewindState& state = m_links.at(rank)->rewindState();
+    const trace::DataLimit limit = state.limit != trace::DataLimit::None ? state.limit : state.refusal;
+    if (!kept.whyNoFinalState.empty()) {
+        return tr("it has no checkpoint, and %1").arg(fromNative(kept.whyNoFinalState));
+    }
+    return !kept.whyNoCheckpoint.empty() ? fromNative(kept.whyNoCheckpoint)
+                                         : tr("it %1").arg(state.explain(limit));
+}
+
+void FlightSave::advance() {
+    if (m_finished) {
+        return;
+    }
+    while (const std::optional<ImageQueue::Item> item = m_queue.take()) {
+        startTransfer(*item);
+    }
+    if (!m_queueIsComplete || m_samplesStacks || m_queue.hasFinalStates()) {
+        return;
+    }
+    if (m_order.jobGoesOn && m_order.stopping != flight::Stopping::None) {
+        unstopRanks();
+    }
+    if (m_queue.isEmpty() && m_late.empty()) {
         finish();
     }
 }
 
-void FlightSave::onData(RankId rank, agent::DataHeader header, const QByteArray& bytes) {
-    using Kind = agent::DataHeader::Kind;
-    if (!m_awaitsImage || m_queue[m_rank] != rank) {
+void FlightSave::unstopRanks() {
+    if (!std::exchange(m_ranksAreStopped, false)) {
         return;
     }
-    const std::string_view view(bytes.constData(), std::size_t(bytes.size()));
-    if (header.kind == Kind::NoImage) {
-        const agent::RewindState& state = m_links[rank]->rewindState();
-        const trace::DataLimit limit = state.limit != trace::DataLimit::None ? state.limit : state.refusal;
-        if (!view.empty()) {
-            skipRank(fromNative(std::string(view)));
-        } else if (m_age == 0) {
-            skipRank(tr("it %1").arg(state.explain(limit)));
-        } else {
-            skipRank(QString());
-        }
-    } else if (header.kind == Kind::ImageData || header.kind == Kind::ImageEnd) {
-        const bool ends = header.kind == Kind::ImageEnd;
-        if (!ends) {
-            m_signer->add(view);
-        }
-        if (const QString problem =
-                ends ? m_file.add(ChunkType::ImageEnd, rank, m_signer->finish(view), header.value)
-                     : m_file.add(ChunkType::ImageData, rank, view, header.value);
-            !problem.isEmpty()) {
-            stop(problem);
-            return;
-        }
-        m_bytes += view.size();
-        emit advanced();
-        m_patience.start(kImagePatienceMs);
-        if (ends) {
-            if (m_age++ == 0) {
-                m_saved << rank.value();
-            }
-            m_awaitsImage = false;
-            requestImage();
+    for (const auto& [rank, link] : m_links) {
+        if (isConnected(link)) {
+            link->requestRewind({{"do", "unstop"}});
         }
     }
 }
 
-void FlightSave::skipRank(const QString& why) {
-    if (!why.isEmpty()) {
-        QString sentence;
-        if (m_age == 0) {
-            sentence = tr("Rank %1 is not saved, because %2.");
-        } else if (m_age == 1) {
-            sentence = tr("Rank %1 is saved only from its newest checkpoint, because %2.");
-        } else {
-            sentence = tr("Rank %1 will need a replay to reach its end, because %2.");
-        }
-        emit said(sentence.arg(rankText(m_queue[m_rank]), why));
+void FlightSave::startTransfer(ImageQueue::Item item) {
+    agent::AgentLink* link = m_links.at(item.rank);
+    if (!isConnected(link)) {
+        emit said(
+            tr("Rank %1 is not saved completely, because its agent was ended.").arg(rankText(item.rank)));
+        m_queue.finish(item.rank, false);
+        m_queue.drop(item.rank);
+        return;
     }
-    ++m_rank;
-    m_age = 0;
-    m_awaitsImage = false;
-    requestImage();
+    item.request.save = m_order.serial;
+    auto* transfer = new ImageTransfer(item.rank, *link, m_file, item.request,
+                                       !m_hostsWithoutFile.contains(link->hello().host));
+    transfer->setParent(this);
+    transfer->othersPendingBytes = [this] {
+        std::uint64_t sum = 0;
+        for (const auto& [rank, other] : m_transfers) {
+            sum += other->pendingBytes();
+        }
+        return sum;
+    };
+    m_transfers[item.rank] = transfer;
+    connect(transfer, &ImageTransfer::advanced, this, &FlightSave::advanced);
+    connect(transfer, &ImageTransfer::finished, this,
+            std::bind_front(&FlightSave::onTransferred, this, item));
+}
+
+void FlightSave::onTransferred(const ImageQueue::Item& item, ImageTransfer::Outcome outcome,
+                               const QString& why) {
+    using enum ImageTransfer::Outcome;
+    ImageTransfer* transfer = m_transfers.extract(item.rank).mapped();
+    transfer->deleteLater();
+    m_bytes += transfer->storedBytes();
+    if (transfer->wasSent() && m_links[item.rank]) {
+        m_hostsWithoutFile.insert(m_links[item.rank]->hello().host);
+    }
+    m_queue.finish(item.rank, outcome == Stored);
+    if (outcome == Unwritten) {
+        if (!std::exchange(m_isFull, true)) {
+            emit said(tr("Saving has stopped, because %1.").arg(why));
+        }
+        m_queue.close(); // the images that have their space are completed
+    } else if (outcome == Refused && item.request.finalState) {
+        m_withoutFinalState[why] << item.rank.value();
+    } else if (outcome != Stored) {
+        m_queue.drop(item.rank);
+        QString sentence = tr("Rank %1 is saved only from its newest checkpoint, because %2.");
+        if (item.request.age == 0) {
+            sentence = tr("Rank %1 is not saved, because %2.");
+        } else if (item.request.checkpoint == 0) {
+            sentence = tr("Rank %1 is saved only in its final state, because %2.");
+        }
+        emit said(sentence.arg(rankText(item.rank), why));
+    }
+    advance();
 }
 
 void FlightSave::stop(const QString& why) {
@@ -223,11 +332,18 @@ void FlightSave::stop(const QString& why) {
 void FlightSave::finish() {
     m_patience.stop();
     m_fetching = 0;
-    m_awaitsImage = false;
     m_cancelled = true;
-    if (!std::exchange(m_finished, true)) {
-        emit finished();
+    for (const auto& [rank, transfer] : std::exchange(m_transfers, {})) {
+        delete transfer;
     }
+    if (std::exchange(m_finished, true)) {
+        return;
+    }
+    for (const auto& [why, ranks] : m_withoutFinalState) {
+        emit said(tr("The final state of %1 %2 is not saved, because %3.")
+                      .arg(ranks.size() == 1 ? tr("rank") : tr("ranks"), rankSetText(ranks), why));
+    }
+    emit finished();
 }
 
 } // namespace stopline::replay

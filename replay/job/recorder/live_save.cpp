@@ -77,7 +77,8 @@ void LiveSave::begin() {
     FlightOptions options;
     options.ranks = FlightOptions::Ranks::Listed;
     options.listed = m_run.imaged;
-    m_images = std::make_unique<FlightSave>(imaged, file, options, std::nullopt, 1, nullptr, m_run.visited);
+    m_images =
+        std::make_unique<FlightSave>(imaged, file, options, SaveOrder{.visited = m_run.visited}, nullptr);
     connect(m_images.get(), &FlightSave::said, this, &SessionSave::said);
     connect(m_images.get(), &FlightSave::advanced, this,
             [this] { emit progressed(tr("Saving: %1 MiB of images").arg(m_images->bytes() >> 20)); });

@@ -101,8 +101,16 @@ void RecordingJob::setFlight(const FlightOptions& options) {
         return m_writer.add(type, rank.value(), bytes, position) ? QString()
                                                                  : tr("%1 cannot be written (%2)").arg(m_file, qt_error_string(m_writer.fault()));
     };
+    const auto whyNoRoom = [this](std::uint64_t bytes, int error) {
+        const std::uint64_t free = files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str());
+        if (error != 0 || free < bytes) {
+            return tr("%1 cannot be written (%2)").arg(m_file, qt_error_string(error != 0 ? error : ENOSPC));
+        }
+        const bool crowds = m_flight->jobGoesOn() && free - bytes < m_writer.bytesWritten();
+        return crowds ? tr("%1 has taken half of the free space").arg(m_file) : QString();
+    };
     m_writer.addBookmarks();
-    m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }});
+    m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }, &m_writer, whyNoRoom});
     m_flight->relayOutputOf(m_launcher);
     connect(m_flight.get(), &FlightRecorder::said, this, &RecordingJob::said);
     connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::watchLauncher);

@@ -11,14 +11,24 @@ namespace stopline::replay {
 
 namespace {
 
-/// Its last event if the rank was outside MPI at the last pull, and otherwise 0.
-std::uint64_t eventBeforeComputing(const agent::AgentLink& link) {
+/// Each one starts a program on the host, which reads debug information.
+constexpr int kSamplesPerHost = 4;
+constexpr int kSamplePatienceMs = 10'000;
+
+/// As at the last pull, which has followed the rank's stop.
+SavedStack placeOfStopped(const agent::AgentLink& link, bool hasFailed) {
     const std::vector<std::byte>& bytes = link.image().header;
-    if (bytes.size() < sizeof(trace::MappingHeader)) {
-        return 0;
+    SavedStack stack;
+    if (bytes.size() >= sizeof(trace::MappingHeader)) {
+        const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
+        stack.event = header->eventCount.load();
+        if (hasFailed) {
+            stack.activity = SavedStack::Activity::Failing;
+        } else if (header->insideCall.load() != 0 || header->pollOpen.load() != 0) {
+            stack.activity = SavedStack::Activity::InCall;
+        }
     }
-    const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
-    return header->insideCall.load() == 0 && header->pollOpen.load() == 0 ? header->eventCount.load() : 0;
+    return stack;
 }
 
 /// The return address itself may never be reached. 0 for a call through a pointer.
@@ -35,59 +45,60 @@ std::uint64_t callBefore(const ProgramKeeper& programs, const CodeModule& module
 
 } // namespace
 
-StackSampler::StackSampler(const FlightLinks& links, FlightFile file, const ProgramKeeper& programs,
-                           QObject* parent)
-    : QObject(parent), m_file(std::move(file)), m_programs(programs) {
-    constexpr int kSamplePatienceMs = 10'000;
-    for (const auto& [number, pointer] : links) {
-        agent::AgentLink* link = pointer;
-        if (link == nullptr || !link->connected() || !link->status().alive ||
-            eventBeforeComputing(*link) == 0) {
-            continue;
-        }
-        ++m_awaited;
-        connect(link, &agent::AgentLink::dataReceived, this,
-                [this, rank = number, link](agent::DataHeader header, const QByteArray& bytes) {
-                    if (header.kind == agent::DataHeader::Kind::Peek) {
-                        onAnswer(rank, link, bytes);
-                    }
-                });
-        link->sendData({agent::DataHeader::Kind::Peek, 0},
-                       wire::encode(peek::Request{.pid = int(link->status().pid)}));
-    }
+StackSampler::StackSampler(const std::vector<Subject>& subjects, FlightFile file,
+                           const ProgramKeeper& programs, QObject* parent)
+    : QObject(parent), m_file(std::move(file)), m_programs(programs), m_awaited(subjects.size()) {
     m_patience.setSingleShot(true);
     m_patience.callOnTimeout(this, &StackSampler::finished);
     m_patience.start(m_awaited == 0 ? 0 : kSamplePatienceMs);
+    for (const Subject& subject : subjects) {
+        m_waiting[subject.link->hello().host].push_back(subject);
+    }
+    for (const auto& [host, ranks] : m_waiting) {
+        for (int started = 0; started < kSamplesPerHost; ++started) {
+            askNext(host);
+        }
+    }
 }
 
-/// The pull shows whether the rank has made a call since its image was taken.
-void StackSampler::onAnswer(RankId rank, agent::AgentLink* link, const QByteArray& answer) {
-    link->pull([this, self = QPointer(this), rank, link, answer](bool ok) {
-        if (!self || !m_patience.isActive()) {
-            return;
+void StackSampler::askNext(const QString& host) {
+    for (std::deque<Subject>& ranks = m_waiting[host]; !ranks.empty();) {
+        const Subject subject = std::move(ranks.front());
+        ranks.pop_front();
+        if (!subject.link || !subject.link->connected()) {
+            countAnswer();
+            continue;
         }
-        if (ok) {
-            store(rank, *link, answer);
-        }
-        if (--m_awaited == 0) {
-            m_patience.start(0);
-        }
-    });
+        connect(subject.link, &agent::AgentLink::dataReceived, this,
+                [this, subject, host](agent::DataHeader header, const QByteArray& bytes) {
+                    if (header.kind == agent::DataHeader::Kind::Peek && m_patience.isActive()) {
+                        store(subject, bytes);
+                        countAnswer();
+                        askNext(host);
+                    }
+                });
+        const peek::Request request{.pid = int(subject.link->status().pid), .registers = subject.registers};
+        subject.link->sendData({agent::DataHeader::Kind::Peek, 0}, wire::encode(request));
+        return;
+    }
 }
 
-void StackSampler::store(RankId rank, const agent::AgentLink& link, const QByteArray& answer) const {
+void StackSampler::countAnswer() {
+    m_patience.start(--m_awaited == 0 ? 0 : kSamplePatienceMs);
+}
+
+void StackSampler::store(const Subject& subject, const QByteArray& answer) const {
     const std::vector<peek::Frame> frames =
         wire::decode<peek::Answer>(answer.toStdString()).value_or(peek::Answer()).frames;
-    const std::vector<CodeModule> modules = parseModules(link.modules());
+    const std::vector<CodeModule> modules = parseModules(subject.link->modules());
     for (auto frame = frames.begin(); frame != frames.end(); ++frame) {
         const bool innermost = frame->address == frames.front().address;
         const CodeModule* module = moduleOf(modules, CodeAddress(frame->address + (innermost ? 1 : 0)));
         if (module != nullptr && ownerOfModule(fromNative(module->path)) == CodeOwner::User) {
-            const SavedStack stack{eventBeforeComputing(link),
-                                   innermost ? frame->address
-                                             : callBefore(m_programs, *module, frame->address),
-                                   {frame, frames.end()}};
-            m_file.add(ChunkType::Stack, rank, wire::encode(stack), 0);
+            SavedStack stack = placeOfStopped(*subject.link, subject.hasFailed);
+            stack.instruction = innermost ? frame->address : callBefore(m_programs, *module, frame->address);
+            stack.frames = {frame, frames.end()};
+            m_file.add(ChunkType::Stack, subject.rank, wire::encode(stack), 0);
             return;
         }
     }

@@ -26,7 +26,7 @@ bool continuesLog(const agent::CheckpointImage& older, const agent::CheckpointIm
 }
 
 EventIndex firstEventOf(const agent::CheckpointImage& image) {
-    return EventIndex(image.isOfCrash() ? image.lastEvent : agent::firstReachableEvent(image.checkpoint));
+    return EventIndex(image.isOfEnd() ? image.lastEvent : agent::firstReachableEvent(image.checkpoint));
 }
 
 /// Each save stores its newest image first, and an older one is of no use without that one's log.
@@ -46,8 +46,8 @@ SavedRank latestSaveOf(const RecordedRank& rank, RankId number, QStringList& pro
             problems << u"An image of rank %1 %2."_s.arg(rankText(number), QString::fromStdString(problem));
             continue;
         }
-        if (image->isOfCrash() && image->age != 0) {
-            if (!saved.images.empty() && !saved.images.front().isOfCrash() &&
+        if (image->isOfEnd() && image->age != 0) {
+            if (!saved.images.empty() && !saved.images.front().isOfEnd() &&
                 saved.images.front().save == image->save) {
                 saved.events.start = saved.events.last;
                 saved.images.insert(saved.images.begin(), std::move(*image));
@@ -125,12 +125,24 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
     }
     restored->m_kept = std::move(kept);
     std::map<QString, QVector<int>> refused;
-    for (const SavedRank& one : saved) {
+    for (SavedRank& one : saved) {
         const agent::ImagePlaces places{toNative(libraries),
                                         options.program.isEmpty() && restored->m_kept
                                             ? restored->m_kept->placeOf(one.images.front().process.program)
                                             : toNative(options.program)};
-        const auto need = agent::findUnmetNeed(one.images.front(), one.images.front().carried, places);
+        auto need = agent::findUnmetNeed(one.images.front(), one.images.front().carried, places);
+        if (need && agent::canShowFinalState(one.images.front(), places)) {
+            problems << u"Rank %1 shows only its final state, because %2"_s.arg(
+                rankText(one.events.rank), printable(fromNative(need->text + ". " + need->remedy)));
+            one.images.resize(1);
+            one.stored.resize(1);
+            one.events.first = one.events.last;
+            need.reset();
+        } else if (!need && !one.images.front().isOfEnd() && file.places.empty()) {
+            problems
+                << u"Rank %1 shows a replay, because its final state was not saved. Data races can give it other values than the job had."_s
+                       .arg(rankText(one.events.rank));
+        }
         if (const QString why = need ? printable(fromNative(need->text + ". " + need->remedy))
                                      : restored->add(one, places.program);
             !why.isEmpty()) {

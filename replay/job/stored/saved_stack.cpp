@@ -4,9 +4,19 @@
 
 namespace stopline::replay {
 
-std::optional<SavedStack> savedStackOf(const RecordedRank& rank, EventIndex event) {
+std::optional<SavedStack> savedStackOf(const RecordedRank& rank) {
     std::optional<SavedStack> stack = wire::decode<SavedStack>(rank.stack);
-    return stack && stack->event == event.value() && !stack->frames.empty() ? stack : std::nullopt;
+    if (!stack) {
+        stack = wire::decode<SavedStack>(rank.stack + wire::encode(SavedStack::Activity::Computing));
+    }
+    return stack && !stack->frames.empty() ? stack : std::nullopt;
+}
+
+std::optional<SavedStack> savedStackOf(const RecordedRank& rank, EventIndex event) {
+    std::optional<SavedStack> stack = savedStackOf(rank);
+    const bool computes =
+        stack && stack->event == event.value() && stack->activity == SavedStack::Activity::Computing;
+    return computes ? stack : std::nullopt;
 }
 
 } // namespace stopline::replay

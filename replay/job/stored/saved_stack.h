@@ -1,4 +1,4 @@
-// The stack of a rank that was computing when its job was saved, as in an endless loop.
+// The stack of a rank at the time when its job was saved.
 #pragma once
 
 #include "gdbmi/agent/protocol/peek_protocol.h"
@@ -10,14 +10,19 @@ namespace stopline::replay {
 
 /// A Stack chunk holds it in the encoding of wire.h.
 struct SavedStack {
+    enum class Activity : std::uint8_t { Computing, InCall, Failing };
+
     std::uint64_t event = 0;         ///< the rank's last one
     std::uint64_t instruction = 0;   ///< the current one of the first frame; 0: not known
     std::vector<peek::Frame> frames; ///< from the innermost one in the user's code outwards; never empty
+    Activity activity = Activity::Computing; ///< release 0.6 has only that one, and does not store it
 
-    auto fields() { return std::tie(event, instruction, frames); }
+    auto fields() { return std::tie(event, instruction, frames, activity); }
 };
 
-/// Nothing unless the rank has a stack of the time after this event.
+/// That of the latest save.
+[[nodiscard]] std::optional<SavedStack> savedStackOf(const RecordedRank& rank);
+/// Nothing unless the rank was computing outside MPI after this event, as in an endless loop.
 [[nodiscard]] std::optional<SavedStack> savedStackOf(const RecordedRank& rank, EventIndex event);
 
 } // namespace stopline::replay

@@ -24,6 +24,8 @@ LAST_EVENT = 2 + 4 * (STEPS + 3) + 2  # the end of rank 2's last receive
 OPEN = ("open", "run.stopline")
 IMAGE_DATA = 22
 IMAGE_END = 23
+IMAGE_SPACE = 31
+SPACE_ALIGNMENT = 64 << 10
 
 
 def line(marker: str, source: str = "late.c") -> str:
@@ -63,15 +65,21 @@ class Tests(Case):
         found = re.findall(r"^  (\d+)  events (\d+) to (\d+), \d image", self.stopline("info", name), re.M)
         return {int(rank): range(int(first), int(last) + 1) for rank, first, last in found}
 
-    def image_pieces(self, rank: int) -> list[tuple[int, int]]:
-        """Of each piece of the rank's images: its place in the file, and its position in its image."""
-        data, at, pieces = (self.folder / "run.stopline").read_bytes(), 16, []
+    def chunks(self) -> Iterator[tuple[int, tuple[int, ...]]]:
+        """The fields of each chunk's header, and its place in the file. For an image's space, that of its data."""
+        data, at = (self.folder / "run.stopline").read_bytes(), 16
         while at < len(data):
-            _, kind, owner, _, _, stored, position = struct.unpack_from("<IIiIIIQ", data, at)
-            if (kind, owner) == (IMAGE_DATA, rank):
-                pieces.append((at + 40, position))
-            at += 40 + stored
-        return pieces
+            fields = struct.unpack_from("<IIiIIIQ", data, at)
+            end = at + 40 + fields[5]
+            if fields[1] == IMAGE_SPACE:
+                at = end + -end % SPACE_ALIGNMENT
+                end = at + fields[6] + -fields[6] % SPACE_ALIGNMENT
+            yield at, fields
+            at = end
+
+    def image_places(self, rank: int) -> list[int]:
+        """Where the data of each of the rank's images starts in the file."""
+        return [at for at, (_, kind, owner, *_) in self.chunks() if kind in (IMAGE_DATA, IMAGE_SPACE) and owner == rank]
 
     def expect_chain(self, output: str) -> None:
         for link in (f"[2] {line('TAKE')}  {SPOILED}  received by MPI_Recv",
@@ -137,8 +145,10 @@ class Tests(Case):
 
     def test_signal_from_outside_without_its_image(self) -> None:
         """The replay gets no signal, and stops at the next call."""
-        self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
         self.record("--save", 2, *job(LATE, 20, "timer", ranks=3), code=134)
+        with open(self.folder / "run.stopline", "r+b") as file:
+            file.seek(self.image_places(2)[0] + 500_000)
+            file.write(b"damage")
         output = self.script(f"expect where 2 {line('REPLY')}; expect print step rank 2 = 23; focus 2; rollback; "
                              f"expect where 2 {line('TAKE')}", *OPEN)
         self.assertIn("the fatal signal has not come again", output)
@@ -378,12 +388,17 @@ class Tests(Case):
 
     def test_damaged_images(self) -> None:
         self.record("--save", 2, *job(LATE, 4 * STEPS, "crash", ranks=3))
-        newest, oldest, crash = [at for at, position in self.image_pieces(2) if position == 0]
-        for at, code, text in ((crash, 0, "needs a replay to reach its crash"),
-                               (oldest, 0, "has only its newest checkpoint"), (newest, 1, "cannot be restored")):
+        crash, newest, oldest = self.image_places(2)
+        whole = (self.folder / "run.stopline").read_bytes()
+        for places, code, text in (([crash], 0, "needs a replay to reach its crash"),
+                                   ([oldest], 0, "has only its newest checkpoint"),
+                                   ([newest], 0, "has only its final state"),
+                                   ([crash, newest], 1, "cannot be restored")):
+            (self.folder / "run.stopline").write_bytes(whole)
             with open(self.folder / "run.stopline", "r+b") as file:
-                file.seek(at + 500_000)
-                file.write(b"damage")
+                for at in places:
+                    file.seek(at + 500_000)
+                    file.write(b"damage")
             self.assertIn(f"Rank 2 {text}, because its image is damaged.",
                           self.script(f"expect where 2 {line('CRASH')}", *OPEN, code=code))
 
@@ -394,21 +409,25 @@ class Tests(Case):
         verbs = f"replay; wait; expect where 2 {line('ABORT')}"
         self.assertIn("The saved ranks are not restored yet", self.script(verbs, *OPEN))
         with open(self.folder / "run.stopline", "r+b") as file:
-            file.seek(self.image_pieces(2)[0][0] + 500_000)
-            file.write(b"damage")
+            for at in self.image_places(2):
+                file.seek(at + 500_000)
+                file.write(b"damage")
         self.assertIn("its image is damaged", self.script(verbs, *OPEN, code=1))
 
     def test_image_with_a_wrong_signature(self) -> None:
-        """All checksums that need no key are right. The signature ends the description."""
+        """All checksums that need no key are right. The signature follows the name of its key."""
         self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
-        data, at = (self.folder / "run.stopline").read_bytes(), 16
-        while (fields := struct.unpack_from("<IIiIIIQ", data, at))[1] != IMAGE_END:
-            at += 40 + fields[5]
-        end = at + 40 + fields[5]
-        changed = zlib.compress(zlib.decompress(data[at + 40:end])[:-16] + bytes(16))
-        header = struct.pack("<IIiIIIQI", *fields[:5], len(changed), fields[6], zlib.crc32(changed))
-        header += struct.pack("<I", zlib.crc32(header))
-        (self.folder / "run.stopline").write_bytes(data[:at] + header + changed + data[end:])
+        data = bytearray((self.folder / "run.stopline").read_bytes())
+        for at, fields in list(self.chunks()):
+            if fields[1] == IMAGE_END:
+                end = at + 40 + fields[5]
+                description = zlib.decompress(data[at + 40:end])
+                signature = re.search(rb"(?s)\x40\0{7}.{64}\x10\0{7}(.{16})", description)[1]
+                changed = zlib.compress(description.replace(signature, bytes(16)), 9).ljust(fields[5], b"\0")
+                self.assertEqual(len(changed), fields[5])
+                header = struct.pack("<IIiIIIQI", *fields, zlib.crc32(changed))
+                data[at:end] = header + struct.pack("<I", zlib.crc32(header)) + changed
+        (self.folder / "run.stopline").write_bytes(data)
         output = self.script(f"replay; wait; expect where 2 {line('ABORT')}", *OPEN, code=1)
         self.assertIn("The saved ranks are not restored yet", output)
         self.assertIn("its image is damaged", output)
@@ -423,7 +442,7 @@ class Tests(Case):
             self.assertIn(text, report.read_text())
         self.stopline("export", "--format", "stripped", "-o", "run.stopline",
                       shutil.move(self.folder / OPEN[1], self.gates))
-        self.assertEqual((self.saved(), self.image_pieces(2)), ({}, []))
+        self.assertEqual((self.saved(), self.image_places(2)), ({}, []))
 
     def test_openmp(self) -> None:
         self.environment.update(OMP_NUM_THREADS="3", OMP_WAIT_POLICY="passive")
@@ -460,13 +479,12 @@ class Tests(Case):
         self.assertEqual((self.folder / "steps.txt").read_text(), "kept")
 
     def test_rank_beyond_its_budget(self) -> None:
-        """A crash needs no memory for its checkpoint."""
+        """A final state needs no memory."""
         self.record("--checkpoint-memory", "1M", *job(LATE, 20, "crash", ranks=3), code=139)
-        self.assertEqual(self.saved(), {2: range(96, 97)})
+        self.assertEqual((list(self.saved()), self.saved()[2]), ([2, 1, 0], range(96, 97)))
         self.script(f"expect where 2 {line('CRASH')}; expect print step rank 2 = 23; focus 2; -reverse-next", *OPEN)
-        output = self.record("--checkpoint-memory", "1M", *job(LATE, 20, "abort", ranks=3), code=7)
-        self.assertIn("Rank 2 is not saved, because it is too large for its share of the checkpoint memory", output)
-        self.assertIn("No rank was saved.", output)
+        self.record("--checkpoint-memory", "1M", *job(LATE, 20, "abort", ranks=3), code=7)
+        self.script(f"expect where 2 {line('ABORT')}; expect print step rank 2 = 23", *OPEN)
 
     def test_options(self) -> None:
         for options, text in ((["--last", "60"], "--last needs a time such as"),

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/format/control/checkpoint_info.h"
+#include "tracelib/format/control/end_control.h"
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
@@ -213,6 +214,7 @@ struct DataControl {
     std::atomic<TimeNs> lastCallTime; // L: execution time
     LargeChunks largeChunks;
     CopyControl copies;
+    EndControl end;
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

@@ -11,5 +11,13 @@ inline constexpr std::uint32_t kHoldAtNan = 2; ///< after a reduction to which t
 
 /// MappingHeader::stopCode of a rank that holds at a NaN. It is Stopping, without a StopReason.
 inline constexpr std::int32_t kNanStopCode = 0x4e614e;
+/// The same of a rank that holds at a fatal signal, whose number is added.
+inline constexpr std::int32_t kSignalStopCode = 0x536900;
+
+/// 0 for any other code.
+[[nodiscard]] constexpr int signalOfStopCode(std::int32_t code) {
+    constexpr int kLastSignal = 64;
+    return code > kSignalStopCode && code <= kSignalStopCode + kLastSignal ? code - kSignalStopCode : 0;
+}
 
 } // namespace stopline::trace

@@ -1,13 +1,16 @@
 #include "gdbmi/agent/program/images/blank_process.h"
 
+#include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/images/image_error.h"
 #include "gdbmi/base/processor/restoration.h"
+#include "gdbmi/base/processor/thread_state.h"
 #include "gdbmi/debuginfo/process_maps.h"
 
 #include <algorithm>
 #include <csignal>
 #include <elf.h>
+#include <sched.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -69,6 +72,9 @@ BlankProcess::~BlankProcess() {
 void BlankProcess::end() {
     if (m_pid > 0) {
         ::kill(m_pid, SIGKILL);
+        for (const pid_t thread : m_threads) {
+            ::waitpid(thread, nullptr, __WALL);
+        }
         ::waitpid(std::exchange(m_pid, 0), nullptr, 0);
     }
 }
@@ -197,8 +203,68 @@ void BlankProcess::write(Word address, std::string_view bytes) const {
     }
 }
 
+std::optional<BlankProcess::Word> BlankProcess::callFunction(const trace::ImageEntry& entry, Word argument) {
+    constexpr std::int64_t kPatienceNs = 20'000'000'000;
+    constexpr Word kReturnAddress = 0; // the fault there ends the call
+    const iovec registers{&m_registers.words, sizeof m_registers.words};
+    processor::prepareEntry(m_registers, entry.entry, argument, entry.stack, entry.threadPointer);
+    write(m_registers.sp(), {reinterpret_cast<const char*>(&kReturnAddress), sizeof kReturnAddress});
+    trace(PTRACE_SETREGSET, NT_PRSTATUS, &registers);
+    // The kernel would reset the action of one of these if it came while it is blocked.
+    const std::uint64_t mask = ~(std::uint64_t{1} << (SIGSEGV - 1) | std::uint64_t{1} << (SIGSYS - 1) |
+                                 std::uint64_t{1} << (SIGTRAP - 1));
+    trace(PTRACE_SETSIGMASK, sizeof mask, &mask);
+    const std::int64_t deadline = monotonicNs() + kPatienceNs;
+    int signal = 0;
+    do {
+        trace(PTRACE_CONT, 0, reinterpret_cast<const void*>(std::intptr_t{signal}));
+        int status = 0;
+        while (::waitpid(m_pid, &status, WNOHANG) == 0) {
+            if (monotonicNs() > deadline) {
+                ::kill(m_pid, SIGSTOP);
+            }
+            ::usleep(200);
+        }
+        if (!WIFSTOPPED(status)) {
+            m_pid = 0;
+            throw ImageError("its new process has ended");
+        }
+        signal = WSTOPSIG(status);
+    } while (signal == SIGSYS);
+    trace(PTRACE_GETREGSET, NT_PRSTATUS, &registers);
+    const bool hasReturned = signal == SIGSEGV && m_registers.pc() == kReturnAddress;
+    return hasReturned ? std::optional(Word(processor::systemCallResult(m_registers))) : std::nullopt;
+}
+
+pid_t BlankProcess::addThread(Word joinWord) {
+    const Word flags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM |
+                       CLONE_PTRACE | (joinWord != 0 ? CLONE_CHILD_CLEARTID : 0);
+    const auto thread = static_cast<pid_t>(
+        call("its threads cannot be started", SYS_clone, processor::cloneArguments(flags, joinWord)));
+    m_threads.push_back(thread);
+    if (int status = 0; ::waitpid(thread, &status, __WALL) != thread || !WIFSTOPPED(status)) {
+        throw ImageError("its new process was killed, possibly for lack of memory");
+    }
+    return thread;
+}
+
+void BlankProcess::removeScratch() {
+    tryCall(SYS_munmap, {m_scratch, kBlankScratchBytes});
+}
+
+pid_t BlankProcess::leaveStopped() {
+    m_threads.push_back(m_pid);
+    for (const pid_t thread : m_threads) { // each finds its signal before it can run an instruction
+        ::syscall(SYS_tgkill, m_pid, thread, SIGSTOP);
+    }
+    for (const pid_t thread : std::exchange(m_threads, {})) {
+        ::ptrace(PTRACE_DETACH, thread, nullptr, nullptr);
+    }
+    return std::exchange(m_pid, 0);
+}
+
 pid_t BlankProcess::start(const trace::ImageEntry& entry, Word argument) {
-    call("its scratch memory cannot be removed", SYS_munmap, {m_scratch, kBlankScratchBytes});
+    removeScratch();
     processor::prepareEntry(m_registers, entry.entry, argument, entry.stack, entry.threadPointer);
     const iovec registers{&m_registers.words, sizeof m_registers.words};
     trace(PTRACE_SETREGSET, NT_PRSTATUS, &registers);

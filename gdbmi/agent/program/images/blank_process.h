@@ -37,6 +37,16 @@ class BlankProcess {
     /// Lets the child run with all signals blocked, and returns it.
     pid_t start(const trace::ImageEntry& entry, Word argument);
 
+    /// Calls a function of the child. Nothing if that crashes, or does not return within seconds.
+    std::optional<Word> callFunction(const trace::ImageEntry& entry, Word argument);
+    /// Returns a new thread, which is traced and has run no instruction. `joinWord` may be 0.
+    pid_t addThread(Word joinWord);
+    [[nodiscard]] pid_t pid() const { return m_pid; }
+    /// Frees the memory of pass(). No system call may follow.
+    void removeScratch();
+    /// Lets go of all threads, which stay stopped as by SIGSTOP, and returns the child.
+    pid_t leaveStopped();
+
   private:
     void execute(const ImageProcess& process, const std::string& program);
     void clearMemory(const CheckpointImage& image);
@@ -45,6 +55,7 @@ class BlankProcess {
     void end();
 
     pid_t m_pid = 0;
+    std::vector<pid_t> m_threads; ///< the further ones
     processor::Registers m_registers;
     Word m_instruction = 0;
     Word m_scratch = 0; ///< a page for that instruction, and one for pass(). The room for keep() follows them

@@ -3,14 +3,11 @@
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/images/image_error.h"
-#include "gdbmi/agent/program/images/memory_saver.h"
 #include "gdbmi/agent/program/images/process_description.h"
 #include "gdbmi/agent/program/live/pmix_connection.h"
 #include "gdbmi/agent/program/logs/thread_rings.h"
-#include "gdbmi/agent/protocol/image_sum.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/processor/restoration.h"
-#include "tracelib/format/control/crash_slot.h"
 #include "tracelib/format/control/recorder_holds.h"
 
 #include <csignal>
@@ -18,9 +15,6 @@
 namespace stopline::agent {
 
 namespace {
-
-/// A piece is copied several times on its way. Larger ones leave the processor's cache, and malloc's heap.
-constexpr std::uint64_t kImagePieceBytes = std::uint64_t{256} << 10;
 
 std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& since) {
     const std::uint64_t begin = since.position.bytes[trace::kCallStream];
@@ -35,42 +29,10 @@ std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& s
     return event;
 }
 
-/// Sends an image's data in pieces. The rank does not depend on its agent, so waiting never blocks it.
-class ImageSender {
-  public:
-    explicit ImageSender(Connection& recorder) : m_recorder(recorder) {}
-
-    void add(std::string_view bytes) {
-        m_piece.append(bytes);
-        if (m_piece.size() >= kImagePieceBytes) {
-            sendPiece();
-        }
-    }
-
-    /// Returns the digest.
-    std::string finish() {
-        sendPiece();
-        return m_hash.finish();
-    }
-
-  private:
-    void sendPiece() {
-        constexpr int kPatienceMs = 60'000;
-        m_recorder.flushFor(kPatienceMs);
-        if (!m_recorder.open() || m_recorder.queued() > 0) {
-            throw ImageError("the recorder has stopped reading");
-        }
-        m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::ImageData, m_sent}, m_piece));
-        m_hash.add(m_piece);
-        m_sent += m_piece.size();
-        m_piece.clear();
-    }
-
-    Connection& m_recorder;
-    ImageSum m_hash;
-    std::string m_piece;
-    std::uint64_t m_sent = 0;
-};
+template <typename Request>
+Request requestIn(const Fields& command) {
+    return wire::decode<Request>(textField(command, "request")).value_or(Request());
+}
 
 void awaitImageEntry(const ReplayProcess& process) {
     constexpr std::int64_t kPatienceNs = 30'000'000'000;
@@ -88,36 +50,66 @@ void awaitImageEntry(const ReplayProcess& process) {
 FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control,
                              DataLogFiles& files, CheckpointSet& checkpoints, std::uint32_t holds)
     : m_recorder(recorder), m_mapping(mapping), m_control(control), m_files(files),
-      m_checkpoints(checkpoints), m_records(holds != 0) {
+      m_checkpoints(checkpoints), m_live(mapping, control), m_records(holds != 0) {
     m_control.holdsFailure = holds;
 }
 
 void FlightService::obey(const Fields& command) {
     const std::string what = textField(command, "do");
     if (what == "keep") {
-        keep(unsignedField(command, "near", 0));
-    } else if (what == "resume") {
-        m_kept.clear();
-        if (unsignedField(command, "last", 0) != 0) {
-            m_pmixConnection.emplace();
-            storeAndWake(m_control.holdsFailure, 0);
-        } else if (unsignedField(command, "nan", 0) != 0) {
-            storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
-        }
+        keep(requestIn<flight::KeepRequest>(command));
     } else if (what == "save") {
-        CheckpointImage image;
-        image.age = unsignedField(command, "age", 0);
-        image.save = unsignedField(command, "save", 0);
-        image.order = unsignedField(command, "order", 0);
         try {
-            if (image.age >= m_kept.size()) {
-                const bool assigned = image.age == 0 && m_control.assignments.count.load() != 0;
-                throw ImageError(assigned ? "it has taken no checkpoint since your assignment" : "");
-            }
-            save(m_kept[image.age], image);
+            m_writer.reset();
+            m_writer = prepareImage(requestIn<flight::SaveRequest>(command));
+            m_recorder.send(Channel::Data,
+                            encodeData({DataHeader::Kind::ImageSize, m_writer->image().dataBytes()}, {}));
         } catch (const ImageError& error) {
             m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::NoImage, 0}, error.what()));
         }
+    } else if (what == "write" && m_writer) {
+        m_writer->start(requestIn<flight::WriteRequest>(command), m_recorder);
+        followWriter();
+    } else if (what == "unstop" && !m_live.isAtEnd()) {
+        releaseRank("the job had to go on");
+    } else if (what == "resume") {
+        resume(command);
+    }
+}
+
+void FlightService::resume(const Fields& command) {
+    releaseRank("the save is over");
+    if (m_writer) {
+        m_writer->cancel("the save is over");
+    }
+    m_kept.clear();
+    if (unsignedField(command, "last", 0) != 0) {
+        m_pmixConnection.emplace();
+        storeAndWake(m_control.holdsFailure, 0);
+    } else if (unsignedField(command, "nan", 0) != 0) {
+        storeAndWake(m_control.holdsFailure, m_control.holdsFailure.load() & ~trace::kHoldAtNan);
+    }
+}
+
+void FlightService::releaseRank(const std::string& why) {
+    if (m_live.stopped() == nullptr) {
+        return;
+    }
+    if (m_writer && m_writer->image().isFinalState()) {
+        m_writer->cancel(why);
+    }
+    m_whyReleased = why;
+    m_live.release();
+}
+
+void FlightService::followWriter() {
+    constexpr std::int64_t kProgressPeriodNs = 500'000'000;
+    if (m_writer && m_writer->isOver()) {
+        m_recorder.send(Channel::Data, std::exchange(m_writer, nullptr)->result());
+    } else if (m_writer && monotonicNs() > m_progressTime + kProgressPeriodNs) {
+        m_progressTime = monotonicNs();
+        m_recorder.send(Channel::Data,
+                        encodeData({DataHeader::Kind::ImageProgress, m_writer->writtenBytes()}, {}));
     }
 }
 
@@ -126,24 +118,18 @@ void FlightService::update() {
     if (const pid_t pid = m_mapping.header().pid.load(); initialised && !std::exchange(m_hasSeenInit, true)) {
         m_libraries.holdUsersCode(pid);
     }
+    followWriter();
     if (!m_records) {
         return;
     }
     if (!m_pmixConnection && initialised) {
         m_pmixConnection = copyPmixConnection(m_mapping.header().pid.load());
     }
-    dropSurvivedCrash();
-}
-
-void FlightService::dropSurvivedCrash() {
-    trace::CheckpointSlot& slot = trace::crashSlot(m_control);
-    if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
-        m_mapping.guard().header().eventCount.load() > slot.info.event) {
-        // The program can overwrite the slot.
-        if (const pid_t pid = slot.pid.load(); pid > 0 && isDescendant(pid)) {
-            ::kill(pid, SIGKILL);
-        }
-        slot.state = trace::CheckpointSlot::State::Free;
+    m_live.update();
+    if (!m_recorder.open()) {
+        releaseRank("the connection to the recorder was lost");
+    } else if (const std::string why = m_live.whyRelease(); !why.empty()) {
+        releaseRank(why);
     }
 }
 
@@ -162,7 +148,7 @@ std::uint64_t FlightService::loggedEvent() const {
         if (header.insideCall.load() != 0 || header.pollOpen.load() != 0 || m_control.inCall.load() == 0) {
             return header.eventCount.load();
         }
-        if (look == kMostLooks) { // a signal may have struck in that moment
+        if (look == kMostLooks || m_live.stopped() != nullptr) { // a signal may have struck in that moment
             const std::uint64_t event = header.eventCount.load();
             const auto newest = nearestCheckpoint(m_checkpoints.all(), event);
             const bool endIsMissing =
@@ -196,100 +182,102 @@ std::vector<trace::CheckpointInfo> FlightService::chooseCheckpoints(std::uint64_
     return chosen;
 }
 
-void FlightService::keep(std::uint64_t nearEvent) {
+void FlightService::keep(const flight::KeepRequest& request) {
+    m_live.release();
+    m_writer.reset();
     m_kept.clear();
+    flight::Kept answer;
+    answer.handlesTermination = m_records && m_live.handlesTermination();
+    const bool hasHistory = !m_checkpoints.all().empty() && m_control.limit.load() == trace::DataLimit::None;
+    if (request.stopping == flight::Stopping::All ||
+        (request.stopping == flight::Stopping::WithoutHistory && !hasHistory)) {
+        stopRank(request, answer);
+    }
     m_lastEvent = loggedEvent();
     m_rings = copyThreadRings(m_control); // first, so that the log has all earlier steps
-    const trace::LogPosition logEnd = m_files.flush();
-    if (m_control.limit.load() != trace::DataLimit::None) {
+    m_logEnd = m_files.flush();
+    if (m_control.limit.load() == trace::DataLimit::None) {
+        keepCheckpoints(request.nearEvent);
+    }
+    answer.checkpoints = m_kept.size();
+    if (m_kept.empty() && m_control.assignments.count.load() != 0) {
+        answer.whyNoCheckpoint = "it has taken no checkpoint since your assignment";
+    }
+    m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::Kept, 0}, wire::encode(std::move(answer))));
+}
+
+void FlightService::stopRank(const flight::KeepRequest& request, flight::Kept& answer) {
+    if (request.terminates && answer.handlesTermination) {
+        answer.whyNoFinalState = "the program handles SIGTERM, and must not be delayed";
         return;
     }
-    trace::LogPosition end = logEnd;
+    try {
+        m_live.stop(request.jobGoesOn);
+        m_finalState = m_live.describe();
+        processor::Registers shown;
+        std::ranges::copy(m_finalState.threads[m_finalState.shown].registers, std::begin(shown.words));
+        answer.registers = shown.inDwarfOrder();
+        answer.hasFinalState = true;
+    } catch (const ImageError& error) {
+        m_live.release();
+        answer.whyNoFinalState = error.what();
+    }
+}
+
+void FlightService::keepCheckpoints(std::uint64_t nearEvent) {
+    trace::LogPosition end = m_logEnd;
     for (const trace::CheckpointInfo& checkpoint : chooseCheckpoints(nearEvent)) {
-        std::unique_ptr<ReplayProcess> process = prepareFork(end);
-        if (!process) {
+        auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), end);
+        if (!process->valid()) {
             return;
         }
+        process->replay().image.wanted = 1;
         m_checkpoints.startAt(*process, checkpoint);
         m_kept.push_back({std::move(process), checkpoint, std::exchange(end, checkpoint.position)});
     }
-    if (m_records) {
-        keepCrash(logEnd);
-    }
 }
 
-std::unique_ptr<ReplayProcess> FlightService::prepareFork(trace::LogPosition end) {
-    auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), end);
-    if (!process->valid()) {
-        return nullptr;
+std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveRequest& request) {
+    CheckpointImage image;
+    pid_t process = 0;
+    if (request.finalState) {
+        if (m_live.stopped() == nullptr) {
+            throw ImageError(m_whyReleased);
+        }
+        process = m_live.stopped()->pid();
+        image.finalState = m_finalState;
+        image.checkpoint = {
+            .kind = trace::CheckpointKind::AtStop, .event = m_lastEvent, .position = m_logEnd};
+        image.logEnd = m_logEnd;
+        image.process = describeLiveProcess(process);
+        image.entry = {.entry = m_control.end.entry,
+                       .control = m_control.end.control,
+                       .programBreak = image.process.heapBegin}; // until the heap is found
+    } else if (request.checkpoint < m_kept.size()) {
+        const Kept& kept = m_kept[request.checkpoint];
+        awaitImageEntry(*kept.process);
+        process = kept.process->pid();
+        image.checkpoint = kept.checkpoint;
+        image.logEnd = kept.logEnd;
+        image.process = describeProcess(process);
+        image.entry = kept.process->replay().image.entry;
+    } else {
+        throw ImageError("its checkpoints are no longer kept");
     }
-    process->replay().image.wanted = 1;
-    return process;
-}
-
-/// A rank that still runs may have handled its signal.
-void FlightService::keepCrash(trace::LogPosition end) {
-    using State = trace::CheckpointSlot::State;
-    constexpr std::int64_t kPatienceNs = 2'000'000'000;
-    trace::CheckpointSlot& slot = trace::crashSlot(m_control);
-    if (!hasEnded(m_mapping.guard().header().pid.load())) {
-        return;
-    }
-    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
-         slot.state.load() == State::Claimed && monotonicNs() < deadline;) {
-        ::usleep(1000);
-    }
-    if (slot.state.load() != State::Ready || slot.info.event != m_lastEvent) {
-        return;
-    }
-    if (std::unique_ptr<ReplayProcess> process = prepareFork(end); process && process->start(slot)) {
-        m_kept.push_back({std::move(process), slot.info, end});
-    }
-}
-
-void FlightService::save(const Kept& kept, CheckpointImage image) {
-    awaitImageEntry(*kept.process);
-    const trace::MappingHeader& header = kept.process->header();
+    const trace::MappingHeader& header = m_mapping.guard().header();
     processor::Features features = processor::features();
-    image.checkpoint = kept.checkpoint;
-    image.logEnd = kept.logEnd;
+    image.save = request.save;
+    image.order = request.order;
+    image.age = request.age;
+    image.keyName = request.keyName;
     image.lastEvent = m_lastEvent;
     image.rings = image.age == 0 ? m_rings : std::vector<ImageRing>();
     image.instructions = std::move(features.instructions);
     image.registers = std::move(features.registers);
     image.controlBytes = sizeof m_control;
-    image.entry = kept.process->replay().image.entry;
     image.header = {header.stopFunction, header.libraryBase, header.mpiLinked, header.worldRank,
                     header.worldSize};
-    image.process = describeProcess(kept.process->pid());
-
-    ImageSender sender(m_recorder);
-    const auto send = [&sender](std::string_view bytes) { sender.add(bytes); };
-    if (image.age == 0 || image.isOfCrash()) {
-        image.carried = m_libraries.save(kept.process->pid(), send);
-    }
-    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-        const std::uint64_t end = kept.logEnd.bytes[stream];
-        for (std::uint64_t at = kept.checkpoint.position.bytes[stream]; at < end; at += kImagePieceBytes) {
-            const ContentRange range{at, std::min(end - at, kImagePieceBytes)};
-            const std::string bytes = m_files.read(stream, range);
-            if (bytes.size() != range.bytes || !m_files.stillHas(stream, at)) {
-                throw ImageError("its data log has been discarded (raise --log-size)");
-            }
-            sender.add(bytes);
-        }
-    }
-    saveMemory(kept.process->pid(), m_libraries, image, send);
-    if (hasEnded(kept.process->pid())) {
-        throw ImageError("its checkpoint has ended while it was read");
-    }
-    image.digest = sender.finish();
-    const std::string description =
-        encodeData({DataHeader::Kind::ImageEnd, kept.checkpoint.event}, wire::encode(std::move(image)));
-    if (description.size() > kMaxFrameBytes) {
-        throw ImageError("its memory is too fragmented");
-    }
-    m_recorder.send(Channel::Data, description);
+    return std::make_unique<ImageWriter>(std::move(image), request.key, process, m_libraries, m_files);
 }
 
 } // namespace stopline::agent

@@ -1,9 +1,11 @@
-// The agent's part of the flight recorder and of `save`: it sends images of the rank's checkpoints, with
-// their logs.
+// The agent's part of the flight recorder and of `save`: it writes images of the rank's final state, and
+// of its checkpoints with their logs.
 #pragma once
 
 #include "gdbmi/agent/host/agent_mapping.h"
 #include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/images/image_writer.h"
+#include "gdbmi/agent/program/images/live_end.h"
 #include "gdbmi/agent/program/images/own_libraries.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/past/checkpoint_set.h"
@@ -18,7 +20,7 @@ class FlightService {
                   CheckpointSet& checkpoints, std::uint32_t holds);
 
     [[nodiscard]] OwnLibraries& libraries() { return m_libraries; }
-    /// Takes the commands keep, save and resume, and ignores others.
+    /// Takes the commands keep, save, write, unstop and resume, and ignores others.
     void obey(const Fields& command);
     /// Call it whenever the rank may have advanced.
     void update();
@@ -34,13 +36,16 @@ class FlightService {
         trace::LogPosition logEnd;
     };
 
-    void keep(std::uint64_t nearEvent);
+    void keep(const flight::KeepRequest& request);
+    void stopRank(const flight::KeepRequest& request, flight::Kept& answer);
+    void keepCheckpoints(std::uint64_t nearEvent);
     [[nodiscard]] std::vector<trace::CheckpointInfo> chooseCheckpoints(std::uint64_t nearEvent) const;
-    void keepCrash(trace::LogPosition end);
-    [[nodiscard]] std::unique_ptr<ReplayProcess> prepareFork(trace::LogPosition end);
-    void dropSurvivedCrash();
     [[nodiscard]] std::uint64_t loggedEvent() const;
-    void save(const Kept& kept, CheckpointImage image);
+    [[nodiscard]] std::unique_ptr<ImageWriter> prepareImage(const flight::SaveRequest& request);
+    void followWriter();
+    /// Lets the stopped rank go on. `why` follows "because".
+    void releaseRank(const std::string& why);
+    void resume(const Fields& command);
 
     Connection& m_recorder;
     Mapping& m_mapping;
@@ -49,8 +54,14 @@ class FlightService {
     CheckpointSet& m_checkpoints;
     OwnLibraries m_libraries;
     std::optional<debuginfo::FileDescriptor> m_pmixConnection; ///< looked for once, after MPI_Init
-    std::vector<Kept> m_kept;                                  ///< newest first, and last that of a crash
+    std::vector<Kept> m_kept;                                  ///< newest first
     std::vector<ImageRing> m_rings;
+    LiveEnd m_live;
+    FinalState m_finalState;
+    std::string m_whyReleased; ///< before its final state was written
+    std::unique_ptr<ImageWriter> m_writer;
+    std::int64_t m_progressTime = 0;
+    trace::LogPosition m_logEnd;
     std::uint64_t m_lastEvent = 0;
     bool m_records;             ///< the rank runs under a flight recorder
     bool m_hasSeenInit = false; ///< the rank has loaded its libraries

@@ -5,6 +5,7 @@
 #include "gdbmi/agent/host/fork_request.h"
 #include "gdbmi/agent/host/image_needs.h"
 #include "gdbmi/agent/program/images/blank_process.h"
+#include "gdbmi/agent/program/images/final_process.h"
 #include "gdbmi/agent/program/images/image_error.h"
 #include "gdbmi/agent/program/images/loader_names.h"
 #include "gdbmi/agent/program/logs/thread_rings.h"
@@ -99,6 +100,18 @@ void mapInBlank(BlankProcess& process, const std::string& path, int openFlags,
     process.tryCall(SYS_close, {Word(file)});
 }
 
+/// For a region whose file this host lacks. Its other pages stay unreadable, and do not pass for zeros.
+void mapOnlyRuns(BlankProcess& process, std::span<const ImageRange> runs, ImageRange region) {
+    for (const ImageRange& run : runs) {
+        if (run.begin >= region.end) {
+            return;
+        }
+        process.call("its memory cannot be mapped", SYS_mmap,
+                     {run.begin, run.bytes(), PROT_READ | PROT_WRITE, MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS,
+                      ~Word{0}});
+    }
+}
+
 /// Returns the regions that are writable only until they have been filled.
 std::vector<ImageRegion> mapRegions(BlankProcess& process, const CheckpointImage& image,
                                     const std::vector<std::string>& paths) {
@@ -106,6 +119,10 @@ std::vector<ImageRegion> mapRegions(BlankProcess& process, const CheckpointImage
     for (const ImageRegion& region : image.regions) {
         const auto run = std::ranges::lower_bound(image.runs, region.range.begin, {}, &ImageRange::begin);
         auto protection = Word(region.protection);
+        if (region.file != ImageRegion::kNoFile && paths[region.file].empty()) {
+            mapOnlyRuns(process, std::span(run, image.runs.end()), region.range);
+            continue;
+        }
         if (run != image.runs.end() && run->begin < region.range.end && (protection & PROT_WRITE) == 0) {
             protection = PROT_READ | PROT_WRITE;
             unprotected.push_back(region);
@@ -242,14 +259,18 @@ class RankRestorer {
                                                 program);
     }
 
+    /// Makes it the rank's live process. `obstacle` is empty, or why this host must not run its code.
+    flight::FinalStop finishFinalState(FillingProcess& filling, const std::string& obstacle,
+                                       Mapping& mapping) {
+        BlankProcess& process = complete(filling);
+        describeRank(filling.image(), mapping);
+        return startFinalProcess(process, filling.image(), obstacle, m_control, mapping);
+    }
+
     /// Makes it the checkpoint of the next free slot.
     void finish(FillingProcess& filling) {
         const CheckpointImage& image = filling.image();
-        BlankProcess& process = filling.finish();
-        mapInBlank(process, m_controlPath, O_RDWR,
-                   {image.entry.control, image.controlBytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_SHARED});
-        restoreBounds(process, image);
-        restoreDescriptors(process, image.process);
+        BlankProcess& process = complete(filling);
         trace::CheckpointSlot& slot = m_control.slots[m_restored];
         slot.info = image.checkpoint;
         slot.state = trace::CheckpointSlot::State::Claimed;
@@ -259,6 +280,32 @@ class RankRestorer {
     }
 
     pid_t forkRank(const CheckpointImage& newest, Mapping& mapping) {
+        describeRank(newest, mapping);
+        const trace::MappingHeader& header = mapping.header();
+        const auto request =
+            static_cast<std::uint32_t>(mapping.descriptor()) | trace::CheckpointSlot::kAsLive;
+        if (!requestFork(m_control.slots[0], request) || header.pid.load() <= 0) {
+            throw ImageError("its restored checkpoint cannot fork: the host is out of memory or processes");
+        }
+        if (newest.isOfEnd()) { // no replay starts there
+            ::kill(m_control.slots[0].pid.load(), SIGKILL);
+            m_control.slots[0].state = trace::CheckpointSlot::State::Free;
+        }
+        return header.pid.load();
+    }
+
+  private:
+    BlankProcess& complete(FillingProcess& filling) {
+        const CheckpointImage& image = filling.image();
+        BlankProcess& process = filling.finish();
+        mapInBlank(process, m_controlPath, O_RDWR,
+                   {image.entry.control, image.controlBytes, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_SHARED});
+        restoreBounds(process, image);
+        restoreDescriptors(process, image.process);
+        return process;
+    }
+
+    void describeRank(const CheckpointImage& newest, Mapping& mapping) {
         m_control.replay.end = newest.logEnd;
         m_control.replay.calls = newest.checkpoint.position.calls;
         trace::MappingHeader& header = mapping.header();
@@ -268,19 +315,8 @@ class RankRestorer {
         header.worldRank = newest.header.worldRank;
         header.worldSize = newest.header.worldSize;
         header.originNs = monotonicNs();
-        const auto request =
-            static_cast<std::uint32_t>(mapping.descriptor()) | trace::CheckpointSlot::kAsLive;
-        if (!requestFork(m_control.slots[0], request) || header.pid.load() <= 0) {
-            throw ImageError("its restored checkpoint cannot fork: the host is out of memory or processes");
-        }
-        if (newest.isOfCrash()) { // no replay starts there
-            ::kill(m_control.slots[0].pid.load(), SIGKILL);
-            m_control.slots[0].state = trace::CheckpointSlot::State::Free;
-        }
-        return header.pid.load();
     }
 
-  private:
     /// The installed file serves while it is the same, since the folder may not allow execution.
     void unpackCarriedFiles(const CheckpointImage& image, ImageSource& source) {
         for (const CarriedFile& carried : image.carried) {
@@ -300,14 +336,15 @@ class RankRestorer {
         }
     }
 
-    /// One path for each of the image's files.
+    /// One path for each of the image's files. A final state can do without a library, whose path is then
+    /// empty.
     [[nodiscard]] std::vector<std::string> findFiles(const CheckpointImage& image) const {
         std::vector<std::string> paths;
         for (const ImageFile& file : image.files) {
             const auto unpacked = m_unpacked.find(file.path);
             paths.push_back(unpacked != m_unpacked.end() ? unpacked->second
                                                          : findImageFile(image, file, m_places));
-            if (paths.back().empty()) {
+            if (paths.back().empty() && (!image.isFinalState() || file.path == image.process.program)) {
                 throw ImageError(file.path + " has just changed");
             }
         }
@@ -336,65 +373,122 @@ class RankRestorer {
     std::size_t m_restored = 0;
 };
 
+/// Restores the images of a plan as far as they allow, and keeps the first fault.
+class PlanRestorer {
+  public:
+    PlanRestorer(RankRestorer& restorer, Mapping& mapping) : m_restorer(restorer), m_mapping(mapping) {}
+
+    void begin(const RestorePlan& plan, int recording, const ImagePlaces& places) {
+        std::vector<CarriedFile> carried;
+        for (const RestorePlan::Image& stored : plan.images) {
+            std::string problem;
+            std::optional<CheckpointImage> image = decodeImage(stored.description, problem);
+            if (!image) {
+                m_fault = {"image", "its image " + problem, {}};
+                return;
+            }
+            if (carried.empty()) {
+                carried = image->carried;
+            }
+            const std::optional<FaultText> need = findUnmetNeed(*image, carried, places);
+            if (need && !image->isFinalState()) {
+                m_fault = need;
+                return;
+            }
+            m_obstacle = need ? need->text : m_obstacle;
+            const bool goesOn = attempt(*image, [&] {
+                ImageSource source(recording, stored, *image);
+                m_processes.push_back(m_restorer.begin(*image, std::move(source)));
+            });
+            if (!goesOn) {
+                return;
+            }
+        }
+    }
+
+    RestoredRank finish() {
+        RestoredRank rank;
+        const CheckpointImage* newest = nullptr;
+        for (const auto& process : m_processes) {
+            const bool goesOn = attempt(process->image(), [&] {
+                if (process->image().isFinalState()) {
+                    rank.finalStop = m_restorer.finishFinalState(*process, m_obstacle, m_mapping);
+                } else {
+                    m_restorer.finish(*process);
+                    newest = newest != nullptr ? newest : &process->image();
+                }
+            });
+            if (!goesOn) {
+                break;
+            }
+        }
+        try {
+            if (rank.finalStop) {
+                rank.pid = m_mapping.header().pid.load();
+            } else if (newest != nullptr) {
+                rank.pid = m_restorer.forkRank(*newest, m_mapping);
+            }
+        } catch (const ImageError& error) {
+            m_fault = {"image", error.what(), {}};
+        }
+        rank.fault = m_fault;
+        if (rank.fault) {
+            rank.fault->text = effectOn(rank, newest != nullptr) + ", because " + rank.fault->text;
+        }
+        return rank;
+    }
+
+  private:
+    /// Returns false if the older images are of no use any more. They need the log of the newer ones, but the
+    /// image of the end only saves a replay.
+    bool attempt(const CheckpointImage& image, const std::function<void()>& step) {
+        try {
+            step();
+            return true;
+        } catch (const ImageError& error) {
+            m_fault = {image.isOfEnd() ? kCrashImageCode : "image", error.what(), {}};
+            m_hasCrashed = !image.isFinalState() || image.finalState.signal != 0;
+            return image.isOfEnd();
+        }
+    }
+
+    [[nodiscard]] std::string effectOn(const RestoredRank& rank, bool hasCheckpoint) const {
+        if (rank.pid <= 0) {
+            return "cannot be restored";
+        }
+        if (m_fault && m_fault->code == kCrashImageCode) {
+            return m_hasCrashed ? "needs a replay to reach its crash"
+                                : "shows a replay and not its final state";
+        }
+        return hasCheckpoint ? "has only its newest checkpoint" : "has only its final state";
+    }
+
+    RankRestorer& m_restorer;
+    Mapping& m_mapping;
+    std::vector<std::unique_ptr<FillingProcess>> m_processes;
+    std::optional<FaultText> m_fault;
+    std::string m_obstacle; ///< to running the final state
+    bool m_hasCrashed = false;
+};
+
 } // namespace
 
-std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& control, int controlDescriptor,
-                                     DataLogFiles& files, Mapping& mapping, pid_t& rank) {
+RestoredRank restoreRank(const Fields& config, trace::DataControl& control, int controlDescriptor,
+                         DataLogFiles& files, Mapping& mapping) {
     std::ostringstream text;
     text << std::ifstream(textField(config, "images"), std::ios::binary).rdbuf();
     const RestorePlan plan = wire::decode<RestorePlan>(text.str()).value_or(RestorePlan());
     const debuginfo::FileDescriptor recording(::open(plan.recording.c_str(), O_RDONLY | O_CLOEXEC));
     if (!recording.valid() || plan.images.empty() || plan.images.size() > std::size(control.slots)) {
-        return FaultText{"image", "the agent cannot read the recording", {}};
+        RestoredRank none;
+        none.fault = {"image", "cannot be restored, because the agent cannot read the recording", {}};
+        return none;
     }
     const ImagePlaces places{textField(config, "library"), plan.program};
     RankRestorer restorer(control, controlDescriptor, files, places, plan.folder);
-    std::optional<FaultText> fault;
-    // An older image needs the log of the newer ones. The image of a crash only saves a replay.
-    const auto attempt = [&fault](bool ofCrash, const std::function<void()>& step) {
-        try {
-            step();
-        } catch (const ImageError& error) {
-            fault = {ofCrash ? kCrashImageCode : "image", error.what(), {}};
-            return ofCrash;
-        }
-        return true;
-    };
-    std::vector<std::unique_ptr<FillingProcess>> processes;
-    std::vector<CarriedFile> carried;
-    for (const RestorePlan::Image& stored : plan.images) {
-        std::string problem;
-        std::optional<CheckpointImage> image = decodeImage(stored.description, problem);
-        if (image && carried.empty()) {
-            carried = image->carried;
-        }
-        if (auto need = image ? findUnmetNeed(*image, carried, places)
-                              : FaultText{"image", "its image " + problem, {}}) {
-            fault = std::move(need);
-            break;
-        }
-        if (!attempt(image->isOfCrash(), [&] {
-                ImageSource source(recording.get(), stored, *image);
-                processes.push_back(restorer.begin(std::move(*image), std::move(source)));
-            })) {
-            break;
-        }
-    }
-    const CheckpointImage* newest = nullptr;
-    for (const auto& process : processes) {
-        if (!attempt(process->image().isOfCrash(), [&] {
-                restorer.finish(*process);
-                newest = newest != nullptr ? newest : &process->image();
-            })) {
-            break;
-        }
-    }
-    try {
-        rank = newest == nullptr ? -1 : restorer.forkRank(*newest, mapping);
-    } catch (const ImageError& error) {
-        fault = {"image", error.what(), {}};
-    }
-    return fault;
+    PlanRestorer images(restorer, mapping);
+    images.begin(plan, recording.get(), places);
+    return images.finish();
 }
 
 } // namespace stopline::agent

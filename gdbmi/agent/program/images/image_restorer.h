@@ -1,19 +1,23 @@
-// Turns the images of a rank into checkpoints again.
+// Makes the processes of a rank from its images.
 #pragma once
 
 #include "gdbmi/agent/host/agent_mapping.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
+#include "gdbmi/agent/protocol/flight_protocol.h"
 
 namespace stopline::agent {
 
-/// Of the fault that only the image of the crash has failed.
+/// Of a fault that has cost only the image of the rank's end.
 inline constexpr const char* kCrashImageCode = "crash-image";
 
-/// Fills the log files and the checkpoint slots from the RestorePlan in the file `config` names. The newest
-/// checkpoint then forks `rank`, which waits at its gate and replays the log as a rank that runs alone.
-/// If another image can stand in for one that has failed, there is both a fault and a rank.
-[[nodiscard]] std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& control,
-                                                   int controlDescriptor, DataLogFiles& files,
-                                                   Mapping& mapping, pid_t& rank);
+struct RestoredRank {
+    pid_t pid = -1;                             ///< of its live process, if there is one
+    std::optional<flight::FinalStop> finalStop; ///< that process is its final state, and no replay
+    std::optional<FaultText> fault;             ///< its text completes "Rank N ..."
+};
+
+/// The images become the rank's checkpoints, and their logs go into `files`.
+[[nodiscard]] RestoredRank restoreRank(const Fields& config, trace::DataControl& control,
+                                       int controlDescriptor, DataLogFiles& files, Mapping& mapping);
 
 } // namespace stopline::agent

@@ -10,11 +10,13 @@
 #include <cstring>
 #include <elf.h>
 #include <fcntl.h>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -99,25 +101,41 @@ std::string portableVdso(std::string bytes) {
     return bytes;
 }
 
-class MemorySaver {
+/// MPI's transports map a segment of each rank on the host. The program has no data there.
+bool isTransportSegment(const std::string& path) {
+    constexpr std::string_view kNames[] = {"vader_segment", "sm_segment",     "ucx_shm",
+                                           "psm",           "memfd:stopline", "stopline-"};
+    const std::string name = std::filesystem::path(path).filename();
+    return path.find("/pmix") != std::string::npos ||
+           std::ranges::any_of(kNames, [&name](std::string_view start) { return name.starts_with(start); });
+}
+
+/// Decides which pages an image has.
+class MemorySurvey {
   public:
-    MemorySaver(pid_t process, const OwnLibraries& own, CheckpointImage& image,
-                const std::function<void(std::string_view)>& sink)
-        : m_process(process), m_folder("/proc/" + std::to_string(process)), m_own(own), m_image(image),
-          m_sink(sink), m_memory(::open((m_folder + "/mem").c_str(), O_RDONLY | O_CLOEXEC)),
+    MemorySurvey(const ProcessMemory& memory, const OwnLibraries& own, CheckpointImage& image)
+        : m_memory(memory), m_folder("/proc/" + std::to_string(memory.pid())), m_own(own), m_image(image),
           m_pageMap(::open((m_folder + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)) {
-        if (!m_memory.valid() || !m_pageMap.valid()) {
-            throw ImageError::ofSystem("the memory of its checkpoint cannot be opened");
+        if (!m_pageMap.valid()) {
+            throw ImageError::ofSystem("its memory cannot be opened");
         }
     }
 
-    void save() {
+    /// Returns the place of the vDSO.
+    ImageRange run() {
+        ImageRange vdso;
         for (const SavedMapping& mapping : readDetailedMaps(m_folder + "/smaps")) {
+            if (mapping.path == "[vdso]") {
+                vdso = {mapping.begin, mapping.end};
+            } else if (mapping.path == "[heap]" && m_image.isFinalState()) {
+                m_image.entry.programBreak = mapping.end;
+            }
             if (mapping.path != "[vsyscall]" &&
                 mapping.begin - m_image.entry.control >= m_image.controlBytes) {
-                saveMapping(mapping);
+                addMapping(mapping);
             }
         }
+        return vdso;
     }
 
   private:
@@ -127,12 +145,34 @@ class MemorySaver {
         File,     ///< the same, over a file that the restoring host must have
         Whole,
     };
-    static constexpr std::uint64_t kBlockBytes = 256 * kImagePageBytes;
+    static constexpr std::uint64_t kBlockPages = 512;
+    static constexpr off_t kMostCopiedFileBytes = 16 << 20;
+
+    /// A checkpoint has private copies of these, but the live process shares them.
+    [[nodiscard]] static Contents contentsOfShared(const SavedMapping& mapping) {
+        const bool isDevice = mapping.flags.find(" io ") != std::string::npos ||
+                              mapping.flags.find(" pf ") != std::string::npos;
+        if (!mapping.readable || !mapping.isFile() || isDevice || isTransportSegment(mapping.path)) {
+            return Contents::None;
+        }
+        struct stat status {};
+        if (mapping.deleted || mapping.path.starts_with("/dev/shm/") ||
+            ::stat(mapping.path.c_str(), &status) != 0) {
+            return Contents::Whole;
+        }
+        const bool isSmall = mapping.end - mapping.begin <= std::uint64_t{kMostCopiedFileBytes};
+        return S_ISREG(status.st_mode) && isSmall ? Contents::Whole : Contents::None;
+    }
 
     [[nodiscard]] Contents contentsOf(const SavedMapping& mapping) const {
-        constexpr off_t kMostCopiedFileBytes = 16 << 20;
         if (mapping.path.starts_with("[vvar")) {
             return Contents::None;
+        }
+        if (mapping.path == "[vdso]") {
+            return Contents::Whole;
+        }
+        if (mapping.shared && m_image.isFinalState()) {
+            return contentsOfShared(mapping);
         }
         if (!mapping.isFile() || (mapping.path == "/dev/zero" && !mapping.shared)) {
             return mapping.shared ? Contents::None : Contents::OwnPages;
@@ -162,18 +202,21 @@ class MemorySaver {
         }
         std::string source = m_own.sourceOf(mapping.path);
         if (source.empty()) {
-            source = mapping.deleted ? debuginfo::pathOfDeleted(m_process, mapping) : mapping.path;
+            source = mapping.deleted ? debuginfo::pathOfDeleted(m_memory.pid(), mapping) : mapping.path;
         }
         m_image.files.push_back({mapping.path, fileIdentity(source)});
         return m_image.files.size() - 1;
     }
 
-    void saveMapping(const SavedMapping& mapping) {
+    void addMapping(const SavedMapping& mapping) {
         const Contents contents = contentsOf(mapping);
         ImageRegion& region = m_image.regions.emplace_back();
         region.range = {mapping.begin, mapping.end};
         region.noReserve = contents == Contents::None || mapping.flags.find(" nr ") != std::string::npos;
         if (contents == Contents::None) {
+            if (m_image.isFinalState()) {
+                m_image.finalState.unsaved.push_back(region.range);
+            }
             return;
         }
         region.protection = (mapping.readable ? PROT_READ : 0) | (mapping.writable ? PROT_WRITE : 0) |
@@ -183,94 +226,127 @@ class MemorySaver {
             region.file = fileOf(mapping);
             region.offset = mapping.offset;
         }
-        if (mapping.path == "[vdso]") {
-            addPages(mapping.begin, portableVdso(std::string(readAll(region.range))));
+        if (contents != Contents::Whole && !mapping.hasOwnPages) {
             return;
         }
         for (ImageRange block{mapping.begin, 0}; block.begin < mapping.end; block.begin = block.end) {
-            block.end = std::min(block.begin + kBlockBytes, mapping.end);
-            if (contents == Contents::Whole) {
-                addPages(block.begin, read(block)); // a mapping can be longer than its file
-            } else if (mapping.hasOwnPages) {
-                saveOwnPages(block);
-            } else {
-                break;
+            block.end = std::min(block.begin + kBlockPages * kImagePageBytes, mapping.end);
+            std::vector<std::uint64_t> pages =
+                contents == Contents::Whole ? allPages(block) : ownPages(block);
+            if (contents != Contents::File && mapping.path != "[vdso]") {
+                removeEmptyPages(pages, contents == Contents::Whole);
+            }
+            for (const std::uint64_t page : pages) {
+                if (m_image.runs.empty() || m_image.runs.back().end != page || page == mapping.begin) {
+                    m_image.runs.push_back({page, page});
+                }
+                m_image.runs.back().end += kImagePageBytes;
             }
         }
     }
 
-    void saveOwnPages(ImageRange block) {
+    [[nodiscard]] static std::vector<std::uint64_t> allPages(ImageRange block) {
+        std::vector<std::uint64_t> pages;
+        for (std::uint64_t page = block.begin; page < block.end; page += kImagePageBytes) {
+            pages.push_back(page);
+        }
+        return pages;
+    }
+
+    [[nodiscard]] std::vector<std::uint64_t> ownPages(ImageRange block) const {
         constexpr std::uint64_t kPresent = std::uint64_t{1} << 63;
         constexpr std::uint64_t kSwapped = std::uint64_t{1} << 62;
         constexpr std::uint64_t kOfFile = std::uint64_t{1} << 61;
         constexpr std::uint64_t kGuard = std::uint64_t{1} << 58; // counts as swapped, and cannot be read
-        std::vector<std::uint64_t> pages(block.bytes() / kImagePageBytes);
-        const std::size_t bytes = pages.size() * sizeof pages[0];
-        if (::pread(m_pageMap.get(), pages.data(), bytes,
-                    static_cast<off_t>(block.begin / kImagePageBytes * sizeof pages[0])) != ssize_t(bytes)) {
-            throw ImageError("its checkpoint has ended while it was read");
+        std::array<std::uint64_t, kBlockPages> entries{};
+        const std::size_t bytes = block.bytes() / kImagePageBytes * sizeof entries[0];
+        const auto offset = static_cast<off_t>(block.begin / kImagePageBytes * sizeof entries[0]);
+        if (::pread(m_pageMap.get(), entries.data(), bytes, offset) != ssize_t(bytes)) {
+            throw ImageError("its process has ended while it was read");
         }
-        const auto isOwn = [](std::uint64_t page) {
-            return (page & (kPresent | kSwapped)) != 0 && (page & (kOfFile | kGuard)) == 0;
+        std::vector<std::uint64_t> pages = allPages(block);
+        std::erase_if(pages, [&](std::uint64_t page) {
+            const std::uint64_t entry = entries[(page - block.begin) / kImagePageBytes];
+            return (entry & (kPresent | kSwapped)) == 0 || (entry & (kOfFile | kGuard)) != 0;
+        });
+        return pages;
+    }
+
+    /// Leaves out pages of zeros, and with `mayEndEarly` those beyond the end of a mapped file. The first
+    /// bytes of most pages show that they are needed, so the memory is read only once.
+    void removeEmptyPages(std::vector<std::uint64_t>& pages, bool mayEndEarly) const {
+        constexpr std::size_t kLookedAtBytes = 64;
+        std::vector<iovec> starts;
+        starts.reserve(pages.size());
+        for (const std::uint64_t page : pages) {
+            starts.push_back({reinterpret_cast<void*>(page), kLookedAtBytes});
+        }
+        std::string first(pages.size() * kLookedAtBytes, '\0'); // stays zero where it cannot be read
+        const iovec local{first.data(), first.size()};
+        std::ignore = ::process_vm_readv(m_memory.pid(), &local, 1, starts.data(), starts.size(), 0);
+        const auto isZero = [](std::string_view bytes) {
+            static const std::string kZeros(kImagePageBytes, '\0');
+            return kZeros.starts_with(bytes);
         };
-        const auto addressOf = [&](auto page) {
-            return block.begin + static_cast<std::uint64_t>(page - pages.begin()) * kImagePageBytes;
-        };
-        for (auto first = std::ranges::find_if(pages, isOwn); first != pages.end();) {
-            const auto last = std::find_if_not(first, pages.end(), isOwn);
-            addPages(addressOf(first), readAll({addressOf(first), addressOf(last)}));
-            first = std::find_if(last, pages.end(), isOwn);
-        }
-    }
-
-    /// Valid until the next call.
-    std::string_view read(ImageRange range) {
-        m_buffer.resize(std::max<std::size_t>(m_buffer.size(), range.bytes()));
-        const ssize_t got = ::pread(m_memory.get(), m_buffer.data(), range.bytes(), off_t(range.begin));
-        return {m_buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0))};
-    }
-
-    std::string_view readAll(ImageRange range) {
-        const std::string_view bytes = read(range);
-        if (bytes.size() != range.bytes()) {
-            throw ImageError("the memory of its checkpoint cannot be read completely");
-        }
-        return bytes;
-    }
-
-    /// Adds to the last region. Pages of zeros are left out unless a file lies below them.
-    void addPages(std::uint64_t address, std::string_view bytes) {
-        static const std::string kZeros(kImagePageBytes, '\0');
-        const ImageRegion& region = m_image.regions.back();
-        for (; bytes.size() >= kImagePageBytes;
-             bytes.remove_prefix(kImagePageBytes), address += kImagePageBytes) {
-            const std::string_view page = bytes.substr(0, kImagePageBytes);
-            if (region.file == ImageRegion::kNoFile && page == kZeros) {
-                continue;
+        std::vector<std::uint64_t> needed;
+        std::array<char, kImagePageBytes> whole{};
+        for (std::size_t i = 0; i < pages.size(); ++i) {
+            if (!isZero(std::string_view(first).substr(i * kLookedAtBytes, kLookedAtBytes))) {
+                needed.push_back(pages[i]);
+            } else if (m_memory.read(pages[i], whole) != whole.size()) {
+                if (!mayEndEarly) {
+                    throw ImageError("its memory cannot be read completely");
+                }
+            } else if (!isZero({whole.data(), whole.size()})) {
+                needed.push_back(pages[i]);
             }
-            if (m_image.runs.empty() || m_image.runs.back().end != address || address == region.range.begin) {
-                m_image.runs.push_back({address, address});
-            }
-            m_image.runs.back().end += kImagePageBytes;
-            m_sink(page);
         }
+        pages = std::move(needed);
     }
 
-    pid_t m_process;
+    const ProcessMemory& m_memory;
     std::string m_folder;
     const OwnLibraries& m_own;
     CheckpointImage& m_image;
-    const std::function<void(std::string_view)>& m_sink;
-    debuginfo::FileDescriptor m_memory;
     debuginfo::FileDescriptor m_pageMap;
-    std::string m_buffer;
 };
 
 } // namespace
 
-void saveMemory(pid_t process, const OwnLibraries& own, CheckpointImage& image,
-                const std::function<void(std::string_view)>& sink) {
-    MemorySaver(process, own, image, sink).save();
+ProcessMemory::ProcessMemory(pid_t process)
+    : m_process(process),
+      m_file(::open(("/proc/" + std::to_string(process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)) {
+    if (!m_file.valid()) {
+        throw ImageError::ofSystem("its memory cannot be opened");
+    }
+}
+
+void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
+    const ImageRange vdso = MemorySurvey(*this, own, image).run();
+    if (vdso.bytes() != 0) {
+        std::string bytes(vdso.bytes(), '\0');
+        copy(vdso.begin, bytes);
+        m_portableVdso = portableVdso(std::move(bytes));
+        m_vdso = vdso;
+    }
+}
+
+std::size_t ProcessMemory::read(std::uint64_t address, std::span<char> bytes) const {
+    const iovec local{bytes.data(), bytes.size()};
+    const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
+    ssize_t got = ::process_vm_readv(m_process, &local, 1, &remote, 1, 0);
+    if (got != std::ssize(bytes)) { // only the slower way reads protected pages
+        got = ::pread(m_file.get(), bytes.data(), bytes.size(), off_t(address));
+    }
+    return static_cast<std::size_t>(std::max<ssize_t>(got, 0));
+}
+
+void ProcessMemory::copy(std::uint64_t address, std::span<char> bytes) const {
+    if (m_vdso.begin <= address && address < m_vdso.end) {
+        m_portableVdso.copy(bytes.data(), bytes.size(), address - m_vdso.begin);
+    } else if (read(address, bytes) != bytes.size()) {
+        throw ImageError("its process has ended while it was read");
+    }
 }
 
 } // namespace stopline::agent

@@ -1,17 +1,32 @@
-// Reads the memory of a sleeping process into an image.
+// Reads the memory of a process that does not run, for its image.
 #pragma once
 
 #include "gdbmi/agent/program/images/own_libraries.h"
 #include "gdbmi/agent/protocol/checkpoint_image.h"
 
-#include <functional>
-#include <sys/types.h>
+#include <span>
 
 namespace stopline::agent {
 
-/// Fills in the image's files, regions and runs, and passes the bytes of the runs to `sink`. The image's
-/// entry and controlBytes must be set. Throws ImageError.
-void saveMemory(pid_t process, const OwnLibraries& own, CheckpointImage& image,
-                const std::function<void(std::string_view)>& sink);
+/// All members throw ImageError.
+class ProcessMemory {
+  public:
+    explicit ProcessMemory(pid_t process);
+
+    /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
+    void describe(const OwnLibraries& own, CheckpointImage& image);
+    /// A part of those runs.
+    void copy(std::uint64_t address, std::span<char> bytes) const;
+
+    /// Returns how many bytes it has read before the memory ends.
+    [[nodiscard]] std::size_t read(std::uint64_t address, std::span<char> bytes) const;
+    [[nodiscard]] pid_t pid() const { return m_process; }
+
+  private:
+    pid_t m_process;
+    debuginfo::FileDescriptor m_file;
+    ImageRange m_vdso;
+    std::string m_portableVdso; ///< takes its place
+};
 
 } // namespace stopline::agent

@@ -4,10 +4,12 @@
 #include "gdbmi/debuginfo/process_maps.h"
 #include "tracelib/format/process_stat.h"
 
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <sys/resource.h>
+#include <unistd.h>
 
 namespace stopline::agent {
 
@@ -35,8 +37,7 @@ std::vector<ImageDescriptor> describeDescriptors(const std::filesystem::path& fo
         std::string name;
         std::istringstream info(procText(folder / "fdinfo" / entry->path().filename()));
         if (!(info >> name >> one.offset >> name >> std::oct >> one.flags)) {
-            throw ImageError("descriptor " + std::to_string(one.number) +
-                             " of its checkpoint cannot be read");
+            throw ImageError("descriptor " + std::to_string(one.number) + " cannot be read");
         }
     }
     return descriptors;
@@ -55,7 +56,7 @@ ImageProcess describeProcess(pid_t process) {
     rlimit stack{};
     if (!stat.find(EnvironmentEnd) || result.program.empty() || result.auxiliaryVector.empty() ||
         ::prlimit(process, RLIMIT_STACK, nullptr, &stack) != 0) {
-        throw ImageError("its checkpoint has ended, or may not be inspected");
+        throw ImageError("its process has ended, or may not be inspected");
     }
     result.stackLimit = stack.rlim_cur;
     result.code = {stat.numberOrZero(CodeBegin), stat.numberOrZero(CodeEnd)};
@@ -65,6 +66,21 @@ ImageProcess describeProcess(pid_t process) {
     result.heapBegin = stat.numberOrZero(HeapBegin);
     result.stackBegin = stat.numberOrZero(StackBegin);
     result.descriptors = describeDescriptors(folder);
+    return result;
+}
+
+ImageProcess describeLiveProcess(pid_t process) {
+    ImageProcess result = describeProcess(process);
+    for (ImageDescriptor& one : result.descriptors) {
+        const std::string& path = one.path;
+        const bool isOrdinary = path.starts_with('/') && !path.starts_with("/dev/") &&
+                                !path.starts_with("/proc/") && !path.starts_with("/sys/") &&
+                                !path.starts_with("/memfd:");
+        const bool isRead = one.number > STDERR_FILENO && (one.flags & O_ACCMODE) != O_WRONLY;
+        if (!(isOrdinary && isRead) && path != "/dev/null" && path != "/dev/zero") {
+            one.path.clear();
+        }
+    }
     return result;
 }
 

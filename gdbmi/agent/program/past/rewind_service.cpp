@@ -126,7 +126,12 @@ RewindService::~RewindService() {
 }
 
 std::optional<FaultText> RewindService::restore(const Fields& config, pid_t& rank) {
-    return restoreRank(config, m_control, m_block->descriptor(), m_files, m_mapping, rank);
+    const RestoredRank restored = restoreRank(config, m_control, m_block->descriptor(), m_files, m_mapping);
+    rank = restored.pid;
+    if (restored.finalStop) {
+        sendData({DataHeader::Kind::FinalStop, 0}, wire::encode(*restored.finalStop));
+    }
+    return restored.fault;
 }
 
 void RewindService::notePreloaded(const std::vector<std::string>& paths) {

@@ -8,6 +8,7 @@
 
 #include <QTemporaryDir>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <random>
@@ -70,7 +71,7 @@ TEST(CheckpointImage, AStoredOneOfVersion3IsRead) {
     const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
                                       .value_or(CheckpointImage());
     ASSERT_EQ(problem, "");
-    EXPECT_TRUE(image.isOfCrash());
+    EXPECT_TRUE(image.isOfEnd());
     EXPECT_EQ(std::tuple(image.age, image.checkpoint.event, image.lastEvent, image.carried.size()),
               std::tuple(1U, 22U, 22U, 1U));
 }
@@ -83,6 +84,35 @@ TEST(CheckpointImage, AStoredOneOfVersion4IsRead) {
     ASSERT_EQ(problem, "");
     EXPECT_EQ(std::tuple(image.lastEvent, image.digest.size(), image.keyName.size(), image.signature.size()),
               std::tuple(22U, 16U, 64U, 16U));
+}
+
+/// Its final state at a fatal signal.
+TEST(CheckpointImage, AStoredOneOfVersion5IsRead) {
+    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version5", std::ios::binary);
+    std::string problem;
+    const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
+                                      .value_or(CheckpointImage());
+    ASSERT_EQ(problem, "");
+    ASSERT_TRUE(image.isFinalState());
+    EXPECT_EQ(std::tuple(image.age, image.lastEvent, image.finalState.signal, image.finalState.shown),
+              std::tuple(0U, 22U, SIGSEGV, 0U));
+    EXPECT_FALSE(image.finalState.threads.front().belongsToMpi);
+    EXPECT_TRUE(image.finalState.threads.back().belongsToMpi);
+}
+
+TEST(CheckpointImage, ContradictionsInAFinalStateAreDamage) {
+    const auto problemOfFinalState = [](void (*change)(FinalState&)) {
+        return problemOfImage([change](CheckpointImage& image) {
+            image.checkpoint.kind = trace::CheckpointKind::AtStop;
+            image.finalState.threads.emplace_back().registers.resize(std::size(processor::Registers().words));
+            change(image.finalState);
+        });
+    };
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.unsaved = {{0x4000, 0x5000}}; }), "");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.unsaved = {{0x4000, 0x6000}}; }), "is damaged");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.shown = 1; }), "is damaged");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.threads[0].registers.push_back(0); }), "is damaged");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.signal = SIGSEGV; }), "is damaged");
 }
 
 TEST(ImageSum, ItDependsOnTheKeyAndTheDataButNotOnThePieces) {
@@ -116,7 +146,7 @@ TEST(CheckpointImage, ContradictionsAreDamage) {
 
 TEST(CheckpointImage, AnotherVersionIsNamed) {
     EXPECT_EQ(problemOfImage([](auto& image) { image.version = 7; }),
-              "has version 7, and this Stopline reads versions 1 to 4");
+              "has version 7, and this Stopline reads versions 1 to 5");
 }
 
 TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {

@@ -60,27 +60,43 @@ void noteFatalEnd(trace::StopReason reason, std::int32_t code) {
 }
 
 /// Shows the rank as stopping until its flight recorder has cleared this bit of DataControl::holdsFailure.
-void awaitRecorder(std::uint32_t hold, trace::StopReason reason) {
+/// Further threads only wait.
+void awaitRecorder(std::uint32_t hold, trace::StopReason reason, std::int32_t code) {
     trace::DataControl* control = rank.dataControl;
     if (control == nullptr || rank.replays() || (control->holdsFailure.load() & hold) == 0) {
         return;
     }
     const KeepErrno keep;
-    rank.header->stopReason.store(static_cast<std::uint32_t>(reason));
-    setState(trace::RankState::Stopping);
+    std::int32_t nobody = 0;
+    const bool isFirst = control->end.heldThread.compare_exchange_strong(
+        nobody, static_cast<std::int32_t>(kernel(SYS_gettid)));
+    if (isFirst) {
+        rank.header->stopCode.store(code);
+        rank.header->stopReason.store(static_cast<std::uint32_t>(reason));
+        setState(trace::RankState::Stopping);
+    }
     for (std::uint32_t holds = 0; ((holds = control->holdsFailure.load()) & hold) != 0;) {
         futexWait(control->holdsFailure, holds, 1'000'000'000);
     }
-    rank.header->stopReason.store(static_cast<std::uint32_t>(trace::StopReason::None));
-    setState(trace::RankState::Running);
+    if (isFirst) {
+        setState(trace::RankState::Running);
+        rank.header->stopReason.store(static_cast<std::uint32_t>(trace::StopReason::None));
+        rank.header->stopCode.store(0);
+        control->end.heldThread = 0;
+    }
 }
 
 } // namespace
 
 void holdAtNan() {
-    rank.header->stopCode.store(trace::kNanStopCode);
-    awaitRecorder(trace::kHoldAtNan, trace::StopReason::None);
-    rank.header->stopCode.store(0);
+    awaitRecorder(trace::kHoldAtNan, trace::StopReason::None, trace::kNanStopCode);
+}
+
+void holdAtSignal(int signal) {
+    // Before MPI_Init the launcher must see the end at once, or the other ranks would wait there.
+    if (rank.owner && kernel(SYS_getpid) == rank.pid && rank.recorder.lastEvent() != 0) {
+        awaitRecorder(trace::kHoldAtFailure, trace::StopReason::None, trace::kSignalStopCode + signal);
+    }
 }
 
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
@@ -91,8 +107,9 @@ void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
     noteFatalEnd(reason, code);
     rankChecker != nullptr ? noteEndStack() : noteUncheckedEndStack();
     // MPI is about to have the launcher kill the job, and with it the checkpoints that the recorder wants.
-    if (reason != trace::StopReason::ExitNoFinalize) {
-        awaitRecorder(trace::kHoldAtFailure, reason);
+    // An exit with code 0 is no failure if an exit handler calls MPI_Finalize.
+    if (reason != trace::StopReason::ExitNoFinalize || code != 0) {
+        awaitRecorder(trace::kHoldAtFailure, reason, code);
     }
     stopForDebugger(reason, code);
 }

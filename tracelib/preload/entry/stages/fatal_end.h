@@ -41,5 +41,7 @@ inline constinit std::atomic<Word> worldErrorHandler{0};
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code);
 /// The rank has passed a NaN to a reduction. Waits until the flight recorder has saved the job.
 void holdAtNan();
+/// The same for a signal that is about to end the rank.
+void holdAtSignal(int signal);
 
 } // namespace stopline::preload

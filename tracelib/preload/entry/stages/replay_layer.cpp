@@ -1,13 +1,13 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 
-#include "tracelib/format/control/crash_slot.h"
 #include "tracelib/format/control/recorder_holds.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/entry/stages/fatal_end.h"
-#include "tracelib/preload/features/checkpoint/crash_checkpoint.h"
+#include "tracelib/preload/features/checkpoint/final_state.h"
+#include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/checks/checks.h"
 #include "tracelib/preload/features/checks/end_stacks.h"
@@ -54,8 +54,6 @@ namespace {
 /// Checkpoints forced by calls that cannot be replayed, between two periodic ones.
 constexpr unsigned kMostGapCheckpoints = 8;
 
-constinit CrashCheckpoint crashCheckpoint;
-
 /// The first replay of another build takes the checkpoints of that build's history.
 bool leadsOtherBuild() {
     return otherBuild.isOn() && (sendSampler.isOn() || !files::isPast());
@@ -76,11 +74,6 @@ void startRacePass(const trace::TrustControl& trust, long seeker) {
     } else if (file == nullptr || !watchAccesses(file)) {
         kernel(SYS_exit_group, 0);
     }
-}
-
-bool keepCrash(const siginfo_t& info) {
-    const KeepErrno keep;
-    return crashCheckpoint.request(*rank.dataControl, info);
 }
 
 } // namespace
@@ -122,14 +115,19 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         threadLog.open(*m_control);
     }
     rank.handlers.start();
+    if (m_control->interval != 0) {
+        rank.signals.reserve(trace::kCheckpointSignal, onSignal, true);
+    }
     if (m_control->holdsFailure.load() != 0) {
-        CrashWatch::setKeeper(keepCrash);
+        prepareFinalState(*m_control, enterFinalState);
+        CrashWatch::setKeeper({.beforeEnd = holdAtSignal,
+                               .onNewAction = noteProgramsAction,
+                               .onFinalAction = saveSignalAction});
         if (rankChecker == nullptr) {
             startEndStacks();
         }
     }
     if (m_control->interval != 0) {
-        rank.signals.reserve(trace::kCheckpointSignal, onSignal, true);
         setInCall(true);
         callTurn.takeBetweenCalls();
         checkpoint(CheckpointKind::AtEvent);
@@ -715,6 +713,22 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
     holdIfWanted(dataLog.state.event);
 }
 
+trace::FinalStateResult ReplayLayer::enterFinalState(const trace::FinalStateRequest& request) {
+    const KeepErrno keep;
+    if (request.step == trace::FinalStateRequest::Step::Rename) {
+        renameRestoredThreads(request);
+        return trace::FinalStateResult::Runs;
+    }
+    const trace::FinalStateResult result = confineFinalState(request);
+    if (result == trace::FinalStateResult::Runs) {
+        ReplayLayer& self = replayLayer;
+        self.startReplay(self.m_control->replay);
+        enterPythonPast(false);
+        self.m_output.start(*self.m_control, self.m_control->replay);
+    }
+    return result;
+}
+
 void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
     if (info->si_code != SI_TKILL) {
         rank.signals.forward(number, info, context);
@@ -735,22 +749,19 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
         }
     } else if (self.concerns(Events::None) && (!thread.inInput || rank.replays())) {
         const std::uint64_t shown = self.isLive() ? 0 : self.m_replay->shownThread;
-        const bool atCrash = crashCheckpoint.accept();
         thread.inCall = true;
         if (callTurn.takeBetweenCalls()) {
             self.setInCall(true);
-            self.checkpoint(CheckpointKind::AtStop, atCrash ? &trace::crashSlot(*self.m_control) : nullptr);
+            self.checkpoint(CheckpointKind::AtStop);
             self.setInCall(false);
         }
         thread.inCall = false;
-        void* const worker = atCrash ? crashCheckpoint.finish() : fromWord<void*>(toWord(shown));
+        void* const worker = fromWord<void*>(toWord(shown));
         if (shown != 0 && self.m_replay->holdAtCall != 0) {
             rank.programThreads.yieldAfterHold(worker);
         } else {
             rank.programThreads.yieldTo(worker);
         }
-    } else if (crashCheckpoint.accept()) {
-        crashCheckpoint.finish(); // there is no checkpoint inside a call, and the crash need not wait
     } else { // in a probe, it is about to wait for the thread that the seeker has stopped
         thread.signalPending = thread.signalPending || self.isProbe();
     }

@@ -110,6 +110,8 @@ class ReplayLayer {
     void startReplay(trace::ReplayControl& control);
     void becomePast(trace::MappingHeader& header, trace::ReplayControl& replay,
                     const trace::CheckpointInfo& info);
+    /// The agent calls it in a process that it has restored from the rank's final state.
+    static trace::FinalStateResult enterFinalState(const trace::FinalStateRequest& request);
     static void onSignal(int number, siginfo_t* info, void* context);
 
     trace::DataControl* m_control = nullptr;

@@ -1,6 +1,5 @@
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
 
-#include "tracelib/format/control/crash_slot.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
@@ -162,7 +161,7 @@ ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo
     if (refusal == DataLimit::None) {
         slot = ownSlot != nullptr ? ownSlot : claimSlot(control);
     }
-    const bool signalled = info.kind == trace::CheckpointKind::AtStop && slot != &trace::crashSlot(control);
+    const bool signalled = info.kind == trace::CheckpointKind::AtStop;
     if (slot == nullptr) {
         refusal = refusal != DataLimit::None ? refusal : DataLimit::Budget;
     } else if (!rank.programThreads.capture(control, signalled)) {

@@ -50,6 +50,20 @@ alignas(16) constinit char entryStack[256] = {};
 
 } // namespace
 
+void saveKernelState() {
+    savedKernelState.save();
+}
+
+void saveSignalAction(int number) {
+    if (number > 0 && number < NSIG) {
+        kernelAction(number, nullptr, &savedKernelState.actions[number]);
+    }
+}
+
+void restoreKernelState() {
+    savedKernelState.restore();
+}
+
 trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::ImageControl& image) {
     savedKernelState.save();
     if (__builtin_setjmp(imageJump) != 0) {

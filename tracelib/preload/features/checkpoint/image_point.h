@@ -9,4 +9,9 @@ namespace stopline::preload {
 /// memory. `control` is then the block of the new agent, and the result is the process's slot in it.
 trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::ImageControl& image);
 
+/// For an image of the live process: what the kernel knows of it, and the agent cannot read from outside.
+void saveKernelState();
+void saveSignalAction(int number);
+void restoreKernelState();
+
 } // namespace stopline::preload

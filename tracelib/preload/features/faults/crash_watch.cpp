@@ -7,6 +7,7 @@
 #include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/faults/library_fault.h"
+#include "tracelib/preload/features/faults/signal_frame.h"
 #include "tracelib/preload/rank/process/signals.h"
 
 #include <algorithm>
@@ -17,12 +18,35 @@ namespace stopline::preload {
 namespace {
 
 constexpr int kFatalSignals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+/// These are watched only while they have their default action.
+constexpr int kEndingSignals[] = {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGXCPU};
 
 constinit bool watchesCrashes = false;
 constinit CrashWatch::Observer crashObserver = nullptr;
-constinit CrashWatch::Keeper crashKeeper = nullptr;
+constinit CrashWatch::Keeper crashKeeper{};
 constinit SignalAction programActions[NSIG] = {};
-__thread bool inProgramHandler __attribute__((tls_model("initial-exec")));
+
+bool isEndingSignal(int number) {
+    return std::ranges::count(kEndingSignals, number) > 0;
+}
+
+bool isDefault(const SignalAction& action) {
+    return action.handler == reinterpret_cast<void*>(SIG_DFL);
+}
+
+void keepEnd() {
+    if (crashKeeper.beforeEnd != nullptr) {
+        crashKeeper.beforeEnd(SignalFrameScope::currentSignal());
+    }
+}
+
+void onEndingSignal(int number, const siginfo_t& info, const void* context) {
+    const SignalFrameScope frame(info, context);
+    keepEnd();
+    const SignalAction standard{};
+    kernelAction(number, &standard, nullptr);
+    kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), number);
+}
 
 /// The unwinder cannot start at the target of a call through a bad pointer, so it starts at the call.
 void observeSignal(int number, const siginfo_t& info, void* context) {
@@ -35,13 +59,17 @@ void observeSignal(int number, const siginfo_t& info, void* context) {
 }
 
 void onFatalSignal(int number, siginfo_t* info, void* context) {
+    if (isEndingSignal(number)) {
+        onEndingSignal(number, *info, context);
+        return;
+    }
     abandonGuardedWork();
     if ((number == SIGSEGV || number == SIGBUS) && info->si_code > 0 &&
         toWord(info->si_addr) != machine::placeOf(context).instruction) {
         machine::rewindDetour(context);
     }
     const SignalAction action = programActions[number];
-    const bool byDefault = action.handler == reinterpret_cast<void*>(SIG_DFL);
+    const bool byDefault = isDefault(action);
     // A program may handle faults as part of its work.
     constexpr int kMostHandled = 64;
     static constinit std::atomic<int> handled{0};
@@ -52,27 +80,38 @@ void onFatalSignal(int number, siginfo_t* info, void* context) {
         observeSignal(number, *info, context);
         errno = savedErrno;
     }
-    if (!ours && crashKeeper != nullptr && crashKeeper(*info)) {
-        return;
+    const SignalFrameScope frame(*info, context);
+    // A handler that is meant to run once only reports the crash, as Open MPI's does. It may block in malloc.
+    constexpr unsigned long kReportsOnce = SA_RESETHAND | SA_SIGINFO;
+    if (byDefault || (action.flags & kReportsOnce) == kReportsOnce) {
+        keepEnd();
     }
     if (byDefault || (action.flags & SA_RESETHAND) != 0) {
         const SignalAction standard{};
         kernelAction(number, &standard, nullptr);
     }
     if (!byDefault) {
-        const bool nested = std::exchange(inProgramHandler, true);
+        frame.announceHandler();
         reinterpret_cast<ProgramSignals::Handler>(action.handler)(number, info, context);
-        inProgramHandler = nested;
+        SignalAction next{};
+        kernelAction(number, nullptr, &next);
+        const bool isOwnAbort = number == SIGABRT && info->si_code == SI_TKILL; // abort() raises it again
+        if (isOwnAbort || (isDefault(next) && info->si_code > 0)) {
+            keepEnd();
+        }
     } else if (info->si_code <= 0) { // a fault repeats by itself
         kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), number);
     }
 }
 
 bool watchesProgram() {
-    return crashObserver != nullptr || crashKeeper != nullptr;
+    return crashObserver != nullptr || crashKeeper.beforeEnd != nullptr;
 }
 
 bool isWatched(int number) {
+    if (isEndingSignal(number)) {
+        return crashKeeper.beforeEnd != nullptr;
+    }
     return watchesCrashes && std::ranges::count(kFatalSignals, number) > 0 &&
            (number != SIGABRT || watchesProgram());
 }
@@ -93,10 +132,16 @@ void* signalRestorer() {
 void watchSignal(int number) {
     SignalAction action{};
     kernelAction(number, nullptr, &action);
-    // A handler that restores the default is about to raise the signal again, which has been seen.
     if (!isWatched(number) || action.handler == reinterpret_cast<void*>(SIG_IGN) ||
         action.handler == reinterpret_cast<void*>(onFatalSignal) ||
-        (inProgramHandler && action.handler == reinterpret_cast<void*>(SIG_DFL))) {
+        (isEndingSignal(number) && !isDefault(action))) {
+        return;
+    }
+    // A handler that restores the default is about to raise the signal again, which has been seen.
+    if (const int handled = SignalFrameScope::currentSignal(); handled != 0 && isDefault(action)) {
+        if (handled == number) {
+            keepEnd();
+        }
         return;
     }
     programActions[number] = action;
@@ -140,10 +185,16 @@ void CrashWatch::start(Observer observer) {
     watchSanitizer();
 }
 
-void CrashWatch::setKeeper(Keeper keeper) {
+void CrashWatch::setKeeper(const Keeper& keeper) {
     crashKeeper = keeper;
     provideSignalStack();
-    watchLibrary();
+    watchesCrashes = true;
+    const auto watch = [](int number) {
+        watchSignal(number);
+        crashKeeper.onFinalAction(number);
+    };
+    std::ranges::for_each(kFatalSignals, watch);
+    std::ranges::for_each(kEndingSignals, watch);
 }
 
 void CrashWatch::watchLibrary() {
@@ -159,8 +210,15 @@ CrashWatch::Lifted::Lifted(int number) : m_number(number) {
 }
 
 CrashWatch::Lifted::~Lifted() {
+    const bool isKept = crashKeeper.beforeEnd != nullptr;
+    if (isKept) {
+        crashKeeper.onNewAction(m_number);
+    }
     if (isWatched(m_number)) {
         watchSignal(m_number);
+    }
+    if (isKept) {
+        crashKeeper.onFinalAction(m_number);
     }
 }
 

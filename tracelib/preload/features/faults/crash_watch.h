@@ -11,9 +11,13 @@ class CrashWatch {
     /// Gets a signal, or 0 and a sanitizer's verdict.
     using Observer = void (*)(int signal, const char* verdict);
     static void start(Observer observer);
-    /// Comes after the observer. If it returns true, the program's action is left out.
-    using Keeper = bool (*)(const siginfo_t& info);
-    static void setKeeper(Keeper keeper);
+    /// The flight recorder's hooks. With them, the signals that ask a process to end are watched too.
+    struct Keeper {
+        void (*beforeEnd)(int signal);     ///< comes after the observer, once the signal is known to be fatal
+        void (*onNewAction)(int signal);   ///< the kernel has the program's action
+        void (*onFinalAction)(int signal); ///< it has the one that stays
+    };
+    static void setKeeper(const Keeper& keeper);
     /// Without an observer, only the faults of this library are reported.
     static void watchLibrary();
 

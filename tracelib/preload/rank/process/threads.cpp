@@ -156,6 +156,15 @@ long ProgramThreads::currentId(long id) const {
     return renamed != std::end(m_renamed) ? renamed->current : id;
 }
 
+void ProgramThreads::rename(int known, int current) {
+    m_renamed[m_restarted++ % kMostThreads] = {.known = known, .current = current};
+    for (Sleeper& sleeper : m_sleepers) {
+        if (sleeper.context.tid == known) {
+            sleeper.context.tid = current;
+        }
+    }
+}
+
 void ProgramThreads::lock() {
     while (m_locked.exchange(true, std::memory_order_acquire)) {
         kernel(SYS_sched_yield);

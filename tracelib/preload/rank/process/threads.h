@@ -29,6 +29,9 @@ class ProgramThreads {
     /// The kernel's id of the thread that libc knows as `id`.
     [[nodiscard]] long currentId(long id) const;
 
+    /// The agent has started a thread of a restored process again, with a new id.
+    void rename(int known, int current);
+
     /// Parks the other threads. `signalled`: the agent has sent them the signal. release() must follow, also
     /// after a failure.
     bool capture(const trace::DataControl& control, bool signalled);

@@ -2,6 +2,7 @@
 import os
 import re
 import signal
+import struct
 
 import gdb  # type: ignore
 
@@ -27,6 +28,18 @@ def begin(stop_address: str, thread: int, undelivered: str) -> int:
             return int(candidate.num)
     selected.switch()
     return 0
+
+
+def begin_final_state(stop_address: str, thread: int, crash: str, signal_info: str) -> int:
+    """As begin(), for a process that was restored from a rank's final state. `signal_info` is hexadecimal."""
+    found = begin(stop_address, thread, crash)
+    if found and crash:
+        number, error, code, _, *fields = struct.unpack_from("12i", bytes.fromhex(signal_info))
+        members = {"si_signo": number, "si_errno": error, "si_code": code}
+        members.update({f"_sifields._pad[{index}]": value for index, value in enumerate(fields)})
+        for name, value in members.items():
+            gdb.execute(f"with language c -- set var $_siginfo.{name} = {value}")
+    return found
 
 
 def unseen_breakpoint() -> str:

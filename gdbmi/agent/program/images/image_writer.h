@@ -1,0 +1,57 @@
+// Writes the data of one image.
+#pragma once
+
+#include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/images/memory_saver.h"
+#include "gdbmi/agent/program/logs/data_log_files.h"
+#include "gdbmi/agent/protocol/flight_protocol.h"
+
+#include <atomic>
+#include <thread>
+
+namespace stopline::agent {
+
+class ImageWriter {
+  public:
+    /// Completes the description from the process, which must not run until the writer is over. Throws
+    /// ImageError.
+    ImageWriter(CheckpointImage image, std::string key, pid_t process, const OwnLibraries& libraries,
+                const DataLogFiles& log);
+    ~ImageWriter();
+    ImageWriter(const ImageWriter&) = delete;
+    ImageWriter& operator=(const ImageWriter&) = delete;
+
+    [[nodiscard]] const CheckpointImage& image() const { return m_image; }
+    /// Writes into the recording in a thread, so that a slow disk does not block the agent. SIGCHLD announces
+    /// the end. If this host cannot reach that file, it sends the data before it returns.
+    void start(const flight::WriteRequest& request, Connection& recorder);
+    /// The image fails for this reason, which follows "because".
+    void cancel(const std::string& why);
+    [[nodiscard]] bool isOver() const { return m_isOver; }
+    [[nodiscard]] std::uint64_t writtenBytes() const { return m_written; }
+    /// Once it is over: the frame for Channel::Data that ends the image.
+    [[nodiscard]] std::string result();
+
+  private:
+    /// Gets a piece of the data, and its position.
+    using Sink = std::function<void(std::string_view bytes, std::uint64_t position)>;
+
+    void writeFile(debuginfo::FileDescriptor file, std::uint64_t offset);
+    void produce(const Sink& sink);
+    void produceOrThrow(const Sink& sink);
+
+    CheckpointImage m_image;
+    std::string m_key;
+    ProcessMemory m_memory;
+    const OwnLibraries& m_libraries;
+    const DataLogFiles& m_log;
+    std::string m_cancelReason;
+    std::string m_failure; ///< the thread's until it is over, as the next one
+    int m_writeError = 0;
+    std::atomic<std::uint64_t> m_written{0};
+    std::atomic<bool> m_isCancelled{false};
+    std::atomic<bool> m_isOver{false};
+    std::thread m_thread;
+};
+
+} // namespace stopline::agent

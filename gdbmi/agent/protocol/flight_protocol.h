@@ -1,0 +1,78 @@
+// What a recorder or a debugger and the agents exchange to save ranks. A request is the field `request` of
+// its command on Channel::Rewind, and an answer is a frame on Channel::Data. Both are encoded as in wire.h.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::flight {
+
+/// The ranks that are stopped, so that their final states can be saved.
+enum class Stopping : std::uint8_t { None, WithoutHistory, All };
+
+/// Of the command keep, which goes to all ranks. The answer is Kind::Kept.
+struct KeepRequest {
+    std::uint64_t nearEvent = 0; ///< is to be quick to reach; 0: none
+    Stopping stopping = Stopping::None;
+    bool jobGoesOn = false;  ///< a stopped rank then goes on by itself after some minutes
+    bool terminates = false; ///< the job has got SIGTERM, so a rank that handles it is not stopped
+
+    auto fields() { return std::tie(nearEvent, stopping, jobGoesOn, terminates); }
+};
+
+struct Kept {
+    bool hasFinalState = false;
+    std::string whyNoFinalState;   ///< follows "because"; empty if none was wanted
+    std::uint64_t checkpoints = 0; ///< that can be saved
+    std::string whyNoCheckpoint;   ///< empty if the rank's RewindState tells
+    bool handlesTermination = false;
+    std::vector<std::uint64_t> registers; ///< of the shown thread of a stopped rank, in DWARF's order
+
+    auto fields() {
+        return std::tie(hasFinalState, whyNoFinalState, checkpoints, whyNoCheckpoint, handlesTermination,
+                        registers);
+    }
+};
+
+/// Of the command save. The answer is Kind::ImageSize, or NoImage.
+struct SaveRequest {
+    bool finalState = false;
+    std::uint64_t checkpoint = 0; ///< otherwise; 0 is the newest
+    // As in agent::CheckpointImage.
+    std::uint64_t save = 0;
+    std::uint64_t order = 0;
+    std::uint64_t age = 0;
+    std::string keyName = {};
+    std::string key = {};
+
+    auto fields() { return std::tie(finalState, checkpoint, save, order, age, keyName, key); }
+};
+
+/// Of the command write, which follows Kind::ImageSize. The agent answers with ImageProgress, or with
+/// ImageData if it cannot reach the file. ImageEnd, NoImage or ImageUnwritten comes last.
+struct WriteRequest {
+    std::string path = {};    ///< of the recording; empty: the agent sends the data
+    std::uint64_t offset = 0; ///< of the space for the data
+    /// Bytes at `markOffset` that tell the recording from another file of that name on the agent's host.
+    std::string mark = {};
+    std::uint64_t markOffset = 0;
+
+    auto fields() { return std::tie(path, offset, mark, markOffset); }
+};
+
+/// Kind::FinalStop: the agent of a restored rank has its final state. This comes before the rank's first
+/// State.
+struct FinalStop {
+    std::uint64_t thread = 1; ///< counts the process's threads from 1
+    std::uint64_t pc = 0;
+    int signal = 0;         ///< of a crash; 0: none
+    std::string signalInfo; ///< its siginfo_t
+    bool beforeEnd = false; ///< MappingHeader::stopReason says why the library had stopped it
+    std::string whyStill;   ///< why it cannot run on; follows "because". Empty if it can
+
+    auto fields() { return std::tie(thread, pc, signal, signalInfo, beforeEnd, whyStill); }
+};
+
+} // namespace stopline::flight

@@ -1,0 +1,39 @@
+// The registers of a thread that is saved in one process and restored in another.
+#pragma once
+
+#include "gdbmi/base/processor/registers.h"
+
+#include <array>
+#include <functional>
+#include <string>
+#include <tuple>
+
+namespace stopline::processor {
+
+/// The floating-point and vector registers, in the kernel's layout.
+struct VectorRegisters {
+    std::string bytes;      ///< without the zeros at the end
+    std::uint64_t size = 0; ///< with them; it differs between layouts
+
+    auto fields() { return std::tie(bytes, size); }
+};
+
+// The caller traces the thread, and has stopped it.
+[[nodiscard]] VectorRegisters readVectorRegisters(int thread);
+/// Of another processor's registers, it writes those that both have in the same place.
+[[nodiscard]] bool writeVectorRegisters(int thread, const VectorRegisters& registers);
+
+/// Returns fewer bytes where the memory ends.
+using ReadMemory = std::function<std::string(Word address, std::size_t bytes)>;
+/// Replaces the registers of a thread in a signal handler by those that the signal has interrupted. Returns
+/// false, and changes nothing, if the handler's ucontext_t cannot be read.
+bool returnToSignalContext(const ReadMemory& read, Word context, Registers& registers,
+                           VectorRegisters& vectors, Word& blockedSignals);
+
+/// Some system calls fail with EINTR after a mere stop. Returns true if it has made the kernel repeat one.
+bool repeatStoppedSystemCall(Registers& registers);
+
+/// The arguments of clone for a thread that does not run before its registers are set.
+[[nodiscard]] std::array<Word, 6> cloneArguments(Word flags, Word joinWord);
+
+} // namespace stopline::processor
