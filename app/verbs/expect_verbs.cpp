@@ -67,9 +67,12 @@ Mismatch compareState(const Context& c, const QVector<RankId>& ranks, const QStr
     if (words.size() < 3) {
         return failure(u"usage: expect state RANKS WORDS"_s);
     }
+    const QString wanted = words.mid(2).join(u' ');
     for (const RankId rank : ranks) {
-        if (const QString state = fullStateText(shownView(c.session, rank));
-            !state.contains(words.mid(2).join(u' '))) {
+        const RankView view = shownView(c.session, rank);
+        const bool isPaused = view.phase == RankPhase::Stopped && view.why == StopWhy::Paused;
+        if (const QString state = fullStateText(view);
+            !state.contains(wanted) && !(isPaused && wanted == u"stopped")) {
             return differsOn(rankText(rank), state);
         }
     }

@@ -50,7 +50,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory(dir=options.folder) as folder:
         os.chdir(folder)
         run("mpicc", "-g", "-O1", "-pthread", SOURCE, "-o", "endings")
-        Path("go").touch()
+        os.environ["GATE"] = folder
         ratios = []
         for _ in range(options.pairs):
             seconds, size = save(stopline, options.ranks, options.megabytes)

@@ -4,24 +4,22 @@ import filecmp
 import os
 import re
 import signal
-import struct
 import subprocess
 import sys
 import time
 import unittest
-import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import MPI, STOPLINE, Case, job  # noqa: E402
+from chunks import change_descriptions  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 OPEN = ("open", "run.stopline")
-IMAGE_END = 23
 LIMIT_MB = 1000
-VARIABLES = ("secret", "*unforked", "*shared", "step", "field[97]")
-TOKENS = "thread apply all -s faas print token"
+VARIABLES = ("secret", "*unforked", "*shared", "turn", "field[97]")
+TOKENS = "thread apply all -s faas print worker_token"
 
 
 def line(marker: str, source: str = "endings.c") -> str:
@@ -30,6 +28,11 @@ def line(marker: str, source: str = "endings.c") -> str:
 
 
 class Tests(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        self.gate = self.gates / "go"
+        self.environment["GATE"] = str(self.gate)
+
     def build(self, source: str, *options: object) -> Path:
         program = self.folder / Path(source).stem
         compiler = "mpifort" if source.endswith(".f90") else "mpicc"
@@ -41,7 +44,7 @@ class Tests(Case):
     def recording(self, *arguments: object) -> Iterator[subprocess.Popen[bytes]]:
         """Its output is in printed()."""
         with open(self.gates / "printed", "w") as printed, subprocess.Popen(
-                [STOPLINE, "record", "--last", "60s", *map(str, arguments)], cwd=self.folder, env=self.environment,
+                [STOPLINE, "record", "--last", "60s", "--save", "all", *map(str, arguments)], cwd=self.folder, env=self.environment,
                 stdin=subprocess.DEVNULL, stdout=printed, stderr=printed, start_new_session=True) as process:
             try:
                 yield process
@@ -61,7 +64,7 @@ class Tests(Case):
         return re.findall(pattern, self.printed(), re.M)
 
     def record(self, *arguments: object) -> str:
-        (self.folder / "go").touch()
+        self.gate.touch()
         with self.recording(*arguments):
             pass
         return self.printed()
@@ -97,7 +100,7 @@ class Tests(Case):
             options = ("--hang", seconds, *options)
         with self.recording(*options, *job(program, how, megabytes, *more)) as recorder:
             (*variables, own), tokens = self.read_core(program, self.await_text(r"^pid (\d+)")[0])
-            (self.folder / "go").touch()
+            self.gate.touch()
             if ending == "cancel":
                 self.await_text("^stuck")
                 self.cancel(recorder)
@@ -189,7 +192,7 @@ class Tests(Case):
     def test_past_and_present(self) -> None:
         """The replay draws another number, and the final state keeps the job's."""
         self.record(*job(self.build("endings.c"), "abort", 1))
-        output = self.script(f"focus 1; print secret; break {line('FILL')}; reverse-continue; expect print step = 4; "
+        output = self.script(f"focus 1; print secret; break {line('FILL')}; reverse-continue; expect print turn = 4; "
                              f"expect print secret = 0; present; expect where 1 {line('ABORT')}; print secret", *OPEN)
         before, after = re.findall(r"^\[1\] secret = (-?[1-9]\d+)", output, re.M)
         self.assertEqual(before, after)
@@ -229,11 +232,11 @@ class Tests(Case):
         self.assertIn("Backtrace for this error", log)
         output = self.script(f"expect where 0 {line('STORE', 'optimised.f90')}; expect print weight = 1.25; "
                              f"expect print slot = {2**44}; continue; wait", *OPEN)
-        self.assertNotIn("replay", output)
+        self.assertNotIn("shows a replay", output)
 
     def test_restart_file(self) -> None:
         """The restart files are written while the recorder is still saving."""
-        with self.recording("--save", "all", *job(self.build("restarts.c"), 100)) as recorder:
+        with self.recording(*job(self.build("restarts.c"), 100)) as recorder:
             pids = self.await_text(r"^ready (\d+)", 2)
             recorder.terminate()
             self.await_text("Saving the recent past")
@@ -261,9 +264,10 @@ class Tests(Case):
             self.await_text("^default action 1")
             recorder.send_signal(signal.SIGUSR1)
             self.await_text("Saved rank 0")
-            (self.folder / "go").touch()
+            self.gate.touch()
         self.assertEqual((recorder.returncode, self.await_text(r"^failures (\d+)")), (0, ["0"]))
-        self.assertNotIn("replay", self.script(f"expect where 0 {line('EPOLL', 'waits_in_kernel.c')}", *OPEN))
+        output = self.script(f"expect where 0 {line('EPOLL', 'waits_in_kernel.c')}", *OPEN)
+        self.assertNotIn("shows a replay", output)
 
     def test_stacks_of_all_ranks(self) -> None:
         self.record("--save", 1, *job(self.build("endings.c"), "abort", 1, ranks=5))
@@ -280,7 +284,7 @@ class Tests(Case):
         log = self.record("-o", "disk/run.stopline", *job(self.build("endings.c"), "crash", 30))
         self.assertIn("Saving has stopped, because disk/run.stopline cannot be written (No space left on device).", log)
         self.build("endings.c", "-O2")
-        self.script(f"expect where 1 {line('CRASH')}; expect print step rank 1 = 5", "open", "disk/run.stopline")
+        self.script(f"expect where 1 {line('CRASH')}; expect print turn rank 1 = 5", "open", "disk/run.stopline")
 
     def test_host_without_the_recording(self) -> None:
         """The ranks' host has another file of the same name, which stays as it is."""
@@ -298,43 +302,35 @@ class Tests(Case):
         self.assertEqual(other.read_bytes(), bytes(1 << 20))
         output = self.script(f"expect where 1 {line('CRASH')}; expect where 0 {line('MEET')}", "open",
                              "disk/run.stopline")
-        self.assertNotIn("replay", output)
+        self.assertNotIn("shows a replay", output)
 
     def test_another_processor(self) -> None:
         """The images ask for instructions that no processor has."""
         self.record(*job(self.build("endings.c"), "crash", 1))
-        data, changed = (self.folder / "run.stopline").read_bytes(), 0
-        for found in reversed(list(re.finditer(rb"SLCK" + struct.pack("<I", IMAGE_END), data))):
-            fields = struct.unpack_from("<IIiIIIQ", data, found.start())
-            end = found.start() + 40 + fields[5]
-            description = zlib.decompress(data[found.start() + 40:end]).replace(b"x86-64", b"x86-99", 1)
-            stored = zlib.compress(description, 9).ljust(fields[5], b"\0")  # in place, since image data is aligned
-            self.assertEqual(len(stored), fields[5])
-            header = struct.pack("<IIiIIIQI", *fields, zlib.crc32(stored))
-            data = data[:found.start()] + header + struct.pack("<I", zlib.crc32(header)) + stored + data[end:]
-            changed += 1
-        self.assertGreaterEqual(changed, 4)
-        (self.folder / "run.stopline").write_bytes(data)
-        output = self.script(f"replay; wait; expect where 1 {line('CRASH')}; expect print step rank 1 = 5; "
+        change_descriptions(self.folder / "run.stopline", lambda text: text.replace(b"x86-64", b"x86-99", 1))
+        output = self.script(f"replay; wait; expect where 1 {line('CRASH')}; expect print turn rank 1 = 5; "
                              f"expect where 0 {line('MEET')}; threads 1; focus 1; continue; wait; "
-                             f"expect where 1 {line('CRASH')}; gdb 1 print (int)unlink(\"go\")", *OPEN)
+                             f"expect where 1 {line('CRASH')}; gdb 1 set scheduler-locking on; "
+                             f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN)
+        self.assertRegex(output, r"\$\d+ = -1\n")
         self.assertIn("Rank 1 shows only its final state, because this processor lacks x86-99", output)
         self.assertIn("Rank 1 cannot run on from its final state, because this processor lacks x86-99", output)
         self.assertEqual(output.count(line("WORKER")), 2)
-        self.assertTrue((self.folder / "go").exists())
+        self.assertTrue(self.gate.exists())
 
     def test_missing_library(self) -> None:
         library = self.folder / "libextra.so"
         subprocess.run(["cc", "-shared", "-xc", "-", "-o", library], input=b"int extra;", check=True, timeout=120)
         self.record("--program-size", 0, *job(self.build("endings.c", "-Wl,--no-as-needed", library), "crash", 1))
         library.unlink()
-        output = self.script(f"expect where 1 {line('CRASH')}; expect print step rank 1 = 5", *OPEN)
+        output = self.script(f"expect where 1 {line('CRASH')}; expect print turn rank 1 = 5", *OPEN)
         self.assertIn(f"Rank 1 shows only its final state, because {library} is missing", output)
 
     def test_final_state_changes_no_file(self) -> None:
         self.record(*job(self.build("endings.c"), "abort", 1))
-        self.script("gdb 1 print (int)unlink(\"go\"); gdb 1 print (long)syscall(87, \"go\")", *OPEN)
-        self.assertTrue((self.folder / "go").exists())
+        self.script(f"gdb 1 print (int)unlink(\"{self.gate}\"); "
+                    f"gdb 1 print (long)syscall(87, \"{self.gate}\")", *OPEN)
+        self.assertTrue(self.gate.exists())
 
 
 if __name__ == "__main__":

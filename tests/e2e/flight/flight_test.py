@@ -4,17 +4,16 @@ import os
 import re
 import shutil
 import signal
-import struct
 import subprocess
 import sys
 import time
 import unittest
-import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
 from checkpoint_case import BUILD, MEANWHILE, MPI, RING, STOPLINE, Case, job  # noqa: E402
+from chunks import change_descriptions, image_places  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 LATE = BUILD / "tests/e2e/flight" / MPI / "late"
@@ -22,10 +21,6 @@ STEPS = 100  # few and long ones: on a busy host, each message waits for a time 
 SPOILED = STEPS << 40
 LAST_EVENT = 2 + 4 * (STEPS + 3) + 2  # the end of rank 2's last receive
 OPEN = ("open", "run.stopline")
-IMAGE_DATA = 22
-IMAGE_END = 23
-IMAGE_SPACE = 31
-SPACE_ALIGNMENT = 64 << 10
 
 
 def line(marker: str, source: str = "late.c") -> str:
@@ -65,21 +60,8 @@ class Tests(Case):
         found = re.findall(r"^  (\d+)  events (\d+) to (\d+), \d image", self.stopline("info", name), re.M)
         return {int(rank): range(int(first), int(last) + 1) for rank, first, last in found}
 
-    def chunks(self) -> Iterator[tuple[int, tuple[int, ...]]]:
-        """The fields of each chunk's header, and its place in the file. For an image's space, that of its data."""
-        data, at = (self.folder / "run.stopline").read_bytes(), 16
-        while at < len(data):
-            fields = struct.unpack_from("<IIiIIIQ", data, at)
-            end = at + 40 + fields[5]
-            if fields[1] == IMAGE_SPACE:
-                at = end + -end % SPACE_ALIGNMENT
-                end = at + fields[6] + -fields[6] % SPACE_ALIGNMENT
-            yield at, fields
-            at = end
-
     def image_places(self, rank: int) -> list[int]:
-        """Where the data of each of the rank's images starts in the file."""
-        return [at for at, (_, kind, owner, *_) in self.chunks() if kind in (IMAGE_DATA, IMAGE_SPACE) and owner == rank]
+        return image_places(self.folder / "run.stopline", rank)
 
     def expect_chain(self, output: str) -> None:
         for link in (f"[2] {line('TAKE')}  {SPOILED}  received by MPI_Recv",
@@ -168,7 +150,7 @@ class Tests(Case):
     def test_image_of_crash_in_workers(self) -> None:
         for how in ("worker", "all"):
             output = self.expect_true_crash(how, "CRASH", "threads")
-            self.assertEqual(len(re.findall(r"^\[0\] [* ] \d ", output, re.M)), 3, output)
+            self.assertEqual(len(re.findall(r"^\[0\] [* ] \d (?!\(library code: e?poll)", output, re.M)), 3, output)
             self.assertNotIn("signal handler", output)
 
     def test_image_of_abort(self) -> None:
@@ -417,17 +399,8 @@ class Tests(Case):
     def test_image_with_a_wrong_signature(self) -> None:
         """All checksums that need no key are right. The signature follows the name of its key."""
         self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
-        data = bytearray((self.folder / "run.stopline").read_bytes())
-        for at, fields in list(self.chunks()):
-            if fields[1] == IMAGE_END:
-                end = at + 40 + fields[5]
-                description = zlib.decompress(data[at + 40:end])
-                signature = re.search(rb"(?s)\x40\0{7}.{64}\x10\0{7}(.{16})", description)[1]
-                changed = zlib.compress(description.replace(signature, bytes(16)), 9).ljust(fields[5], b"\0")
-                self.assertEqual(len(changed), fields[5])
-                header = struct.pack("<IIiIIIQI", *fields, zlib.crc32(changed))
-                data[at:end] = header + struct.pack("<I", zlib.crc32(header)) + changed
-        (self.folder / "run.stopline").write_bytes(data)
+        change_descriptions(self.folder / "run.stopline", lambda description: re.sub(
+            rb"(?s)(\x40\0{7}.{64}\x10\0{7}).{16}", lambda found: found[1] + bytes(16), description, count=1))
         output = self.script(f"replay; wait; expect where 2 {line('ABORT')}", *OPEN, code=1)
         self.assertIn("The saved ranks are not restored yet", output)
         self.assertIn("its image is damaged", output)
@@ -447,7 +420,8 @@ class Tests(Case):
     def test_openmp(self) -> None:
         self.environment.update(OMP_NUM_THREADS="3", OMP_WAIT_POLICY="passive")
         self.record(*with_cause("crash"))
-        self.assertEqual(len(re.findall(r"^\[2\] [* ] \d ", self.expect_failure("CRASH", "focus 2; threads"), re.M)), 3)
+        output = self.expect_failure("CRASH", "focus 2; threads")
+        self.assertEqual(len(re.findall(r"^\[2\] [* ] \d (?!\(library code: e?poll)", output, re.M)), 3, output)
 
     def test_order_of_threads_after_the_last_call(self) -> None:
         recorded = self.record("--last", "60s", "--hang", 4, *job(LATE.with_name("last_turns"), ranks=1))

@@ -1,5 +1,5 @@
 /* Rank 1 ends in one of several ways, with values that no replay repeats. Before that it prints its pid, and waits
- * for the file "go". The other ranks wait in a barrier.
+ * for the file $GATE. The other ranks wait in a barrier.
  * usage: endings crash|inside|blocked|abort|exit|hang|spin MEGABYTES [dontfork] */
 #include <mpi.h>
 #include <pthread.h>
@@ -11,12 +11,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { STEPS = 5, WORKERS = 2 };
+enum { TURNS = 5, WORKERS = 2 };
 
 static long *field, *unforked, *shared;
 static size_t words;
 static long secret;
-static int step;
+static int turn;
 static int* volatile nowhere;
 static pthread_mutex_t held = PTHREAD_MUTEX_INITIALIZER;
 static pthread_barrier_t started;
@@ -29,9 +29,9 @@ static long unrecorded_random(void) {
 }
 
 static void* work(void* unused) {
-    const volatile long token = unrecorded_random();
+    const volatile long worker_token = unrecorded_random();
     pthread_barrier_wait(&started);
-    while (token != 0) {
+    while (worker_token != 0) {
         usleep(50000); /* WORKER */
     }
     return NULL;
@@ -49,7 +49,7 @@ static void end(const char* how, long local) {
     } else if (strcmp(how, "crash") == 0) {
         *nowhere = 1; /* CRASH */
     } else if (strcmp(how, "inside") == 0) {
-        MPI_Allreduce((void*)8, &step, 1, MPI_INT, MPI_SUM, MPI_COMM_SELF); /* INSIDE */
+        MPI_Allreduce((void*)8, &turn, 1, MPI_INT, MPI_SUM, MPI_COMM_SELF); /* INSIDE */
     } else if (strcmp(how, "abort") == 0) {
         MPI_Abort(MPI_COMM_WORLD, 7); /* ABORT */
     } else if (strcmp(how, "exit") == 0) {
@@ -58,7 +58,7 @@ static void end(const char* how, long local) {
     puts("stuck");
     fflush(stdout);
     if (strcmp(how, "hang") == 0) {
-        MPI_Recv(&step, 1, MPI_INT, 0, 9, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* HANG */
+        MPI_Recv(&turn, 1, MPI_INT, 0, 9, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* HANG */
     }
     while (local != 0) usleep(1000); /* SPIN */
 }
@@ -80,8 +80,8 @@ int main(int argc, char** argv) {
     if (argc > 3) {
         madvise(unforked, 4096, MADV_DONTFORK);
     }
-    for (step = 0; step < STEPS; ++step) { /* LOOP */
-        memset(field, step + 1, words * sizeof *field); /* FILL */
+    for (turn = 0; turn < TURNS; ++turn) { /* LOOP */
+        memset(field, turn + 1, words * sizeof *field); /* FILL */
         meet();
     }
     if (rank != 1) {
@@ -102,7 +102,7 @@ int main(int argc, char** argv) {
     const long own = unrecorded_random();
     printf("pid %d\n", getpid());
     fflush(stdout);
-    while (access("go", F_OK) != 0) {
+    while (access(getenv("GATE"), F_OK) != 0) {
         usleep(20000);
     }
     end(argv[1], own); /* END */

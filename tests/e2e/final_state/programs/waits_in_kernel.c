@@ -3,6 +3,7 @@
 #include <mpi.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
@@ -15,7 +16,7 @@ int main(int argc, char** argv) {
     const int events = epoll_create1(0);
     struct epoll_event event;
     int failures = 0;
-    while (access("go", F_OK) != 0) {
+    while (access(getenv("GATE"), F_OK) != 0) {
         failures += epoll_wait(events, &event, 1, 200) < 0 && errno == EINTR; /* EPOLL */
     }
     printf("failures %d\n", failures);

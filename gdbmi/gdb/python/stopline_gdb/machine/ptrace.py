@@ -7,6 +7,7 @@ import contextlib
 import ctypes
 import os
 import signal
+import sys
 import time
 from typing import Any, Iterator
 
@@ -131,6 +132,21 @@ def step(thread: Any) -> bool:
     process, number, _ = thread.ptid
     with _without_signals(number):
         return _run_to_trap(process, number, _STEP)
+
+
+def stop_at_signal(process: int, thread: int, signal_info: bytes) -> None:
+    """Brings a thread to the delivery of this signal, without running an instruction."""
+    number = int.from_bytes(signal_info[:4], sys.byteorder)
+    mask = ctypes.c_uint64()
+    _ptrace(_GET_MASK, thread, 8, mask)
+    set_signal_mask(thread, ~(1 << (number - 1)))
+    _libc.syscall(processor.SYS_TGKILL, process, thread, number)
+    status = 0
+    while not (os.WIFSTOPPED(status) and os.WSTOPSIG(status) == number):  # SIGSTOP can come first
+        _ptrace(_CONTINUE, thread, 0, None)
+        status = os.waitpid(thread, _ALL_THREADS)[1]
+    set_signal_mask(thread, mask.value)
+    _ptrace(_SET_SIGNAL, thread, 0, ctypes.create_string_buffer(signal_info, len(signal_info)))
 
 
 def pending_signal(thread: int) -> int:

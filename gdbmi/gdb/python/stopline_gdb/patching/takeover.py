@@ -2,11 +2,11 @@
 import os
 import re
 import signal
-import struct
 
 import gdb  # type: ignore
 
 from stopline_gdb.machine.processor import in_system_call
+from stopline_gdb.machine.ptrace import stop_at_signal
 from stopline_gdb.patching.stubs import remove_leftovers
 
 _had_patches = False
@@ -34,11 +34,8 @@ def begin_final_state(stop_address: str, thread: int, crash: str, signal_info: s
     """As begin(), for a process that was restored from a rank's final state. `signal_info` is hexadecimal."""
     found = begin(stop_address, thread, crash)
     if found and crash:
-        number, error, code, _, *fields = struct.unpack_from("12i", bytes.fromhex(signal_info))
-        members = {"si_signo": number, "si_errno": error, "si_code": code}
-        members.update({f"_sifields._pad[{index}]": value for index, value in enumerate(fields)})
-        for name, value in members.items():
-            gdb.execute(f"with language c -- set var $_siginfo.{name} = {value}")
+        process, task, _ = gdb.selected_thread().ptid
+        stop_at_signal(process, task, bytes.fromhex(signal_info))
     return found
 
 

@@ -22,6 +22,8 @@ class ClosestVisit {
     /// For such visits.
     void skip(std::uint64_t visits);
     [[nodiscard]] bool settled() const;
+    /// A word that differs at the closest visit has changed since.
+    [[nodiscard]] bool mayImprove() const { return m_unstable; }
     /// Of the closest visit; 0 if its state is that of the stop.
     [[nodiscard]] std::int64_t distance() const { return m_distance; }
     /// The closest visit has the stop's counters.

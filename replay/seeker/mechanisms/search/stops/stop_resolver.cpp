@@ -42,24 +42,26 @@ Address systemCallAt(const Stop& stop, const ProcessMemory& memory) {
     return memory.read(start, processor::kSystemCall.size()) == processor::kSystemCall ? start : 0;
 }
 
-/// A thread's last wait need not end in a replay, as when it joins a thread that hangs.
-std::optional<Hit> nextUnlessBlocked(Inquiry& inquiry, Walk& walk) {
+/// Nothing also if the deadline comes first, which adds the doubt.
+std::optional<Hit> nextBefore(std::chrono::steady_clock::time_point deadline, const char* doubt,
+                              Inquiry& inquiry, Walk& walk) {
     struct Blocked : std::exception {};
     struct Restore {
         ~Restore() { inquiry.tick = tick; }
         Inquiry& inquiry;
         std::function<void()> tick;
     } const before{inquiry, inquiry.tick};
-    inquiry.tick = [&before, deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5)] {
+    inquiry.tick = [&before, deadline] {
         before.tick();
         if (std::chrono::steady_clock::now() > deadline) {
             throw Blocked();
         }
     };
     try {
+        inquiry.tick();
         return walk.next();
     } catch (const Blocked&) {
-        inquiry.doubts.insert(kEndlessWait);
+        inquiry.doubts.insert(doubt);
         return std::nullopt;
     }
 }
@@ -144,8 +146,22 @@ class StopResolver {
         const Address wait = mayWait ? systemCallAt(stop, probe->memory()) : 0;
         const Address pc = wait != 0 ? wait : stop.pc;
         Walk walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{pc}});
+        // A restored rank may have been saved in an endless loop, and its replay does not end at its final
+        // state.
+        const bool mayNeverEnd =
+            m_inquiry.control.fromImages != 0 && from.calls == m_inquiry.context.end.calls;
+        auto improved = std::chrono::steady_clock::now();
         const auto next = [&] {
-            return wait != 0 && closest ? nextUnlessBlocked(m_inquiry, walk) : walk.next();
+            using namespace std::chrono_literals;
+            if (closest &&
+                wait != 0) { // a thread's last wait need not end, as when it joins a thread that hangs
+                return nextBefore(std::chrono::steady_clock::now() + 5s, kEndlessWait, m_inquiry, walk);
+            }
+            if (closest && mayNeverEnd) {
+                return nextBefore(improved + (visits.mayImprove() ? 15s : 2s), kAlikeIterations, m_inquiry,
+                                  walk);
+            }
+            return walk.next();
         };
         for (std::uint64_t count = 0; const auto hit = visits.settled() ? std::nullopt : next();) {
             if (++count > m_inquiry.mostVisits) {
@@ -157,6 +173,7 @@ class StopResolver {
                 visits.skip(hit->times);
             } else if (visits.add(probe->registers().inDwarfOrder(), probe->memory())) {
                 closest = hit->position.at;
+                improved = std::chrono::steady_clock::now();
             }
             walk.setFilter(pc, visits.filter());
         }
