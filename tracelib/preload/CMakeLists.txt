@@ -126,7 +126,8 @@ string(REPLACE "*" "" folders "${preload_folders}")
 set_property(GLOBAL PROPERTY STOPLINE_PRELOAD_FOLDERS ${folders})
 
 # Preloaded beside the module when checks are on. It uses only `base`.
-add_library(stopline-checks MODULE runtime_watch/runtime_watch.cpp base/interpose.cpp base/own_lookup.cpp)
+add_library(stopline-checks MODULE runtime_watch/runtime_watch.cpp base/interpose.cpp base/next_allocator.cpp
+    base/own_lookup.cpp)
 target_compile_options(stopline-checks PRIVATE -O2 -g0 -fno-exceptions -fno-rtti -fvisibility=hidden -fno-sanitize=all)
 target_link_libraries(stopline-checks PRIVATE stopline_warnings ${libc_parts})
 set_target_properties(stopline-checks PROPERTIES LINKER_LANGUAGE C)

@@ -7,9 +7,12 @@
 #include "gdbmi/agent/launcher/launcher_start.h"
 #include "gdbmi/agent/protocol/launcher_variables.h"
 #include "gdbmi/gdb/gdb_process.h"
+#include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/launch/launch_plan.h"
 #include "tracelib/format/control/verbs_fork.h"
+#include "tracelib/format/each_job.h"
+#include "tracelib/format/logs/check_log.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -18,6 +21,7 @@
 #include <QStorageInfo>
 
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace stopline::replay {
@@ -78,6 +82,7 @@ class Doctor {
     struct Trial {
         int code = -1;
         QString output;
+        bool killed = false; ///< `code` is then a signal
     };
 
     /// An empty `input` is a pipe that stays open.
@@ -94,7 +99,9 @@ class Doctor {
             process.waitForFinished(3000);
             return {-1, u"no answer within %1 s"_s.arg(kPatienceSeconds)};
         }
-        return {process.exitCode(), QString::fromLocal8Bit(process.readAll()).trimmed()};
+        return {.code = process.exitCode(),
+                .output = QString::fromLocal8Bit(process.readAll()).trimmed(),
+                .killed = process.exitStatus() == QProcess::CrashExit};
     }
 
     [[nodiscard]] Trial gdb(const QStringList& arguments) const {
@@ -344,7 +351,64 @@ class Doctor {
             say(u"MPI module"_s, *fault);
         } else {
             say(Level::Ok, u"MPI module"_s, QString::fromStdString(plan.module));
+            checkPreloading();
         }
+    }
+
+    /// Starts a shell with each set of libraries that Stopline preloads.
+    void checkPreloading() {
+        const QString subject = u"preloading"_s;
+        const QDir folder(m_installation.libraryDirectory);
+        const QString module = QString::fromStdString(m_module);
+        const QList<QStringList> sets{{module},
+                                      {module, folder.filePath(QLatin1StringView(trace::kCheckLibrary))},
+                                      {folder.filePath(QLatin1StringView(jobs::kLibrary))},
+                                      {folder.filePath(u"libstopline-gdb.so"_s)}};
+        for (const QStringList& libraries : sets) {
+            if (const QString failure = failureWithPreloaded(libraries); !failure.isEmpty()) {
+                say(Level::Problem, subject,
+                    u"A process does not run with %1 preloaded: %2."_s.arg(libraries.join(u" and "), failure),
+                    u"The fault is not in your program. Unset LD_PRELOAD if it is set, or install Stopline "
+                    u"again. "
+                    "If neither helps, report it with the output of `ldd --version`."_s);
+                return;
+            }
+        }
+        say(Level::Ok, subject, u"A process runs with each of Stopline's libraries."_s);
+    }
+
+    /// Empty if the shell runs. As in a rank, the user's own preloaded libraries come last.
+    static QString failureWithPreloaded(const QStringList& libraries) {
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        QStringList names;
+        for (const QString& library : libraries) {
+            if (!QFileInfo(library).isReadable()) {
+                return u"%1 is missing or unreadable"_s.arg(QFileInfo(library).fileName());
+            }
+            names << QString::fromStdString(agent::preloadName(library.toStdString()));
+        }
+        environment.insert(u"LD_PRELOAD"_s, names.join(u':') + u':' + environment.value(u"LD_PRELOAD"_s));
+        QProcess process;
+        process.setProcessEnvironment(environment);
+        process.setChildProcessModifier([] {
+            const rlimit noCore{0, 0};
+            ::setrlimit(RLIMIT_CORE, &noCore);
+        });
+        // The loader only warns of a library that it cannot load, so the shell lists those that it has.
+        const Trial trial =
+            attempt(process, u"/bin/sh"_s,
+                    {u"-c"_s, u"while read -r line; do echo \"$line\"; done </proc/self/maps"_s});
+        const auto isMapped = [&trial](const QString& library) {
+            return trial.output.contains(QFileInfo(library).canonicalFilePath() + u'\n');
+        };
+        if (trial.killed) {
+            return u"it was "_s + killedText(trial.code);
+        }
+        if (trial.code != 0 || !std::ranges::all_of(libraries, isMapped)) {
+            return u"it has ended with code %1 and said \"%2\""_s.arg(trial.code)
+                .arg(trial.output.section(u'\n', 0, 0));
+        }
+        return {};
     }
 
     void checkSharedMemory(int ranks) {

@@ -6,6 +6,7 @@ import sys
 import unittest
 from pathlib import Path
 
+from debian_system import DebianSystem
 from old_system import HOME, SYSROOT, TOOLS, OldSystem
 from support import BUILD, HERE, PROGRAMS, ROOT, Case
 from toolchains import CACHE, need_micromamba, toolchain
@@ -122,6 +123,9 @@ class Tests(Case):
         """The user unpacks the bundle."""
         self.mpi = toolchain(mpi)
         self.system = OldSystem(self.folder / "root", self.mpi, *visible)
+        self.unpack_inside()
+
+    def unpack_inside(self):
         shutil.copy(archive(), self.system.home / "bundle.tar.gz")
         self.inside("mkdir", INSTALLED)
         self.inside("tar", "xf", "bundle.tar.gz", "-C", INSTALLED, "--strip-components=1")
@@ -172,6 +176,34 @@ class Tests(Case):
 
     def test_minimal_root_openmpi(self):
         self.check_minimal_root("openmpi5")
+
+    def check_debian(self, suite, glibc):
+        """With the release's own compiler and MPICH."""
+        self.system = DebianSystem(self.folder / "home", suite)
+        self.unpack_inside()
+        self.assertEqual(self.inside("getconf", "GNU_LIBC_VERSION"), f"glibc {glibc}\n")
+        for name in ("ring", "rows", "seasons"):
+            shutil.copy(DEMOS / f"{name}.c", self.system.home)
+            self.inside("mpicc", "-g", f"{name}.c", "-lm", "-o", name)
+        self.assertRegex(self.inside("stopline", "doctor", "-n", 2, "./ring"), r"(?s)ok +preloading:.*\n0 problems")
+        self.script_inside("run; wait events 0 29; wait events 1 11; wait events 2 11; wait events 3 11; pause; "
+                           "point 0 7 after; stopline future; go; expect print middle rank 0 = 4; focus 0; "
+                           "rollback; expect place 0 before 7; expect where 0 rows.c:36", "-n", 4, "./rows", 8, 8)
+        self.assertIn("no findings", self.inside("stopline", "check", "-n", 2, "./ring"))
+        self.assertIn("error: Deadlock", self.inside("stopline", "check", "-n", 4, "./rows", 8, 8, code=1))
+        self.assertIn("No symptom found", self.inside("stopline", "explain", "-n", 2, "./ring"))
+        self.assertIn("  1. either [0] rows.c:34  with i = 4, middle = 4\n",
+                      self.inside("stopline", "explain", "-n", 4, "./rows", code=1))
+        log = self.inside("sh", "-c", "! stopline record --last 100ms mpirun -n 3 ./seasons")
+        self.assertIn("Rank 2 was killed by SIGSEGV (Segmentation fault). Saving", log)
+        self.script_inside("expect where 2 seasons.c:34; expect print year rank 2 = -68", "open", "run.stopline")
+
+    def test_debian_11(self):
+        """The dlsym of its glibc calls calloc."""
+        self.check_debian("bullseye", "2.31")
+
+    def test_debian_13(self):
+        self.check_debian("trixie", "2.41")
 
     def test_window_on_old_glibc(self):
         """The system has no fonts, no OpenGL and no X library. Keys give the commands, and verbs check the results."""

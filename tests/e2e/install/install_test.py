@@ -73,7 +73,8 @@ class Tests(Case):
         printed = self.call(self.stopline, "doctor", "-n2", RING)
         self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),
                          ["gdb", "ptrace", "function calls", "hardware breakpoints", "launcher", "slots", "program",
-                          "MPI library", "MPI module", "debug information", "shared memory", "checkpoints"])
+                          "MPI library", "MPI module", "preloading", "debug information", "shared memory",
+                          "checkpoints"])
         self.assertIn("warning  display: Neither DISPLAY", printed)
         self.assertIn("0 problems found.", self.call(self.stopline, "doctor"))
         self.call("strip", "-g", "-o", "stripped", RING)

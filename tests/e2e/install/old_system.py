@@ -17,11 +17,15 @@ USER = 1000
 HOME = Path("/home/user")
 
 
+def need_root():
+    if os.geteuid() != 0 or subprocess.run(["unshare", "--mount", "--net", "true"]).returncode != 0:
+        skip("making a root file system needs root")
+
+
 class OldSystem:
     def __init__(self, root, *visible):
         """The folders `visible` keep their paths and are read-only."""
-        if os.geteuid() != 0 or subprocess.run(["unshare", "--mount", "--net", "true"]).returncode != 0:
-            skip("making a root file system needs root")
+        need_root()
         self.root = root
         self.home = root / HOME.relative_to("/")
         shell = toolchain("shell")
@@ -49,17 +53,25 @@ class OldSystem:
 
     def command(self, *words, **environment):
         """The command line that runs `words` in the user's home directory."""
-        setup = ["hostname old", "ip link set lo up", f"cd {shlex.quote(str(self.root))}", "mount -t proc proc proc",
-                 "mount -t sysfs sysfs sys", "mount -t tmpfs tmpfs dev", "mkdir dev/shm dev/pts", "chmod 1777 dev/shm",
-                 "mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts", "ln -s pts/ptmx dev/ptmx",
-                 "ln -s /proc/self/fd dev/fd", "cp -a /dev/null /dev/zero /dev/full /dev/*random /dev/std* dev"]
+        return in_root(self.root, self.path, ["/bin/old_kernel"], self.mounts(), words, environment)
+
+    def mounts(self):
+        setup = []
         for folder in (shlex.quote(str(folder)) for folder in self.visible):
             setup += [f"mkdir -p .{folder}", f"mount --bind -o ro {folder} .{folder}"]
-        setup += [f"mount --bind {socket} .{socket}" for socket in self.sockets]
-        variables = {name: value for name, value in os.environ.items() if name.startswith(("OMPI_", "PRTE_"))}
-        variables["PMIX_MCA_gds"] = "hash"  # PMIx 5.0 cannot map its shared store here, also without Stopline
-        variables.update(HOME=HOME, PATH=":".join(map(str, self.path)), **environment)
-        return ["unshare", "--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child",
-                "bash", "-ec", "; ".join(setup) + '; "$@"; exit', "init",
-                "chroot", f"--userspec={USER}:{USER}", ".", "/bin/old_kernel", "/usr/bin/env", "-i", "-C", HOME,
-                *(f"{name}={value}" for name, value in variables.items()), *words]
+        return setup + [f"mount --bind {socket} .{socket}" for socket in self.sockets]
+
+
+def in_root(root, path, wrapper, mounts, words, environment):
+    """The command line that runs `words` through `wrapper`, as the user of this root file system."""
+    setup = ["hostname old", "ip link set lo up", f"cd {shlex.quote(str(root))}", "mount -t proc proc proc",
+             "mount -t sysfs sysfs sys", "mount -t tmpfs tmpfs dev", "mkdir dev/shm dev/pts", "chmod 1777 dev/shm",
+             "mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts", "ln -s pts/ptmx dev/ptmx",
+             "ln -s /proc/self/fd dev/fd", "cp -a /dev/null /dev/zero /dev/full /dev/*random /dev/std* dev", *mounts]
+    variables = {name: value for name, value in os.environ.items() if name.startswith(("OMPI_", "PRTE_"))}
+    variables["PMIX_MCA_gds"] = "hash"  # PMIx 5.0 cannot map its shared store here, also without Stopline
+    variables.update(HOME=HOME, PATH=":".join(map(str, path)), **environment)
+    return ["unshare", "--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child",
+            "bash", "-ec", "; ".join(setup) + '; "$@"; exit', "init",
+            "chroot", f"--userspec={USER}:{USER}", ".", *wrapper, "/usr/bin/env", "-i", "-C", HOME,
+            *(f"{name}={value}" for name, value in variables.items()), *words]

@@ -1,6 +1,6 @@
 #include "tracelib/preload/base/runtime_watch.h"
 
-#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/next_allocator.h"
 
 #include <bit>
 #include <cstring>
@@ -90,7 +90,7 @@ BlockTable& blocks() {
 
 /// Other allocators have further ways to release a block, which would leave stale entries.
 bool followsHeap() {
-    return STOPLINE_NEXT(malloc) == glibcMalloc;
+    return STOPLINE_NEXT_ALLOCATOR(malloc) == glibcMalloc;
 }
 
 void* noted(void* pointer, std::size_t bytes) {
@@ -125,25 +125,16 @@ void reportRelease(HeapBlock block) {
 using namespace stopline::preload;
 
 STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
-    return noted(STOPLINE_NEXT(malloc)(bytes), bytes);
+    return noted(STOPLINE_NEXT_ALLOCATOR(malloc)(bytes), bytes);
 }
 
 STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t bytes) noexcept {
-    // Before glibc 2.34, dlsym calls calloc, and copes with a failure.
-    static __thread volatile bool resolving __attribute__((tls_model("initial-exec")));
-    if (resolving) {
-        return nullptr;
-    }
-    resolving = true;
-    const auto next = STOPLINE_NEXT(calloc);
-    const bool follows = followsHeap();
-    resolving = false;
-    return follows ? noted(next(count, bytes), count * bytes) : next(count, bytes);
+    return noted(STOPLINE_NEXT_ALLOCATOR(calloc)(count, bytes), count * bytes);
 }
 
 STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
     const HeapBlock watched = forget(pointer);
-    void* result = STOPLINE_NEXT(realloc)(pointer, bytes);
+    void* result = STOPLINE_NEXT_ALLOCATOR(realloc)(pointer, bytes);
     if (result != pointer && (result != nullptr || bytes == 0)) {
         reportRelease(watched);
     }
@@ -151,26 +142,20 @@ STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
 }
 
 STOPLINE_EXPORT int posix_memalign(void** pointer, std::size_t alignment, std::size_t bytes) noexcept {
-    const int error = STOPLINE_NEXT(posix_memalign)(pointer, alignment, bytes);
+    const int error = STOPLINE_NEXT_ALLOCATOR(posix_memalign)(pointer, alignment, bytes);
     noted(error == 0 ? *pointer : nullptr, bytes);
     return error;
 }
 
 STOPLINE_EXPORT void* aligned_alloc(std::size_t alignment, std::size_t bytes) noexcept {
-    return noted(STOPLINE_NEXT(aligned_alloc)(alignment, bytes), bytes);
+    return noted(STOPLINE_NEXT_ALLOCATOR(aligned_alloc)(alignment, bytes), bytes);
 }
 
 STOPLINE_EXPORT void free(void* pointer) noexcept {
-    // dlsym frees its last error message, so the first call can come back here.
-    static __thread volatile bool resolving __attribute__((tls_model("initial-exec")));
-    if (pointer == nullptr || resolving) {
-        return;
+    if (pointer != nullptr) {
+        reportRelease(forget(pointer));
+        STOPLINE_NEXT_ALLOCATOR(free)(pointer);
     }
-    resolving = true;
-    const auto next = STOPLINE_NEXT(free);
-    resolving = false;
-    reportRelease(forget(pointer));
-    next(pointer);
 }
 
 STOPLINE_EXPORT int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*start)(void*),

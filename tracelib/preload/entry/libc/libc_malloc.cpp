@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/base/next_allocator.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -49,9 +50,6 @@ fromOwnHeaps(std::size_t bytes, std::size_t alignment = LibraryHeap::kAlignment,
     return fromLibraryHeap(bytes, alignment, zeroed);
 }
 
-/// The dlsym that finds the next allocator may call calloc and free, and copes if they do nothing.
-__thread volatile bool findsAllocator __attribute__((tls_model("initial-exec")));
-
 struct ThreadStart {
     void* (*function)(void*);
     void* argument;
@@ -91,7 +89,7 @@ STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attribut
 
 STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
     void* memory = fromOwnHeaps(bytes);
-    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(malloc), bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT_ALLOCATOR(malloc), bytes);
 }
 
 STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
@@ -99,13 +97,7 @@ STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
     void* memory = __builtin_mul_overflow(count, size, &bytes)
                        ? nullptr
                        : fromOwnHeaps(bytes, LibraryHeap::kAlignment, true);
-    if (memory != nullptr || findsAllocator) {
-        return memory;
-    }
-    findsAllocator = true;
-    const auto next = STOPLINE_NEXT(calloc);
-    findsAllocator = false;
-    return next(count, size);
+    return memory != nullptr ? memory : STOPLINE_NEXT_ALLOCATOR(calloc)(count, size);
 }
 
 STOPLINE_EXPORT void free(void* pointer) noexcept {
@@ -113,11 +105,8 @@ STOPLINE_EXPORT void free(void* pointer) noexcept {
         libraryHeap.release(pointer);
     } else if (memoryCheck.isOn()) [[unlikely]] {
         memoryCheck.heap().release(pointer, __builtin_frame_address(0));
-    } else if (!findsAllocator) {
-        findsAllocator = true;
-        const auto next = STOPLINE_NEXT(free);
-        findsAllocator = false;
-        next(pointer);
+    } else {
+        STOPLINE_NEXT_ALLOCATOR(free)(pointer);
     }
 }
 
@@ -130,9 +119,9 @@ STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
         void* memory = pointer == nullptr ? fromOwnHeaps(bytes) : nullptr;
         if (memory == nullptr && unsetFill.fillsHeap()) [[unlikely]] {
             const std::size_t kept = malloc_usable_size(pointer);
-            return unsetFill.block(STOPLINE_NEXT(realloc)(pointer, bytes), kept);
+            return unsetFill.block(STOPLINE_NEXT_ALLOCATOR(realloc)(pointer, bytes), kept);
         }
-        return memory != nullptr ? memory : STOPLINE_NEXT(realloc)(pointer, bytes);
+        return memory != nullptr ? memory : STOPLINE_NEXT_ALLOCATOR(realloc)(pointer, bytes);
     }
     const std::size_t usable = LibraryHeap::usableSize(pointer);
     if (bytes <= usable && bytes > usable / 4) {
@@ -157,21 +146,21 @@ STOPLINE_EXPORT int posix_memalign(void** result, std::size_t alignment, std::si
         return 0;
     }
     if (unsetFill.fillsHeap()) [[unlikely]] {
-        const int error = STOPLINE_NEXT(posix_memalign)(result, alignment, bytes);
+        const int error = STOPLINE_NEXT_ALLOCATOR(posix_memalign)(result, alignment, bytes);
         unsetFill.block(error == 0 ? *result : nullptr);
         return error;
     }
-    return STOPLINE_NEXT(posix_memalign)(result, alignment, bytes);
+    return STOPLINE_NEXT_ALLOCATOR(posix_memalign)(result, alignment, bytes);
 }
 
 STOPLINE_EXPORT void* aligned_alloc(std::size_t alignment, std::size_t bytes) noexcept {
     void* memory = fromOwnHeaps(bytes, alignment);
-    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(aligned_alloc), alignment, bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT_ALLOCATOR(aligned_alloc), alignment, bytes);
 }
 
 STOPLINE_EXPORT void* memalign(std::size_t alignment, std::size_t bytes) noexcept {
     void* memory = fromOwnHeaps(bytes, alignment);
-    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(memalign), alignment, bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT_ALLOCATOR(memalign), alignment, bytes);
 }
 
 STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {
@@ -181,5 +170,5 @@ STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {
     if (isCheckedBlock(pointer)) {
         return CheckedHeap::sizeOf(pointer);
     }
-    return STOPLINE_NEXT(malloc_usable_size)(pointer);
+    return STOPLINE_NEXT_ALLOCATOR(malloc_usable_size)(pointer);
 }
