@@ -93,6 +93,8 @@ QList<QCommandLineOption> flightOptions() {
                {u"program-size"_s,
                 u"With --last, the limit for the copies of your program and libraries (default 256M). 0 keeps neither them nor the sources."_s,
                 u"size"_s},
+               {u"discard-originals"_s,
+                u"With --last, keep no copies of the large files that the job has replaced, if it ends well and was not saved."_s},
                {u"html"_s,
                 u"With --last, write a report of a saved job, with the variables of the first saved rank."_s,
                 u"file"_s}} +
@@ -125,6 +127,7 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     flight.memoryBytes = budgets.memoryBytes;
     flight.logBytes = budgets.logBytes;
     flight.logDirectory = budgets.logDirectory;
+    flight.discardsOriginals = parser.isSet(u"discard-originals"_s);
     flight.html = parser.value(u"html"_s);
     return {};
 }

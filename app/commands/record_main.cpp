@@ -2,9 +2,11 @@
 
 #include "gdbmi/base/native/native_text.h"
 #include "replay/files/journal_archive.h"
+#include "replay/history/describe/words.h"
 #include "app/batch/exit_codes.h"
 #include "app/commands/flight_report.h"
 
+#include "replay/job/recorder/fault_rescue.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/hang_clock.h"
 #include "replay/job/recorder/recording_job.h"
@@ -45,10 +47,11 @@ void say(const QString& text) {
 /// The launcher is stopped while an interrupted job is saved: it may have got the signal too, and would kill the agents.
 static void startFlight(replay::RecordingJob& job, const replay::FlightOptions& options) {
     job.setFlight(options);
+    replay::SignalRelay::separateLaunchers();
     onInterrupt(&job, [&job](int number) {
-        job.signalLauncher(SIGSTOP);
+        replay::SignalRelay::holdLauncher(true);
         job.flight()->saveBeforeEnd(QStringLiteral("Stopline got signal %1 (%2)").arg(number).arg(QString::fromLocal8Bit(::strsignal(number))),
-                                    [&job] { job.signalLauncher(SIGCONT); });
+                                    [] { replay::SignalRelay::holdLauncher(false); });
     });
     replay::SignalRelay& relay = replay::SignalRelay::start(replay::SignalRelay::Scope::All);
     relay.reserve(options.saveSignal);
@@ -87,13 +90,17 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
         return end;
     }
     end.started = true;
+    std::optional<replay::FaultRescue> rescue;
+    if (line.mode == RunMode::Record && !prepare) {
+        rescue.emplace([&job](int signal) { return job.abandon(signal); });
+    }
     QTimer watch;
     replay::HangClock still;
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
             const quint64 now = job.eventsSeen();
             // A batch job's launcher may wait long for its nodes.
-            if (job.flight() != nullptr && (now == 0 || job.flight()->saving())) {
+            if (job.mayHideProgress() || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
                 still.restart();
             } else if (still.observe(now) > std::chrono::seconds(line.hangSeconds)) {
                 job.setEndedBy(QStringLiteral("killed by stopline after %1 s without a new call").arg(line.hangSeconds));
@@ -123,6 +130,19 @@ namespace {
 
 QString seedText(quint64 jitter) {
     return jitter == 0 ? QString() : QStringLiteral(" (--jitter %1)").arg(jitter);
+}
+
+void reportOriginals(const CommandLine& line, const RunEnd& end) {
+    const qsizetype count = replay::largeOriginalsBeside(line.recordFile).size();
+    if (count == 0) {
+        return;
+    }
+    const bool offersOption = line.flight && !line.flight->discardsOriginals && end.code == 0;
+    say(QStringLiteral("%1.files keeps the earlier contents of %2 that the job has replaced (%3). Only running the job "
+                       "again from the recording needs that folder.%4")
+            .arg(line.recordFile, count == 1 ? QStringLiteral("1 file") : QStringLiteral("%1 files").arg(count),
+                 bytesText(replay::bytesOfLargeOriginals(line.recordFile)),
+                 offersOption ? QStringLiteral(" --discard-originals drops it after a good run.") : QString()));
 }
 
 /// Runs until one fails. What a run that went well has recorded is not kept.
@@ -189,6 +209,9 @@ RunEnd recordJob(const CommandLine& line) {
     if (!end.recorded && !existed && QFile::exists(line.recordFile)) {
         say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. If no cause is given above, `stopline doctor` examines the job.")
                 .arg(line.recordFile));
+    }
+    if (end.recorded) {
+        reportOriginals(line, end);
     }
     if (end.saved) {
         reportSavedJob(line.recordFile, line.flight->html);

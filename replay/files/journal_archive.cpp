@@ -24,8 +24,12 @@ namespace {
 constexpr std::array kArchivedTables{files::kOriginals, files::kInputs, files::kProblems, files::kSaved};
 constexpr qint64 kEmbeddedBytes = qint64{8} << 20;
 
+enum class LargeOriginals : std::uint8_t { Move, Link, Discard };
+
 QDir largeOriginalsOf(const QString& recording) {
-    return {recording + QStringLiteral(".files"), QStringLiteral("*.original")};
+    constexpr int kUuidDigits = 32;
+    return {recording + QStringLiteral(".files"),
+            QStringLiteral("[0-9a-f]").repeated(kUuidDigits) + QStringLiteral(".original")};
 }
 
 QByteArray toByteArray(std::string_view text) {
@@ -66,7 +70,8 @@ void linkOrCopy(const QString& from, const QString& to) {
     }
 }
 
-QCborValue packContents(const char* saved, const QDir& large, bool storeStays, qint64& room) {
+QCborValue packContents(const char* saved, const QDir& large, LargeOriginals how, qint64& room) {
+    const bool storeStays = how == LargeOriginals::Link;
     QFile file(fromNative(saved));
     if (file.size() <= room && file.open(QIODevice::ReadOnly)) {
         room -= file.size();
@@ -80,6 +85,9 @@ QCborValue packContents(const char* saved, const QDir& large, bool storeStays, q
     // The unique name keeps a recording from using another one's originals. If the move fails, a replay says
     // so.
     const QString name = QUuid::createUuid().toString(QUuid::Id128) + QStringLiteral(".original");
+    if (how == LargeOriginals::Discard) {
+        return name;
+    }
     makePrivateDirectory(large);
     if (linked.isEmpty() && !storeStays) {
         file.rename(large.filePath(name));
@@ -145,20 +153,20 @@ bool unpackEntry(const QCborArray& entry, const QDir& large, const files::Store&
     return store.prepare(table, path) && unpackContents(entry.at(3), large, store.entry(table, path).c_str());
 }
 
-QByteArray packTables(const files::Store& store, const QString& recording, bool storeStays) {
+QByteArray packTables(const files::Store& store, const QString& recording, LargeOriginals how) {
     QCborArray entries;
     qint64 room = kEmbeddedBytes;
     for (const std::string_view table : kArchivedTables) {
         store.forEach(table, [&](std::string_view host, const files::Path& path) {
             const files::Store there = seenFromHost(store, host);
-            const QCborValue value = table == files::kSaved
-                                         ? packContents(there.entry(table, path).c_str(),
-                                                        largeOriginalsOf(recording), storeStays, room)
-                                         : packState(there.get(table, path).value_or(files::FileState{}));
+            const QCborValue value =
+                table == files::kSaved
+                    ? packContents(there.entry(table, path).c_str(), largeOriginalsOf(recording), how, room)
+                    : packState(there.get(table, path).value_or(files::FileState{}));
             entries.append(QCborArray{toByteArray(table), toByteArray(host), toByteArray(path), value});
         });
     }
-    if (storeStays) {
+    if (how == LargeOriginals::Link) {
         packInputs(store, entries, room);
     }
     const QCborMap archive{{QStringLiteral("complete"), store.flag(files::kJournalComplete)},
@@ -170,11 +178,16 @@ QByteArray packTables(const files::Store& store, const QString& recording, bool 
 
 QByteArray packJournal(const files::Store& store, const QString& recording) {
     removeLargeOriginals(recording);
-    return packTables(store, recording, false);
+    return packTables(store, recording, LargeOriginals::Move);
+}
+
+QByteArray packSmallJournal(const files::Store& store, const QString& recording) {
+    removeLargeOriginals(recording);
+    return packTables(store, recording, LargeOriginals::Discard);
 }
 
 QByteArray copyJournal(const files::Store& store, const QString& recording) {
-    return packTables(store, recording, true);
+    return packTables(store, recording, LargeOriginals::Link);
 }
 
 void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store) {
@@ -227,6 +240,14 @@ QByteArray withoutContents(const QByteArray& archive) {
 
 QStringList largeOriginalsBeside(const QString& recording) {
     return largeOriginalsOf(recording).entryList(QDir::Files);
+}
+
+quint64 bytesOfLargeOriginals(const QString& recording) {
+    quint64 bytes = 0;
+    for (const QFileInfo& file : largeOriginalsOf(recording).entryInfoList(QDir::Files)) {
+        bytes += quint64(file.size());
+    }
+    return bytes;
 }
 
 QStringList largeOriginalsIn(const QByteArray& archive) {

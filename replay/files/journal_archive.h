@@ -11,6 +11,8 @@ namespace stopline::replay {
 
 /// Moves large originals from the store to "<recording>.files", whose earlier contents it replaces.
 [[nodiscard]] QByteArray packJournal(const files::Store& store, const QString& recording);
+/// As packJournal(), but large originals stay in the store, and end with it.
+[[nodiscard]] QByteArray packSmallJournal(const files::Store& store, const QString& recording);
 /// For a job that goes on: its store and the earlier contents of "<recording>.files" stay. The job may yet
 /// rewrite the files that it has read, so these are embedded too while there is room.
 [[nodiscard]] QByteArray copyJournal(const files::Store& store, const QString& recording);
@@ -26,8 +28,9 @@ struct JournalFiles {
 /// The archive without original contents, and without hashes of files that not everybody may read.
 [[nodiscard]] QByteArray withoutContents(const QByteArray& archive);
 
-/// The names in "<recording>.files".
+/// The names in "<recording>.files", without files that Stopline has not put there.
 [[nodiscard]] QStringList largeOriginalsBeside(const QString& recording);
+[[nodiscard]] quint64 bytesOfLargeOriginals(const QString& recording);
 [[nodiscard]] QStringList largeOriginalsIn(const QByteArray& archive);
 /// For a copy of a recording.
 void shareLargeOriginals(const QByteArray& archive, const QString& fromRecording, const QString& toRecording);

@@ -123,6 +123,7 @@ void AgentLink::configure(const RankConfig& config) {
         return;
     }
     m_impl->packsStaging = config.deferGdb;
+    m_impl->resumable = config.record;
     m_impl->address.incarnation = config.incarnation.value();
     m_impl->sendInParts(Channel::Order, bytesView(config.order));
     m_impl->sendInParts(Channel::Values, bytesView(config.values));
@@ -225,7 +226,37 @@ void AgentLink::Impl::askForTrace() {
     send(Channel::Pull, trace());
 }
 
+void AgentLink::Impl::attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received) {
+    tls = std::move(channel);
+    reader = std::move(received);
+    socket = std::make_unique<AgentSocket>(descriptor,
+                                           AgentSocket::Receiver{std::bind_front(&AgentLink::Impl::receive, this),
+                                                                 std::bind_front(&AgentLink::Impl::disconnected, this)});
+}
+
+void AgentLink::Impl::leaveRelay() {
+    if (relayed) {
+        log = std::move(relayed->log());
+        relayed->detach();
+        relayed.reset();
+    }
+}
+
+void AgentLink::Impl::fail(const QString& why) {
+    if (resumable) {
+        emit link->fault(QString::fromLatin1(kUnrecordedCode), QStringLiteral("its connection has failed"), why);
+    }
+    end(why);
+}
+
 void AgentLink::Impl::disconnected(int error) {
+    const bool mayReturn = relayed ? !relayed->hasLeft() : log && (error != 0 || socket->wasReset());
+    if (resumable && mayReturn) {
+        leaveRelay();
+        away = true;
+        emit link->fault(QString::fromLatin1(kLinkLostCode), {}, {});
+        return;
+    }
     end((hello.remote && error != 0 ? QStringLiteral("The host %2 of rank %1 no longer answers.")
                                     : QStringLiteral("The agent of rank %1 on %2 has ended."))
             .arg(name)
@@ -236,7 +267,7 @@ void AgentLink::Impl::receive(std::string_view bytes) {
     const QPointer<AgentLink> guard(link);
     tls ? reader.append(tls->decrypt(bytes)) : reader.append(bytes);
     if (tls && !tls->error().empty()) {
-        end(QStringLiteral("The link to rank %1 on %2 failed (%3).").arg(name, hello.host, QString::fromStdString(tls->error())));
+        fail(QStringLiteral("The link to rank %1 on %2 failed (%3).").arg(name, hello.host, QString::fromStdString(tls->error())));
         return;
     }
     Frame frame;
@@ -245,13 +276,16 @@ void AgentLink::Impl::receive(std::string_view bytes) {
             repeatedBytes -= std::min<std::uint64_t>(repeatedBytes, sizeof(FrameHeader) + frame.body.size());
             continue;
         }
+        if (const std::string answer = log ? log->take(frame) : std::string(); !answer.empty()) {
+            send(kRelayChannel, answer);
+        }
         handle(frame);
         if (guard.isNull()) {
             return; // a receiver of a signal has deleted the link
         }
     }
     if (!closed && !reader.error().empty()) {
-        end(QStringLiteral("The agent of rank %1 sent something that cannot be read: %2.")
+        fail(QStringLiteral("The agent of rank %1 sent something that cannot be read: %2.")
                 .arg(name)
                 .arg(QString::fromStdString(reader.error())));
     }
@@ -302,7 +336,7 @@ void AgentLink::Impl::handle(const Frame& frame) {
         }
         bool complete = false;
         if (!takeTrace(frame.body, complete)) {
-            end(QStringLiteral("The agent of rank %1 sent a recording that does not fit.")
+            fail(QStringLiteral("The agent of rank %1 sent a recording that does not fit.")
                     .arg(name));
         } else if (!complete) {
             askForTrace();
@@ -481,6 +515,8 @@ void AgentLink::Impl::end(const QString& why) {
     closed = true;
     rewind.checkpoints.clear();
     relayed.reset();
+    log.reset();
+    away = false;
     if (socket != nullptr) {
         socket->close();
     }

@@ -55,6 +55,9 @@ struct AgentLink::Impl {
     AgentLink* link = nullptr;
     std::unique_ptr<AgentSocket> socket; ///< null for a past link, a DirectLink and a relayed agent
     std::unique_ptr<RelayedAgent> relayed;
+    std::optional<ResendLog> log; ///< of a direct TLS connection, and while the agent is away
+    bool resumable = false; ///< the agent records, and comes back when it has lost its connection
+    bool away = false;
     std::uint64_t repeatedBytes = 0; ///< of the next frames on `socket`, which have already come through the relay
     std::shared_ptr<TlsChannel> tls; ///< null on loopback
     FrameReader reader;
@@ -88,9 +91,16 @@ struct AgentLink::Impl {
             carrier->m_impl->send(Channel::Past, encodeFrame(channel, address, body));
         } else if (relayed) {
             relayed->send(channel, body);
-        } else if (!closed && socket != nullptr) {
-            const std::string frame = encodeFrame(channel, address, body);
-            tls ? socket->write(tls->encrypt(frame)) : socket->write(frame);
+        } else if (!closed) {
+            if (log) {
+                log->keep(channel, body);
+            }
+            write(encodeFrame(channel, address, body));
+        }
+    }
+    void write(std::string_view frames) {
+        if (socket != nullptr && socket->isOpen()) {
+            tls ? socket->write(tls->encrypt(frames)) : socket->write(frames);
         }
     }
     void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
@@ -103,7 +113,10 @@ struct AgentLink::Impl {
     void command(const char* what) { send(Channel::Command, Fields{{"do", what}}); }
 
     void receive(std::string_view bytes);
+    void attach(int descriptor, std::shared_ptr<TlsChannel> channel, FrameReader received);
+    void leaveRelay(); ///< keeps its log
     void disconnected(int error);
+    void fail(const QString& why); ///< end() for an error in the link itself
     void handle(const Frame& frame);
     void handleState(const Fields& fields);
     void handlePast(std::string_view bytes);

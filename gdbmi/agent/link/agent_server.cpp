@@ -39,6 +39,10 @@ QString ownBootId() {
     return file.open(QIODevice::ReadOnly) ? QString::fromLatin1(file.readAll()).trimmed() : QString();
 }
 
+std::string agentKey(const Fields& hello) {
+    return textField(hello, "rank") + ' ' + textField(hello, "pid") + ' ' + textField(hello, "host");
+}
+
 } // namespace
 
 struct AgentServer::Impl {
@@ -51,6 +55,7 @@ struct AgentServer::Impl {
     const QString boot = ownBootId();
     const QString hostName = QSysInfo::machineHostName();
     std::vector<std::shared_ptr<HostLink>> hosts;
+    std::map<std::string, QPointer<AgentLink>> linksByAgent; ///< those over TLS, for agents that come back
 
     void acceptPending();
     void strangerLeft();
@@ -59,12 +64,14 @@ struct AgentServer::Impl {
     /// Empty, or why this Hello does not open the door.
     [[nodiscard]] QString check(const Frame& frame, const Fields& fields) const;
     [[nodiscard]] bool isRemote(const Fields& hello) const;
-    [[nodiscard]] AgentLink* newLink(const Fields& hello, bool overTls) const;
+    [[nodiscard]] AgentLink* newLink(const Fields& hello, bool overTls);
     /// These take over an authenticated connection. `reader` holds what has followed its Hello.
     void admitAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
     void admitHost(int descriptor, std::shared_ptr<TlsChannel> tls, FrameReader reader);
+    void resumeAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader);
     void admitRelayed(HostLink& host, std::uint32_t number, const Frame& frame);
-    [[nodiscard]] AgentLink* relayedLinkOf(const Fields& hello) const;
+    /// Null if the agent has no open link.
+    [[nodiscard]] AgentLink* linkOf(const Fields& hello) const;
 };
 
 AgentServer::AgentServer(QObject* parent) : QObject(parent), m_impl(std::make_unique<Impl>()) {
@@ -113,6 +120,12 @@ void AgentServer::close() {
     m_impl->address.clear();
     for (const auto& host : std::exchange(m_impl->hosts, {})) {
         host->stopAdmitting();
+    }
+    for (const auto& [key, link] : std::exchange(m_impl->linksByAgent, {})) {
+        AgentLink::Impl* impl = link ? link->m_impl.get() : nullptr;
+        if (impl != nullptr && std::exchange(impl->resumable, false) && impl->away) {
+            QTimer::singleShot(0, link, [impl] { impl->disconnected(ETIMEDOUT); });
+        }
     }
 }
 
@@ -219,8 +232,13 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             limitOutage(descriptor, linkTimeout());
         }
         reader->setLimit(kMaxFrameBytes);
-        fields.contains("relay") ? admitHost(descriptor, tls, std::move(*reader))
-                                 : admitAgent(descriptor, fields, tls, std::move(*reader));
+        if (fields.contains("relay")) {
+            admitHost(descriptor, tls, std::move(*reader));
+        } else if (fields.contains("resume")) {
+            resumeAgent(descriptor, fields, tls, std::move(*reader));
+        } else {
+            admitAgent(descriptor, fields, tls, std::move(*reader));
+        }
     };
     QObject::connect(socket, &QTcpSocket::readyRead, server, read);
     timer->start(kHelloTimeoutMs);
@@ -233,7 +251,7 @@ bool AgentServer::Impl::isRemote(const Fields& hello) const {
     return fieldText(hello, "host") != hostName || (hello.contains("boot") && fieldText(hello, "boot") != boot);
 }
 
-AgentLink* AgentServer::Impl::newLink(const Fields& fields, bool overTls) const {
+AgentLink* AgentServer::Impl::newLink(const Fields& fields, bool overTls) {
     auto* link = new AgentLink;
     link->setParent(server);
     AgentLink::Impl& impl = *link->m_impl;
@@ -255,25 +273,21 @@ AgentLink* AgentServer::Impl::newLink(const Fields& fields, bool overTls) const 
         impl.hello.clockOffsetNs = numberField(fields, "offset", impl.hello.clockOffsetNs);
     }
     impl.address.rank = static_cast<std::uint32_t>(impl.hello.rank);
+    if (overTls) {
+        linksByAgent[agentKey(fields)] = link;
+    }
     return link;
 }
 
-AgentLink* AgentServer::Impl::relayedLinkOf(const Fields& hello) const {
-    const auto isSame = [rank = numberField(hello, "rank", -1), pid = numberField(hello, "pid", 0),
-                         host = fieldText(hello, "host")](const AgentLink& link) {
-        return link.hello().rank == rank && link.hello().agentPid == pid && link.hello().host == host;
-    };
-    for (const auto& host : hosts) {
-        if (AgentLink* link = host->find(isSame)) {
-            return link;
-        }
-    }
-    return nullptr;
+AgentLink* AgentServer::Impl::linkOf(const Fields& hello) const {
+    const auto found = linksByAgent.find(agentKey(hello));
+    return found != linksByAgent.end() && found->second && found->second->connected() ? found->second.data() : nullptr;
 }
 
 void AgentServer::Impl::admitAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
     // An agent whose relay has died goes on with its link. It has none if its first Hello was lost.
-    AgentLink* known = hello.contains("resent") ? relayedLinkOf(hello) : nullptr;
+    AgentLink* known = hello.contains("resent") ? linkOf(hello) : nullptr;
+    known = known != nullptr && known->m_impl->relayed ? known : nullptr;
     ResendLog log = known != nullptr ? known->m_impl->relayed->log() : ResendLog();
     const std::uint64_t resent = unsignedField(hello, "resent", 0);
     if (!log.confirm(unsignedField(hello, "received", 0)) || resent > log.received()) {
@@ -285,22 +299,47 @@ void AgentServer::Impl::admitAgent(int descriptor, const Fields& hello, std::sha
     AgentLink::Impl& impl = *link->m_impl;
     impl.relayed.reset();
     impl.repeatedBytes = log.received() - resent;
-    impl.tls = std::move(tls);
-    impl.reader = std::move(reader);
-    impl.socket = std::make_unique<AgentSocket>(descriptor,
-                                                AgentSocket::Receiver{std::bind_front(&AgentLink::Impl::receive, &impl),
-                                                                      std::bind_front(&AgentLink::Impl::disconnected, &impl)});
+    if (tls) {
+        impl.log = log;
+    }
+    impl.attach(descriptor, std::move(tls), std::move(reader));
     if (known == nullptr) {
         emit server->agentConnected(link);
     } else {
         STOPLINE_LOG("the agent of rank ", impl.name.toStdString(), " has lost its relay, and is connected directly");
-        impl.socket->write(impl.tls ? impl.tls->encrypt(log.unconfirmed()) : log.unconfirmed());
+        impl.write(log.unconfirmed());
     }
     if (!link.isNull()) {
         impl.receive({}); // what came in one piece with the Hello
     }
     if (!link.isNull() && !impl.socket->isOpen()) {
         impl.disconnected(0);
+    }
+}
+
+/// The old connection may still look open here.
+void AgentServer::Impl::resumeAgent(int descriptor, const Fields& hello, std::shared_ptr<TlsChannel> tls, FrameReader reader) {
+    AgentLink* link = linkOf(hello);
+    if (link == nullptr || !link->m_impl->resumable) {
+        const std::string refusal = encodeFrame(kRelayChannel, {}, kRelayEnd);
+        AgentSocket(descriptor, {}).write(tls ? tls->encrypt(refusal) : refusal);
+        return;
+    }
+    AgentLink::Impl& impl = *link->m_impl;
+    if (!(impl.relayed ? impl.relayed->log() : *impl.log).confirm(unsignedField(hello, "resume", 0))) {
+        ::close(descriptor); // an attempt that the agent has given up
+        return;
+    }
+    STOPLINE_LOG("the agent of rank ", impl.name.toStdString(), " has reconnected");
+    impl.leaveRelay();
+    impl.repeatedBytes = 0;
+    impl.attach(descriptor, std::move(tls), std::move(reader));
+    impl.send(kRelayChannel, Fields{{"received", std::to_string(impl.log->received())}});
+    impl.write(impl.log->unconfirmed());
+    impl.away = false;
+    emit link->fault(QString::fromLatin1(kLinkRestoredCode), {}, {});
+    if (!impl.socket->isOpen()) {
+        impl.disconnected(EMFILE);
     }
 }
 
@@ -330,7 +369,7 @@ void AgentServer::Impl::admitRelayed(HostLink& host, std::uint32_t number, const
     }
     AgentLink* link = newLink(hello, host.encrypted());
     AgentLink::Impl* impl = link->m_impl.get();
-    impl->relayed = std::make_unique<RelayedAgent>(host, number, *link,
+    impl->relayed = std::make_unique<RelayedAgent>(host, number,
                                                    RelayedAgent::Receiver{[impl](const Frame& next) { impl->handle(next); },
                                                                           [impl](int error) { impl->disconnected(error); }});
     emit server->agentConnected(link);

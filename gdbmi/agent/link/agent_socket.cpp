@@ -128,7 +128,8 @@ void AgentSocket::read() {
         receiver.received({buffer.data(), std::size_t(got)});
     } else {
         close();
-        receiver.ended(error == ECONNRESET || error == EPIPE ? 0 : error);
+        m_wasReset = error == ECONNRESET || error == EPIPE;
+        receiver.ended(m_wasReset ? 0 : error);
     }
 }
 

@@ -29,6 +29,8 @@ class AgentSocket {
 
     /// False after close(), or if the descriptor cannot be watched.
     [[nodiscard]] bool isOpen() const { return m_descriptor >= 0; }
+    /// The connection has ended with a reset, which the network may have caused.
+    [[nodiscard]] bool wasReset() const { return m_wasReset; }
     /// Never blocks: what the kernel does not take is sent later.
     void write(std::string_view bytes);
     /// Drops what is unsent. The receiver hears nothing more.
@@ -46,6 +48,7 @@ class AgentSocket {
     std::string m_unsent;
     std::size_t m_sent = 0; ///< of m_unsent
     bool m_awaitsRoom = false;
+    bool m_wasReset = false;
     int m_error = 0; ///< of a write; the next read reports it
 };
 

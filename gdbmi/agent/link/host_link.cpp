@@ -65,12 +65,6 @@ void HostLink::stopAdmitting() {
     }
 }
 
-AgentLink* HostLink::find(const std::function<bool(const AgentLink&)>& wanted) const {
-    const auto found =
-        std::ranges::find_if(m_agents, [&](const auto& agent) { return wanted(agent.second->m_link); });
-    return found != m_agents.end() ? &found->second->m_link : nullptr;
-}
-
 void HostLink::onEnded(int error) {
     constexpr std::chrono::seconds kReturnTime(20);
     STOPLINE_LOG("a relay of ", m_agents.size(), " agents has gone, error ", error);
@@ -84,8 +78,8 @@ void HostLink::endAgents(int error) {
     }
 }
 
-RelayedAgent::RelayedAgent(HostLink& host, std::uint32_t number, AgentLink& link, Receiver receiver)
-    : m_host(host.shared_from_this()), m_number(number), m_link(link), m_receiver(std::move(receiver)) {
+RelayedAgent::RelayedAgent(HostLink& host, std::uint32_t number, Receiver receiver)
+    : m_host(host.shared_from_this()), m_number(number), m_receiver(std::move(receiver)) {
     const bool isNew = host.m_agents.emplace(number, this).second;
     STOPLINE_ASSERT(isNew, "an agent has one link");
 }
@@ -113,6 +107,7 @@ void RelayedAgent::take(const Frame& frame) {
         m_host->send(m_number, kRelayChannel, answer);
     }
     if (isRelayEnd(frame)) {
+        m_hasLeft = true;
         end(0);
     } else if (frame.channel() != kRelayChannel) {
         const auto received = m_receiver.received;

@@ -9,7 +9,6 @@
 
 namespace stopline::agent {
 
-class AgentLink;
 class RelayedAgent;
 
 /// Its agents share it, and the server keeps it while more may come.
@@ -29,7 +28,6 @@ class HostLink : public std::enable_shared_from_this<HostLink> {
 
     [[nodiscard]] bool isOver() const { return !m_socket.isOpen() && m_agents.empty(); }
     [[nodiscard]] bool encrypted() const { return m_tls != nullptr; }
-    [[nodiscard]] AgentLink* find(const std::function<bool(const AgentLink&)>& wanted) const;
 
   private:
     friend class RelayedAgent;
@@ -58,13 +56,17 @@ class RelayedAgent {
         std::function<void(int error)> ended; ///< as in AgentSocket
     };
 
-    RelayedAgent(HostLink& host, std::uint32_t number, AgentLink& link, Receiver receiver);
+    RelayedAgent(HostLink& host, std::uint32_t number, Receiver receiver);
     ~RelayedAgent();
     RelayedAgent(const RelayedAgent&) = delete;
     RelayedAgent& operator=(const RelayedAgent&) = delete;
 
     void send(Channel channel, std::string_view body);
+    /// Leaves the host without dismissing the agent.
+    void detach() { m_host->m_agents.erase(m_number); }
     [[nodiscard]] ResendLog& log() { return m_log; }
+    /// The relay has seen the agent close its connection.
+    [[nodiscard]] bool hasLeft() const { return m_hasLeft; }
 
   private:
     friend class HostLink;
@@ -73,9 +75,9 @@ class RelayedAgent {
 
     std::shared_ptr<HostLink> m_host;
     std::uint32_t m_number;
-    AgentLink& m_link;
     Receiver m_receiver;
     ResendLog m_log;
+    bool m_hasLeft = false;
 };
 
 } // namespace stopline::agent

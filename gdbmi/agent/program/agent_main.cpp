@@ -229,6 +229,7 @@ int main(int argc, char** argv) {
     FrameAddress self{0, static_cast<std::uint32_t>(place.rank), 1};
     Frame frame;
     SessionSetup setup;
+    Fields hello;
     bool configured = false;
     const DebuggerAddress debugger{address, token, place.size};
     std::chrono::seconds outage{0};
@@ -249,7 +250,7 @@ int main(int argc, char** argv) {
         }
         Connection& window = *connection;
         window.setAddress(self);
-        const Fields hello{{"version", std::to_string(kProtocolVersion)},
+        hello = Fields{{"version", std::to_string(kProtocolVersion)},
                            {"token", token},
                            {"offset", route.clockOffset},
                            {"rank", std::to_string(place.rank)},
@@ -264,6 +265,9 @@ int main(int argc, char** argv) {
                            {"directory", workingDirectory()},
                            {"boot", bootId()},
                            {"clock", std::to_string(monotonicNs())}};
+        if (route.relayed || window.authenticated()) {
+            window.keepFrames();
+        }
         if (route.relayed) {
             window.outliveRelay([&debugger, &outage, hello](const Fields& positions) {
                 std::string ignored;
@@ -311,6 +315,9 @@ int main(int argc, char** argv) {
     setup.signalMask = before;
     setup.arguments.assign(argv + 1, argv + argc);
     setup.spawned = spawned;
+    if (unsignedField(config, "record", 0) != 0) {
+        setup.reconnection = std::make_unique<Reconnection>(window, debugger, hello, outage.count() > 0 ? outage : linkTimeout());
+    }
     auto fileStore = joinFileStore(config, window);
     setup.fileStore = fileStore ? fileStore->settings().root.c_str() : "";
     if (fileStore && !fileStore->settings().host.view().empty()) {

@@ -2,6 +2,7 @@
 #include "gdbmi/agent/program/agent_session.h"
 
 #include "gdbmi/agent/program/images/image_restorer.h"
+#include "gdbmi/agent/program/live/fail_safe.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "gdbmi/agent/host/container.h"
 #include "gdbmi/agent/host/preload_plan.h"
@@ -238,7 +239,7 @@ bool Session::outputsOpen() const {
 }
 
 int Session::timeoutMs() const {
-    if (m_window.hasFrames()) {
+    if (m_window.hasFrames() || (!m_window.open() && m_link == Reconnection::State::Connected)) {
         return 0;
     }
     if ((m_rankEnded && !m_endTold) || m_stateEvent < 0) {
@@ -264,7 +265,10 @@ void Session::loop() {
             return waits.size() - 1;
         };
         const short out = m_window.queued() > 0 ? POLLOUT : 0;
-        const auto window = add(m_window.fd(), static_cast<short>(POLLIN | out));
+        const auto window = add(m_window.open() ? m_window.fd() : -1, static_cast<short>(POLLIN | out));
+        if (m_setup.reconnection) {
+            waits.push_back(m_setup.reconnection->wait());
+        }
         const auto signals = add(m_setup.signalFd, POLLIN);
         const auto state = add(m_stateEvent, POLLIN);
         const auto request = add(m_descriptors.firstRequest(), POLLIN);
@@ -285,7 +289,7 @@ void Session::loop() {
             add(output.fd, m_window.queued() < kOutputQueueLimit ? POLLIN : 0);
         }
         const int ready = ::poll(waits.data(), waits.size(), turnOwed ? kOwedTurnMs : timeoutMs());
-        if (ready < 0 && errno != EINTR) {
+        if (ready < 0 && errno != EINTR && !m_record) {
             return;
         }
         if (waits[request].revents != 0) {
@@ -335,11 +339,16 @@ void Session::loop() {
         }
         reapChildren();
         admitNextProcess();
+        if (m_record) {
+            followRecorder();
+            tellRankSize();
+        }
         if (m_rewind) {
             m_rewind->update();
         }
         checkRank();
-        const bool endAsked = m_finish || (m_retireAsked && !m_retired);
+        const bool finishes = m_finish || !m_recorderAwaited;
+        const bool endAsked = finishes || (m_retireAsked && !m_retired);
         const bool waitsForBackground = endAsked && !m_killAsked && backgroundRuns();
         const bool programEnded = childEnded() && !waitsForBackground;
         if (m_retireAsked && !m_retired && programEnded) {
@@ -349,13 +358,13 @@ void Session::loop() {
             reportBackground();
         }
         sendState();
-        if (m_leaving == Leaving::No && !m_window.open()) {
+        if (m_leaving == Leaving::No && !m_window.open() && !m_record) {
             m_leaving = Leaving::WindowGone;
         }
         if (m_leaving == Leaving::No && ::getppid() != m_setup.launcher) {
             m_leaving = Leaving::LauncherGone;
         }
-        if (m_leaving == Leaving::No && m_finish && programEnded) {
+        if (m_leaving == Leaving::No && finishes && programEnded) {
             m_leaving = Leaving::Finished;
         }
     }

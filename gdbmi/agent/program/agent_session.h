@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/program/connection/agent_connection.h"
+#include "gdbmi/agent/program/connection/reconnection.h"
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_mapping.h"
 #include "gdbmi/agent/program/live/agent_modules.h"
@@ -10,6 +11,7 @@
 #include "gdbmi/agent/host/descriptor_service.h"
 #include "gdbmi/agent/host/mpi_segments.h"
 #include "gdbmi/agent/host/signal_witness.h"
+#include "gdbmi/agent/program/live/rank_holds.h"
 #include "gdbmi/agent/program/live/stuck_gdb.h"
 #include "gdbmi/agent/program/seekers/peek_service.h"
 #include "gdbmi/agent/program/past/rewind_service.h"
@@ -28,7 +30,7 @@ namespace stopline::agent {
 enum class Leaving {
     No,
     Finished,     ///< the window has seen the rank's end
-    WindowGone,   ///< the connection has ended
+    WindowGone,   ///< the connection has ended; under a recorder, the recorder itself
     LauncherGone, ///< mpirun or its daemon has died
     Terminated,   ///< a signal asks to
 };
@@ -45,6 +47,7 @@ struct SessionSetup {
     std::string fileStore; ///< its directory; empty: none
     std::function<void()> publishFiles; ///< those of this host alone, once the rank has ended
     std::string spawned; ///< who has spawned the rank, for trace::kSpawnedVariable; empty: the launcher has started it
+    std::unique_ptr<Reconnection> reconnection; ///< null under a debugger
 };
 
 /// One rank, its gdb and its mapping. run() returns the agent's exit code.
@@ -109,7 +112,9 @@ class Session {
     void passOn(int signal);
     void sendModules();
     void letThroughGate();
-    [[nodiscard]] int endAsRank(int status) const;
+    void surviveOwnFaults();
+    void followRecorder();
+    void tellRankSize();
 
     [[nodiscard]] pid_t rankPid() const;
     [[nodiscard]] bool outputsOpen() const;
@@ -127,6 +132,11 @@ class Session {
 
     // Recording without gdb.
     bool m_record = false;
+    Reconnection::State m_link = Reconnection::State::Connected;
+    bool m_recorderAwaited = true; ///< the rank's end waits for the command finish
+    RankHolds m_holds;
+    std::uint64_t m_toldBytes = 0; ///< of the rank's private memory
+    std::int64_t m_nextSizeLook = 0;
     std::optional<SignalWitness> m_witness;
     ModuleReader m_modules;
     std::string m_modulesTold;

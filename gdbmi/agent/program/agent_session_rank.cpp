@@ -500,6 +500,9 @@ void Session::lookAtMapping(std::int64_t now) {
 void Session::sendState() {
     const std::int64_t now = monotonicNs();
     lookAtMapping(now);
+    if (!m_window.open()) {
+        return; // after an outage, only the latest state counts
+    }
     const trace::MappingHeader& header = m_mapping.guard().header();
     const auto number = [](auto value) { return std::to_string(value); };
     const auto flag = [](bool value) { return std::string(value ? "1" : "0"); };

@@ -1,10 +1,14 @@
 // The session of a rank that is recorded without gdb: the agent keeps out of its way.
 #include "gdbmi/agent/program/agent_session.h"
 
+#include "gdbmi/agent/host/process_census.h"
+#include "gdbmi/agent/program/live/fail_safe.h"
+#include "gdbmi/agent/protocol/link_timeout.h"
+
 #include <csignal>
+#include <cstring>
 #include <fcntl.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -27,6 +31,7 @@ std::optional<FaultText> Session::startRecorded(RankStart start, int& exitCode) 
     }
     m_child = rank.pid;
     m_childFd = openPidfd(m_child);
+    surviveOwnFaults();
     m_gateSoon = monotonicNs() + kGateSoonNs;
     // Whoever reads what the rank writes must see its end, and who feeds it that it has closed its input.
     const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
@@ -84,20 +89,66 @@ void Session::letThroughGate() {
     obey(Fields{{"do", "opengate"}});
 }
 
-/// The launcher is to see the rank's own end: a signal as a signal. Does not return then.
-int Session::endAsRank(int status) const {
-    if (!WIFSIGNALED(status)) {
-        return WEXITSTATUS(status);
+void Session::surviveOwnFaults() {
+    const auto freeRank = [this] {
+        m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::None));
+        storeAndWake(m_mapping.header().gateOpen, 1);
+        if (m_rewind) {
+            RankHolds::endHistory(m_rewind->control());
+        }
+    };
+    const auto cleanUp = [this](int signal) {
+        fault({kUnrecordedCode, "its agent has failed (" + std::string(::strsignal(signal)) + ")", "Please report this bug."});
+        m_window.flushFor(2000);
+        ::shutdown(m_window.fd(), SHUT_RDWR);
+        m_rewind.reset(); // frees the checkpoints and the log
+    };
+    installFailSafe({.rank = m_child,
+                     .launcher = m_setup.launcher,
+                     .signalFd = m_setup.signalFd,
+                     .freeRank = freeRank,
+                     .passOn = [this](int signal) { passOn(signal); },
+                     .reapedStatus = [this] { return m_childReaped ? m_childStatus : -1; },
+                     .cleanUp = cleanUp});
+}
+
+/// The rank never waits for a recorder that cannot be reached.
+void Session::followRecorder() {
+    using State = Reconnection::State;
+    const State before = std::exchange(m_link, m_setup.reconnection->update());
+    m_recorderAwaited = m_link == State::Connected || m_link == State::Interrupted;
+    if (m_link == State::Killed && m_leaving == Leaving::No) {
+        m_leaving = Leaving::WindowGone;
     }
-    const int signal = WTERMSIG(status);
-    ::prctl(PR_SET_DUMPABLE, 0); // the core, if any, is the rank's
-    ::signal(signal, SIG_DFL);
-    sigset_t one;
-    sigemptyset(&one);
-    sigaddset(&one, signal);
-    ::sigprocmask(SIG_UNBLOCK, &one, nullptr);
-    ::kill(::getpid(), signal);
-    return 128 + signal;
+    if (!m_rewind || m_link == State::Killed) {
+        return;
+    }
+    if (m_link != before && !m_recorderAwaited) { // a save may have been cut off
+        Frame resume{.header = {}, .body = encodeFields({{"do", "resume"}})};
+        resume.header.channel = static_cast<std::uint8_t>(Channel::Rewind);
+        m_rewind->handle(resume, m_rankEnded ? 0 : rankPid());
+    }
+    if (m_link == State::Dismissed) {
+        RankHolds::endHistory(m_rewind->control());
+    } else {
+        m_holds.lift(m_rewind->control(), !m_recorderAwaited);
+    }
+}
+
+/// The flight recorder estimates the duration of a save from it.
+void Session::tellRankSize() {
+    constexpr std::int64_t kLookNs = 1'000'000'000;
+    const std::int64_t now = monotonicNs();
+    if (now < m_nextSizeLook || m_rankEnded || !m_window.open() ||
+        static_cast<DataUse>(unsignedField(m_config, "data", 0)) != DataUse::Recent) {
+        return;
+    }
+    m_nextSizeLook = now + kLookNs;
+    const std::uint64_t bytes = ProcessUse::of(rankPid()).privateBytes;
+    if (std::max(bytes, m_toldBytes) - std::min(bytes, m_toldBytes) > m_toldBytes / 16) {
+        m_toldBytes = bytes;
+        m_window.send(Channel::Data, encodeData({DataHeader::Kind::RankSize, bytes}, {}));
+    }
 }
 
 } // namespace stopline::agent

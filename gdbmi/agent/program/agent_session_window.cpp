@@ -28,7 +28,7 @@ void wakeFutex(std::atomic<std::uint32_t>& word) {
 } // namespace
 
 void Session::readWindow() {
-    if (!m_window.receive()) {
+    if (!m_window.receive() && !m_record) {
         m_leaving = Leaving::WindowGone;
         return;
     }

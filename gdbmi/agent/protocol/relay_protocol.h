@@ -17,6 +17,8 @@ namespace stopline::agent {
 /// (the relay's greeting, as in Hello), received (see ResendLog), ask (for that field) and end.
 /// An agent whose relay has gone without `end` connects directly. Its Hello then has the fields received and
 /// resent (the position of the frames that follow).
+/// Direct TLS connections use the channel too. A recording agent that has lost its connection sends a Hello
+/// with the field resume (its received), and waits for the answer received or end.
 inline constexpr Channel kRelayChannel = Channel::Hello;
 inline constexpr std::string_view kRelayAsk = "ask 1\n";
 inline constexpr std::string_view kRelayEnd = "end 1\n";
@@ -55,8 +57,8 @@ class FrameSplitter {
     bool m_broken = false;
 };
 
-/// One end of a relayed connection keeps its frames until the other end has confirmed them. Positions count
-/// the bytes of all frames but those on kRelayChannel.
+/// One end of a relayed or TLS connection keeps its frames until the other end has confirmed them. Positions
+/// count the bytes of all frames but those on kRelayChannel.
 class ResendLog {
   public:
     void keep(Channel channel, std::string_view body);

@@ -75,6 +75,8 @@ struct DataHeader {
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h
         Trust,  ///< agent: see trust_protocol.h
+        // From the agent of a flight recorder.
+        RankSize, ///< `value` is the rank's private memory, in bytes
     };
     Kind kind;
     std::uint64_t value;

@@ -201,7 +201,7 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     launcher.setChildProcessModifier([] {
         if (launchersAreDetached) {
             ::setsid();
-        } else if (SignalRelay::shieldsJobs()) {
+        } else if (SignalRelay::separatesLaunchers()) {
             ::setpgid(0, 0);
         }
         SignalRelay::restoreInheritedActions();

@@ -11,9 +11,10 @@ using namespace Qt::StringLiterals;
 namespace {
 
 // The standard input closes when the debugger dies. The working directory belongs to the launcher even if its
-// process id is used again.
+// process id is used again. A launcher that was stopped for a save must get its signal to end.
 constexpr QStringView kKeeperScript = uR"(cd "/proc/$1" || exit
 read -r line
+[ -e exe ] && kill -CONT "$1"
 for second in 1 2 3 4 5 6 7 8 9 10; do
     case $(readlink exe) in */orterun | *prte) sleep 1 ;; *) exit ;; esac
 done

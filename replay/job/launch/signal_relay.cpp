@@ -46,6 +46,8 @@ struct CaughtSignal {
 };
 std::array<int, 2> caughtSignals{-1, -1}; ///< a pipe from the handler to the event loop
 bool jobsAreShielded = false;
+bool launchersAreSeparate = false;
+bool launcherIsHeld = false;
 
 void catchSignal(int signal, siginfo_t* info, void*) {
     const int savedErrno = errno;
@@ -116,8 +118,23 @@ void SignalRelay::shieldJobs() {
     jobsAreShielded = true;
 }
 
-bool SignalRelay::shieldsJobs() {
-    return jobsAreShielded;
+void SignalRelay::separateLaunchers() {
+    const int terminal = ::open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    launchersAreSeparate = terminal < 0 || ::tcgetpgrp(terminal) != ::getpgrp();
+    if (terminal >= 0) {
+        ::close(terminal);
+    }
+}
+
+bool SignalRelay::separatesLaunchers() {
+    return jobsAreShielded || launchersAreSeparate;
+}
+
+void SignalRelay::holdLauncher(bool held) {
+    launcherIsHeld = held;
+    if (const pid_t launcher = receivingPid(); launcher != 0) {
+        ::kill(launcher, held ? SIGSTOP : SIGCONT);
+    }
 }
 
 void SignalRelay::restoreInheritedActions() {
@@ -175,7 +192,8 @@ void SignalRelay::relay(int signal, bool fromKernel) {
         emit interrupted(signal);
     }
     // The terminal always signals the whole group.
-    if (!m_witness.alsoReached(launcher, signal).value_or(fromKernel && !jobsAreShielded) && launcher != 0) {
+    if (!m_witness.alsoReached(launcher, signal).value_or(fromKernel && !separatesLaunchers()) &&
+        launcher != 0 && !(signal == SIGCONT && launcherIsHeld)) {
         ::kill(launcher, signal);
     }
     if (signal == SIGCONT) {

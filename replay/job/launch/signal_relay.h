@@ -28,7 +28,13 @@ class SignalRelay : public QObject {
     void reserve(int signal) { m_reserved = signal; }
     /// SIGINT then only causes interrupted(). Later launchers must leave the terminal's process group.
     static void shieldJobs();
-    [[nodiscard]] static bool shieldsJobs();
+    /// Later launchers get a process group of their own, so that a signal to Stopline's group reaches them
+    /// only through the relay. It does nothing in a terminal's foreground, where a launcher may ask for a
+    /// password.
+    static void separateLaunchers();
+    [[nodiscard]] static bool separatesLaunchers();
+    /// Stops or continues the launcher. SIGCONT is not passed on in between.
+    static void holdLauncher(bool held);
     /// Gives a forked child the signal actions that Stopline has inherited. Async-signal-safe.
     static void restoreInheritedActions();
 

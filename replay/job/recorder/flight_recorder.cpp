@@ -1,9 +1,11 @@
 #include "replay/job/recorder/flight_recorder.h"
 
+#include "gdbmi/agent/protocol/link_timeout.h"
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/recorder/stack_sampler.h"
+#include "replay/job/stored/saved_ranks.h"
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/format/control/recorder_holds.h"
 
@@ -62,6 +64,13 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     connect(link, &agent::AgentLink::modulesTold, this,
             [this, link] { m_programs.add(parseModules(link->modules())); });
     connect(link, &agent::AgentLink::closed, this, &FlightRecorder::release);
+    connect(link, &agent::AgentLink::fault, this,
+            [this, rank](const QString& code) { onLinkFault(rank, code); });
+    connect(link, &agent::AgentLink::dataReceived, this, [this, rank](agent::DataHeader header) {
+        if (header.kind == agent::DataHeader::Kind::RankSize) {
+            m_estimate.sizeOf(rank.value()).memoryBytes = header.value;
+        }
+    });
 }
 
 void FlightRecorder::warnOfLimits(RankId rank) {
@@ -109,12 +118,34 @@ void FlightRecorder::onEnded(RankId rank) {
     release();
 }
 
+void FlightRecorder::onLinkFault(RankId rank, const QString& code) {
+    if (code == QLatin1StringView(agent::kLinkRestoredCode)) {
+        m_unreachable.erase(rank);
+    } else if (code == QLatin1StringView(agent::kLinkLostCode)) {
+        m_unreachable.insert(rank);
+        release();
+    }
+}
+
+std::chrono::milliseconds FlightRecorder::estimateSave() {
+    for (const auto& [rank, link] : m_links) {
+        if (link) {
+            SaveEstimate::RankSize& size = m_estimate.sizeOf(rank.value());
+            size.checkpoints = link->rewindState().checkpoints.size();
+            size.logBytes = link->rewindState().logBytes;
+        }
+    }
+    return m_estimate.duration();
+}
+
 void FlightRecorder::saveNow(const QString& cause) {
     request({cause, std::nullopt, false});
 }
 
 void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<void()>& end) {
-    if (std::exchange(m_endRequested, true) && saving()) {
+    if (!m_sinceEndRequest.isValid()) {
+        m_sinceEndRequest.start();
+    } else if (saving() && m_sinceEndRequest.hasExpired(1000)) {
         m_next.reset();
         m_save->stop(tr("the job was told to end once more"));
     }
@@ -123,6 +154,14 @@ void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<voi
         m_endJob = end;
     } else {
         end();
+    }
+}
+
+void FlightRecorder::abandon() {
+    m_lastRequested = true;
+    blockSignals(true);
+    for (QObject* part : findChildren<QObject*>()) {
+        part->blockSignals(true);
     }
 }
 
@@ -142,7 +181,19 @@ void FlightRecorder::start(const Request& request) {
     emit said(tr("%1. Saving the recent past.").arg(request.cause));
     m_current = request;
     m_nanSaved = m_nanSaved || request.atNan;
-    m_save = new FlightSave(m_links, m_file, m_options, request.failed, ++m_saves, this);
+    FlightLinks reachable = m_links;
+    std::erase_if(reachable, [this](const auto& one) { return m_unreachable.contains(one.first); });
+    FlightOptions options = m_options;
+    // The stale trace of an unreachable rank would make it the only suspect.
+    if (!m_unreachable.empty() && !request.failed && options.ranks == FlightOptions::Ranks::Suspects) {
+        options.ranks = FlightOptions::Ranks::Listed;
+        for (const auto& [rank, link] : reachable) {
+            if (options.listed.size() < RestoredRanks::kMostAtOnce) {
+                options.listed.push_back(rank.value());
+            }
+        }
+    }
+    m_save = new FlightSave(reachable, m_file, options, request.failed, ++m_saves, this);
     connect(m_save, &FlightSave::said, this, &FlightRecorder::said);
     connect(m_save, &FlightSave::finished, this, &FlightRecorder::onImagesSaved);
 }
@@ -169,6 +220,7 @@ void FlightRecorder::onImagesSaved() {
 void FlightRecorder::onSaved() {
     FlightSave* save = std::exchange(m_save, nullptr);
     save->deleteLater();
+    m_estimate.onSaved(save->bytes(), std::chrono::milliseconds(save->elapsedMs()));
     const QVector<int>& ranks = save->savedRanks();
     m_hasSaved = m_hasSaved || !ranks.isEmpty();
     emit said(ranks.isEmpty() ? tr("No rank was saved.")
@@ -193,10 +245,12 @@ void FlightRecorder::onSaved() {
     emit idle();
 }
 
-/// A rank that has ended well keeps its checkpoints while another one may still fail.
+/// A rank that has ended well keeps its checkpoints while another one may still fail. An unreachable one may
+/// have ended unseen, and then the launcher waits only for the held ones.
 void FlightRecorder::release() {
     const auto isOver = [this](const auto& one) {
-        return !one.second || !one.second->connected() || m_held.contains(one.first);
+        return !one.second || !one.second->connected() || m_held.contains(one.first) ||
+               m_unreachable.contains(one.first);
     };
     if (saving() || m_held.empty() || !(m_lastRequested || std::ranges::all_of(m_links, isOver))) {
         return;

@@ -4,6 +4,7 @@
 #include "replay/job/recorder/flight_save.h"
 #include "replay/job/recorder/output_relay.h"
 #include "replay/job/recorder/program_keeper.h"
+#include "replay/job/recorder/save_estimate.h"
 #include "replay/job/recorder/time_limit.h"
 
 #include <set>
@@ -30,13 +31,17 @@ class FlightRecorder : public QObject {
 
     /// Saves a job that goes on. `cause` is a sentence without its full stop, as in the next one.
     void saveNow(const QString& cause);
-    /// Saves a job that is about to be ended, and then calls `end`. A second call stops the saving.
+    /// Saves a job that is about to be ended, and then calls `end`. A later call stops the saving,
+    /// unless it comes within a second: `timeout` sends its signal twice.
     void saveBeforeEnd(const QString& cause, const std::function<void()>& end);
+    /// Nothing more is saved, and a save in progress is not continued. The output is still relayed.
+    void abandon();
     [[nodiscard]] bool saving() const { return m_save != nullptr; }
     /// The job is going on after the present save, and may need the disk.
     [[nodiscard]] bool jobGoesOn() const { return !m_current.last; }
     /// Some agent is waiting for finish().
     [[nodiscard]] bool holdsRanks() const { return !m_held.empty(); }
+    [[nodiscard]] const FlightOptions& options() const { return m_options; }
     [[nodiscard]] bool hasSaved() const { return m_hasSaved; }
 
   signals:
@@ -53,6 +58,8 @@ class FlightRecorder : public QObject {
 
     void onStatus(RankId rank, const agent::RankStatus& now);
     void warnOfLimits(RankId rank);
+    void onLinkFault(RankId rank, const QString& code);
+    [[nodiscard]] std::chrono::milliseconds estimateSave();
     void request(const Request& request);
     void start(const Request& request);
     void onImagesSaved();
@@ -62,13 +69,15 @@ class FlightRecorder : public QObject {
 
     FlightOptions m_options;
     FlightFile m_file;
-    TimeLimit m_timeLimit;
+    SaveEstimate m_estimate{m_options};
+    TimeLimit m_timeLimit{[this] { return estimateSave(); }};
     std::optional<std::chrono::minutes> m_stepLimit;
     ProgramKeeper m_programs;
     std::unique_ptr<OutputRelay> m_output;
     QTimer m_outputDelay; ///< the last lines of an ended job may still be on their way
     FlightLinks m_links;
     std::set<RankId> m_held;
+    std::set<RankId> m_unreachable;
     FlightSave* m_save = nullptr; ///< a child
     std::optional<Request> m_next;
     std::function<void()> m_endJob;
@@ -78,7 +87,7 @@ class FlightRecorder : public QObject {
     bool m_nanSaved = false;
     bool m_outputAwaited = false;
     bool m_lastRequested = false;
-    bool m_endRequested = false;
+    QElapsedTimer m_sinceEndRequest;
     bool m_hasSaved = false;
     std::set<trace::DataLimit> m_warned;
 };

@@ -3,11 +3,13 @@
 #include "gdbmi/agent/containment/supervisor.h"
 #include "gdbmi/agent/host/background_processes.h"
 #include "gdbmi/agent/launcher/launcher_start.h"
+#include "gdbmi/agent/protocol/link_timeout.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch/launch_plan.h"
 #include "replay/job/launch/replay_launch.h"
+#include "replay/job/launch/signal_relay.h"
 #include "replay/job/recorder/flight_recorder.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/recording_job_rank.h"
@@ -36,6 +38,7 @@ namespace {
 constexpr int kFetchStepMs = 5;
 /// So long after the launcher's end is waited for the last words of agents.
 constexpr int kPatienceMs = 4000;
+constexpr std::size_t kMostUnwrittenBytes = 1 << 20; ///< per rank
 
 std::string bytesOf(const QString& text) {
     return toNative(text);
@@ -70,6 +73,7 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
     });
     connect(&m_fetch, &QTimer::timeout, this, &RecordingJob::fetchNext);
     connect(&m_launcherWatch, &LauncherWatch::deadlocked, this, &RecordingJob::onLauncherDeadlocked);
+    connect(&m_outages, &OutageWatch::said, this, &RecordingJob::said);
     m_patience.setSingleShot(true);
     connect(&m_patience, &QTimer::timeout, this, [this] {
         for (const auto& rank : m_ranks) {
@@ -208,6 +212,33 @@ void RecordingJob::kill() {
     QTimer::singleShot(kPatienceMs, this, [this] { signalLauncher(SIGKILL); });
 }
 
+bool RecordingJob::abandon(int signal) {
+    if (m_launcher.state() != QProcess::Running || m_launcherDone) {
+        return false;
+    }
+    m_over = true;
+    m_fetch.stop();
+    disconnect(&SignalRelay::start(SignalRelay::Scope::All), nullptr, this, nullptr);
+    SignalRelay::holdLauncher(false);
+    if (m_flight) {
+        m_flight->abandon();
+    }
+    for (const auto& rank : m_ranks) {
+        if (rank != nullptr) {
+            rank->complete = rank->unrecorded = true;
+            m_outages.forget(RankId(rank->number));
+            delete rank->link.data();
+        }
+    }
+    disconnect(&m_launcher, &QProcess::finished, this, nullptr);
+    connect(&m_launcher, &QProcess::finished, this, [](int code, QProcess::ExitStatus status) {
+        ::_exit(status == QProcess::NormalExit ? std::max(code, 1) : 128 + code);
+    });
+    sayFault(tr("Stopline has failed (%1). The job goes on unrecorded, and %2 holds its earlier events. Please report this bug.")
+                 .arg(QString::fromLocal8Bit(::strsignal(signal)), fromNative(m_writer.partName())));
+    return true;
+}
+
 RecordingJob::Rank* RecordingJob::rankOf(std::int32_t number) const {
     const auto index = static_cast<std::size_t>(number);
     return number >= 0 && index < m_ranks.size() ? m_ranks[index].get() : nullptr;
@@ -264,13 +295,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
         }
     });
     connect(link, &agent::AgentLink::fault, this,
-            [this, &rank](const QString& code, const QString& text, const QString& remedy) {
-                m_unknownMpi = m_unknownMpi || code == u"mpi-unknown" || code == u"mpi-static";
-                if (code != QLatin1StringView(agent::kBackgroundEndedCode)) {
-                    rank.faults += bytesOf(text) + '\n';
-                }
-                sayFault(remedy.isEmpty() ? text : text + u' ' + remedy);
-            });
+            [this, &rank](const QString& code, const QString& text, const QString& remedy) { onFault(rank, code, text, remedy); });
     connect(link, &agent::AgentLink::closed, this, [this, &rank] { onClosed(rank); });
     agent::RankConfig config;
     config.gate = trace::Gate::None; // the agent sees to it
@@ -299,6 +324,30 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
         keepData(rank, header, {bytes.constData(), std::size_t(bytes.size())});
     });
     link->configure(config);
+}
+
+void RecordingJob::onFault(Rank& rank, const QString& code, const QString& text, const QString& remedy) {
+    const auto is = [&code](const char* known) { return code == QLatin1StringView(known); };
+    const RankId id(rank.number);
+    if (is(agent::kLinkRestoredCode)) {
+        rank.wasCutOff = true;
+        m_outages.onRestored(id);
+    } else if (is(agent::kLinkLostCode)) {
+        if (!rank.complete) {
+            m_outages.onLost(id, rank.link->hello().host);
+        }
+    } else if (is(agent::kUnrecordedCode)) {
+        rank.unrecorded = true;
+        rank.faults += "its recording ends early, because " + bytesOf(text) + '\n';
+        emit said(tr("The recording of rank %1 ends here, because %2. The job goes on, but that rank cannot be saved. %3")
+                      .arg(rankText(id), text, remedy));
+    } else {
+        m_unknownMpi = m_unknownMpi || is("mpi-unknown") || is("mpi-static");
+        if (!is(agent::kBackgroundEndedCode)) {
+            rank.faults += bytesOf(text) + '\n';
+        }
+        sayFault(remedy.isEmpty() ? text : text + u' ' + remedy);
+    }
 }
 
 void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_view bytes) {
@@ -343,8 +392,12 @@ void RecordingJob::fetchNext() {
             !rank->link->connected() || rank->link->status().pid == 0) {
             continue;
         }
+        if (rank->unwritten && rank->link->image().blocks.size() > kMostUnwrittenBytes) {
+            keep(*rank, false); // until the file has room, further events wait in the rank's own buffer
+            return;
+        }
         rank->fetching = true;
-        rank->link->pull([this, rank](bool ok) {
+        fetch(*rank, [this, rank](bool ok) {
             rank->fetching = false;
             if (ok && !rank->ending && !rank->complete) {
                 keep(*rank, false);
@@ -358,9 +411,24 @@ void RecordingJob::fetchNext() {
     }
 }
 
+void RecordingJob::fetch(Rank& rank, std::function<void(bool)> then) {
+    const RankId id(rank.number);
+    if (rank.link->hello().remote) {
+        m_outages.onAsked(id);
+    }
+    rank.link->pull([this, id, then = std::move(then)](bool ok) {
+        m_outages.onAnswered(id);
+        then(ok);
+    });
+}
+
 /// Writes what is new of a rank.
 void RecordingJob::keep(Rank& rank, bool last) {
     const trace::RankImage& image = rank.link.isNull() ? rank.image : rank.link->image();
+    if (rank.wasCutOff && image.blocksFrom > m_writer.blocksWritten(rank.number)) {
+        sayFault(tr("The recording lacks events of rank %1, whose trace buffer has overflowed. Raise --keep.")
+                     .arg(rankText(RankId(rank.number))));
+    }
     rank.unwritten = !m_writer.addImage(rank.number, image, last);
     if (rank.unwritten) {
         sayNoRoom();
@@ -396,7 +464,7 @@ void RecordingJob::onEnded(Rank& rank) {
         return;
     }
     rank.ending = true;
-    rank.link->pull([this, &rank](bool ok) {
+    fetch(rank, [this, &rank](bool ok) {
         if (ok) {
             const int status = rank.link->status().waitStatus;
             m_flight ? m_flight->onEnded(RankId(rank.number)) : rank.link->finish();
@@ -412,6 +480,14 @@ void RecordingJob::onClosed(Rank& rank) {
         signalLauncher(SIGKILL);
     }
     if (rank.complete) {
+        return;
+    }
+    if (m_outages.isLost(RankId(rank.number))) {
+        rank.unrecorded = true;
+        rank.faults += "its connection was lost; its later events and its end are missing\n";
+    }
+    if (rank.unrecorded) {
+        complete(rank, rank.link->status().ended ? rank.link->status().waitStatus : -1);
         return;
     }
     rank.link->readOrphan([this, &rank](agent::Orphan orphan) {
@@ -430,7 +506,7 @@ void RecordingJob::onClosed(Rank& rank) {
 }
 
 QString RecordingJob::endedBy(const Rank& rank) const {
-    if (!toldToEnd(rank.waitStatus)) {
+    if (!toldToEnd(rank.waitStatus) || rank.unrecorded) {
         return {};
     }
     return !m_endedBy.isEmpty() ? m_endedBy
@@ -441,7 +517,10 @@ QString RecordingJob::endedBy(const Rank& rank) const {
 void RecordingJob::complete(Rank& rank, int waitStatus) {
     rank.complete = true;
     rank.waitStatus = waitStatus;
-    noteFailure(rank);
+    m_outages.forget(RankId(rank.number));
+    if (!rank.unrecorded || waitStatus != -1) {
+        noteFailure(rank);
+    }
     keep(rank, true);
     if (!rank.link.isNull() && !rank.link->values().isEmpty()) {
         add(ChunkType::Values, rank.number, rank.link->values().toStdString());
@@ -462,7 +541,7 @@ void RecordingJob::watchLauncher() {
 }
 
 void RecordingJob::onLauncherDeadlocked() {
-    if (m_launcherDone || std::ranges::any_of(m_ranks, [](const auto& one) { return one && !one->complete; })) {
+    if (m_launcherDone || std::ranges::any_of(m_ranks, [](const auto& one) { return one && (!one->complete || one->unrecorded); })) {
         return;
     }
     emit said(QStringLiteral("All ranks have ended, but Open MPI's launcher is deadlocked in its clean-up and is "
@@ -476,7 +555,8 @@ void RecordingJob::onLauncherFinished() {
         return;
     }
     m_launcherDone = true;
-    m_server.close(); // the agents of a dead relay will not return
+    m_server.close(); // agents that have lost their connections will not return
+    m_outages.onJobOver();
     m_exitCode = m_startFailed                                     ? 127
                  : m_launcherKilled                                ? m_failureCode
                  : m_launcher.exitStatus() == QProcess::NormalExit ? m_launcher.exitCode()

@@ -3,6 +3,7 @@
 
 #include "gdbmi/agent/link/agent_link.h"
 #include "replay/job/recorder/flight_options.h"
+#include "replay/job/recorder/outage_watch.h"
 #include "replay/job/launch/input_tee.h"
 #include "replay/job/job.h"
 #include "replay/recording/recording_writer.h"
@@ -66,6 +67,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] const agent::AgentLink* link(RankId rank) const;
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
+    /// eventsSeen() may stand still in a healthy job, because of an outage or an unrecorded rank. Call it regularly.
+    [[nodiscard]] bool mayHideProgress();
     /// A rank has an MPI whose calls cannot be recorded.
     [[nodiscard]] bool hasUnknownMpi() const { return m_unknownMpi; }
     /// How the rank ended that is most likely the cause of a job that ended badly; empty when every rank ended well.
@@ -77,6 +80,8 @@ class RecordingJob : public QObject {
     void signalLauncher(int signal);
     /// Ends a job that hangs, as quickly as its launcher allows.
     void kill();
+    /// For a FaultRescue: dismisses the agents, and exits the process when the launcher ends. False if it has ended.
+    bool abandon(int signal);
     /// A signal asked for the end: what is said and waited for is kept short.
     [[nodiscard]] bool over() const { return m_over; }
 
@@ -93,6 +98,8 @@ class RecordingJob : public QObject {
 
     void onAgent(agent::AgentLink* link);
     void fetchNext();
+    void fetch(Rank& rank, std::function<void(bool)> then);
+    void onFault(Rank& rank, const QString& code, const QString& text, const QString& remedy);
     void onEnded(Rank& rank);
     void onClosed(Rank& rank);
     void keep(Rank& rank, bool last);
@@ -130,6 +137,7 @@ class RecordingJob : public QObject {
     QTimer m_fetch;
     QTimer m_patience; ///< for ranks that are still on their way when the launcher has ended
     LauncherWatch m_launcherWatch;
+    OutageWatch m_outages;
     QElapsedTimer m_clock;
     qint64 m_started = 0; ///< ns since 1970
     int m_exitCode = 0;

@@ -31,10 +31,16 @@ quint64 RecordingJob::eventsSeen() const {
         const trace::RankImage& image = rank->link.isNull() ? rank->image : rank->link->image();
         if (image.header.size() >= sizeof(trace::MappingHeader)) {
             const auto* header = reinterpret_cast<const trace::MappingHeader*>(image.header.data());
-            sum += header->eventCount.load(std::memory_order_relaxed);
+            // The status is ahead of a rank that is not fetched, because the file has no room.
+            const quint64 told = rank->unwritten && rank->link ? rank->link->status().event.value() : 0;
+            sum += std::max<quint64>(header->eventCount.load(std::memory_order_relaxed), told);
         }
     }
     return sum;
+}
+
+bool RecordingJob::mayHideProgress() {
+    return m_outages.mayStallJob() || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
 }
 
 QString RecordingJob::failure() const {
@@ -69,7 +75,9 @@ bool RecordingJob::writeFileJournal() {
     }
     const files::Store store = m_files->ofRun(0);
     findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow(), launcherOutputFiles(m_spec));
-    const QByteArray archive = packJournal(store, m_file);
+    const bool endedWell = m_exitCode == 0 && m_firstFailed < 0 && m_endedBy.isEmpty();
+    const bool discards = endedWell && m_flight && m_flight->options().discardsOriginals && !m_flight->hasSaved();
+    const QByteArray archive = discards ? packSmallJournal(store, m_file) : packJournal(store, m_file);
     m_files.reset();
     return m_writer.addInPieces(ChunkType::Files, archive.toStdString());
 }
@@ -151,7 +159,16 @@ void RecordingJob::writeFile() {
             emit said(remark);
         }
     }
-    const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
+    std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
+    QVector<int> cutShort;
+    for (const auto& rank : m_ranks) {
+        if (rank != nullptr && rank->unrecorded && rank->waitStatus == -1) {
+            cutShort << rank->number;
+        }
+    }
+    if (whole && !cutShort.isEmpty()) {
+        lost = (cutShort.size() == 1 ? "it lacks the end of rank " : "it lacks the ends of ranks ") + rankSetText(cutShort).toStdString();
+    }
     RecordingFile written;
     if (readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty() && !m_storeData &&
         privateContents(written).isEmpty()) {

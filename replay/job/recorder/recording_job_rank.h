@@ -23,6 +23,8 @@ struct RecordingJob::Rank {
     bool ending = false;    ///< its end has been seen
     int waitStatus = 0;     ///< once it is complete; -1: not known
     bool withAgent = false; ///< nothing was told of its end: its agent was killed, and it has ended as well
+    bool unrecorded = false; ///< its recording has ended early, and it may have run on
+    bool wasCutOff = false; ///< it has lost its connection at least once
     bool complete = false;  ///< written up to its end, or as far as it is known
     bool unwritten = false; ///< something of it did not fit into the file
 };

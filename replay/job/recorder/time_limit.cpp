@@ -57,7 +57,16 @@ std::optional<std::chrono::minutes> stepLimitOf(const QStringList& command,
     return shortest;
 }
 
-TimeLimit::TimeLimit() {
+std::chrono::seconds saveMargin(std::chrono::seconds span, std::chrono::milliseconds saveDuration) {
+    using std::chrono::seconds;
+    const seconds least = std::min(seconds(60), (span + seconds(3)) / 4);
+    // A save that cannot finish in any case must still show a late state.
+    const seconds most = std::max(least, span / 2);
+    return std::clamp(std::chrono::ceil<seconds>(saveDuration) + least / 2, least, most);
+}
+
+TimeLimit::TimeLimit(Estimate saveDuration) : m_saveDuration(std::move(saveDuration)) {
+    m_timer.callOnTimeout(this, &TimeLimit::watch);
     m_timer.setSingleShot(true);
     m_timer.setTimerType(Qt::PreciseTimer);
     if (const qint64 end = qEnvironmentVariable("SLURM_JOB_END_TIME").toLongLong(); end > 0) {
@@ -83,25 +92,23 @@ void TimeLimit::askSlurm(const QString& job) {
 }
 
 void TimeLimit::endsIn(std::chrono::seconds left) {
-    const qint64 end = QDateTime::currentSecsSinceEpoch() + left.count();
-    if (left.count() > 0 && end < m_end) {
-        m_end = end;
-        watch();
+    const qint64 endMs = QDateTime::currentMSecsSinceEpoch() + 1000 * left.count();
+    if (left.count() > 0 && endMs < m_endMs) {
+        m_endMs = endMs;
+        m_span = left;
+        m_timer.start(0);
     }
 }
 
 void TimeLimit::watch() {
-    constexpr qint64 kMarginSeconds = 60;
-    constexpr qint64 kLookSeconds = 3600; // a timer's range is 24 days
-    const qint64 left = std::max<qint64>(m_end - QDateTime::currentSecsSinceEpoch(), 0);
-    m_timer.disconnect(this);
-    if (left > 2 * kLookSeconds) {
-        m_timer.callOnTimeout(this, &TimeLimit::watch);
-        m_timer.start(std::chrono::seconds(kLookSeconds));
+    using std::chrono::milliseconds;
+    constexpr milliseconds kLookPeriod(2000);
+    const milliseconds left(std::max<qint64>(m_endMs - QDateTime::currentMSecsSinceEpoch(), 0));
+    const milliseconds margin = saveMargin(m_span, m_saveDuration());
+    if (left > margin) {
+        m_timer.start(std::min(left - margin, kLookPeriod));
     } else {
-        const qint64 margin = std::min(kMarginSeconds, (left + 3) / 4);
-        m_timer.callOnTimeout(this, [this, margin] { emit approaches(margin); });
-        m_timer.start(std::chrono::seconds(left - margin));
+        emit approaches(std::chrono::ceil<std::chrono::seconds>(left).count());
     }
 }
 

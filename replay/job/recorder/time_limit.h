@@ -6,6 +6,7 @@
 #include <QTimer>
 
 #include <chrono>
+#include <functional>
 #include <optional>
 
 namespace stopline::replay {
@@ -20,12 +21,17 @@ namespace stopline::replay {
 [[nodiscard]] std::optional<std::chrono::minutes> stepLimitOf(const QStringList& command,
                                                               const QProcessEnvironment& environment);
 
+/// How long before the limit a save of this duration starts, in a job that runs for `span`.
+[[nodiscard]] std::chrono::seconds saveMargin(std::chrono::seconds span,
+                                              std::chrono::milliseconds saveDuration);
+
 /// At the limit, Slurm signals the launcher and all agents together, which leaves little time for a save.
 class TimeLimit : public QObject {
     Q_OBJECT
   public:
-    /// Stays silent outside a Slurm job.
-    TimeLimit();
+    using Estimate = std::function<std::chrono::milliseconds()>;
+    /// Stays silent outside a Slurm job. `saveDuration` is asked repeatedly, since the ranks may grow.
+    explicit TimeLimit(Estimate saveDuration = [] { return std::chrono::milliseconds(0); });
 
     /// Adds a limit. Only the earliest one is announced.
     void endsIn(std::chrono::seconds left);
@@ -37,7 +43,9 @@ class TimeLimit : public QObject {
     void askSlurm(const QString& job);
     void watch();
 
-    qint64 m_end = std::numeric_limits<qint64>::max(); ///< in seconds since the epoch
+    Estimate m_saveDuration;
+    qint64 m_endMs = std::numeric_limits<qint64>::max(); ///< since the epoch
+    std::chrono::seconds m_span{0}; ///< the time that was left when the limit became known
     QTimer m_timer;
 };
 

@@ -90,7 +90,13 @@ Connection::~Connection() {
 }
 
 void Connection::send(Channel channel, std::string_view body) {
+    constexpr std::size_t kMostKeptBytes = 2 * std::size_t{kMaxFrameBytes};
     if (!m_open) {
+        if (m_resumable && m_log && m_log->unconfirmed().size() > kMostKeptBytes) {
+            abandon();
+        } else if (m_resumable && m_log) {
+            m_log->keep(channel, body);
+        }
         return;
     }
     logFrame("sends", channel, body);
@@ -105,26 +111,52 @@ void Connection::sendEncoded(std::string frames) {
 }
 
 void Connection::outliveRelay(Redial redial) {
-    m_log.emplace();
     m_redial = std::move(redial);
 }
 
 void Connection::bypassRelay() {
-    const ResendLog log = *std::exchange(m_log, std::nullopt);
-    const auto direct =
-        m_redial({{"received", std::to_string(log.received())}, {"resent", std::to_string(log.confirmed())}});
-    if (!direct) {
-        return;
+    const auto direct = std::exchange(m_redial, nullptr)(
+        {{"received", std::to_string(m_log->received())}, {"resent", std::to_string(m_log->confirmed())}});
+    if (direct) {
+        adoptSocket(*direct);
     }
-    std::swap(m_fd, direct->m_fd);
-    m_tls = std::move(direct->m_tls);
-    m_open = direct->m_open;
+}
+
+void Connection::adoptSocket(Connection& other) {
+    std::swap(m_fd, other.m_fd);
+    m_tls = std::move(other.m_tls);
+    m_open = other.m_open;
     m_local = false;
-    m_reader = std::move(direct->m_reader);
-    m_queue = std::move(direct->m_queue);
-    m_sent = direct->m_sent;
-    m_queued = direct->m_queued;
-    sendEncoded(log.unconfirmed());
+    m_reader = std::move(other.m_reader);
+    m_queue = std::move(other.m_queue);
+    m_sent = other.m_sent;
+    m_queued = other.m_queued;
+    sendEncoded(m_log->unconfirmed());
+}
+
+void Connection::expectResumption() {
+    m_resumable = true;
+    m_redial = nullptr;
+}
+
+bool Connection::resume(Connection& fresh) {
+    Frame answer;
+    if (!m_log || !fresh.next(answer) ||
+        !m_log->confirm(unsignedField(decodeFields(answer.body), "received", UINT64_MAX))) {
+        abandon();
+        return false;
+    }
+    adoptSocket(fresh);
+    for (Frame frame; fresh.next(frame);) {
+        takeFrame(std::exchange(frame, {}));
+    }
+    return true;
+}
+
+void Connection::abandon() {
+    m_abandoned = true;
+    m_log.reset();
+    m_open = m_open && !m_resumable;
 }
 
 void Connection::enqueue(std::string bytes) {
@@ -199,23 +231,24 @@ bool Connection::receive() {
         enqueue(m_tls->encrypt());
         m_open = m_open && m_tls->error().empty();
     }
-    takeFrames();
-    if (!m_open && m_log) {
+    for (Frame frame; m_reader.next(frame);) {
+        takeFrame(std::exchange(frame, {}));
+    }
+    m_open = m_open && (!m_resumable || m_reader.error().empty());
+    if (!m_open && m_log && m_redial) {
         bypassRelay();
     }
     return m_open && m_reader.error().empty();
 }
 
-void Connection::takeFrames() {
-    for (Frame frame; m_reader.next(frame);) {
-        if (const std::string answer = m_log ? m_log->take(frame) : ""; !answer.empty()) {
-            send(kRelayChannel, answer);
-        }
-        if (!m_log || frame.channel() != kRelayChannel) {
-            m_frames.push_back(std::exchange(frame, {}));
-        } else if (isRelayEnd(frame)) {
-            m_log.reset();
-        }
+void Connection::takeFrame(Frame frame) {
+    if (const std::string answer = m_log ? m_log->take(frame) : ""; !answer.empty()) {
+        send(kRelayChannel, answer);
+    }
+    if (!m_log || frame.channel() != kRelayChannel) {
+        m_frames.push_back(std::move(frame));
+    } else if (isRelayEnd(frame)) {
+        abandon();
     }
 }
 

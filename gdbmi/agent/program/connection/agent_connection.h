@@ -27,6 +27,15 @@ class Connection {
     using Redial = std::function<std::unique_ptr<Connection>(const Fields&)>;
     /// The peer is a relay. If it dies, receive() goes on with another connection, and no frame is lost.
     void outliveRelay(Redial redial);
+    /// Keeps each frame until the window has confirmed it. Call it before Hello.
+    void keepFrames() { m_log.emplace(); }
+    /// From now on a lost connection stays closed until resume(), and send() keeps its frames meanwhile.
+    void expectResumption();
+    /// Takes over the socket of `fresh`, whose first frame is the window's answer. False if that is a refusal.
+    bool resume(Connection& fresh);
+    /// The window has dismissed the agent, or too many frames have piled up. It cannot be resumed.
+    [[nodiscard]] bool isAbandoned() const { return m_abandoned; }
+    [[nodiscard]] std::uint64_t receivedBytes() const { return m_log ? m_log->received() : 0; }
     [[nodiscard]] int fd() const { return m_fd; }
     [[nodiscard]] bool authenticated() const { return m_tls && m_tls->established(); }
     [[nodiscard]] bool open() const { return m_open; }
@@ -37,7 +46,7 @@ class Connection {
     void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
     void sendEncoded(std::string frames);
     void flush(); ///< sends what the socket takes without waiting
-    /// Waits until everything is sent, the connection ends or the time is over. With a relay, it waits for the
+    /// Waits until everything is sent, the connection ends or the time is over. If frames are kept, it waits for the
     /// window's confirmation, and may receive frames meanwhile.
     void flushFor(int milliseconds);
     /// Reads what has come; false when the connection has ended or the window speaks nonsense.
@@ -47,17 +56,21 @@ class Connection {
 
   private:
     void enqueue(std::string bytes);
-    void takeFrames();
+    void takeFrame(Frame frame);
     void bypassRelay();
+    void adoptSocket(Connection& other);
+    void abandon();
 
     int m_fd;
     std::unique_ptr<TlsChannel> m_tls; ///< null on loopback
     bool m_open = true;
+    bool m_resumable = false;
+    bool m_abandoned = false;
     bool m_local = false; ///< between an agent and its relay
     FrameAddress m_address;
     FrameReader m_reader;
     std::deque<Frame> m_frames;
-    std::optional<ResendLog> m_log; ///< while a relay may die
+    std::optional<ResendLog> m_log; ///< null on loopback
     Redial m_redial;
     std::deque<std::string> m_queue;
     std::size_t m_sent = 0; ///< of the first in the queue

@@ -131,6 +131,7 @@ class HostRelay {
         for (Frame frame; m_debugger.next(frame);) {
             m_answered = true;
             if (frame.channel() == Channel::Config && !std::exchange(m_configured, true)) {
+                m_records = numberField(decodeFields(frame.body), "record", 0) != 0;
                 if (const std::int64_t outage = numberField(decodeFields(frame.body), "outage", 0);
                     outage > 0) {
                     limitOutage(m_debugger.fd(), std::chrono::seconds(outage));
@@ -167,10 +168,10 @@ class HostRelay {
     }
 
     /// A debugger that has never answered may have dropped the relay as too slow, so its agents try
-    /// themselves.
+    /// themselves. So do the agents of a recorder, which outlive their connections.
     void dismissAgents() {
         for (auto& [number, agent] : m_agents) {
-            if (m_answered) {
+            if (m_answered && !m_records) {
                 agent.connection->send(kRelayChannel, kRelayEnd);
             }
         }
@@ -189,6 +190,7 @@ class HostRelay {
     std::int64_t m_due = 0; ///< when the merged frames must leave
     bool m_answered = false;
     bool m_configured = false;
+    bool m_records = false;
 };
 
 /// Gives up what the launcher has set up for a rank. It would wait for the pipes, and signal the session.

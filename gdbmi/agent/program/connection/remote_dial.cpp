@@ -235,6 +235,27 @@ std::unique_ptr<Connection> dialDebugger(const DebuggerAddress& debugger, std::i
     }
 }
 
+Redialled redialRecorder(const DebuggerAddress& recorder, const Fields& hello) {
+    std::string error;
+    bool hopeful = false;
+    std::unique_ptr<Connection> connection = dialOnce(recorder.addresses, recorder.secret, error, hopeful);
+    if (!connection) {
+        const bool isLocal = !recorder.addresses.starts_with(kTlsPrefix);
+        return {.connection = nullptr,
+                .refused = isLocal ? error.ends_with(std::strerror(ECONNREFUSED)) : !hopeful};
+    }
+    connection->send(Channel::Hello, hello);
+    while (!connection->hasFrames()) {
+        pollfd wait{connection->fd(), short(POLLIN | (connection->queued() > 0 ? POLLOUT : 0)), 0};
+        if (!connection->open() || ::poll(&wait, 1, kHandshakeNs / 1'000'000) <= 0) {
+            return {};
+        }
+        connection->flush();
+        connection->receive();
+    }
+    return {.connection = std::move(connection)};
+}
+
 DebuggerRoute reachDebugger(const DebuggerAddress& debugger, const std::string& host, std::string& error) {
     constexpr int kMostElections = 50;
     constexpr useconds_t kElectionUs = 20'000;

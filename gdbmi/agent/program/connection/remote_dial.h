@@ -29,6 +29,14 @@ struct DebuggerRoute {
 [[nodiscard]] std::unique_ptr<Connection> dialDebugger(const DebuggerAddress& debugger, std::int64_t since,
                                                        std::string& error);
 
+struct Redialled {
+    std::unique_ptr<Connection> connection; ///< holds the recorder's answer; null after a failure
+    bool refused = false;                   ///< the hosts answer, but the recorder does not listen there
+};
+
+/// Tries each address once, sends `hello`, and waits for the answer. It may run in any thread.
+[[nodiscard]] Redialled redialRecorder(const DebuggerAddress& recorder, const Fields& hello);
+
 /// In a job of several hosts, the agents of `host` share a relay, which the first of them starts. An agent
 /// that finds no usable relay, or has an empty `host`, connects directly.
 [[nodiscard]] DebuggerRoute reachDebugger(const DebuggerAddress& debugger, const std::string& host,

@@ -1,5 +1,7 @@
 #include "replay/job/recorder/time_limit.h"
 
+#include "replay/job/recorder/save_estimate.h"
+
 #include <gtest/gtest.h>
 
 #include <random>
@@ -18,6 +20,38 @@ TEST(TimeLimit, ReadsTheDurationsOfSqueue) {
     for (const char* other : {"", "UNLIMITED", "NOT_SET", "INVALID", "12", "1-02:03", "-0:05"}) {
         EXPECT_EQ(seconds(other), -1) << other;
     }
+}
+
+TEST(TimeLimit, TheMarginCoversTheSave) {
+    using namespace std::chrono_literals;
+    EXPECT_EQ(saveMargin(12h, 2s), 60s);
+    EXPECT_EQ(saveMargin(12h, 299'500ms), 330s);
+    EXPECT_EQ(saveMargin(1min, 1s), 15s);
+    EXPECT_EQ(saveMargin(10min, 1h), 5min);
+    EXPECT_EQ(saveMargin(1s, 1h), 1s);
+}
+
+TEST(TimeLimit, EstimatesTheSavedRanks) {
+    using namespace std::chrono_literals;
+    const auto estimate = [](FlightOptions::Ranks ranks) {
+        FlightOptions options;
+        options.ranks = ranks;
+        options.listed = {1, 2};
+        SaveEstimate made(options);
+        for (int rank = 0; rank < 20; ++rank) {
+            made.sizeOf(rank) = {
+                .memoryBytes = 1'000'000'000, .checkpoints = quint64(rank), .logBytes = 100'000'000};
+        }
+        return made;
+    };
+    EXPECT_EQ(estimate(FlightOptions::Ranks::Suspects).duration(), 8 * 31s);
+    EXPECT_EQ(estimate(FlightOptions::Ranks::All).duration(), 11s + 21s + 18 * 31s);
+    SaveEstimate listed = estimate(FlightOptions::Ranks::Listed);
+    listed.onSaved(1'000'000, 1s);
+    listed.onSaved(1'000'000'000, 1s);
+    EXPECT_EQ(listed.duration(), 21s + 31s);
+    listed.onSaved(1'000'000'000, 20s);
+    EXPECT_EQ(listed.duration(), 2 * (21s + 31s));
 }
 
 long stepMinutes(const std::string& command, const char* variable = "") {
