@@ -6,6 +6,8 @@ import unittest
 from front_end_case import PROGRAMS, FrontEndCase
 
 LARGE = 9 << 20  # an original of this size goes to RECORDING.files
+KEPT = ("{}.files keeps the earlier contents of 1 file that the job has replaced (9 MiB). "
+        "Only running the job again from the recording needs that folder.")
 
 
 class Tests(FrontEndCase):
@@ -31,10 +33,12 @@ class Tests(FrontEndCase):
         a = self.begin("A", "record", file="a.dat")
         b = self.begin("B", "record", code=3, file="b.dat")
         self.assertEqual(self.end("A", a),
-                         ["This run is recorded in run.stopline. Runs at the same time got numbered names."])
+                         [KEPT.format("run.stopline"),
+                          "This run is recorded in run.stopline. Runs at the same time got numbered names."])
         c = self.begin("C", "record")  # the next task of the array: B still runs
         self.assertEqual(self.end("B", b, 3),
-                         ["Another run is using the name run.stopline, so this one is recorded in run.2.stopline."])
+                         ["Another run is using the name run.stopline, so this one is recorded in run.2.stopline.",
+                          KEPT.format("run.2.stopline")])
         self.end("C", c)
         runs = {"run.stopline": "A", "run.2.stopline": "B", "run.3.stopline": "C"}
         self.expect_recordings(runs, ["a.dat", "b.dat", "run.stopline.files", "run.2.stopline.files"])

@@ -45,7 +45,8 @@ class Tests(FrontEndCase):
         recording = f"{NAME}.stopline"
         out, err = self.call("record", "--data=all", "-o", recording, *self.job)
         self.expect_inputs(out)
-        self.assertEqual(err, "")
+        self.assertEqual(err, f"stopline: {recording}.files keeps the earlier contents of 1 file that the job has "
+                              "replaced (9.0 MiB). Only running the job again from the recording needs that folder.\n")
         self.assertEqual(sorted(os.listdir(self.folder)),
                          sorted(["bytes.c", f"app{NAME}", self.counter.name, recording, f"{recording}.files"]))
         self.environment.update(GIVEN=WORD, LC_ALL="C.UTF-8")

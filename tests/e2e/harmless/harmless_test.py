@@ -122,8 +122,8 @@ class Tests(Case):
         return output
 
     def test_originals(self) -> None:
-        self.assertRegex(self.replace_restart(), r"run.stopline.files keeps the earlier contents of 1 file that the job "
-                                                 r"has replaced \(9(\.0+)? MiB\).*--discard-originals")
+        self.assertRegex(self.replace_restart(), r"run.stopline.files keeps the earlier contents of 1 file that the "
+                                                 r"job has replaced \(9 MiB\).*--discard-originals")
         kept = self.folder / "run.stopline.files"
         self.assertEqual([path.read_bytes() for path in kept.iterdir()], [b"A" * RESTART_BYTES])
         for name in ("notes", "input.original"):

@@ -9,7 +9,7 @@ from cluster_case import ADDRESSES, NODES, STOPLINE, UNREACHABLE, UNTIL_TOLD, Cl
 
 
 class Tests(ClusterCase):
-    def record(self, ending, *options):
+    def record(self, ending, *options, keeps=("--last", "1s")):
         """The agents reach the recorder by a route that MPI does not use."""
         self.route("add")
         Path("hosts").write_text("node1 slots=2\nnode2 slots=1\n")
@@ -18,7 +18,7 @@ class Tests(ClusterCase):
                           STOPLINE_LINK_TIMEOUT="2")
         with open("log", "w") as log:
             self.process = subprocess.Popen(
-                [STOPLINE, "record", "--last", "1s", "--listen", f"{UNREACHABLE}:7000", *options, "mpiexec.openmpi",
+                [STOPLINE, "record", *keeps, "--listen", f"{UNREACHABLE}:7000", *options, "mpiexec.openmpi",
                  "--hostfile", "hosts", "-n", "3", UNTIL_TOLD, ending],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.reach("ready")
@@ -26,6 +26,10 @@ class Tests(ClusterCase):
     def route(self, change, nodes=NODES):
         for name in nodes:
             self.cluster.on(name, f"ip route {change} {UNREACHABLE} via {ADDRESSES['front']}")
+
+    def expect_all_restored(self):
+        for rank in ("0", "1|0-2", "2"):
+            self.reach(rf"connection to ranks? [\d,-]*({rank})[\d,-]* on .* is restored")
 
     def finish(self, code):
         Path("end").touch()
@@ -41,8 +45,7 @@ class Tests(ClusterCase):
         time.sleep(1)  # the rest of the outage, in which the ranks stop waiting for the recorder
         for name in NODES:
             self.cluster.plug(name, True)
-        for rank in ("0", "1|0-2", "2"):
-            self.reach(rf"connection to ranks? [\d,-]*({rank})[\d,-]* on .* is restored")
+        self.expect_all_restored()
         self.finish(7)
         self.assertRegex(self.log(), r"(?s)Rank 2 called MPI_Abort. Saving.*Saved ranks 0-2 ")
         self.expect_all_steps()
@@ -76,6 +79,17 @@ class Tests(ClusterCase):
         self.route("add", ["node2"])
         self.reach("The recording lacks events of rank 2, whose trace buffer has overflowed")
         self.finish(0)
+
+    def test_data_log(self):
+        """Each rank replays from its stored log, so no piece is missing."""
+        self.record("well", keeps=["--data=all"])
+        self.route("delete")
+        self.reach("ranks 0-2 on node1, node2 is lost")
+        self.route("add")
+        self.expect_all_restored()
+        self.finish(0)
+        self.expect_all_steps()
+        subprocess.run([STOPLINE, "verify", "run.stopline"], check=True, timeout=200)
 
     def test_killed_recorder(self):
         self.record("well")
