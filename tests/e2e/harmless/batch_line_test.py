@@ -90,6 +90,15 @@ class Tests(ClusterCase):
         self.assertIn("done\n", self.log())
         self.expect_all_steps(self.recording)
 
+    def test_cancel_before_the_outage_is_noticed(self):
+        """Both nodes have a relay, and node2 returns only when Slurm has killed the recorder."""
+        self.submit("--ntasks=4")
+        self.cluster.plug("node2", False)
+        self.cancel()
+        wait_until(lambda: not self.cluster.leftovers("node1"), "node1 is clean", 120)
+        self.cluster.plug("node2", True)
+        self.finish("CANCELLED", 300)
+
     def test_cancel_during_outage(self):
         os.environ["STOPLINE_LINK_TIMEOUT"] = "3"
         self.submit()
