@@ -75,8 +75,10 @@ struct DataHeader {
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h
         Trust,  ///< agent: see trust_protocol.h
+        // From the agent of a flight recorder.
+        RankSize, ///< `value` is the rank's private memory, in bytes
         // From the agent; see flight_protocol.h.
-        Kept = 32,
+        Kept,
         ImageSize,      ///< `value` is the size of the data
         ImageProgress,  ///< `value` bytes of it are in the file
         ImageUnwritten, ///< `value` is the errno of a write to the file

@@ -1,6 +1,7 @@
 #include "replay/job/recorder/flight_recorder.h"
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "gdbmi/agent/protocol/link_timeout.h"
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
@@ -67,6 +68,13 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     connect(link, &agent::AgentLink::modulesTold, this,
             [this, link] { m_programs.add(parseModules(link->modules())); });
     connect(link, &agent::AgentLink::closed, this, &FlightRecorder::release);
+    connect(link, &agent::AgentLink::fault, this,
+            [this, rank](const QString& code) { onLinkFault(rank, code); });
+    connect(link, &agent::AgentLink::dataReceived, this, [this, rank](agent::DataHeader header) {
+        if (header.kind == agent::DataHeader::Kind::RankSize) {
+            m_estimate.sizeOf(rank.value()).memoryBytes = header.value;
+        }
+    });
 }
 
 void FlightRecorder::warnOfLimits(RankId rank) {
@@ -129,17 +137,39 @@ void FlightRecorder::onEnded(RankId rank) {
     release();
 }
 
+void FlightRecorder::onLinkFault(RankId rank, const QString& code) {
+    if (code == QLatin1StringView(agent::kLinkRestoredCode)) {
+        m_unreachable.erase(rank);
+    } else if (code == QLatin1StringView(agent::kLinkLostCode)) {
+        m_unreachable.insert(rank);
+        release();
+    }
+}
+
+std::chrono::milliseconds FlightRecorder::estimateSave() {
+    for (const auto& [rank, link] : m_links) {
+        if (link) {
+            SaveEstimate::RankSize& size = m_estimate.sizeOf(rank.value());
+            size.checkpoints = link->rewindState().checkpoints.size();
+            size.logBytes = link->rewindState().logBytes;
+        }
+    }
+    return m_estimate.duration();
+}
+
 void FlightRecorder::saveNow(const QString& cause) {
     request({cause, std::nullopt, false});
 }
 
 void FlightRecorder::saveBeforeEnd(const QString& cause, const std::function<void()>& end, bool terminates) {
     m_terminates = m_terminates || terminates;
-    if (std::exchange(m_endRequested, true) && saving()) {
+    if (!m_sinceEndRequest.isValid()) {
+        m_sinceEndRequest.start();
+        request({.cause = cause, .last = true});
+    } else if (saving() && m_sinceEndRequest.hasExpired(1000)) {
         m_next.reset();
         m_save->stop(tr("the job was told to end once more"));
     }
-    request({cause, std::nullopt, true});
     if (saving()) {
         m_endJob = end;
         spareGrace();
@@ -160,6 +190,14 @@ void FlightRecorder::spareGrace() {
     }
     if (m_endJob) {
         std::exchange(m_endJob, nullptr)();
+    }
+}
+
+void FlightRecorder::abandon() {
+    m_lastRequested = true;
+    blockSignals(true);
+    for (QObject* part : findChildren<QObject*>()) {
+        part->blockSignals(true);
     }
 }
 
@@ -185,7 +223,9 @@ void FlightRecorder::start(const Request& request) {
                           .jobGoesOn = !request.last,
                           .terminates = m_terminates,
                           .programs = &m_programs};
-    m_save = new FlightSave(m_links, m_file, m_options, order, this);
+    FlightLinks reachable = m_links;
+    std::erase_if(reachable, [this](const auto& one) { return m_unreachable.contains(one.first); });
+    m_save = new FlightSave(reachable, m_file, m_options, order, this);
     connect(m_save, &FlightSave::said, this, &FlightRecorder::said);
     connect(m_save, &FlightSave::terminationIsHandled, this, &FlightRecorder::spareGrace);
     connect(m_save, &FlightSave::finished, this, &FlightRecorder::onSaved);
@@ -198,6 +238,7 @@ void FlightRecorder::onSaved() {
     if (!ranks.isEmpty()) {
         storeOutput();
     }
+    m_estimate.onSaved(save->bytes(), std::chrono::milliseconds(save->elapsedMs()));
     m_hasSaved = m_hasSaved || !ranks.isEmpty();
     emit said(ranks.isEmpty() ? tr("No rank was saved.")
                               : tr("Saved %1 %2 (%3 in %4 s).")
@@ -221,10 +262,12 @@ void FlightRecorder::onSaved() {
     emit idle();
 }
 
-/// A rank that has ended well keeps its checkpoints while another one may still fail.
+/// A rank that has ended well keeps its checkpoints while another one may still fail. An unreachable one may
+/// have ended unseen, and then the launcher waits only for the held ones.
 void FlightRecorder::release() {
     const auto isOver = [this](const auto& one) {
-        return !one.second || !one.second->connected() || m_held.contains(one.first);
+        return !one.second || !one.second->connected() || m_held.contains(one.first) ||
+               m_unreachable.contains(one.first);
     };
     if (saving() || m_held.empty() || !(m_lastRequested || std::ranges::all_of(m_links, isOver))) {
         return;
