@@ -46,6 +46,7 @@ class RewindService {
         return m_digest.busy() ? m_digest.wait() : m_verifier.wait();
     }
     [[nodiscard]] OutputCopy& output() { return m_output; }
+    [[nodiscard]] trace::DataControl& control() { return m_control; }
     /// The newest one, or 0.
     [[nodiscard]] pid_t anyCheckpoint() const;
     /// State fields of the live rank.
