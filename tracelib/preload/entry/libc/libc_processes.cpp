@@ -37,6 +37,39 @@ int spawnInView(SpawnFunction* next, files::Search search, STOPLINE_SPAWN_PARAME
     });
 }
 
+/// A rank that runs alone has really started the children that precede its data log, such as a helper that an
+/// interpreter forks before it loads MPI. They have other ids than in the log. They also get nothing that the
+/// rank sends them later, so they may never end by themselves.
+class EarlyChild {
+  public:
+    EarlyChild(InputCall& input, pid_t child) {
+        siginfo_t info{};
+        if (child > 0 && input.active() && rank.replays() && !rank.dataControl->descendsFromLive() &&
+            kernel(SYS_waitid, P_PID, child, &info, WEXITED | WNOHANG | WNOWAIT, 0) == 0) {
+            m_pid = child;
+            input.changes();
+        }
+    }
+
+    /// Follows a wait that has reported the child `reported`, or none. Returns the id that the program knows.
+    [[nodiscard]] pid_t settle(const InputCall& input, long reported, bool hasEnded) const {
+        if (m_pid == 0 || reported <= 0 || !input.replayed()) {
+            return static_cast<pid_t>(reported);
+        }
+        if (hasEnded) {
+            kernel(SYS_kill, m_pid, SIGKILL);
+        }
+        return m_pid;
+    }
+
+  private:
+    pid_t m_pid = 0;
+};
+
+bool reportsEnd(long result, const int* status) {
+    return result > 0 && (status == nullptr || WIFEXITED(*status) || WIFSIGNALED(*status));
+}
+
 } // namespace
 
 STOPLINE_EXPORT int system(const char* command) {
@@ -66,16 +99,20 @@ STOPLINE_EXPORT pid_t fork() noexcept {
 
 STOPLINE_EXPORT pid_t wait4(pid_t child, int* status, int options, rusage* usage) noexcept {
     InputCall input("wait");
+    const EarlyChild early(input, child);
     const long result = input.of(child).sleeps().run(
         [&] { return STOPLINE_NEXT(wait4)(child, status, options, usage); }, Filled::object(status));
     input.exchange(usage, result > 0 && usage != nullptr ? sizeof *usage : 0);
-    return static_cast<pid_t>(result);
+    return early.settle(input, result, reportsEnd(result, status));
 }
 
 /// Before glibc 2.31 this can be cancelled, and wait4 cannot.
 STOPLINE_EXPORT pid_t waitpid(pid_t child, int* status, int options) {
-    return static_cast<pid_t>(InputCall("wait").of(child).sleeps().run(
-        [&] { return STOPLINE_NEXT(waitpid)(child, status, options); }, Filled::object(status)));
+    InputCall input("wait");
+    const EarlyChild early(input, child);
+    const long result = input.of(child).sleeps().run(
+        [&] { return STOPLINE_NEXT(waitpid)(child, status, options); }, Filled::object(status));
+    return early.settle(input, result, reportsEnd(result, status));
 }
 
 STOPLINE_EXPORT pid_t wait(int* status) {
@@ -83,8 +120,16 @@ STOPLINE_EXPORT pid_t wait(int* status) {
 }
 
 STOPLINE_EXPORT int waitid(idtype_t type, id_t id, siginfo_t* info, int options) {
-    return static_cast<int>(InputCall("waitid").of(id).sleeps().run(
-        [&] { return STOPLINE_NEXT(waitid)(type, id, info, options); }, Filled::object(info)));
+    InputCall input("waitid");
+    const EarlyChild early(input, type == P_PID ? static_cast<pid_t>(id) : 0);
+    const long result = input.of(id).sleeps().run(
+        [&] { return STOPLINE_NEXT(waitid)(type, id, info, options); }, Filled::object(info));
+    if (result == 0 && info != nullptr) {
+        const bool hasEnded =
+            info->si_code == CLD_EXITED || info->si_code == CLD_KILLED || info->si_code == CLD_DUMPED;
+        info->si_pid = early.settle(input, info->si_pid, hasEnded);
+    }
+    return static_cast<int>(result);
 }
 
 STOPLINE_EXPORT int kill(pid_t process, int number) noexcept {
