@@ -75,6 +75,9 @@ struct DataHeader {
         Peek,   ///< both ways: `value` is the number of a request; see peek_protocol.h
         Blocks, ///< agent: a TracePiece, see trace_piece.h
         Trust,  ///< agent: see trust_protocol.h
+        // Of DataUse::Recent.
+        KeptHistory = 64, ///< agent: see kept_history.h
+        Contributions,    ///< agent: trace::Contribution entries, in answer to the command keep
     };
     Kind kind;
     std::uint64_t value;

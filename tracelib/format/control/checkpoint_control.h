@@ -6,6 +6,7 @@
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
+#include "tracelib/format/control/recent_control.h"
 #include "tracelib/format/control/rest_control.h"
 #include "tracelib/format/control/trust_control.h"
 #include "tracelib/format/control/verify_control.h"
@@ -213,6 +214,7 @@ struct DataControl {
     std::atomic<TimeNs> lastCallTime; // L: execution time
     LargeChunks largeChunks;
     CopyControl copies;
+    RecentControl recent;
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

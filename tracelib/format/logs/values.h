@@ -46,6 +46,7 @@ enum class ValueKind : std::uint8_t {
     EarlyEnd = 27,
     Check = 28, ///< the length of a record of check_log.h, then its bytes
     SentVersion = 29, ///< kSentVersion; it precedes all Sent items, but is absent in version 1
+    ReadingsEnd = 30, ///< the log has no further values for a re-execution, but goes on with findings
 };
 /// Version 2 hashes with chainHash().
 inline constexpr std::int64_t kSentVersion = 2;

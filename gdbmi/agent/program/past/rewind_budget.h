@@ -31,6 +31,9 @@ class RewindBudget {
     void measure(const Processes& processes);
 
     [[nodiscard]] std::uint64_t share() const { return m_share; }
+    [[nodiscard]] const HostMemory& host() const { return m_host; }
+    /// Of the host, within the limits of the cgroup and of Slurm.
+    [[nodiscard]] std::uint64_t available() const;
     /// For checkpoints, shadows and idle snapshots. It shrinks below the share as the job grows.
     [[nodiscard]] std::uint64_t backgroundBytes() const;
     [[nodiscard]] std::uint64_t backgroundProcesses() const;
@@ -57,7 +60,6 @@ class RewindBudget {
     [[nodiscard]] std::string limitName() const;
 
   private:
-    [[nodiscard]] std::uint64_t available() const;
     [[nodiscard]] std::uint64_t reserve() const;
 
     std::uint64_t m_localRanks;

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/past/rewind_service.h"
 
 #include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/host/agent_program.h"
 #include "gdbmi/agent/host/buffer_reuse.h"
 #include "gdbmi/agent/program/images/image_restorer.h"
 #include "gdbmi/agent/protocol/background_protocol.h"
@@ -109,7 +110,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     if (m_use == DataUse::Restored) {
         m_control.alone = m_control.fromImages = 1;
     } else if (m_use == DataUse::Recent) {
-        m_limits.recentNs = numberField(config, "last", 0);
+        keepRecentOnly(numberField(config, "last", 0));
         m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints,
                          trace::kHoldAtFailure |
                              (unsignedField(config, "nan", 0) != 0 ? trace::kHoldAtNan : 0));
@@ -134,6 +135,58 @@ void RewindService::notePreloaded(const std::vector<std::string>& paths) {
         if (m_flight) {
             m_flight->libraries().hold(path);
         }
+    }
+}
+
+/// The recorder holds the value logs of all ranks, so they share a budget. Restored ranks take their clock
+/// readings from the data log.
+void RewindService::keepRecentOnly(TimeNs wantedNs) {
+    constexpr std::uint64_t kReadingBytesOfJob = std::uint64_t{32} << 20;
+    constexpr std::uint64_t kFewestReadingBytes = std::uint64_t{32} << 10;
+    constexpr std::uint64_t kMostReadingBytes = std::uint64_t{2} << 20;
+    const auto ranks = static_cast<std::uint64_t>(std::max(launcherPlace().size, 1));
+    m_limits.recentNs = wantedNs;
+    m_history.emplace(wantedNs, m_localRanks);
+    m_guard.emplace(m_control, m_localRanks);
+    m_control.recent.isOn = 1;
+    m_control.recent.readingBytes =
+        std::clamp(kReadingBytesOfJob / ranks, kFewestReadingBytes, kMostReadingBytes);
+    m_control.recent.contributionsDescriptor = m_contributions.emplace().descriptor();
+}
+
+std::uint64_t RewindService::usableMemory() const {
+    if (m_use == DataUse::Restored) {
+        return m_budget.share(); // the debugger has planned the memory, and the images must stay
+    }
+    if (!m_guard) {
+        return m_budget.backgroundBytes();
+    }
+    HostMemory host = m_budget.host();
+    host.available += m_budget.replayBytes() * m_localRanks;
+    return std::min(m_budget.backgroundBytes(), MemoryGuard::allowance(host) / m_localRanks);
+}
+
+void RewindService::watchRecent() {
+    m_control.recent.logIsUnused = m_checkpoints.all().empty() && !m_follower.runs() ? 1 : 0;
+    m_guard->watch(m_budget.replays(), m_budget.replayBytes());
+    if (m_control.limit.load() != trace::DataLimit::None || m_mapping.guard().header().worldRank.load() < 0) {
+        return;
+    }
+    const std::optional<KeptHistory> kept =
+        m_history->look({.checkpoints = m_checkpoints.all(),
+                         .now = monotonicNs(),
+                         .logLength = m_files.end().totalBytes(),
+                         .firstLogByte = m_limits.firstLogByte,
+                         .logShare = m_keptLogBytes,
+                         .logWraps = m_files.wraps(),
+                         .rankBytes = m_budget.rankBytes(),
+                         .needsShadow = m_control.forkHazard.load() != trace::ForkHazard::None,
+                         .memoryShare = m_budget.share(),
+                         .usableMemory = usableMemory(),
+                         .freeMemory = m_budget.available() / m_localRanks,
+                         .memoryMargin = MemoryGuard::margin(m_budget.host()) / m_localRanks});
+    if (kept) {
+        sendData({DataHeader::Kind::KeptHistory, 0}, wire::encode(*kept));
     }
 }
 
@@ -200,7 +253,7 @@ void RewindService::enforceBudgets() {
     }
     limitLog();
     shareMemory();
-    if (m_budget.measurementIsDue()) {
+    if ((m_guard && m_guard->takeAlarm()) || m_budget.measurementIsDue()) {
         measure(true);
         if (m_budget.exhausted()) {
             endReplays("the job was about to exceed " + m_budget.limitName());
@@ -212,12 +265,15 @@ void RewindService::enforceBudgets() {
         m_verifier.limitCheckpoints(0);
     }
     discardLog();
+    if (m_use == DataUse::Recent) {
+        watchRecent();
+    }
 }
 
 /// The shadow that follows a rank comes first, then the history, then what only makes moves faster.
 void RewindService::shareMemory() {
     const std::uint64_t rank = m_budget.rankBytes();
-    std::uint64_t left = m_budget.backgroundBytes();
+    std::uint64_t left = usableMemory();
     if (2 * rank > left) {
         m_follower.stop();
     }
@@ -273,11 +329,12 @@ void RewindService::limitLog() {
         return;
     }
     std::uint64_t first = length - m_keptLogBytes;
-    // The last call stays reachable even if it has received a few times the budget.
+    // Under a debugger, the last call stays reachable even if it has received a few times the budget.
     constexpr std::uint64_t kMostExcess = 4;
     const auto last =
         nearestCheckpoint(m_checkpoints.all(), m_mapping.guard().header().eventCount.load() - 1);
-    if (last && !m_files.wraps() && m_control.refusal.load() == trace::DataLimit::None) {
+    if (last && m_use != DataUse::Recent && !m_files.wraps() &&
+        m_control.refusal.load() == trace::DataLimit::None) {
         const std::uint64_t needed = m_checkpoints.all()[*last].position.totalBytes();
         first = length - needed <= kMostExcess * m_keptLogBytes ? std::min(first, needed) : first;
     }
@@ -292,14 +349,20 @@ void RewindService::discardLog() {
         return;
     }
     trace::LogPosition first = m_files.end();
-    for (const trace::CheckpointSlot& slot : m_control.slots) {
-        const auto state = slot.state.load();
-        const trace::LogPosition& needed = slot.info.position;
-        if (state != trace::CheckpointSlot::State::Free && needed.totalBytes() >= m_limits.firstLogByte) {
-            for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-                first.bytes[stream] = std::min(first.bytes[stream], needed.bytes[stream]);
-            }
+    const auto keepFrom = [&first](const trace::LogPosition& needed) {
+        for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+            first.bytes[stream] = std::min(first.bytes[stream], needed.bytes[stream]);
         }
+    };
+    for (const trace::CheckpointSlot& slot : m_control.slots) {
+        if (slot.state.load() != trace::CheckpointSlot::State::Free &&
+            slot.info.position.totalBytes() >= m_limits.firstLogByte) {
+            keepFrom(slot.info.position);
+        }
+    }
+    // A shadow without a ceiling is stuck.
+    if (m_use == DataUse::Recent && m_follower.runs() && m_control.logCeiling.load() != UINT64_MAX) {
+        keepFrom(m_follower.neededFrom());
     }
     m_files.discardBefore(first);
 }
@@ -308,7 +371,7 @@ void RewindService::follow() {
     if (!m_follower.isWanted()) {
         m_follower.stop();
     } else if (!m_follower.runs()) {
-        const bool fits = 2 * m_budget.rankBytes() <= m_budget.backgroundBytes();
+        const bool fits = 2 * m_budget.rankBytes() <= usableMemory();
         m_control.refusal = fits ? trace::DataLimit::None : trace::DataLimit::Budget;
         if (auto process = fits ? prepareReplay() : nullptr) {
             m_checkpoints.startBefore(m_follower.adopt(std::move(process)),
@@ -594,6 +657,10 @@ void RewindService::obey(const Fields& command, pid_t live) {
         }
     } else if (m_flight) {
         update(); // adopts the newest checkpoint
+        if (what == "keep" && m_contributions) {
+            sendData({DataHeader::Kind::Contributions, 0},
+                     entryBytes<trace::Contribution>(m_contributions->copy()));
+        }
         m_flight->obey(command);
     }
 }

@@ -5,9 +5,12 @@
 #include "gdbmi/agent/program/images/flight_service.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/logs/log_space.h"
+#include "gdbmi/agent/program/logs/recent_contributions.h"
 #include "gdbmi/agent/program/logs/regenerator.h"
 #include "gdbmi/agent/program/past/debug_build.h"
+#include "gdbmi/agent/program/past/history_watch.h"
 #include "gdbmi/agent/program/past/idle_shadow.h"
+#include "gdbmi/agent/program/past/memory_guard.h"
 #include "gdbmi/agent/program/past/past_session.h"
 #include "gdbmi/agent/program/past/rewind_budget.h"
 #include "gdbmi/agent/program/past/shadow_follower.h"
@@ -60,7 +63,11 @@ class RewindService {
     [[nodiscard]] bool replaysStoredLog() const {
         return m_use == DataUse::Alone || m_use == DataUse::Restored;
     }
+    void keepRecentOnly(TimeNs wantedNs);
     void setBudgets();
+    /// For checkpoints and shadows.
+    [[nodiscard]] std::uint64_t usableMemory() const;
+    void watchRecent();
     void shareDisk();
     void enforceBudgets();
     void measure(bool routine = false);
@@ -122,6 +129,10 @@ class RewindService {
     std::uint64_t m_localRanks;
     RewindBudget m_budget;
     LogSpace m_space;
+    // These three belong to DataUse::Recent.
+    std::optional<HistoryWatch> m_history;
+    std::optional<MemoryGuard> m_guard;
+    std::optional<RecentContributions> m_contributions;
     std::uint64_t m_keptLogBytes = 0;
     std::uint64_t m_measuredCalls = 0;
     std::uint64_t m_movers = 1; ///< ranks of this host in the move under way

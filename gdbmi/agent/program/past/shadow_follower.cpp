@@ -52,6 +52,9 @@ void ShadowFollower::update(std::uint64_t lead) {
     }
     if (waits) {
         m_replayedBytes = replay.end.totalBytes();
+        if (m_replayedBytes >= m_passed[1].totalBytes() + lead / 8) {
+            m_passed[0] = std::exchange(m_passed[1], replay.end);
+        }
         if (const trace::LogPosition end = m_files.end();
             end.calls > replay.end.calls &&
             (end.totalBytes() > m_replayedBytes + lead / 4 || monotonicNs() > m_feedTime + kFeedIntervalNs)) {

@@ -23,6 +23,8 @@ class ShadowFollower {
     void reaped(pid_t pid, int status);
 
     [[nodiscard]] bool runs() const { return m_process != nullptr; }
+    /// The log must be kept from here on while it runs, even without a checkpoint.
+    [[nodiscard]] const trace::LogPosition& neededFrom() const { return m_passed[0]; }
     /// Completes "rank N ..." if the shadow has failed.
     [[nodiscard]] const std::string& failure() const { return m_failure; }
 
@@ -33,6 +35,7 @@ class ShadowFollower {
     bool m_over = false;
     std::string m_failure;
     std::uint64_t m_replayedBytes = 0;
+    trace::LogPosition m_passed[2]; ///< the older one leaves room for threads that lag behind
     std::uint64_t m_calls = 0;
     std::int64_t m_progressTime = 0;
     std::int64_t m_feedTime = 0;

@@ -10,6 +10,7 @@
 #include "tracelib/preload/features/checkpoint/crash_checkpoint.h"
 #include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/checks/checks.h"
+#include "tracelib/preload/features/checks/contribution_log.h"
 #include "tracelib/preload/features/checks/end_stacks.h"
 #include "tracelib/preload/features/checks/nan_watch.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
@@ -55,6 +56,7 @@ namespace {
 constexpr unsigned kMostGapCheckpoints = 8;
 
 constinit CrashCheckpoint crashCheckpoint;
+constinit ContributionLog contributionLog;
 
 /// The first replay of another build takes the checkpoints of that build's history.
 bool leadsOtherBuild() {
@@ -111,6 +113,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         sendJudge.start();
     } else {
         dataLog.logger.open(*m_control, dataLog.state);
+        contributionLog.open(*m_control);
         rank.logMode = LogMode::Log;
     }
     InputCall::enable();
@@ -259,6 +262,9 @@ CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
                                m_control->logCeiling.load(std::memory_order_relaxed)) [[unlikely]] {
         awaitShadow();
     }
+    if (!rank.replays() && m_control->recent.logIsUnused.load(std::memory_order_relaxed) != 0) [[unlikely]] {
+        dataLog.logger.pauseIfUnused();
+    }
     threadCall.eventAtEntry = dataLog.state.event;
     if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls, false}))
         [[unlikely]] {
@@ -337,6 +343,7 @@ bool ReplayLayer::beginCall() {
     if (watchesNans(*m_control)) [[unlikely]] {
         lookForNanBefore(threadCall.call);
     }
+    contributionLog.note(threadCall.call);
     CallTurn::Suspension* suspension = thread.hasTurn ? callTurn.prepareSuspension(threadCall.call) : nullptr;
     if (suspension != nullptr && !suspension->keepsTurn && suspension->entry.save(threadCall.frame))
         [[unlikely]] {
@@ -418,7 +425,8 @@ void ReplayLayer::end(Word result) {
         m_mpiIsReady = true;
         rank.forkSafety.afterMpiInit();
         checkpoint(CheckpointKind::AtEvent);
-    } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
+    } else if (!replayable && !dataLog.logger.isPaused() && m_gapCheckpoints++ < kMostGapCheckpoints)
+        [[unlikely]] {
         checkpoint(threadCall.call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
                                                                 : CheckpointKind::AtEvent);
     }
@@ -626,6 +634,10 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         }
         return;
     }
+    const bool resumesLog = !rank.replays() && kind != CheckpointKind::AtStop && dataLog.logger.isPaused();
+    if (resumesLog) {
+        dataLog.logger.resume();
+    }
     info.assignments = m_assignments.count();
     info.position = dataLog.state.position;
     info.time = now();
@@ -646,6 +658,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
         dataLog.logger.noteCheckpoint();
         sharedMappings.noteCheckpoint();
+    } else if (resumesLog) {
+        dataLog.logger.pauseIfUnused();
     }
     if (kind != CheckpointKind::AtStop) {
         m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);

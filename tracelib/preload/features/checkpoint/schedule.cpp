@@ -38,13 +38,30 @@ std::int64_t pageFaults() {
 
 } // namespace
 
-bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs now) {
+TimeNs CheckpointSchedule::costOfLast() {
     // Pages that were not there at the fork have cost nothing, but they will at the next one.
     const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::kPageBytes);
+    m_writtenPages = std::min(pageFaults() - m_faults + m_copiedPages, pages);
+    return m_cost + m_writtenPages * kPageCopyCost;
+}
+
+/// The log also grows while the rank waits, so elapsed time counts. The ticks keep the ranks together as in
+/// hasPaidOff(), but they are shorter.
+bool CheckpointSchedule::canAffordForLog(TimeNs now) {
+    constexpr TimeNs kTick = 15'625'000;
+    const TimeNs needed = costOfLast() * kRunPerCost;
+    const TimeNs timeOfDay = kernelTime(CLOCK_REALTIME);
+    const TimeNs before = std::exchange(m_logTicks, timeOfDay / kTick);
+    m_nextForLog = now + kTick - timeOfDay % kTick;
+    const auto stride =
+        static_cast<TimeNs>(std::bit_ceil(static_cast<std::uint64_t>(2 * needed / kTick / 3 + 1)));
+    return before != 0 && m_logTicks / stride != before / stride && 2 * (now - m_time) >= needed;
+}
+
+bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs now) {
     const TimeNs wait =
         control.holdsFailure.load() == 0 ? m_recurringWait : 0; // a flight recorder has no gdb
-    m_writtenPages = std::min(pageFaults() - m_faults + m_copiedPages, pages);
-    const TimeNs cost = m_cost + wait + m_writtenPages * kPageCopyCost;
+    const TimeNs cost = costOfLast() + wait;
     // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
     const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
     const TimeNs factor = control.unrepeatable.load() != 0 ? kUnrepeatableFactor : 1;
@@ -114,7 +131,8 @@ void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, Ti
         m_time = now;
         m_processorTime = m_interimWork;
     }
-    m_next = now;
+    m_next = m_nextForLog = now;
+    m_logTicks = 0;
     m_libraries = LoggedLibrary::ownCount();
     // gdb holds the rank at each fork. A wait that does not recur, or that far exceeds the fork itself, comes
     // from a busy host instead.

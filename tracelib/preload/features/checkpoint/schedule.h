@@ -16,11 +16,12 @@ class CheckpointSchedule {
     };
 
     /// For the live rank: as often as the interval allows, but only at a small share of the run time. The
-    /// recent past must also stay reachable when old log is discarded.
+    /// recent past must also stay reachable when old log is discarded. The flight recorder gives that up
+    /// before it takes more time.
     bool isDue(const trace::DataControl& control, std::uint64_t event, std::uint64_t logBytes, TimeNs now) {
         m_isInterimDue = false;
         if (logBytes >= m_logBytes + control.logStep) {
-            return true;
+            return control.recent.isOn == 0 || (now >= m_nextForLog && canAffordForLog(now));
         }
         if (control.everyEvents != 0) {
             return event >= m_event + control.everyEvents;
@@ -52,6 +53,9 @@ class CheckpointSchedule {
 
   private:
     bool hasPaidOff(const trace::DataControl& control, TimeNs now);
+    bool canAffordForLog(TimeNs now);
+    /// The fork and the copies of the pages that have been written since.
+    TimeNs costOfLast();
     /// In ticks. `stride` is that of the lasting checkpoints, which it equals if there are no interim ones.
     [[nodiscard]] TimeNs interimStride(TimeNs stride, TimeNs tick) const;
     [[nodiscard]] bool canAffordInterim(TimeNs allWork) const;
@@ -61,6 +65,8 @@ class CheckpointSchedule {
     TimeNs m_time = 0; ///< of the last lasting checkpoint, as m_processorTime
     TimeNs m_next = 0;
     TimeNs m_ticks = 0; ///< of the time of day, at the last decision
+    TimeNs m_nextForLog = 0;
+    TimeNs m_logTicks = 0; ///< as m_ticks; 0 until the log asks for a checkpoint
     TimeNs m_cost = 0;
     TimeNs m_lastWait = 0;
     TimeNs m_recurringWait = 0;

@@ -251,7 +251,7 @@ void checkArrays(const CheckedCall& call, PlaceLog& places) {
     }
 }
 
-std::uint8_t operationOf(const CheckedCall& call) {
+std::uint8_t operationOf(const LoggedCall& call) {
     if (call.get(Role::Operation) == 0) {
         return 0;
     }

@@ -13,7 +13,7 @@ bool checkArguments(const CheckedCall& call, Reporter& reporter, HandleTable& ha
 /// be valid.
 void checkArrays(const CheckedCall& call, PlaceLog& places);
 /// Index of the call's reduction operation in trace::operationNames().
-std::uint8_t operationOf(const CheckedCall& call);
+std::uint8_t operationOf(const LoggedCall& call);
 /// Looks up the predefined operations. MPI must be loaded.
 void findOperations();
 

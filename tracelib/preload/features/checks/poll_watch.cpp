@@ -3,6 +3,7 @@
 #include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/features/checks/memory.h"
+#include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
@@ -33,10 +34,6 @@ long countSleeps() {
     return usage.ru_nvcsw;
 }
 
-std::uint64_t loggedBytes() {
-    return rank.header->valueLength.load(std::memory_order_relaxed);
-}
-
 /// Of the registers that an entry point has saved below its frame address, and of the stack above it.
 std::uint64_t hashOfVariables(const void* frame) {
     constexpr Word kSavedBytes = 5 * sizeof(Word);
@@ -52,7 +49,7 @@ void PollWatch::after() {
     if (m_polls == m_nextSample && m_polls > 0) {
         m_sleeps = countSleeps();
         m_sampledAt = clockNow();
-        m_logBytes = loggedBytes();
+        m_values = valuesNoted();
         m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     }
 }
@@ -99,7 +96,7 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
         ((std::exchange(m_variables, variables) != variables ? 1000 : 0) - m_changeShare) / kWeight;
     // A slow loop has too few samples for the averages.
     m_mayEnd = m_mayEnd || (napped && gap > kSamplePeriodNs) || m_sleepShare > 500 || m_changeShare > 900 ||
-               loggedBytes() != m_logBytes;
+               valuesNoted() != m_values;
     m_idleNs = m_workShare > 500 || used > 4 * kSamplePeriodNs ? 0 : m_idleNs + period;
     using enum trace::PollState;
     const auto patienceNs = m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs;

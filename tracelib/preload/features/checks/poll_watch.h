@@ -31,7 +31,7 @@ class PollWatch {
     long m_sleeps = 0;
     std::int64_t m_sampledAt = 0;
     std::int64_t m_processorTime = 0;
-    std::uint64_t m_logBytes = 0;
+    std::uint64_t m_values = 0;
 
     std::uint64_t m_variables = 0; ///< hash of the caller's
     int m_sleepShare = 0;          ///< of the recent samples, in thousandths

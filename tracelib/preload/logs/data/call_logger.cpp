@@ -97,6 +97,24 @@ void CallLogger::noteCheckpoint() {
     m_arrivals.noteCheckpoint();
 }
 
+/// The agent may not have seen the newest checkpoint yet.
+void CallLogger::pauseIfUnused() {
+    m_control->recent.logIsUnused.store(0, std::memory_order_relaxed);
+    const auto isFree = [](const trace::CheckpointSlot& slot) {
+        return slot.state.load() == trace::CheckpointSlot::State::Free;
+    };
+    if (!isPaused() && std::ranges::all_of(m_control->slots, isFree)) {
+        setPaused(true);
+    }
+}
+
+void CallLogger::setPaused(bool paused) {
+    const SpinGuard guard(m_writesCalls); // another thread may be between the parts of a record
+    for (StreamWriter& stream : m_streams) {
+        stream.setPaused(paused);
+    }
+}
+
 void CallLogger::end(DataLimit limit) {
     DataLimit none = DataLimit::None;
     m_control->limit.compare_exchange_strong(none, limit);
@@ -263,7 +281,8 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
     }
     const bool posts = (call.spec->timing == Timing::Request || call.spec->timing == Timing::Epoch) &&
                        call.has(Role::RecvBuffer);
-    if ((posts || action == Action::Start) && call.events != Events::None && m_arrivals.hasTime()) {
+    if ((posts || action == Action::Start) && call.events != Events::None && !isPaused() &&
+        m_arrivals.hasTime()) {
         expectArrivals(call);
     }
 }
@@ -529,6 +548,10 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
                            transferred ? LibraryWork::Reads::Accepted : LibraryWork::Reads::Buffer);
     if (const std::optional<Word> block = unreadableBlockOf(*effect, start)) [[unlikely]] {
         onUnreadable(*block, transferred);
+        m_record.truncate(at);
+        return;
+    }
+    if (isPaused()) [[unlikely]] {
         m_record.truncate(at);
         return;
     }

@@ -52,6 +52,11 @@ class CallLogger {
     void beginCallback(const LoggedCall& call, Callback& callback, bool copies, InterruptedCall& interrupted);
 
     void noteCheckpoint();
+    /// Stops writing if the rank has no checkpoint. It still follows requests and windows, so that a later
+    /// checkpoint can replay from resume() on.
+    void pauseIfUnused();
+    void resume() { setPaused(false); }
+    [[nodiscard]] bool isPaused() const { return m_streams[trace::kCallStream].isPaused(); }
     [[nodiscard]] WindowLogger& windows() { return m_windows; }
     [[nodiscard]] const PendingTransfers& pending() const { return m_pending; }
 
@@ -66,6 +71,7 @@ class CallLogger {
     static constexpr std::uint32_t kKeptPointers = 240;
     static constexpr std::uint64_t kWhole = ~std::uint64_t{0};
 
+    void setPaused(bool paused);
     void swapCall(InterruptedCall& other);
     void beginRecord();
     void commit(std::uint32_t function, std::uint64_t key, const LoggedCall* call = nullptr);

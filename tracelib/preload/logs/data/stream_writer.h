@@ -11,6 +11,9 @@ class StreamWriter {
     void open(trace::DataControl& control, std::size_t stream);
     /// Returns 0 or an errno.
     int append(const std::byte* bytes, std::size_t size) {
+        if (m_isPaused) [[unlikely]] {
+            return 0;
+        }
         if (size > m_room) [[unlikely]] {
             return appendInPieces(bytes, size);
         }
@@ -18,6 +21,9 @@ class StreamWriter {
         return 0;
     }
     [[nodiscard]] std::uint64_t length() const { return m_length; }
+    /// A paused stream drops all bytes, and keeps its length.
+    void setPaused(bool paused) { m_isPaused = paused; }
+    [[nodiscard]] bool isPaused() const { return m_isPaused; }
 
   private:
     using Chunk = trace::StreamRing::Chunk;
@@ -44,6 +50,7 @@ class StreamWriter {
     std::size_t m_used = 0;
     std::size_t m_room = 0;
     std::uint64_t m_length = 0;
+    bool m_isPaused = false;
 
     trace::ChunkSet m_set;
     trace::StreamRing* m_ring = nullptr;

@@ -7,6 +7,7 @@
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/base/spin_lock.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -25,12 +26,15 @@ struct Values {
     bool pids; ///< getpid is noted, as the user wants
     std::byte* out;
     std::uint64_t used;
+    std::atomic<std::uint64_t> count; ///< of values, whether they fitted or not
+    bool readingsEnded;
+    bool findingsEnded;
     void* mapping; ///< of the file, which `out` becomes
     std::uint64_t fileBytes;
     std::int32_t file; ///< number of the agent's descriptor
     int (*openFile)(std::int32_t number, int flags);
 };
-Values values;
+constinit Values values{};
 trace::ValueWriter writer;
 
 /// Room for the values of a process that has not loaded MPI yet. Further ones are not recorded.
@@ -63,11 +67,18 @@ void skipEarlyValuesUntil(ValueKind kind) {
     }
 }
 
-void stopNoting() {
-    endDataLog(trace::DataLimit::Values);
-    valueLog.noting = false;
-    valueLog.following.on = false;
-    valueLog.following.header->valuesWanted.store(2, std::memory_order_relaxed);
+/// Room in the log that only findings can use, and room that only the record of a fatal end can use.
+constexpr std::uint64_t kFindingBytes = std::uint64_t{4} << 20;
+constexpr std::uint64_t kFatalEndBytes = 1024;
+
+/// True for the items that only a re-execution needs.
+bool isReading(ValueKind kind) {
+    return kind < ValueKind::Raced || kind == ValueKind::Sent || kind == ValueKind::Pid || trace::isWrittenWhole(kind);
+}
+
+std::uint64_t mostReadingBytes() {
+    const std::uint64_t chosen = rank.dataControl != nullptr ? rank.dataControl->recent.readingBytes : 0;
+    return chosen != 0 ? chosen : trace::kValueBytes - kFindingBytes;
 }
 
 bool makeRoom(std::size_t bytes) {
@@ -75,8 +86,8 @@ bool makeRoom(std::size_t bytes) {
     if (wanted <= values.fileBytes) {
         return true;
     }
-    const std::uint64_t larger = values.fileBytes + trace::kValueGrowBytes;
-    if (wanted > larger || larger > trace::kValueBytes || !stopline::files::sys::fitsSizeLimit(larger)) {
+    const std::uint64_t larger = std::min<std::uint64_t>(values.fileBytes + trace::kValueGrowBytes, trace::kValueBytes);
+    if (wanted > larger || !stopline::files::sys::fitsSizeLimit(larger)) {
         return false;
     }
     const LibraryScope scope;
@@ -92,6 +103,24 @@ bool makeRoom(std::size_t bytes) {
         values.fileBytes = larger;
     }
     return done;
+}
+
+/// False if there is no room. `extra` bytes follow the item.
+bool putValue(ValueKind kind, std::int64_t value, const std::byte* bytes, std::size_t extra) {
+    const std::size_t spared = trace::describesFatalEnd(kind) ? 0 : kFatalEndBytes;
+    if (extra > trace::kMaxRandomBytes || !makeRoom(trace::ValueWriter::kItemBytes + extra + spared)) {
+        return false;
+    }
+    values.used += writer.put(values.out + values.used, kind, rank.recorder.lastEvent(), value, bytes);
+    valueLog.following.header->valueLength.store(values.used, std::memory_order_release);
+    return true;
+}
+
+void endReadings() {
+    if (!std::exchange(values.readingsEnded, true)) {
+        putValue(ValueKind::ReadingsEnd, 0, nullptr, 0);
+        valueLog.following.header->valuesWanted.store(2, std::memory_order_relaxed);
+    }
 }
 
 } // namespace
@@ -135,12 +164,24 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
     }
     static constinit std::atomic<bool> writing{false}; // the checks write from any thread
     const SpinGuard guard(writing);
-    if (extra > trace::kMaxRandomBytes || !makeRoom(trace::ValueWriter::kItemBytes + extra)) {
-        stopNoting();
-        return;
+    values.count.store(values.count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    if (kind == ValueKind::Random && extra > trace::kMaxRandomBytes) {
+        endDataLog(trace::DataLimit::Values);
     }
-    values.used += writer.put(values.out + values.used, kind, rank.recorder.lastEvent(), value, random);
-    valueLog.following.header->valueLength.store(values.used, std::memory_order_release);
+    if (trace::describesFatalEnd(kind)) {
+        putValue(kind, value, random, extra);
+    } else if (isReading(kind)) {
+        if (values.readingsEnded || values.used + extra > mostReadingBytes() || !putValue(kind, value, random, extra)) {
+            endReadings();
+        }
+    } else if (values.findingsEnded || !putValue(kind, value, random, extra)) {
+        values.findingsEnded = true;
+        endReadings();
+    }
+}
+
+std::uint64_t valuesNoted() {
+    return values.count.load(std::memory_order_relaxed);
 }
 
 bool isGiven(ValueKind kind) {

@@ -53,8 +53,11 @@ bool pidsConcern(const void* caller);
 /// True if the code at `caller` reads clocks that a replay has shifted, in any thread.
 bool usesShiftedClocks(const void* caller);
 
-/// Notes a value. The log ends where it does not fit: what comes behind could not be given back in its order.
+/// Notes a value. The readings end where one does not fit, because later ones could not be given back in their order.
+/// Findings go on after that.
 void noteValue(trace::ValueKind kind, std::int64_t value, const std::byte* random = nullptr);
+/// Grows with each value, also after the log is full.
+std::uint64_t valuesNoted();
 /// True if the log that is followed has the value that is asked for here: takeGiven() is it. Where the program asks for
 /// something else it has gone another way: from there on it gets what is true now.
 bool isGiven(trace::ValueKind kind);
