@@ -10,6 +10,7 @@
 #include "replay/job/recorder/recording_job.h"
 #include "replay/job/stored/alone_run.h"
 #include "replay/recording/loaded_recording.h"
+#include "replay/recording/readings_end.h"
 
 #include <QCoreApplication>
 
@@ -134,6 +135,13 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
         return {};
     }
     line.launch.inputFile = replay::descriptorPath(input);
+    for (std::int32_t rank = 0; rank < loaded.file.rankCount(); ++rank) {
+        const std::string& values = loaded.file.ranks[std::size_t(rank)].values;
+        if (const QString missing = replay::missingReadingsText(RankId(rank), values); !missing.isEmpty()) {
+            say(missing);
+            break;
+        }
+    }
     auto lease = privateFiles(loaded.path, loaded.file, line.launch.workingDirectory);
     const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank,
                                                                                  agent::RankConfig& config) {

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/recording/file_bytes.h"
+#include "replay/recording/stored_contributions.h"
 #include "tracelib/reader/clock_shift.h"
 
 #include <zlib.h>
@@ -84,6 +85,9 @@ class Parser {
         }
         m_at = sizeof header;
         while (m_at < m_bytes.size() && chunk()) {
+        }
+        for (const auto& [number, chunk] : m_contributions) {
+            appendContributions(rank(number).values, chunk);
         }
         // Behind missing blocks, or with missing words, the events of the staging area mean nothing.
         for (const auto& [number, type] : m_lost) {
@@ -231,6 +235,10 @@ class Parser {
         }
         if (type == ChunkType::Stack) {
             rank(header.rank).stack = bytes;
+            return;
+        }
+        if (type == ChunkType::Contributions) {
+            m_contributions.emplace_back(header.rank, bytes);
             return;
         }
         if (type >= ChunkType::DataCalls && type <= ChunkType::DataDigest) {
@@ -429,6 +437,7 @@ class Parser {
     FileBytes& m_bytes;
     RecordingFile& m_file;
     BlocksIn m_blocks;
+    std::vector<std::pair<std::int32_t, std::string>> m_contributions; ///< the value logs may come later
     ChunkVisitor m_visit; ///< if set, it gets the chunks instead of m_file
     BlockPiece m_piece;                           ///< the chunk that is taken
     std::vector<BlockPiece> m_codePieces;         ///< that no description has followed yet

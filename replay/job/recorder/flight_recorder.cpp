@@ -52,26 +52,26 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     config.data.memoryBytes = m_options.memoryBytes;
     config.data.diskBytes = m_options.logBytes;
     config.data.directory = m_options.logDirectory;
+    if (config.keepBytes == 0) {
+        constexpr quint64 kTraceBytes = 16 << 20; // it has to last only until the recorder fetches it
+        config.keepBytes = kTraceBytes;
+    }
     if (m_stepLimit && m_links.empty()) {
         m_timeLimit.endsIn(*m_stepLimit);
     }
     m_links[rank] = link;
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, rank](const agent::RankStatus&, const agent::RankStatus& now) { onStatus(rank, now); });
-    connect(link, &agent::AgentLink::rewindStateChanged, this, [this, rank] { warnOfLimits(rank); });
+    m_notices.watch(rank, link);
+    connect(link, &agent::AgentLink::dataReceived, this,
+            [this, rank](agent::DataHeader header, const QByteArray& bytes) {
+                if (header.kind == agent::DataHeader::Kind::Contributions && !bytes.isEmpty()) {
+                    m_file.add(ChunkType::Contributions, rank, bytes.toStdString(), 0);
+                }
+            });
     connect(link, &agent::AgentLink::modulesTold, this,
             [this, link] { m_programs.add(parseModules(link->modules())); });
     connect(link, &agent::AgentLink::closed, this, &FlightRecorder::release);
-}
-
-void FlightRecorder::warnOfLimits(RankId rank) {
-    const agent::RewindState& state = m_links[rank]->rewindState();
-    const bool isRefused = state.limit == trace::DataLimit::None && state.checkpoints.empty();
-    const trace::DataLimit limit = isRefused ? state.refusal : state.limit;
-    if (limit != trace::DataLimit::None && m_warned.insert(limit).second) {
-        emit said(tr("The job goes on, but rank %1 cannot be saved now: it %2.")
-                      .arg(rankText(rank), state.explain(limit)));
-    }
 }
 
 void FlightRecorder::onStatus(RankId rank, const agent::RankStatus& now) {

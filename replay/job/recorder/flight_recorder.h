@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/job/recorder/flight_save.h"
+#include "replay/job/recorder/history_notices.h"
 #include "replay/job/recorder/output_relay.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/time_limit.h"
@@ -52,7 +53,6 @@ class FlightRecorder : public QObject {
     };
 
     void onStatus(RankId rank, const agent::RankStatus& now);
-    void warnOfLimits(RankId rank);
     void request(const Request& request);
     void start(const Request& request);
     void onImagesSaved();
@@ -80,7 +80,7 @@ class FlightRecorder : public QObject {
     bool m_lastRequested = false;
     bool m_endRequested = false;
     bool m_hasSaved = false;
-    std::set<trace::DataLimit> m_warned;
+    HistoryNotices m_notices{m_options.last, [this](const QString& text) { emit said(text); }};
 };
 
 } // namespace stopline::replay

@@ -105,7 +105,8 @@ void FlightSave::findRanks(const QString& path) {
                                               0, {.fileBytes = flushed});
         std::vector<RankId> ranks;
         if (problem.isEmpty()) {
-            ranks = findSuspects(loaded.recording->timeline(), failed, keptFrom, RestoredRanks::kMostAtOnce);
+            ranks = findSuspects(loaded.recording->timeline(), failed, keptFrom, RestoredRanks::kMostAtOnce,
+                                 loaded.file.ranks);
         } else {
             ranks = firstRanks;
         }

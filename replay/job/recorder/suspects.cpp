@@ -1,9 +1,12 @@
 #include "replay/job/recorder/suspects.h"
 
+#include "replay/job/recorder/contribution_outliers.h"
+#include "replay/recording/stored_contributions.h"
 #include "replay/timeline/waits/wait_circles.h"
 #include "replay/timeline/waits/wait_finder.h"
 
 #include <algorithm>
+#include <map>
 
 namespace stopline::replay {
 
@@ -106,15 +109,80 @@ void addContributors(const Timeline& timeline, CallRef call, SuspectList& suspec
     }
 }
 
+using RankOutlier = std::pair<ContributionOutlier::Reason, RankId>;
+
+std::vector<RankOutlier> outliersOfCall(const Timeline& timeline, CallRef call,
+                                        std::span<const StoredContributions> stored) {
+    const auto contributionOf = [&](CallRef one) {
+        const auto index = std::size_t(one.rank.value());
+        return index < stored.size() ? stored[index].at(timeline.call(one).begin.value()) : nullptr;
+    };
+    const auto index = contributionOf(call) != nullptr ? timeline.collectiveOf(call) : std::nullopt;
+    if (!index) {
+        return {};
+    }
+    std::vector<trace::Contribution> contributions;
+    std::vector<RankId> members;
+    const Collective collective = timeline.collectives()[index->value()];
+    for (std::size_t i = 0; i < collective.members.size(); ++i) {
+        if (const trace::Contribution* one =
+                collective.arrived[i] ? contributionOf(*collective.arrived[i]) : nullptr) {
+            contributions.push_back(*one);
+            members.push_back(collective.members[i]);
+        }
+    }
+    std::vector<RankOutlier> outliers;
+    for (const ContributionOutlier& outlier : findOutliers(contributions)) {
+        outliers.emplace_back(outlier.reason, members[outlier.member]);
+    }
+    return outliers;
+}
+
+/// A NaN spreads, so its earliest contributor comes first. Of the other outliers the latest do. Every minimum
+/// has a deciding rank, so only that of the last one counts.
+void addOutliers(const Timeline& timeline, std::span<const RecordedRank> recorded, SuspectList& suspects) {
+    using Reason = ContributionOutlier::Reason;
+    constexpr std::size_t kMostOutliers = 3; // the other places are for the senders
+    const RankId first = suspects.ranks().front();
+    if (first.value() >= timeline.rankCount()) {
+        return;
+    }
+    std::vector<StoredContributions> stored;
+    for (const RecordedRank& rank : recorded) {
+        stored.emplace_back(rank.values);
+    }
+    std::map<Reason, std::vector<RankId>> byReason;
+    forRecentCalls(timeline, first, EventIndex(0), [&](CallRef call) {
+        const bool hasDecider = byReason.contains(Reason::Decides);
+        for (const auto& [reason, rank] : outliersOfCall(timeline, call, stored)) {
+            if (reason != Reason::Decides || !hasDecider) {
+                byReason[reason].push_back(rank);
+            }
+        }
+    });
+    std::ranges::reverse(byReason[Reason::NotFinite]);
+    // Each reason gets a place before any gets a second one.
+    const std::size_t most = suspects.ranks().size() + kMostOutliers;
+    for (const std::size_t each : {std::size_t{1}, SIZE_MAX}) {
+        for (const auto& [reason, ranks] : byReason) {
+            for (std::size_t i = 0; i < std::min(each, ranks.size()) && suspects.ranks().size() < most; ++i) {
+                suspects.add(ranks[i]);
+            }
+        }
+    }
+}
+
 } // namespace
 
 std::vector<RankId> findSuspects(const Timeline& timeline, std::optional<RankId> failed,
-                                 std::span<const EventIndex> keptFrom, std::size_t most) {
+                                 std::span<const EventIndex> keptFrom, std::size_t most,
+                                 std::span<const RecordedRank> recorded) {
     SuspectList suspects(most);
     failed ? suspects.add(*failed) : addAwaitedRanks(timeline, suspects);
     if (suspects.ranks().empty()) {
         suspects.add(RankId(0));
     }
+    addOutliers(timeline, recorded, suspects);
     // A collective names all ranks alike, so the senders of messages come first.
     for (const auto addOfCall : {addSenders, addContributors}) {
         for (std::size_t next = 0; next < suspects.ranks().size() && !suspects.isFull(); ++next) {

@@ -7,6 +7,7 @@
 #include "replay/history/order/order_marks.h"
 #include "replay/job/rank_table.h"
 #include "replay/recording/heap_evidence.h"
+#include "replay/recording/readings_end.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -86,6 +87,11 @@ DepartureMonitor::DepartureMonitor(Core& core, CurrentRecording& recording, cons
 
 void DepartureMonitor::giveValues(RankId rank, agent::RankConfig& config) {
     config.values = m_job->givenValues[rank.value()] = m_values.of(rank);
+    const QString missing = missingReadingsText(
+        rank, {config.values.constData(), std::size_t(m_job->again ? config.values.size() : 0)});
+    if (!missing.isEmpty() && m_notices.firstTime(QStringLiteral("values"))) {
+        m_notices.say(Severity::Warning, missing, {});
+    }
 }
 
 ReplayComparison DepartureMonitor::comparison() const {

@@ -2,6 +2,7 @@
 
 #include "replay/causes/chains/window_route.h"
 #include "replay/history/describe/words.h"
+#include "replay/recording/stored_contributions.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/input_search.h"
 #include "replay/session/search/search_operation.h"
@@ -17,6 +18,14 @@ seek::OriginRequest senderQuery(seek::OriginRequest::Kind kind, const Sender& se
     query.sent = sender.element;
     query.cell = scalar.cell;
     return query;
+}
+
+/// Empty unless a flight recorder has stored it.
+std::string storedContribution(const CurrentRecording& recording, const Sender& sender,
+                               const Scalar& scalar) {
+    const QByteArray values = recording.execution().values.of(sender.rank);
+    return StoredContributions({values.constData(), std::size_t(values.size())})
+        .bytesAt(sender.element.event, sender.element.offset, scalar.cell.bytes.size());
 }
 
 } // namespace
@@ -232,17 +241,28 @@ Task<bool> ChainSearch::followWindow(Draft& draft) const {
 }
 
 Task<> ChainSearch::listContributions(Draft& draft, const std::vector<Sender>& senders) const {
-    std::vector<Future<seek::Answer>> values;
-    values.reserve(senders.size());
-    for (const Sender& sender : senders) {
-        values.push_back(m_search.ask(
-            sender.rank, senderQuery(seek::OriginRequest::Kind::SentValue, sender, draft.scalar)));
+    // A job that is executed again may contribute other values than the stored ones.
+    std::vector<std::string> stored(senders.size());
+    std::map<std::size_t, Future<seek::Answer>> replayed;
+    for (std::size_t i = 0; i < senders.size(); ++i) {
+        if (m_search.replaysAlone()) {
+            stored[i] = storedContribution(m_recording, senders[i], draft.scalar);
+        }
+        if (stored[i].empty()) {
+            const auto query = senderQuery(seek::OriginRequest::Kind::SentValue, senders[i], draft.scalar);
+            replayed.emplace(i, m_search.ask(senders[i].rank, query));
+        }
     }
     for (std::size_t i = 0; i < senders.size(); ++i) {
-        const seek::Answer answer = co_await values[i];
+        seek::Answer answer;
+        if (stored[i].empty()) {
+            answer = co_await replayed.at(i);
+        }
         OriginChoice choice = choiceOf(senders[i], draft.scalar);
         choice.scalar = {tr("contribution of rank %1").arg(rankText(choice.rank)), draft.scalar.kind, {}};
-        if (answer.links.empty()) {
+        if (!stored[i].empty()) {
+            choice.scalar.cell.bytes = stored[i];
+        } else if (answer.links.empty()) {
             draft.addNote(rankSentence(choice.rank, answer.error));
         } else {
             choice.scalar.cell.bytes = answer.links.front().value;

@@ -42,6 +42,10 @@ void SearchOperation::abort(const QString& problem) {
     }
 }
 
+bool SearchOperation::replaysAlone() const {
+    return m_ranks.alone().has_value();
+}
+
 QString SearchOperation::whyNot() const {
     if (m_rules.blocked(Verb::Go)) {
         return m_rules.whyNot(Verb::Go);

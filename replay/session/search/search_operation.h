@@ -41,6 +41,8 @@ class SearchOperation : public QObject {
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
+    /// The ranks replay the logs of a recording, without a job.
+    [[nodiscard]] bool replaysAlone() const;
     /// Runs the search, and moves to its destinations. If the job has ended without checkpoints, it is
     /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
     /// keep the job alive.
