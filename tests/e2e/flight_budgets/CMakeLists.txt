@@ -1,0 +1,21 @@
+# The budgets of the flight recorder, and its choice of ranks by their contributions to reductions.
+include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
+include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
+
+set(built)
+macro(flight_budgets_tests mpi compiler launcher all quick)
+    foreach(program field culprit)
+        stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${program} COMPILER ${compiler}
+            SOURCES programs/${program}.c OPTIONS -pthread)
+        list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${program})
+    endforeach()
+    stopline_case_tests(flight flight_budgets ${mpi} ${launcher} "${all}" "${quick}")
+endmacro()
+
+flight_budgets_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} .
+    "clock_readings|full_log_forces_no_checkpoints|rank_without_checkpoints|culprit_of_minimum")
+if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+    flight_budgets_tests(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIRUN_MPICH} "culprit_of|history_after" "")
+endif()
+stopline_program_targets(flight_budgets_programs "^mpich/" ${built})

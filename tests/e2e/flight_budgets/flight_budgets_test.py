@@ -1,0 +1,200 @@
+"""The flight recorder stays within its budgets of memory, log and time, and finds the rank behind a reduction."""
+import contextlib
+import re
+import struct
+import subprocess
+import sys
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import BUILD, MPI, STOPLINE, Case, job  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+FIELD = BUILD / "tests/e2e/flight_budgets" / MPI / "field"
+CULPRIT = FIELD.with_name("culprit")
+OPEN = ("open", "run.stopline")
+VALUES = 13
+MIB = 1 << 20
+
+
+def line(marker: str, source: str = "field.c") -> str:
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if f'/* {marker}' in text)}"
+
+
+def figure(name: str, output: str) -> float:
+    return float(re.findall(rf"{name} ([\d.]+)", output)[0])
+
+
+class Tests(Case):
+    def record(self, last: str, *arguments: object, code: int = 0) -> str:
+        output = self.stopline("record", "--debug-log", self.gates / "log", "--last", last, *arguments, code=code)
+        self.wait_until(lambda: not self.processes())
+        return output
+
+    def checkpoints(self) -> list[int]:
+        """The events at which rank 1 has forked."""
+        found = re.findall(r"agent 1@.*checkpoint \d+ taken at event (\d+)", (self.gates / "log").read_text())
+        return list(map(int, found))
+
+    def saved(self) -> list[int]:
+        return list(map(int, re.findall(r"^  (\d+) +events \d+ to", self.stopline("info", "run.stopline"), re.M)))
+
+    def value_logs(self) -> list[int]:
+        data, at, sizes = (self.folder / "run.stopline").read_bytes(), 16, []
+        while at < len(data):
+            _, kind, _, _, raw, stored = struct.unpack_from("<IIiIII", data, at)
+            sizes += [raw] if kind == VALUES else []
+            at += 40 + stored
+        return sizes
+
+    def expect_clock_readings(self, steps: int) -> None:
+        """The last readings come from the data log, and the record of the abort from the value log."""
+        output = self.record("100ms", *job(FIELD, f"steps={steps}", "clocks=20000", "abort=1"), code=7)
+        self.assertEqual([size // 1024 for size in self.value_logs()], [2048, 2048])
+        self.assertRegex(self.stopline("info", "run.stopline"), r"MPI_Abort with code 7")
+        self.script(f"expect where 1 {line('ABORT')}; focus 1; rollback; expect print step rank 1 = {steps - 1}; "
+                    f"break {line('ABORT')}; continue; wait; "
+                    f"expect print ticks rank 1 = {figure('ticks', output):.0f}", *OPEN)
+
+    def test_clock_readings(self) -> None:
+        self.expect_clock_readings(60)
+
+    def test_30_million_clock_readings(self) -> None:
+        self.expect_clock_readings(1500)
+
+    def test_reexecution_gets_the_readings_or_says_so(self) -> None:
+        again = ("replay", "--data=all", "-o", "again.stopline", "run.stopline")
+        ticks = figure("ticks", self.record("1s", *job(FIELD, "steps=5", "clocks=1000")))
+        output = self.stopline(*again)
+        self.assertEqual(figure("ticks", output), ticks)
+        self.assertNotIn("clock readings", output)
+        self.record("1s", *job(FIELD, "steps=60", "clocks=20000"))
+        lack = r"The recording has the clock readings and random bytes of rank \d only up to its event \d+"
+        self.assertRegex(self.stopline(*again), lack)
+        self.assertRegex(self.script("replay; wait", *OPEN), lack)
+
+    def expect_few_checkpoints(self, output: str) -> None:
+        """A checkpoint of 32 MiB is taken to cost 24 ms. The first ones precede the field."""
+        self.assertIn(len(self.checkpoints()), range(1, 5 + int(figure("seconds =", output) / 0.4)))
+
+    def test_full_log_forces_no_checkpoints(self) -> None:
+        output = self.record("60s", "--log-size", "8M", *job(FIELD, "mb=32", "halo=1024", "steps=100", "logged=1"))
+        self.expect_few_checkpoints(output)
+        # After each checkpoint, the log fills its share, and the agent may be some messages late.
+        self.assertLess(figure("logged", output), len(self.checkpoints()) * 10 * MIB)
+        self.assertLess(figure("logged", output), 60 * MIB)
+        notices = re.findall(r"Rank \d keeps between 0 s and [\d.]+ s of its past instead of 60 s: it logs .* per "
+                             r"second, and its share of the log is 4 MiB\. Until its next checkpoint, only its final "
+                             r"state will be kept\. To keep 60 s, pass --log-size", output)
+        self.assertEqual(len(notices), 1, output)
+
+    def test_full_log_forces_no_checkpoints_of_a_shadow(self) -> None:
+        self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
+        output = self.record("60s", "--log-size", "16M", *job(FIELD, "mb=32", "halo=1024", "steps=200"))
+        self.expect_few_checkpoints(output)
+        self.assertGreater(self.checkpoints()[-1], 100, "the shadow goes on without a checkpoint")
+
+    def test_history_after_a_pause_of_the_log(self) -> None:
+        """The large halos of the first steps fill the log. The small ones after them fit."""
+        for thread in (0, 1):
+            output = self.record("60s", "--log-size", "8M", "--save", 1,
+                                 *job(FIELD, "mb=8", "halo=8192", "large=10", "steps=300", "ms=5", "clocks=10",
+                                      f"thread={thread}", "abort=1"), code=7)
+            self.assertIn("Until its next checkpoint, only its final state will be kept.", output)
+            first = int(re.findall(r"^  1 +events (\d+) to", self.stopline("info", "run.stopline"), re.M)[0])
+            replayed = self.script(
+                f"focus 1; point 1 {first + 1} after; go alone; break {line('ABORT')}; continue; wait; "
+                f"expect print received rank 1 = {sum(range(300))}; "
+                f"expect print ticks rank 1 = {figure('ticks', output):.0f}", *OPEN)
+            self.assertNotIn("may differ", replayed)
+
+    def test_rank_without_checkpoints(self) -> None:
+        output = self.record("60s", "--checkpoint-memory", "1M",
+                             *job(FIELD, "halo=1024", "steps=50", "ms=5", "logged=1"))
+        self.assertEqual(self.checkpoints(), [])
+        self.assertLess(figure("logged", output), 10 * MIB)
+        self.assertEqual(len(re.findall(r"Rank \d is too large for checkpoints.*only its final state", output)), 1)
+
+    def test_advice_works(self) -> None:
+        """Each notice names all options that it takes to reach its goal."""
+        command = job(FIELD, "mb=8", "halo=256", "steps=500", "ms=5")
+        options = {"--log-size": "4M", "--checkpoint-memory": "8M"}
+        notices = []
+        for _ in range(3):
+            output = self.record("1s", *(word for pair in options.items() for word in pair), *command)
+            notices.append(set(re.findall(r"To keep ([^,]*),", output)))
+            for option, size in re.findall(r"pass (--[a-z-]+) (\d+M)", output):
+                options[option] = max(options[option], size, key=lambda text: int(text[:-1]))
+        self.assertIn("some of its past", notices[0])
+        self.assertEqual(notices[1:], [{"1 s"}, set()], output)
+
+    @contextlib.contextmanager
+    def memory_cgroup(self, mebibytes: int) -> Iterator[Path]:
+        """Below this process's own one, in version 1."""
+        own = re.findall(r"^\d+:memory:/(.*)", Path("/proc/self/cgroup").read_text(), re.M)
+        if not own:
+            self.skipTest("there is no memory cgroup of version 1")
+        group = Path("/sys/fs/cgroup/memory") / own[0] / f"stopline-{self.folder.name}"
+        try:
+            group.mkdir()
+        except OSError as error:
+            self.skipTest(f"no memory cgroup can be made: {error}")
+        try:
+            (group / "memory.limit_in_bytes").write_text(str(mebibytes * MIB))
+            (group / "memory.swappiness").write_text("0")
+            yield group
+        finally:
+            self.wait_until(lambda: not (group / "cgroup.procs").read_text())
+            group.rmdir()
+
+    def test_growing_job_has_no_oom_kill(self) -> None:
+        """The ranks first rewrite a twentieth of the limit, and then suddenly fill nine tenths."""
+        command = (STOPLINE, "record", "--debug-log", self.gates / "log", "--last", "4s",
+                   *job(FIELD, "mb=24", "steps=1000", "grow=410"))
+        with self.memory_cgroup(1000) as group:
+            result = subprocess.run(["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh",
+                                     *map(str, command)], cwd=self.folder, env=self.environment, text=True,
+                                    stdin=subprocess.DEVNULL, capture_output=True, timeout=300)
+            self.assertEqual(figure("oom_kill", (group / "memory.oom_control").read_text()), 0, result.stderr)
+            self.assertGreater(int((group / "memory.max_usage_in_bytes").read_text()), 870 * MIB)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertGreaterEqual(len([event for event in self.checkpoints() if event > 10]), 3)
+
+    def expect_culprit(self, reduction: str, variable: str, value: str) -> None:
+        """The seven latest senders of rank 0 are the ranks 13 to 7."""
+        self.record("60s", *job(CULPRIT, reduction, ranks=14), code=7)
+        self.assertEqual(self.saved()[:2], [0, 6])
+        output = self.script(f"origin {variable} rank 0; operand auto", *OPEN)
+        self.assertRegex(output, rf"\[6\] culprit.c:\d+  {value}  sent by MPI_I?[aA]llreduce")
+
+    def test_culprit_of_minimum(self) -> None:
+        self.expect_culprit("min", "dt", "-0.5")
+
+    def test_culprit_of_nan(self) -> None:
+        self.expect_culprit("nan", "dt", r"nan\S*")
+
+    def test_culprit_of_flag(self) -> None:
+        self.expect_culprit("flag", "anyFailed", "1")
+
+    def test_culprit_of_location(self) -> None:
+        self.expect_culprit("minloc", "smallest.value", "-0.5")
+
+    def test_culprit_that_is_not_saved(self) -> None:
+        self.record("60s", "--save", 0, *job(CULPRIT, "min", ranks=8), code=7)
+        self.assertEqual(self.saved(), [0])
+        output = self.script("origin dt rank 0; operand auto", *OPEN)
+        self.assertRegex(output, r"contribution of rank 5 = 1\.078125")
+        self.assertRegex(output, r"\[6\] -  -0\.5  unknown: rank 6 ")
+
+    def test_verify_with_a_child_that_precedes_mpi(self) -> None:
+        for wait in ("waitpid", "wait4", "waitid"):
+            self.stopline("record", "--data=all", "-o", "run.stopline",
+                          *job(self.python(), SOURCES / "early_child.py", wait, ranks=1))
+            self.assertRegex(self.stopline("verify", "run.stopline"), r"^\[0\] is verified in its calls")
+
+
+if __name__ == "__main__":
+    unittest.main()
