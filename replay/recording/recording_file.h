@@ -90,6 +90,7 @@ enum class ChunkType : std::uint32_t {
     CodeEnd = 28,      ///< fields of the file whose pieces precede it: path, build, sha256
     Stack = 29,        ///< of a rank when it was saved (replay/job/stored/saved_stack.h)
     ImageSpace = 31,   ///< in place of ImageData: `position` bytes of data follow the chunk; see image_space.h
+    Contributions = 32, ///< a rank's latest trace::Contribution entries at a save
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

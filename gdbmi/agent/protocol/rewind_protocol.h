@@ -83,6 +83,9 @@ struct DataHeader {
         ImageProgress,  ///< `value` bytes of it are in the file
         ImageUnwritten, ///< `value` is the errno of a write to the file
         FinalStop,
+        // Of DataUse::Recent.
+        KeptHistory, ///< agent: see kept_history.h
+        Contributions,    ///< agent: trace::Contribution entries, in answer to the command keep
     };
     Kind kind;
     std::uint64_t value;

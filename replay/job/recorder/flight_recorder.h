@@ -2,6 +2,7 @@
 #pragma once
 
 #include "replay/job/recorder/flight_save.h"
+#include "replay/job/recorder/history_notices.h"
 #include "replay/job/recorder/output_relay.h"
 #include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/save_estimate.h"
@@ -60,7 +61,6 @@ class FlightRecorder : public QObject {
     };
 
     void onStatus(RankId rank, const agent::RankStatus& now);
-    void warnOfLimits(RankId rank);
     void onLinkFault(RankId rank, const QString& code);
     [[nodiscard]] std::chrono::milliseconds estimateSave();
     void request(const Request& request);
@@ -93,7 +93,7 @@ class FlightRecorder : public QObject {
     QElapsedTimer m_sinceEndRequest;
     bool m_terminates = false;
     bool m_hasSaved = false;
-    std::set<trace::DataLimit> m_warned;
+    HistoryNotices m_notices{m_options.last, [this](const QString& text) { emit said(text); }};
 };
 
 } // namespace stopline::replay
