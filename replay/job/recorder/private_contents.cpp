@@ -82,8 +82,10 @@ QStringList privateContents(const RecordingFile& file) {
         lines << u"images: the memory and environment of ranks, and their recent messages and inputs"_s;
     }
     for (const StoredCode& one : file.code) {
-        lines << u"a copy of "_s +
-                     printable(fromNative(fileField(decodeFileFields(one.description), "path")));
+        const FileFields fields = decodeFileFields(one.description);
+        lines << (fileNumber(fields, "installed", 0) != 0
+                      ? u"copies of installed libraries"_s
+                      : u"a copy of "_s + printable(fromNative(fileField(fields, "path"))));
     }
     if (!file.outputs.empty()) {
         lines << u"the job's output"_s;

@@ -14,6 +14,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <QFileInfo>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
@@ -26,15 +28,24 @@ debuginfo::FileDescriptor openBuild(const std::string& path, const std::string& 
     return elf.valid() && elf.buildId() == build ? std::move(file) : debuginfo::FileDescriptor();
 }
 
+/// Stopline's own libraries and the vDSO.
+bool isCarriedByImages(const std::string& path) {
+    return !path.starts_with('/') || QFileInfo(fromNative(path)).fileName().startsWith(u"libstopline-");
+}
+
 } // namespace
 
 void ProgramKeeper::add(const std::vector<CodeModule>& modules, const std::vector<qint64>& holders) {
     constexpr std::size_t kMostModules = 128; // each takes a descriptor
+    constexpr std::size_t kMostLibraries = 384;
     std::vector<std::string> opened;
     for (const CodeModule& module : modules) {
-        if (m_mostBytes == 0 || m_modules.size() >= kMostModules ||
-            !m_seen.insert(module.build + module.path).second ||
-            ownerOfModule(fromNative(module.path)) != CodeOwner::User) {
+        if (m_mostBytes == 0 || !m_seen.insert(module.build + module.path).second) {
+            continue;
+        }
+        const bool isInstalled = ownerOfModule(fromNative(module.path)) != CodeOwner::User;
+        if (isInstalled ? m_libraries.size() >= kMostLibraries || isCarriedByImages(module.path)
+                        : m_modules.size() >= kMostModules) {
             continue;
         }
         debuginfo::FileDescriptor file = openBuild(module.path, module.build);
@@ -42,11 +53,12 @@ void ProgramKeeper::add(const std::vector<CodeModule>& modules, const std::vecto
             file = file.valid() ? std::move(file)
                                 : openBuild(agent::heldFileOf(holder, module.path), module.build);
         }
-        if (file.valid()) {
+        if (file.valid() && !isInstalled) {
             opened.push_back(agent::descriptorPath(file.get()));
         }
         if (file.valid() || !module.build.empty()) { // others are generated code, which an image holds
-            m_modules.push_back({module.path, module.build, std::move(file)});
+            std::vector<Module>& kept = isInstalled ? m_libraries : m_modules;
+            kept.push_back({module.path, module.build, std::move(file), isInstalled});
         }
     }
     if (!opened.empty()) {
@@ -96,6 +108,30 @@ QStringList ProgramKeeper::storeCode(const AddChunk& add) {
     return remarks;
 }
 
+QStringList ProgramKeeper::storeLibraries(const AddChunk& add) {
+    std::vector<Module> libraries = std::exchange(m_libraries, {});
+    // The smallest go first, so that most of them fit.
+    std::ranges::stable_sort(libraries, {},
+                             [](const Module& one) { return ::lseek(one.file.get(), 0, SEEK_END); });
+    QStringList missing;
+    QString firstReason;
+    for (const Module& library : libraries) {
+        if (const QString why = storeModule(library, add); !why.isEmpty()) {
+            missing << fromNative(library.path);
+            firstReason = firstReason.isEmpty() ? why : firstReason;
+        }
+    }
+    if (missing.isEmpty()) {
+        return {};
+    }
+    const QString others =
+        missing.size() > 1 ? u" It also lacks %1 more of the installed libraries."_s.arg(missing.size() - 1)
+                           : QString();
+    return {
+        u"The recording has no copy of %1, because %2.%3 The saved ranks need the present versions."_s.arg(
+            missing.first(), firstReason, others)};
+}
+
 QStringList ProgramKeeper::storeSources(const AddChunk& add) {
     const bool hasNews = !m_readers.empty();
     m_readers.clear();
@@ -132,9 +168,11 @@ QString ProgramKeeper::storeModule(const Module& module, const AddChunk& add) {
             return why;
         }
     }
-    return add(ChunkType::CodeEnd,
-               encodeFileFields({{"path", module.path}, {"build", module.build}, {"sha256", hash.finish()}}),
-               0);
+    FileFields fields{{"path", module.path}, {"build", module.build}, {"sha256", hash.finish()}};
+    if (module.isInstalled) {
+        fields["installed"] = "1";
+    }
+    return add(ChunkType::CodeEnd, encodeFileFields(fields), 0);
 }
 
 void addSiteKeys(std::set<SiteKey>& keys, const std::vector<CodeModule>& modules,

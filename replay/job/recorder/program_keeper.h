@@ -1,4 +1,5 @@
-// Keeps the user's program, libraries and sources as they were, so that a recording outlasts a rebuild.
+// Keeps the program, its libraries and its sources as they were, so that a recording outlasts a rebuild and
+// an update of the system.
 #pragma once
 
 #include "gdbmi/debuginfo/elf_file.h"
@@ -20,7 +21,7 @@ class ProgramKeeper {
     /// `mostBytes` limits the programs and libraries. With 0, no source is kept either.
     explicit ProgramKeeper(std::uint64_t mostBytes) : m_mostBytes(mostBytes) {}
 
-    /// Opens the user's own modules, and reads their sources in the background. `holders` are processes of
+    /// Opens the modules, and reads the user's sources in the background. `holders` are processes of
     /// this host that may still have those that were replaced.
     void add(const std::vector<CodeModule>& modules, const std::vector<qint64>& holders = {});
     /// A path to the module as the job has loaded it.
@@ -29,6 +30,8 @@ class ProgramKeeper {
     [[nodiscard]] SiteTable resolve(const std::set<SiteKey>& keys, std::int64_t notAfter) const;
     /// These store what has not been stored yet, and return a sentence for each thing that is left out.
     [[nodiscard]] QStringList storeCode(const AddChunk& add);
+    /// The libraries that are not the user's own. They get what storeCode() has left of the limit.
+    [[nodiscard]] QStringList storeLibraries(const AddChunk& add);
     [[nodiscard]] QStringList storeSources(const AddChunk& add);
 
   private:
@@ -36,6 +39,7 @@ class ProgramKeeper {
         std::string path;
         std::string build;
         debuginfo::FileDescriptor file; ///< invalid if this host does not have that build
+        bool isInstalled = false;       ///< it is not the user's own
     };
     /// Completes "it is not kept, because ...", or is empty.
     [[nodiscard]] QString storeModule(const Module& module, const AddChunk& add);
@@ -43,7 +47,8 @@ class ProgramKeeper {
     std::uint64_t m_mostBytes;
     std::uint64_t m_storedBytes = 0;
     std::vector<Module> m_modules;
-    std::size_t m_stored = 0; ///< so many of them are dealt with
+    std::size_t m_stored = 0;        ///< so many of them are dealt with
+    std::vector<Module> m_libraries; ///< the installed ones that are not dealt with
     std::set<std::string> m_seen;
     std::mutex m_sourcesLock;
     SourceTexts m_sources;

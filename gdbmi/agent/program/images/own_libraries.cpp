@@ -29,10 +29,9 @@ std::string OwnLibraries::sourceOf(const std::string& mapped) const {
 }
 
 void OwnLibraries::holdUsersCode(pid_t process) {
-    constexpr std::size_t kMostFiles = 128; // each takes a descriptor
+    constexpr std::size_t kMostFiles = 384; // each takes a descriptor
     for (const debuginfo::Mapping& code : debuginfo::mapsOf(process)) {
-        if (!code.isCode() || code.deleted || code.path.starts_with("/usr/lib") ||
-            code.path.starts_with("/lib") || m_usersFiles.size() >= kMostFiles ||
+        if (!code.isCode() || code.deleted || m_usersFiles.size() >= kMostFiles ||
             !sourceOf(code.path).empty()) {
             continue;
         }

@@ -1,5 +1,5 @@
 // The libraries that Stopline preloads into a rank. An image carries them, because they are part of its
-// state. It only names the user's program and libraries, which may be rebuilt while the job runs.
+// state. It only names the program and the other libraries, which may be replaced while the job runs.
 #pragma once
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
@@ -16,7 +16,7 @@ class OwnLibraries {
   public:
     /// Call it before the rank starts. A missing file is ignored.
     void hold(const std::string& path);
-    /// Holds the code that the process has mapped from outside the system's directories.
+    /// Holds the program and the libraries that the process has mapped, also those of the system.
     void holdUsersCode(pid_t process);
     /// A path to the bytes that the rank has loaded from `mapped`. Empty for any other file.
     [[nodiscard]] std::string sourceOf(const std::string& mapped) const;
