@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <climits>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <link.h>
 #include <sstream>
@@ -60,6 +61,25 @@ Word findLoaderList(const auto& process, const std::string& auxiliary) {
     return 0;
 }
 
+std::string loaderNameOf(const BlankProcess& process, Word entry) {
+    std::string name;
+    Word address = readObject<Word>(process, entry + offsetof(link_map, l_name));
+    while (name.find('\0') == std::string::npos && name.size() < PATH_MAX) {
+        std::string part(kImagePageBytes - address % kImagePageBytes, '\0'); // the next page may be unmapped
+        process.read(address, std::as_writable_bytes(std::span(part)));
+        name += part;
+        address += part.size();
+    }
+    return name.substr(0, name.find('\0'));
+}
+
+/// A name in /proc goes with its process, and an update can turn a symbolic link to another version.
+bool leadsTo(const std::string& name, const std::string& file) {
+    std::error_code ignored;
+    return name.starts_with('/') && !name.starts_with("/proc/") &&
+           std::filesystem::equivalent(name, file, ignored);
+}
+
 } // namespace
 
 std::vector<std::string> loadedLibraries(pid_t process) {
@@ -84,11 +104,11 @@ std::vector<std::string> loadedLibraries(pid_t process) {
 void renameMovedLibraries(BlankProcess& process, const CheckpointImage& image,
                           const std::vector<std::string>& paths) {
     STOPLINE_ASSERT(paths.size() == image.files.size(), "each file of an image has a path");
-    if (std::ranges::equal(paths, image.files, {}, {}, &ImageFile::path)) {
-        return;
-    }
     const Word first = findLoaderList(process, image.process.auxiliaryVector);
     if (first == 0) {
+        if (std::ranges::equal(paths, image.files, {}, {}, &ImageFile::path)) {
+            return;
+        }
         throw ImageError("its list of libraries cannot be found");
     }
     // gdb takes the first entry for the program, and finds that by /proc/PID/exe.
@@ -98,7 +118,7 @@ void renameMovedLibraries(BlankProcess& process, const CheckpointImage& image,
         const auto region = std::ranges::find_if(image.regions, [&](const ImageRegion& one) {
             return one.file != ImageRegion::kNoFile && one.range.begin <= dynamic && dynamic < one.range.end;
         });
-        if (region != image.regions.end() && paths[region->file] != image.files[region->file].path) {
+        if (region != image.regions.end() && !leadsTo(loaderNameOf(process, entry), paths[region->file])) {
             const Word name = process.keep({paths[region->file].c_str(), paths[region->file].size() + 1});
             process.write(entry + offsetof(link_map, l_name),
                           {reinterpret_cast<const char*>(&name), sizeof name});
