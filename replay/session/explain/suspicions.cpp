@@ -3,6 +3,7 @@
 #include "replay/session/api/memory_api.h"
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/dependence_graph.h"
+#include "replay/session/explain/heap_damage.h"
 #include "replay/session/explain/input_rules.h"
 
 #include <QDir>
@@ -86,6 +87,13 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
     const bool races = subject == memory::Subject::Threads;
     const QString noun = races ? u"data races"_s : u"memory errors"_s;
     inquest.setActivity(u"searching for "_s + noun);
+    const QString allocator = co_await allocatorOfFailure(inquest);
+    const auto hasMisledAllocator = [&](const Finding& one) {
+        return !allocator.isEmpty() && damagesHeapOfFailedRank(inquest, one);
+    };
+    const auto isOnTheWay = [&](const Finding& one) {
+        return isTiedToSymptom(inquest, one) || hasMisledAllocator(one);
+    };
     const Status possible = inquest.prepareSearch();
     co_await possible;
     // The search ends before the budget does, so that its findings so far count.
@@ -101,11 +109,10 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
         return one.kind > FindingKind::UninitialisedValue || (one.kind == FindingKind::DataRace) != races ||
                one.level == FindingLevel::Note;
     });
-    if (!std::ranges::all_of(found, std::bind_front(isTiedToSymptom, std::cref(inquest)))) {
+    if (!std::ranges::all_of(found, isOnTheWay)) {
         co_await DependenceGraph::ofSymptom(inquest);
     }
-    const auto others =
-        std::ranges::stable_partition(found, std::bind_front(isTiedToSymptom, std::cref(inquest)));
+    const auto others = std::ranges::stable_partition(found, isOnTheWay);
     std::ranges::stable_sort(others, {}, [&inquest](const Finding& one) {
         const dependences::Path* path = pathToSymptom(inquest, one);
         return path != nullptr ? path->distance : INT_MAX;
@@ -117,6 +124,11 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
             continue;
         }
         explain::Verdict& verdict = addFinding(inquest, withFailedUseFirst(inquest, found[i]), isTied);
+        if (hasMisledAllocator(found[i])) {
+            verdict.claim +=
+                u" The rank then fails inside %1, which keeps its records beside the blocks and in freed ones."_s
+                    .arg(allocator);
+        }
         const bool reaches = pathToSymptom(inquest, found[i]) != nullptr;
         if (!isTied && reaches) { // but the graph folds a line's executions
             verdict.reachesSymptom = true;
