@@ -76,6 +76,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
     // The options may come before `open`, `attach` and `cores`, so these share the parser.
     parser.addOptions(debuggerCommand().options() + aloneOptions());
+    parser.addOption(fromSaveOption());
     // `serve` takes the place of the program's name, before any form of the debugger.
     const bool isServe = arguments.value(0) == u"serve";
     const QStringList all = isServe ? arguments : QStringList{QStringLiteral("stopline")} + arguments;
@@ -140,6 +141,12 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     }
     if (const QString wrong = readAloneOptions(parser, result.alone); !wrong.isEmpty()) {
         return invalid(wrong);
+    }
+    if (const QString wrong = readFromSaveOption(parser, result.alone); !wrong.isEmpty()) {
+        return invalid(wrong);
+    }
+    if (result.alone.save != 0 && result.openFile.isEmpty()) {
+        return invalid(QStringLiteral("--from-save needs a recording: stopline open run.stopline --from-save 1"));
     }
     if (const QString wrong = readChosenJobOption(parser, result); !wrong.isEmpty()) {
         return invalid(wrong);

@@ -207,6 +207,7 @@ Subcommand openEntry() {
                            u"reproduces the order of its messages."_s},
             .examples = {u"run.stopline"_s, u"--cli run.stopline"_s, u"run.stopline --rank 3"_s},
             .groups = debuggerGroups({replayLauncherGroup({DebuggerOptions().stopAtStart}),
+                                      {u"Flight recordings"_s, {fromSaveOption()}},
                                       {u"Replaying one rank"_s, aloneOptions()}},
                                      historyGroups())};
 }
@@ -295,6 +296,7 @@ Subcommand serveEntry() {
         .groups = QList<OptionGroup>{{u"The run"_s, optionsOfServe() + OptionList{wait, options.verbose}},
                                      launchGroup({options.run}),
                                      traceGroup(),
+                                     {u"Flight recordings"_s, {fromSaveOption()}},
                                      {u"Replaying one rank"_s, aloneOptions()}} +
                   historyGroups() + QList{generalGroup({debugLogOption()})}};
 }

@@ -112,6 +112,23 @@ QList<QCommandLineOption> aloneOptions() {
             {u"ignore-sends"_s, u"With --rank, go on when the rank sends other data than recorded."_s}};
 }
 
+QCommandLineOption fromSaveOption() {
+    return {
+        u"from-save"_s,
+        u"Restore the ranks from this save of the flight recorder (default: the latest). `stopline info` lists the saves."_s,
+        u"number"_s};
+}
+
+QString readFromSaveOption(const QCommandLineParser& parser, replay::AloneOptions& options) {
+    if (!parser.isSet(fromSaveOption())) {
+        return {};
+    }
+    const QString text = parser.value(fromSaveOption());
+    options.save = text.toInt();
+    return options.save > 0 ? QString()
+                            : u"--from-save needs the number of a save, from 1, not `%1`."_s.arg(text);
+}
+
 QString readAloneOptions(const QCommandLineParser& parser, replay::AloneOptions& options) {
     options.ignoreSends = parser.isSet(u"ignore-sends"_s);
     if (parser.isSet(u"executable"_s)) {

@@ -21,6 +21,9 @@ namespace stopline::app {
 
 /// Options for one rank of a recording.
 [[nodiscard]] QList<QCommandLineOption> aloneOptions();
+[[nodiscard]] QCommandLineOption fromSaveOption();
+/// Returns an error message, or an empty string.
+[[nodiscard]] QString readFromSaveOption(const QCommandLineParser& parser, replay::AloneOptions& options);
 [[nodiscard]] QString readAloneOptions(const QCommandLineParser& parser, replay::AloneOptions& options);
 
 } // namespace stopline::app

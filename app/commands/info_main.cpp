@@ -6,6 +6,7 @@
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/suppressions.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/stored/save_list.h"
 #include "replay/job/stored/saved_places.h"
 #include "replay/recording/recording_summary.h"
 
@@ -20,6 +21,12 @@ int runInfo(const CommandLine& line) {
         return kScriptFailed;
     }
     QStringList lines = replay::summaryLines(loaded);
+    if (const replay::SaveList saves(loaded.path, loaded.file); saves.count() > 0) {
+        lines << QString() << QStringLiteral("Saves (`stopline open --from-save N` opens one)");
+        for (const QString& text : saves.lines()) {
+            lines << QStringLiteral("  ") + text;
+        }
+    }
     lines << savedRankLines(loaded.file);
     if (const auto places = replay::decodePlaces(loaded.file.places, loaded.file.rankCount()); places && !places->bookmarks.empty()) {
         lines << QString() << QStringLiteral("Bookmarks");

@@ -1,6 +1,7 @@
 #include "app/dispatch/invocation.h"
 
 #include "app/dispatch/reply_trust.h"
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/dispatch/verb_freeze.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
 #include "replay/history/describe/words.h"
@@ -16,11 +17,16 @@ namespace {
 Task<> checkAndPerform(Context& c) {
     const Command& command = *c.line.command;
     co_await failureIfAny(command.whyWrong(c.line.words));
+    co_await restoreRankOfExpression(c);
     if (command.prepare) {
         co_await command.prepare(c);
     }
     co_await failureIfAny(c.dispatcher.whyNot(c.line));
+    const RankId shown = c.session.ranks().shownRank();
     co_await command.handler(c);
+    if (const RankId selected = c.session.ranks().shownRank(); selected != shown) {
+        co_await restoreIfSaved(c, selected);
+    }
     co_return Unit{};
 }
 

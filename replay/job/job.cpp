@@ -76,7 +76,11 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
         }
         checkUnreachable();
     });
-    connect(&m_launcher, &QProcess::finished, this, [this] { onLauncherFinished(); });
+    connect(&m_launcher, &QProcess::finished, this, [this] {
+        if (m_killed || !isDismissedAgent(m_launcher)) {
+            onLauncherFinished();
+        }
+    });
     connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
         if (error == QProcess::FailedToStart) {
             m_failed = true;
@@ -156,8 +160,24 @@ void Job::start() {
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
     agent::startLauncher(m_launcher, plan.program, plan.arguments);
     if (m_spec.alone) {
-        startFurtherAgents(*this, *m_spec.alone, m_installation, m_server);
+        startFurtherAgents(*this, m_launcher, *m_spec.alone, m_installation, m_server);
     }
+}
+
+void Job::changeLoneRanks(const std::shared_ptr<const LoneRanks>& ranks) {
+    m_spec.alone = ranks;
+    const std::vector<LoneRank> members = ranks->members();
+    for (RankProcess*& slot : m_ranks) {
+        if (slot != nullptr && std::ranges::count(members, slot->rank(), &LoneRank::rank) == 0) {
+            RankProcess* leaving = std::exchange(slot, nullptr); // searches may still point to it, so it stays a child
+            --m_connected;
+            leaving->disconnect(this);
+            leaving->link()->disconnect(this);
+            leaving->kill(LastSteps::Leave);
+            leaving->link()->finish();
+        }
+    }
+    exchangeAgents(*this, m_launcher, ranks, m_installation, m_server);
 }
 
 void Job::writeInput(const QByteArray& bytes) {

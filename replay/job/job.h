@@ -52,6 +52,8 @@ class Job : public QObject {
     /// Ends ranks, gdbs and the launcher; over_() follows. Safe to call again, also with Leave while the last steps are being
     /// read, which ends that.
     void kill(LastSteps last);
+    /// For a job of lone ranks: ends those that are not among these, and starts the missing ones.
+    void changeLoneRanks(const std::shared_ptr<const LoneRanks>& ranks);
     void writeInput(const QByteArray& bytes);
     void endInput(); ///< behind all that has been written
 

@@ -14,6 +14,7 @@ class LoneRanks;
 /// Which rank of a recording runs alone, and how.
 struct AloneOptions {
     int rank = -1;       ///< -1: the whole job runs
+    int save = 0;        ///< of a flight recorder, from 1; 0: the latest one of each rank
     QString program;     ///< replaces the recorded path
     QStringList wrapper; ///< goes before the program, such as valgrind
     bool ignoreSends = false;

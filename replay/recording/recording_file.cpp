@@ -49,12 +49,12 @@ bool takeHex(std::string_view& line, std::uint64_t& value) {
 } // namespace
 
 std::string chunkName(std::uint32_t type) {
-    static constexpr std::array<const char*, 30> kNames = {
+    static constexpr std::array<const char*, 31> kNames = {
         "",      "job",    "rank", "modules",    "header", "staging", "dictionary", "communicators",
         "stops", "blocks", "exit", "call sites", "end", "values", "start of history", "input", "file journal",
         "logged calls", "logged messages", "end of data log", "hashes of memory", "source file",
         "data of an image", "description of an image", "bookmark", "output", "bookmarks",
-        "data of a program", "description of a program", "stack"};
+        "data of a program", "description of a program", "stack", "cause of a save"};
     return type > 0 && type < kNames.size() ? kNames[type] : "type " + std::to_string(type);
 }
 

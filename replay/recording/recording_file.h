@@ -89,6 +89,7 @@ enum class ChunkType : std::uint32_t {
     CodeData = 27,     ///< of the job: a piece of a program or library
     CodeEnd = 28,      ///< fields of the file whose pieces precede it: path, build, sha256
     Stack = 29,        ///< of a rank that was computing when it was saved (replay/job/stored/saved_stack.h)
+    Save = 30,         ///< of the job, fields: number, cause, nan (replay/recording/save_records.h)
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

@@ -26,17 +26,16 @@ std::string eventsOfTargets(const std::vector<Target>& targets) {
 
 } // namespace
 
-void RewindControl::add(std::unique_ptr<Rewinder> rewinder) {
-    connect(rewinder.get(), &Rewinder::started, this, &RewindControl::started);
-    connect(rewinder.get(), &Rewinder::progressed, this, &RewindControl::progressed);
-    connect(rewinder.get(), &Rewinder::silent, this, &RewindControl::silent);
-    connect(rewinder.get(), &Rewinder::finished, this,
-            [this, from = rewinder.get()](const RewindOutcome& outcome) {
-                if (from == m_active) {
-                    finish(outcome);
-                }
-            });
-    connect(rewinder.get(), &Rewinder::declined, this, [this, from = rewinder.get()](const QString& why) {
+void RewindControl::follow(Rewinder& rewinder) {
+    connect(&rewinder, &Rewinder::started, this, &RewindControl::started);
+    connect(&rewinder, &Rewinder::progressed, this, &RewindControl::progressed);
+    connect(&rewinder, &Rewinder::silent, this, &RewindControl::silent);
+    connect(&rewinder, &Rewinder::finished, this, [this, from = &rewinder](const RewindOutcome& outcome) {
+        if (from == m_active) {
+            finish(outcome);
+        }
+    });
+    connect(&rewinder, &Rewinder::declined, this, [this, from = &rewinder](const QString& why) {
         if (from == m_active) {
             STOPLINE_LOG("rewind: ", classOfRewinder(*from), " gives up: ", why.toStdString());
             m_reasons << why;
@@ -44,6 +43,10 @@ void RewindControl::add(std::unique_ptr<Rewinder> rewinder) {
             startNext();
         }
     });
+}
+
+void RewindControl::add(std::unique_ptr<Rewinder> rewinder) {
+    follow(*rewinder);
     m_rewinders.insert(m_rewinders.begin(), std::move(rewinder));
 }
 
@@ -81,6 +84,17 @@ void RewindControl::start(const RewindRequest& request) {
     m_next = 0;
     m_reasons.clear();
     startNext();
+}
+
+void RewindControl::startWith(Rewinder& rewinder, const RewindRequest& request) {
+    STOPLINE_ASSERT(!moving() && m_active == nullptr, "one rewind is under way at a time");
+    STOPLINE_LOG("rewind: ", classOfRewinder(rewinder), " goes to", eventsOfTargets(request.to));
+    m_request = request;
+    m_next = m_rewinders.size();
+    m_reasons.clear();
+    m_active = &rewinder;
+    m_state = State::Moving;
+    rewinder.start(request);
 }
 
 void RewindControl::cancel(const QString& why) {

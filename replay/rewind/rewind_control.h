@@ -25,6 +25,8 @@ class RewindControl : public QObject {
 
     /// Rewinders that are added later are preferred.
     void add(std::unique_ptr<Rewinder> rewinder);
+    /// Listens to a rewinder that serves only startWith().
+    void follow(Rewinder& rewinder);
     [[nodiscard]] State state() const;
     [[nodiscard]] bool moving() const { return m_state == State::Moving; }
     /// Null unless moving().
@@ -38,6 +40,8 @@ class RewindControl : public QObject {
     /// Enters Moving with the preferred rewinder that accepts the request. If none does, the rewind fails
     /// with their reasons.
     void start(const RewindRequest& request);
+    /// The same with this rewinder, and no other.
+    void startWith(Rewinder& rewinder, const RewindRequest& request);
     /// Why the preferred rewinders did not perform the last rewind.
     [[nodiscard]] const QStringList& fallbackReasons() const { return m_reasons; }
     /// Stops moving ranks where they are; finished() follows.

@@ -2,8 +2,10 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/origin_report.h"
+#include "app/verbs/past/saved_time.h"
 #include "app/verbs/state/rank_report.h"
 #include "app/verbs/verbs.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/inspect/message_data.h"
 
 #include <QScopeGuard>
@@ -41,7 +43,7 @@ Task<> originVerb(Context& c) {
     co_await awaitSearch(c, origin.start(rank, expression));
     printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
-    co_return Unit{};
+    co_return co_await printSavedTimeOfChain(c, expression);
 }
 
 Task<> operandVerb(Context& c) {
@@ -67,13 +69,15 @@ Task<> operandVerb(Context& c) {
         co_return Unit{};
     }
     // The links that were found are also printed after a failure, a timeout or a cancel.
-    const auto print = qScopeGuard([&c, &origin, first = origin.chain().links.size()] {
-        if (origin.chain().links.size() > first) {
-            printOriginChain(c, first);
-        }
-    });
-    co_await awaitSearch(c, origin.follow(choice, repeats));
-    co_return Unit{};
+    {
+        const auto print = qScopeGuard([&c, &origin, first = origin.chain().links.size()] {
+            if (origin.chain().links.size() > first) {
+                printOriginChain(c, first);
+            }
+        });
+        co_await awaitSearch(c, origin.follow(choice, repeats));
+    }
+    co_return co_await printSavedTimeOfChain(c, QString());
 }
 
 Task<> termVerb(Context& c) {
@@ -198,6 +202,10 @@ Task<> gotoOutputVerb(Context& c) {
         co_return failure(u"the output has %1 such lines"_s.arg(lines.size()));
     }
     co_await searchAndListRanks(c, searches.goToOutput(lines[nth - 1]));
+    // In a flight recording, only the search tells whose line it is.
+    if (const RankId printer = c.session.ranks().shownRank(); !ranks.contains(printer)) {
+        co_return failure(u"rank %1 has printed that line"_s.arg(rankText(printer)));
+    }
     co_return Unit{};
 }
 

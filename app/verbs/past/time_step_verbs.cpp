@@ -3,6 +3,7 @@
 
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/past/saved_time.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/steps/time_steps.h"
@@ -108,6 +109,7 @@ Task<> timeStepsVerb(Context& c) {
         c.print(rank, u"in "_s + text);
         c.reply.set(u"step", qint64(steps->stepOf(view, frames)));
     }
+    printSavedTime(c, rank);
     noteGuessedSteps(c, *steps, rank);
     co_return Unit{};
 }
@@ -138,6 +140,9 @@ Task<> gotoTimeStepVerb(Context& c) {
                               .arg(loop.steps->count()));
     }
     const Point start{{rank, CallIndex{loop.steps->calls(number).first}}, false};
+    if (!isInSavedTime(c, start.call)) {
+        printSavedTime(c, rank);
+    }
     const Line line = co_await findNearestCut(c, start);
     const std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
     c.reply.set(u"step", qint64(number));

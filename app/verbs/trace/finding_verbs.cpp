@@ -1,5 +1,6 @@
 // The defects that the analyses have found.
 #include "app/dispatch/context.h"
+#include "app/dispatch/saved_rank_wait.h"
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
@@ -81,6 +82,9 @@ Task<> goToFindingVerb(Context& c) {
     const std::size_t number = c.line.words.first().toUInt();
     const std::size_t side = c.line.words.value(1, u"1"_s).toUInt();
     const bool exists = number >= 1 && number <= findings.size();
+    if (exists && side >= 1 && side <= findings[number - 1].sides.size()) {
+        co_await restoreIfSaved(c, findings[number - 1].sides[side - 1].ranks.value(0, RankId(-1)));
+    }
     if (exists && side >= 1 && side <= findings[number - 1].sides.size() &&
         !findings[number - 1].sides[side - 1].sighting.empty()) {
         const FindingSide& access = findings[number - 1].sides[side - 1];

@@ -8,8 +8,10 @@
 #include "gdbmi/source/kept_sources.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/launch/replay_launch.h"
+#include "replay/job/rank_view.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/kept_program.h"
+#include "replay/job/stored/selected_ranks.h"
 #include "replay/job/stored/stored_rank.h"
 
 #include <QDir>
@@ -30,11 +32,14 @@ EventIndex firstEventOf(const agent::CheckpointImage& image) {
 }
 
 /// Each save stores its newest image first, and an older one is of no use without that one's log.
-SavedRank latestSaveOf(const RecordedRank& rank, RankId number, QStringList& problems) {
+SavedRank latestSaveOf(const RecordedRank& rank, RankId number, QStringList& problems, std::uint64_t save) {
     SavedRank saved{{number}, {}, {}};
     for (const StoredImage& stored : rank.images) {
         std::string problem = "is incomplete";
         std::optional<agent::CheckpointImage> image = agent::decodeImage(stored.description, problem);
+        if (image && save != 0 && image->save != save) {
+            continue;
+        }
         agent::RestorePlan::Image source{
             stored.description, {}, image ? imageKeyOf(image->keyName) : std::string()};
         std::uint64_t bytes = 0;
@@ -80,10 +85,10 @@ QString savedRankList(std::span<const SavedRank> ranks) {
 
 } // namespace
 
-std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& problems) {
+std::vector<SavedRank> savedRanksOf(const RecordingFile& file, QStringList& problems, std::uint64_t save) {
     std::vector<SavedRank> all;
     for (std::int32_t i = 0; i < file.rankCount(); ++i) {
-        if (SavedRank saved = latestSaveOf(file.ranks[std::size_t(i)], RankId(i), problems);
+        if (SavedRank saved = latestSaveOf(file.ranks[std::size_t(i)], RankId(i), problems, save);
             !saved.images.empty()) {
             all.push_back(std::move(saved));
         }
@@ -99,8 +104,12 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
                                                            const AloneOptions& options,
                                                            const QString& libraries, QStringList& problems,
                                                            std::shared_ptr<const KeptProgram> kept) {
-    std::vector<SavedRank> saved = savedRanksOf(file, problems);
+    std::vector<SavedRank> saved = savedRanksOf(file, problems, std::uint64_t(options.save));
     if (saved.empty()) {
+        if (options.save != 0) {
+            problems << u"The recording has no images of a save %1. `stopline info` lists its saves."_s.arg(
+                options.save);
+        }
         return nullptr;
     }
     const QString list = savedRankList(saved);
@@ -111,11 +120,6 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         problems << u"Rank %1 was not saved; the recording has images of %2."_s.arg(options.rank).arg(list);
         return nullptr;
     }
-    if (saved.size() > kMostAtOnce) {
-        problems << u"At most %1 ranks are restored together. Open one of %2 with --rank."_s.arg(kMostAtOnce)
-                        .arg(savedRankList(std::span(saved).subspan(kMostAtOnce)));
-        saved.resize(kMostAtOnce);
-    }
     const auto restored = std::make_shared<RestoredRanks>(path, file);
     restored->m_jobSize = file.jobs().all().front().size;
     restored->m_recording.setFileName(path);
@@ -125,15 +129,19 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
     }
     restored->m_kept = std::move(kept);
     std::map<QString, QVector<int>> refused;
-    for (const SavedRank& one : saved) {
+    QVector<int> shortened;
+    for (SavedRank& one : saved) {
         const agent::ImagePlaces places{toNative(libraries),
                                         options.program.isEmpty() && restored->m_kept
                                             ? restored->m_kept->placeOf(one.images.front().process.program)
                                             : toNative(options.program)};
         const auto need = agent::findUnmetNeed(one.images.front(), one.images.front().carried, places);
-        if (const QString why = need ? printable(fromNative(need->text + ". " + need->remedy))
-                                     : restored->add(one, places.program);
-            !why.isEmpty()) {
+        QString why = need ? printable(fromNative(need->text + ". " + need->remedy))
+                           : restored->fitIntoMemory(one, shortened);
+        if (why.isEmpty()) {
+            why = restored->add(one, places.program);
+        }
+        if (!why.isEmpty()) {
             refused[why] << one.events.rank.value();
         }
     }
@@ -141,7 +149,100 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         problems << u"%1 %2 cannot be restored, because %3"_s.arg(ranks.size() == 1 ? u"Rank"_s : u"Ranks"_s,
                                                                   rankSetText(ranks), why);
     }
+    if (!shortened.isEmpty()) {
+        std::ranges::sort(shortened);
+        problems << u"The oldest images of %1 %2 are left out, because %3. To go back further, open the "
+                    u"recording on a host or in an allocation with more memory."_s.arg(
+                        shortened.size() == 1 ? u"rank"_s : u"ranks"_s, rankSetText(shortened),
+                        restored->m_budget.roomText());
+    }
+    restored->chooseMembers(saved, problems);
+    if (const std::vector<std::uint64_t> numbers = saveNumbersOf(file); numbers.size() > 1) {
+        restored->m_saves = SaveList(path, file);
+        problems << u"The job was saved %1 times. Save %2 is open, and --from-save N opens another:\n  %3"_s
+                        .arg(QString::number(numbers.size()),
+                             QString::number(saved.front().images.front().save),
+                             restored->m_saves.lines().join(u"\n  "));
+    }
     return restored->m_members.empty() ? nullptr : restored;
+}
+
+QString RestoredRanks::fitIntoMemory(SavedRank& rank, QVector<int>& shortened) const {
+    const std::size_t count = rank.images.size();
+    const auto leaveOutOldest = [&rank] {
+        rank.images.pop_back();
+        rank.stored.pop_back();
+        rank.events.first = firstEventOf(rank.images.back());
+    };
+    const std::size_t fewestToGoBack = rank.images.front().isOfCrash() ? 2 : 1;
+    while (rank.images.size() > fewestToGoBack &&
+           m_budget.needOf(rank.images).movingBytes > m_budget.roomBytes()) {
+        leaveOutOldest();
+    }
+    while (rank.images.size() > 1 && m_budget.needOf(rank.images).restingBytes > m_budget.roomBytes()) {
+        leaveOutOldest();
+    }
+    if (const std::uint64_t bytes = m_budget.needOf(rank.images).restingBytes; bytes > m_budget.roomBytes()) {
+        return u"that takes %1, and %2. Open the recording on a host or in an allocation with more memory."_s
+            .arg(bytesText(bytes), m_budget.roomText());
+    }
+    if (rank.images.size() < count) {
+        shortened << rank.events.rank.value();
+    }
+    return {};
+}
+
+void RestoredRanks::chooseMembers(const std::vector<SavedRank>& saved, QStringList& problems) {
+    std::vector<RankId> order;
+    std::ranges::transform(saved, std::back_inserter(order),
+                           [](const SavedRank& one) { return one.events.rank; });
+    m_members = fitting(order, kMostAtOnce);
+    if (const QVector<RankId> others = ranksBesides(m_members); !others.isEmpty()) {
+        problems
+            << u"The recording also has images of %1, but %2. Such a rank is restored when you select it "
+               u"(`show %3`), or when a chain reaches it."_s.arg(
+                   rankListText(others),
+                   m_members.size() == kMostAtOnce
+                       ? u"at most %1 ranks are restored at first"_s.arg(kMostAtOnce)
+                       : m_budget.roomText(),
+                   rankText(others.first()));
+    }
+}
+
+const RestoredRanks* RestoredRanks::of(const LaunchSpec& launch) {
+    return dynamic_cast<const RestoredRanks*>(SelectedRanks::sourceOf(launch.alone).get());
+}
+
+std::optional<LoneRank> RestoredRanks::eventsOf(RankId rank) const {
+    const auto start = m_starts.find(rank);
+    return start != m_starts.end() ? std::optional(start->second.events) : std::nullopt;
+}
+
+QVector<RankId> RestoredRanks::ranksBesides(const std::vector<LoneRank>& present) const {
+    QVector<RankId> others;
+    for (const auto& [rank, start] : m_starts) {
+        if (std::ranges::count(present, rank, &LoneRank::rank) == 0) {
+            others << rank;
+        }
+    }
+    return others;
+}
+
+std::vector<LoneRank> RestoredRanks::fitting(const std::vector<RankId>& ranks, std::size_t most) const {
+    std::vector<LoneRank> taken;
+    std::uint64_t bytes = 0;
+    for (const RankId rank : ranks) {
+        const auto start = m_starts.find(rank);
+        if (start == m_starts.end() || std::ranges::count(taken, rank, &LoneRank::rank) != 0) {
+            continue;
+        }
+        const std::uint64_t need = start->second.need.movingBytes;
+        if (taken.empty() || (taken.size() < most && bytes + need <= m_budget.roomBytes())) {
+            taken.push_back(start->second.events);
+            bytes += need;
+        }
+    }
+    return taken;
 }
 
 QString RestoredRanks::add(const SavedRank& rank, const std::string& program) {
@@ -151,10 +252,13 @@ QString RestoredRanks::add(const SavedRank& rank, const std::string& program) {
         agent::descriptorPath(m_recording.handle()), rank.stored, toNative(start.folder.path()), program});
     if (!start.folder.isValid() || !start.plan.open() ||
         start.plan.write(plan.data(), std::ssize(plan)) != std::ssize(plan) || !start.plan.flush()) {
-        return u"no file can be written in %1: %2. Set TMPDIR to another directory."_s.arg(
-            QDir::tempPath(), start.folder.isValid() ? start.plan.errorString() : start.folder.errorString());
+        const QString why = start.folder.isValid() ? start.plan.errorString() : start.folder.errorString();
+        m_starts.erase(rank.events.rank);
+        return u"no file can be written in %1: %2. Set TMPDIR to another directory."_s.arg(QDir::tempPath(),
+                                                                                           why);
     }
-    m_members.push_back(rank.events);
+    start.events = rank.events;
+    start.need = m_budget.needOf(rank.images);
     return {};
 }
 
@@ -183,6 +287,9 @@ void RestoredRanks::configureRank(RankId rank, agent::RankConfig& config) const 
     config.data.use = agent::DataUse::Restored;
     config.data.images = descriptorPath(m_starts.at(rank).plan);
     config.data.neighbours = m_members.size();
+    if (config.data.memoryBytes == 0) { // the agent divides it among the neighbours
+        config.data.memoryBytes = m_starts.at(rank).need.checkpointBytes * m_members.size();
+    }
 }
 
 } // namespace stopline::replay

@@ -1,6 +1,7 @@
 #include "replay/session/control/control_system.h"
 
 #include "replay/rewind/checkpoint_rewinder.h"
+#include "replay/session/control/saved_rank_commands.h"
 
 namespace stopline::replay {
 
@@ -15,6 +16,7 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands),
       savingApi(core, record, stops, jobs.files(), rules, m_bookmarks) {
     addRewinders(core, record, stops, jobs);
+    new SavedRankCommands(core, record, stops, jobs, rules, operation);
     jobs.setRestorer([this](const std::vector<Target>& ends) { m_bookmarks.restore(ends); });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });
 }

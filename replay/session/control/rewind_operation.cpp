@@ -132,6 +132,17 @@ void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<voi
     moveTo(std::move(to));
 }
 
+void RewindOperation::startWith(Rewinder& rewinder, Verb verb, std::vector<Target> to,
+                                std::function<void(bool)> done) {
+    m_verb = verb;
+    m_done = std::move(done);
+    m_note.clear();
+    m_refused = false;
+    m_guard.endMove();
+    m_goal = m_planner.closed(std::move(to));
+    m_rewind.startWith(rewinder, m_planner.request(m_goal));
+}
+
 void RewindOperation::cancel() {
     emit cancelling();
     if (m_order.preparing()) {

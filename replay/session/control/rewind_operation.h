@@ -50,6 +50,8 @@ class RewindOperation : public QObject {
     void cancelSurvey(const QString& why);
     /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    /// The same with a rewinder that RewindControl follows. It is no step in the history of commands.
+    void startWith(Rewinder& rewinder, Verb verb, std::vector<Target> to, std::function<void(bool)> done);
     /// The last rewind has failed and left no trace, also not in the history of commands.
     [[nodiscard]] bool refused() const { return m_refused; }
     /// Runs when the ranks have arrived, and calls its argument to let the move end.

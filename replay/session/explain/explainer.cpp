@@ -1,6 +1,7 @@
 #include "replay/session/explain/explainer.h"
 
 #include "replay/session/api/memory_api.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/core/core.h"
 #include "replay/session/explain/callers.h"
 #include "replay/session/explain/facts.h"
@@ -106,6 +107,10 @@ Task<> applyRules(Inquest& inquest) {
     ReplayJudge judge(inquest);
     co_await nextTurn();
     co_await settleJob(inquest);
+    // The rules rely on the process of the failed rank, wherever their chains lead.
+    const RankId subject =
+        inquest.ending.failed ? inquest.ending.failed->rank : inquest.session.ranks.shownRank();
+    const std::shared_ptr<const RankId> kept = SavedRankApi::of(inquest.session.events)->keep(subject);
     // The user's own question goes before the ending, and any other symptom before an unfinished job.
     if (inquest.request.output.isEmpty() && inquest.session.comparison.options().reference.isEmpty() &&
         inquest.ending.kind != explain::Symptom::Unfinished) {

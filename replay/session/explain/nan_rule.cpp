@@ -6,6 +6,7 @@
 #include "replay/session/explain/guards.h"
 #include "replay/session/explain/nan_signs.h"
 #include "replay/session/explain/rules.h"
+#include "replay/session/explain/sent_nan.h"
 #include "replay/session/explain/suspicions.h"
 #include "replay/session/explain/written_values.h"
 
@@ -182,6 +183,9 @@ Task<> followNan(Inquest& inquest, const PrintedValue& printed, bool isBinary) {
     QString shownAs;
     if (inquest.result.kind == explain::Symptom::Nan) {
         shownAs = isBinary ? u"written "_s : u"printed "_s;
+        if (printed.choice.query.kind == seek::OriginRequest::Kind::SentOrigin) {
+            shownAs = u"sent "_s;
+        }
     }
     verdict.claim = u"The %1%2 comes from this statement, whose operands are finite%3."_s.arg(
         shownAs, printed.choice.scalar.text(),
@@ -333,8 +337,25 @@ Task<> explainWrittenNan(Inquest& inquest) {
 }
 
 Task<PrintedValue> locateNan(Inquest& inquest, const PrintedNan& line) {
-    const seek::OutputRequest query = co_await inquest.searches.output().queryFor(line.line);
-    co_return co_await locatePrinted(inquest, line.rank, query, line.number);
+    co_await inquest.beginQueries();
+    const OutputMoments::Source source = co_await inquest.searches.output().sourceOf(line.line);
+    co_return co_await locatePrinted(inquest, source.rank, source.query, line.number);
+}
+
+/// A save at the first NaN ends before the program prints it, so the search begins at the call that has sent
+/// it. False if the saved time has no such call.
+Task<bool> followSavedNan(Inquest& inquest) {
+    const auto sent = std::ranges::find(inquest.findings, FindingKind::NotANumber, &Finding::kind);
+    if (!inquest.ranks.restored() || sent == inquest.findings.end() || !sent->sides.front().call) {
+        co_return false;
+    }
+    const Result<PrintedValue> value = co_await attempt(locateSentNan(inquest, *sent->sides.front().call));
+    if (!value) {
+        co_return false;
+    }
+    inquest.setSymptom(explain::Symptom::Nan, sent->text);
+    co_await followNan(inquest, value.value());
+    co_return true;
 }
 
 Task<> explainPrintedLines(Inquest& inquest, std::vector<PrintedNan> lines) {
@@ -350,6 +371,10 @@ Task<> explainPrintedLines(Inquest& inquest, std::vector<PrintedNan> lines) {
             co_return co_await followNan(inquest, printed.value());
         }
         why = why.isEmpty() ? printed.error().text : why;
+    }
+    const bool isFollowed = co_await followSavedNan(inquest);
+    if (isFollowed) {
+        co_return Unit{};
     }
     co_return co_await suspected.settle(lines.front().text, why);
 }
@@ -371,6 +396,10 @@ Task<> explainSentNan(Inquest& inquest, const Finding& sent) {
                  {{u"only the first one is recorded; `first-nan all` lists the operations that make one"_s}}});
             co_return Unit{};
         }
+    }
+    const bool isFollowed = co_await followSavedNan(inquest);
+    if (isFollowed) {
+        co_return Unit{};
     }
     inquest.setSymptom(explain::Symptom::Nan, sent.text);
     co_return co_await showFirstNan(inquest);

@@ -102,8 +102,10 @@ Task<bool> isLiteralNan(Inquest& inquest, QString line) {
 
 Task<bool> isPrintedInSetup(Inquest& inquest, PrintedNan line) {
     constexpr std::uint64_t kMostEvents = 100'000;
-    const seek::OutputRequest query = co_await inquest.searches.output().queryFor(line.line);
-    const seek::Answer printed = co_await inquest.ask(line.rank, query);
+    co_await inquest.beginQueries();
+    const OutputMoments::Source source = co_await inquest.searches.output().sourceOf(line.line);
+    line.rank = source.rank;
+    const seek::Answer printed = co_await inquest.ask(line.rank, source.query);
     const Timeline& timeline = inquest.timeline();
     const std::uint64_t last = std::min<std::uint64_t>(timeline.lastEvent(line.rank).value(), kMostEvents);
     for (std::uint64_t event = timeline.firstEvent(line.rank).value(); event <= last; ++event) {

@@ -1,7 +1,7 @@
 #include "replay/session/jobs/job_system.h"
 
 #include "gdbmi/agent/protocol/restore_fault.h"
-#include "replay/job/stored/remaining_ranks.h"
+#include "replay/job/stored/selected_ranks.h"
 
 namespace stopline::replay {
 
@@ -13,8 +13,10 @@ void dropIfUnrestored(const RankProcess& rank, RankTable& ranks, LaunchSpec& spe
                      [&ranks, &spec, id = rank.rank()](const QString& code) {
                          if (code == QLatin1StringView(agent::kUnrestoredCode) && spec.alone &&
                              ranks.isLone(id) && ranks.loneRanks().size() > 1) {
-                             spec = std::make_shared<RemainingRanks>(spec.alone, id)->launch();
-                             ranks.setLoneRanks(spec.alone->members());
+                             std::vector<LoneRank> others = ranks.loneRanks();
+                             std::erase_if(others, [id](const LoneRank& one) { return one.rank == id; });
+                             spec = std::make_shared<SelectedRanks>(spec.alone, others)->launch();
+                             ranks.setLoneRanks(others);
                          }
                      });
 }

@@ -27,6 +27,7 @@ class JobSystem {
     [[nodiscard]] JobFiles& files() { return m_files; }
     /// `goTo` is to bring the saved ranks of an opened recording to the given targets.
     void setRestorer(const std::function<void(const std::vector<Target>&)>& goTo);
+    [[nodiscard]] std::vector<Target> savedEnds() const { return m_importer.savedEnds(); }
 
   private:
     void connectJob(Core& core, RecordSystem& record, StopSystem& stops);

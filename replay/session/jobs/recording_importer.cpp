@@ -7,6 +7,7 @@
 #include "replay/job/rank_view.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/kept_program.h"
+#include "replay/job/stored/save_list.h"
 #include "replay/job/stored/saved_ranks.h"
 #include "replay/job/stored/saved_stack.h"
 #include "replay/job/stored/stored_rank.h"
@@ -92,7 +93,7 @@ QString RecordingImporter::chooseLoneRanks(LoadedRecording& loaded, const AloneO
     if (m_opener.kept() && (!usesLog || (!options.ignoreSends && options.program.isEmpty()))) {
         m_opener.kept()->showSources();
     }
-    if (m_stored || options.rank < 0) {
+    if (m_stored || (options.rank < 0 && options.save == 0)) {
         loaded.notes << problems;
         return {};
     }
@@ -202,6 +203,10 @@ void RecordingImporter::announceLoneRanks() {
                              : tr("The recording has images of %1."))
                             .arg(stretches.join(QStringLiteral(", ")))
                       : tr("Replay and Go run rank %1 alone, from its data log.").arg(first->value()));
+    if (const QString seconds = savedSecondsText(m_recording.timeline(), m_ranks.loneRanks().front());
+        m_ranks.restored() && !seconds.isEmpty()) {
+        m_notices.say(Severity::Info, tr("The saved time of rank %1 is %2.").arg(rankText(*first), seconds));
+    }
     emit openedAlone(*first);
 }
 
@@ -223,7 +228,7 @@ std::vector<Target> RecordingImporter::savedEnds() const {
                    !isInsideFinalize(m_recording.timeline(), one.rank, present[index].place)) {
             target = present[index];
             target.mark.job = 0;
-        } else if (const auto stack = savedStackOf(m_opener.opened()->file.ranks.at(index), one.last);
+        } else if (const auto stack = savedStackOf(m_opener.file()->file.ranks.at(index), one.last);
                    stack && stack->instruction != 0) {
             target.why = StopWhy::Paused;
             target.mark.kind = Mark::Kind::Code;

@@ -39,6 +39,8 @@ class RecordingImporter : public QObject {
     void confirmCommand(const std::function<void(bool)>& then);
     /// If a file is shown, takes its command, input and values for the job that is about to start.
     void prepareReplay();
+    /// The end of each restored rank's saved time.
+    [[nodiscard]] std::vector<Target> savedEnds() const;
 
   signals:
     /// The recording is about to be replaced by the file's.
@@ -58,7 +60,6 @@ class RecordingImporter : public QObject {
     /// Its output and its bookmarks.
     void takeUsersState(LoadedRecording& loaded);
     void announceLoneRanks();
-    [[nodiscard]] std::vector<Target> savedEnds() const;
 
     SessionEvents& m_events;
     RankTable& m_ranks;

@@ -2,6 +2,7 @@
 
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
+#include "replay/job/stored/saved_ranks.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/search_operation.h"
 
@@ -101,6 +102,16 @@ quint64 NanScan::depthOf(RankId rank, EventIndex event) const {
 Result<qsizetype> NanScan::conclude() {
     m_list.complete = m_unfinished.empty();
     m_list.notes.clear();
+    if (const RestoredRanks* saved = RestoredRanks::of(m_recording.execution().spec)) {
+        if (const QString advice = saved->saves().adviceForNan(m_ranks.loneRanks()); !advice.isEmpty()) {
+            m_list.notes << advice;
+        }
+        if (const QVector<RankId> others = saved->ranksBesides(m_ranks.loneRanks()); !others.isEmpty()) {
+            m_list.notes << QObject::tr(
+                                "the list leaves out %1; select a saved rank to restore it, and search again")
+                                .arg(rankListText(others));
+        }
+    }
     for (auto& [doubt, ranks] : m_doubts) {
         std::ranges::sort(ranks);
         m_list.notes << QObject::tr("the list may be incomplete for %1: %2")

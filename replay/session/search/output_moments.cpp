@@ -1,6 +1,7 @@
 #include "replay/session/search/output_moments.h"
 
 #include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -41,7 +42,8 @@ QVector<qint64> OutputMoments::find(const QVector<RankId>& ranks, const QString&
     QVector<qint64> found;
     const QByteArray wanted = text.toUtf8();
     for (std::size_t i = 0; i < m_lines.size(); ++i) {
-        if (m_lines[i].text.contains(wanted) && ranks.contains(m_lines[i].rank)) {
+        const bool isOfAnyRank = m_lines[i].rank.value() < 0 && m_ranks.restored();
+        if (m_lines[i].text.contains(wanted) && (isOfAnyRank || ranks.contains(m_lines[i].rank))) {
             found << m_dropped + qint64(i);
         }
     }
@@ -55,12 +57,16 @@ Status OutputMoments::goTo(qint64 number) {
     const auto index = std::size_t(number - m_dropped);
     const RankId rank = m_lines[index].rank;
     const Result<seek::OutputRequest> query = queryFor(index);
-    return query ? m_search.begin(Verb::GoToOutput, findStatement(rank, query.value()), rank) : query.error();
+    if (!query) {
+        return query.error();
+    }
+    return m_search.begin(Verb::GoToOutput, findStatement(index),
+                          rank.value() >= 0 ? std::optional(rank) : std::nullopt);
 }
 
 Result<seek::OutputRequest> OutputMoments::queryFor(std::size_t index) const {
     const auto line = m_lines.begin() + std::ptrdiff_t(index);
-    if (line->rank.value() < 0) {
+    if (line->rank.value() < 0 && !m_ranks.restored()) {
         return Error{ErrorCode::Unavailable, tr("the launcher printed that line")};
     }
     const auto isEqual = [line](const Printed& one) {
@@ -80,7 +86,37 @@ Result<seek::OutputRequest> OutputMoments::queryFor(std::size_t index) const {
     return query;
 }
 
-Task<Destinations> OutputMoments::findStatement(RankId rank, seek::Query query) {
+Task<OutputMoments::Source> OutputMoments::sourceOf(std::size_t index) const {
+    Source source{m_lines.at(index).rank, {}};
+    source.query = co_await queryFor(index);
+    if (source.rank.value() >= 0) {
+        co_return source;
+    }
+    if (source.query.occurrence != 0) {
+        co_return failure(
+            tr("a flight recording cannot tell equal lines apart; choose a line that is unique"));
+    }
+    QVector<RankId> ranks;
+    std::ranges::transform(m_ranks.loneRanks(), std::back_inserter(ranks), &LoneRank::rank);
+    std::ranges::sort(ranks);
+    for (const int stream : {1, 2}) {
+        for (const RankId rank : std::as_const(ranks)) {
+            source.rank = rank;
+            source.query.stream = stream;
+            const seek::Query query = source.query;
+            const seek::Answer answer = co_await m_search.ask(rank, query);
+            if (answer.error.empty()) {
+                co_return source;
+            }
+        }
+    }
+    co_return failure(tr("no replay of the saved time of %1 prints that line").arg(rankListText(ranks)));
+}
+
+Task<Destinations> OutputMoments::findStatement(std::size_t index) {
+    const Source source = co_await sourceOf(index);
+    const RankId rank = source.rank;
+    const seek::Query query = source.query;
     const seek::Answer answer = co_await m_search.require(rank, query);
     for (const std::string& doubt : answer.doubts) {
         if (doubt == seek::kSeveralThreads) {

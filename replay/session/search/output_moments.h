@@ -22,9 +22,14 @@ class OutputMoments : public QObject {
         QByteArray text;
     };
 
+    struct Source {
+        RankId rank;
+        seek::OutputRequest query;
+    };
+
     OutputMoments(Core& core, SearchOperation& search);
 
-    /// The lines of these ranks that contain the text.
+    /// The lines of these ranks that contain the text. Those of a flight recording can be any rank's.
     [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
     /// If it succeeds, the search operation has begun.
     Status goTo(qint64 number);
@@ -40,10 +45,13 @@ class OutputMoments : public QObject {
     }
     /// For the statement that printed one of lines().
     [[nodiscard]] Result<seek::OutputRequest> queryFor(std::size_t index) const;
+    /// The same with the rank, as a step of a search. A flight recording has the output of all ranks as one
+    /// text, so replays must find the rank that prints the line.
+    Task<Source> sourceOf(std::size_t index) const;
 
   private:
     void add(RankId rank, int stream, const QByteArray& bytes);
-    Task<Destinations> findStatement(RankId rank, seek::Query query);
+    Task<Destinations> findStatement(std::size_t index);
 
     const RankTable& m_ranks;
     Notices& m_notices;

@@ -6,6 +6,7 @@
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/rewind/rewind_control.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/control/control_system.h"
 #include "replay/session/control/rewind_operation.h"
@@ -15,6 +16,7 @@
 #include "replay/session/core/rank_focus.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
+#include "replay/session/search/waiting_queries.h"
 #include "replay/session/stops/command_tracker.h"
 #include "replay/session/stops/cut_planner.h"
 #include "replay/session/stops/stop_system.h"
@@ -23,11 +25,35 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// Such a query is worth restoring its rank. Others are put to all ranks.
+bool followsValue(const seek::Query& query) {
+    return query.is<seek::OriginRequest, seek::OutputRequest>();
+}
+
+seek::Answer answerWithoutProcess(const RankTable& ranks, const SavedRankApi& saved, RankId rank) {
+    seek::Answer answer;
+    answer.dropped = seek::Answer::Dropped::NoProcess;
+    if (saved.canRestore(rank)) {
+        answer.error = "is saved, but not restored; select it to search it";
+    } else if (ranks.restored()) {
+        answer.error = "is not restored; a search needs a recording with its images (record with --save), "
+                       "opened without --rank";
+    } else {
+        answer.error = SearchOperation::kNoProcess;
+    }
+    return answer;
+}
+
+} // namespace
+
 SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts),
       m_scope(core.job), m_targets(stops.targets), m_focus(core.focus), m_recording(record.recording),
       m_follower(record.follower), m_planner(stops.planner), m_tracker(stops.tracker), m_rules(control.rules),
       m_operation(control.operation), m_travel(control.travel) {
+    new WaitingQueries(*this, m_ranks, std::bind_front(&SearchOperation::restoreAndSearch, this));
     connect(&core.events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&control.operation, &RewindOperation::cancelling, this, [this] {
         m_cancelled = true;
@@ -141,17 +167,37 @@ std::vector<Target> SearchOperation::presentWith(const Destinations& targets) co
 
 void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work) {
     m_stage = Stage::Reviving;
-    m_operation.start(m_verb, to, [this, work](bool arrived) {
-        if (arrived) {
-            QTimer::singleShot(0, this, [this, work] {
-                if (m_cancelled) {
-                    endCancelled();
-                } else if (whyNot().isEmpty()) {
-                    search(work);
-                } else {
-                    end(whyNot());
-                }
-            });
+    m_operation.start(m_verb, to, [this, work](bool arrived) { searchAfterMove(arrived, work); });
+}
+
+void SearchOperation::restoreAndSearch(const QVector<RankId>& ranks, const std::function<void()>& work) {
+    if (m_stage != Stage::Searching) {
+        work();
+        return;
+    }
+    m_stage = Stage::Reviving;
+    const auto goOn = [this, work](bool arrived) {
+        if (m_stage == Stage::Reviving) { // the search may have ended meanwhile
+            searchAfterMove(arrived, work);
+        }
+    };
+    if (!SavedRankApi::of(m_events)->restoreFor(m_verb, ranks, goOn)) {
+        m_stage = Stage::Searching;
+        work();
+    }
+}
+
+void SearchOperation::searchAfterMove(bool arrived, const std::function<void()>& work) {
+    if (!arrived) {
+        return;
+    }
+    QTimer::singleShot(0, this, [this, work] {
+        if (m_cancelled) {
+            endCancelled();
+        } else if (whyNot().isEmpty()) {
+            search(work);
+        } else {
+            end(whyNot());
         }
     });
 }
@@ -238,19 +284,26 @@ Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query)
 Future<seek::Answer> SearchOperation::ask(RankId rank, const seek::Query& query,
                                           const SeekClient::Handler& partial) const {
     Future<seek::Answer> last;
-    if (RankProcess* live = m_ranks.live(rank)) {
-        SeekClient::of(*live).ask(query, [last, partial, done = last.handler()](const seek::Answer& answer) {
+    WaitingQueries& waiting = WaitingQueries::of(*this);
+    const auto send = [this, &waiting, rank, query, partial, last, done = last.handler()] {
+        RankProcess* live = m_ranks.live(rank);
+        if (live == nullptr) {
+            done(answerWithoutProcess(m_ranks, *SavedRankApi::of(m_events), rank));
+            return;
+        }
+        const std::shared_ptr<void> sent = followsValue(query) ? waiting.noteSent() : nullptr;
+        SeekClient::of(*live).ask(query, [last, partial, done, sent](const seek::Answer& answer) {
             if (!answer.partial) {
                 done(answer);
             } else if (last.isAwaited()) {
                 partial(answer);
             }
         });
+    };
+    if (waiting.isRestoring(rank) || (followsValue(query) && SavedRankApi::of(m_events)->canRestore(rank))) {
+        waiting.add(rank, send);
     } else {
-        seek::Answer answer;
-        answer.error = kNoProcess;
-        answer.dropped = seek::Answer::Dropped::NoProcess;
-        last.handler()(answer);
+        send();
     }
     return last;
 }
@@ -264,6 +317,7 @@ Task<seek::Answer> SearchOperation::require(RankId rank, const seek::Query& quer
 }
 
 void SearchOperation::cancelQueries() {
+    WaitingQueries::of(*this).clear();
     for (RankProcess* live : m_ranks.liveProcesses()) {
         SeekClient::of(*live).cancel();
     }
@@ -272,6 +326,16 @@ void SearchOperation::cancelQueries() {
 void SearchOperation::moveTo(const Destinations& targets) {
     if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
         end(why);
+        return;
+    }
+    if (const RankId rank = targets.begin()->first; SavedRankApi::of(m_events)->canRestore(rank)) {
+        restoreAndSearch({rank}, [this, rank, targets] {
+            if (m_ranks.isLone(rank)) {
+                moveTo(targets);
+            } else {
+                end(rankSentence(rank, "cannot be restored now; select it first"));
+            }
+        });
         return;
     }
     const std::vector<Target> to = presentWith(targets);
@@ -306,6 +370,7 @@ void SearchOperation::onOperationFinished(bool ok, const QString& text) {
     }
     m_stage = Stage::Idle;
     m_tasks.cancel();
+    WaitingQueries::of(*this).clear();
     m_result = ok ? Status(Unit{}) : Error{ErrorCode::Unavailable, text};
     if (!ok) {
         cancelQueries();

@@ -87,6 +87,9 @@ class SearchOperation : public QObject {
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
     void revive(const std::function<void()>& work, std::optional<RankId> whole);
     void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);
+    /// Restores the first of these saved ranks and as many others as fit, and goes on with the search.
+    void restoreAndSearch(const QVector<RankId>& ranks, const std::function<void()>& work);
+    void searchAfterMove(bool arrived, const std::function<void()>& work);
     [[nodiscard]] std::vector<Target> presentWith(const Destinations& targets) const;
     /// One of these becomes the shown rank.
     void moveTo(const Destinations& targets);

@@ -5,7 +5,9 @@
 #include "gdbmi/source/kept_sources.h"
 #include "gdbmi/source/source_file.h"
 #include "replay/job/task_group.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/steps/patient_query.h"
+#include "replay/session/steps/unsaved_steps.h"
 
 #include <QDateTime>
 #include <QFileInfo>
@@ -82,25 +84,60 @@ std::uint32_t StepSearch::endOfCalls() const {
                : count;
 }
 
+RunRange::Calls StepSearch::replayedCalls() const {
+    const SavedRankApi* api = SavedRankApi::of(*m_session.events());
+    const std::optional<LoneRank> saved = api != nullptr ? api->savedEvents(m_rank) : std::nullopt;
+    if (!saved) {
+        return {0, endOfCalls()};
+    }
+    const std::uint32_t first = callsBefore(timeline(), m_rank, saved->first);
+    return {first <= 1 ? 0 : first, std::min(endOfCalls(), callsBefore(timeline(), m_rank, saved->last))};
+}
+
+void StepSearch::addUnsavedSteps(NestedLoop& loop) const {
+    const auto sourceOf = [this](std::uint32_t call) {
+        return m_session.recording().sourceOf({m_rank, CallIndex{call}});
+    };
+    const StepLoop lines{.steps = nullptr,
+                         .place = {QString::fromStdString(loop.head.file), loop.head.line, {}, {}},
+                         .lastLine = loop.lastLine};
+    const auto isInLoop = [&](std::uint32_t call) {
+        const SourceLocation source = sourceOf(call);
+        return lines.holds(source.file, source.line);
+    };
+    const std::size_t known = loop.starts.size();
+    const std::uint32_t length = known > 2 ? loop.starts[known - 1] - loop.starts[known - 2] : 1;
+    const bool isOpen = loop.end == m_read;
+    if (auto starts = startsOfAllSteps(timeline(), m_rank, loop.starts, isInLoop); !starts.empty()) {
+        loop.starts = std::move(starts);
+    }
+    if (loop.starts.back() >= loop.end) {
+        loop.end = std::min(endOfCalls(), loop.starts.back() + length);
+    } else if (isOpen && loop.end + 1 == endOfCalls() && isInLoop(loop.end)) {
+        ++loop.end; // the call in which the rank has failed
+    }
+}
+
 bool StepSearch::canReadStacks() const {
+    const std::uint32_t end = replayedCalls().end;
     const RankView view = m_session.ranks().rank(m_rank);
     const bool rests = view.phase == RankPhase::Stopped || view.phase == RankPhase::Exited;
-    if (!rests || view.build != 0 || endOfCalls() < 2 || !m_session.searches().hasSeeker(m_rank)) {
+    if (!rests || view.build != 0 || end < 2 || !m_session.searches().hasSeeker(m_rank)) {
         return false;
     }
     const std::optional<Place> logged = m_session.checkpoints().logEnd(m_rank);
-    return logged && logged->event >= beginEvent(timeline(), {m_rank, CallIndex{endOfCalls() - 1}});
+    return logged && logged->event >= beginEvent(timeline(), {m_rank, CallIndex{end - 1}});
 }
 
 bool StepSearch::isCheap() const {
     constexpr std::uint32_t kMostCalls = 50'000;
     constexpr TimeNs kLongest = 10'000'000'000;
-    const std::uint32_t end = endOfCalls();
-    if (end > m_read + kMostCalls) {
+    const auto [first, end] = replayedCalls();
+    if (end > std::max(first, m_read) + kMostCalls) {
         return false;
     }
     TimeNs computing = 0; // a replay does not wait in the calls
-    for (std::uint32_t call = 2; call < end && computing <= kLongest; ++call) {
+    for (std::uint32_t call = std::max(first, 2U); call < end && computing <= kLongest; ++call) {
         const TimeNs begin = timeline().call({m_rank, CallIndex{call}}).beginTime;
         computing += begin - std::min(begin, timeline().call({m_rank, CallIndex{call - 1}}).endTime);
     }
@@ -129,7 +166,7 @@ Task<Data> StepSearch::ask(seek::PathRequest::Kind kind, EventIndex event) {
 }
 
 Task<> StepSearch::readStacks() {
-    const std::uint32_t end = endOfCalls();
+    const std::uint32_t end = replayedCalls().end;
     if (m_builtAt == 0 && callsFromPython(m_session.recording(), m_rank)) {
         m_builtAt = QDateTime::currentSecsSinceEpoch();
     } else if (m_builtAt == 0) {
@@ -151,12 +188,13 @@ Task<> StepSearch::completeBacklog() {
     constexpr std::uint32_t kSetupCalls = 8; // the first listed call follows MPI_Init and the like
     std::vector<seek::CallList>& lists = m_backlog.lists;
     std::uint32_t& first = m_backlog.first;
-    while (first > m_read) {
+    const std::uint32_t oldest = replayedCalls().first;
+    while (first > m_read && (oldest == 0 || first > oldest + 1)) {
         const EventIndex event = beginEvent(timeline(), {m_rank, CallIndex{first - 1}});
         seek::CallList list = co_await ask<seek::CallList>(seek::PathRequest::Kind::Calls, event);
         const std::uint32_t reached =
             list.events.empty() ? first : callsBefore(timeline(), m_rank, EventIndex(list.events.front()));
-        if (reached >= first && first > m_read + kSetupCalls) {
+        if (reached >= first && first > m_read + kSetupCalls && oldest == 0) {
             co_return failure(u"the earlier calls cannot be replayed"_s);
         }
         first = reached >= first || reached <= 1 ? 0 : reached;
@@ -200,7 +238,11 @@ std::vector<SourceLoop> StepSearch::loopsOfFile(const std::string& file) const {
 std::vector<StepLoop> StepSearch::loopsOfSource() const {
     std::vector<StepLoop> loops;
     CallReader reader(timeline(), m_rank);
-    for (const NestedLoop& loop : m_nest.loops(isOver())) {
+    const RunRange::Calls replayed = replayedCalls();
+    for (NestedLoop& loop : m_nest.loops(isOver())) {
+        if (replayed.first > 0 || replayed.end < endOfCalls()) {
+            addUnsavedSteps(loop);
+        }
         std::uint32_t end = loop.end;
         while (end < m_read && !reader.details(end).requests.empty()) { // waits are listed without a stack
             ++end;
@@ -213,7 +255,8 @@ std::vector<StepLoop> StepSearch::loopsOfSource() const {
                          loop.lastLine, loop.hasInner, loop.callLines});
         loops.back().opening = loop.opening;
         for (std::uint32_t step = 1; step <= loops.back().steps->count(); ++step) {
-            loops.back().closings.push_back(m_nest.stackBefore(loops.back().steps->calls(step).end));
+            const std::uint32_t closing = loops.back().steps->calls(step).end;
+            loops.back().closings.push_back(closing <= m_read ? m_nest.stackBefore(closing) : nullptr);
         }
         loops.back().isSetup = !isOver() && loop.counts == SourceLoop::Counts::Unknown &&
                                isOneWay(timeline(), *loops.back().steps);
@@ -242,7 +285,7 @@ Task<std::vector<StepLoop>> StepSearch::loopsOfSequence() {
 }
 
 Task<std::vector<StepLoop>> StepSearch::run(bool readsStacks) {
-    bool knowsStacks = m_read == endOfCalls();
+    bool knowsStacks = m_read == replayedCalls().end;
     bool isInterrupted = false;
     m_awaitsStacks = readsStacks && !knowsStacks && !m_stacksWereInVain;
     if (readsStacks && !knowsStacks) {

@@ -59,6 +59,10 @@ class StepSearch {
     /// The calls before MPI_Finalize.
     [[nodiscard]] std::uint32_t endOfCalls() const;
     [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
+    /// Those of them that replays can reach. A flight recording has only some.
+    [[nodiscard]] RunRange::Calls replayedCalls() const;
+    /// Adds the iterations before and after those calls.
+    void addUnsavedSteps(NestedLoop& loop) const;
     template <typename Data>
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
     Task<> readStacks();

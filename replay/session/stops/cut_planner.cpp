@@ -4,6 +4,7 @@
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
+#include "replay/job/stored/saved_ranks.h"
 #include "replay/rewind/cuts.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
@@ -22,6 +23,28 @@ namespace {
 /// Its end was not its own doing, as far as that can be seen of it.
 bool wasKilled(const RankView& view) {
     return view.phase == RankPhase::Exited && view.exitSignal != 0 && !isOwnFault(view.exitSignal);
+}
+
+/// The rank had no process when CutPlanner::present() gave these targets. It then stays where it is.
+bool wasRestoredLater(const LoneRank& saved, const std::vector<Target>& to) {
+    const Target& target = to.at(std::size_t(saved.rank.value()));
+    return saved.first.value() > 0 && target.place.event.value() == 0 && target.why == StopWhy::Paused &&
+           !isNotStarted(to);
+}
+
+QString unsavedEventText(const CurrentRecording& recording, const LoneRank& saved, EventIndex event) {
+    QString text = QObject::tr("rank %1 would go to event %2, but only its events %3 to %4 were saved")
+                       .arg(rankText(saved.rank))
+                       .arg(event.value())
+                       .arg(saved.first.value())
+                       .arg(saved.last.value());
+    if (const QString seconds = savedSecondsText(recording.timeline(), saved); !seconds.isEmpty()) {
+        text += QObject::tr(" (%1)").arg(seconds);
+    }
+    const RestoredRanks* restored = RestoredRanks::of(recording.execution().spec);
+    const QString advice =
+        restored != nullptr ? restored->saves().adviceForEvent(saved.rank, event) : QString();
+    return advice.isEmpty() ? text : text + QStringLiteral("; ") + advice;
 }
 
 } // namespace
@@ -66,7 +89,8 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
         std::vector<Target> lone(to.size());
         for (const LoneRank& one : m_ranks.loneRanks()) {
             const auto index = std::size_t(one.rank.value());
-            (lone.at(index) = to.at(index)).alone = false;
+            const bool isNew = m_ranks.live(one.rank) != nullptr && wasRestoredLater(one, to);
+            (lone.at(index) = isNew ? present().at(index) : to.at(index)).alone = false;
             // A restored rank cannot enter the call in which it waited or failed, because its data log ends
             // there.
             Target& target = lone[index];
@@ -90,12 +114,8 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
 QString CutPlanner::whyNot(const std::vector<Target>& to) const {
     for (const LoneRank& one : m_ranks.loneRanks()) {
         if (const EventIndex event = to.at(std::size_t(one.rank.value())).place.event;
-            event < one.first || event > one.last) {
-            return QObject::tr("rank %1 would go to event %2, but only its events %3 to %4 were saved")
-                .arg(rankText(one.rank))
-                .arg(event.value())
-                .arg(one.first.value())
-                .arg(one.last.value());
+            (event < one.first || event > one.last) && !wasRestoredLater(one, to)) {
+            return unsavedEventText(m_recording, one, event);
         }
     }
     return m_ranks.alone() ? QString() : whyUnreachable(m_recording.timeline(), placesOf(closed(to)));

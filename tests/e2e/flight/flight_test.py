@@ -217,8 +217,9 @@ class Tests(Case):
     def test_all_ranks_and_one_of_them(self) -> None:
         self.record("--save", "all", *job(LATE, STEPS, "crash", ranks=10))
         self.assertEqual(list(self.saved()), [2, 1, 0, *range(3, 10)])
-        output = self.script(f"expect where 2 {line('CRASH')}; expect state 9 not started", *OPEN)
-        self.assertIn("At most 8 ranks are restored together. Open one of 8,9 with --rank.", output)
+        output = self.script(f"expect where 2 {line('CRASH')}; expect state 9 not started; show 9; "
+                             f"expect state 9 stopped; expect where 2 {line('CRASH')}", *OPEN)
+        self.assertRegex(output, r"also has images of ranks 8, ?9, but at most 8 ranks are restored at first")
         self.script("expect state 9 stopped; expect state 2 not started", "--rank", 9, *OPEN)
 
     def test_hang(self) -> None:

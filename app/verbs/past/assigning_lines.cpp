@@ -1,0 +1,69 @@
+#include "app/verbs/past/assigning_lines.h"
+
+#include "gdbmi/agent/protocol/path_protocol.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/native/native_text.h"
+#include "gdbmi/source/source_file.h"
+#include "replay/session/api/search_api.h"
+
+#include <QFileInfo>
+#include <QRegularExpression>
+
+#include <chrono>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+QStringList linesThatAssign(const std::string& path, const QString& name) {
+    const std::string text = source::readText(path);
+    if (!QString::fromStdString(text).contains(name, Qt::CaseInsensitive)) {
+        return {};
+    }
+    const QRegularExpression assignment(
+        uR"((?<![\w.>%])%1 *(\[[^=]*\]|\([^=]*\))? *[-+*/|&^]?=(?![=>]))"_s.arg(
+            source::isFortranFile(path) ? name.toLower() : name));
+    const source::SourceFile file(text, source::formOf(path, text));
+    QStringList lines;
+    for (const source::Statement& statement : file.statements()) {
+        if (!statement.isDirective() && QString::fromStdString(statement.code()).contains(assignment)) {
+            lines << u"%1:%2"_s.arg(QFileInfo(fromNative(path)).fileName()).arg(statement.firstLine());
+        }
+    }
+    return lines;
+}
+
+} // namespace
+
+Task<> printAssigningLines(Context& c, RankId rank, QString expression) {
+    constexpr qsizetype kMostLines = 6;
+    static const QRegularExpression kVariable(uR"(^\s*([A-Za-z_]\w*)\s*(\[.*\]|\(.*\))?\s*$)"_s);
+    const QString name = kVariable.match(expression).captured(1);
+    if (name.isEmpty()) {
+        co_return Unit{};
+    }
+    const seek::Query query = seek::PathRequest{.kind = seek::PathRequest::Kind::Files};
+    const Pending<seek::Answer> answer(c.waiter);
+    c.session.searches().askSeeker(rank, query, [answer](const seek::Answer& files) { answer(files); });
+    co_await c.until([&] { return answer.ready(); });
+    const seek::ProgramFiles files =
+        wire::decode<seek::ProgramFiles>(answer.result().value().data).value_or(seek::ProgramFiles());
+    QStringList lines;
+    for (const std::string& path : files.sources) {
+        lines << linesThatAssign(path, name);
+        co_await c.sleep(std::chrono::milliseconds(0));
+    }
+    lines.removeDuplicates();
+    if (!lines.isEmpty()) {
+        const QString more =
+            lines.size() > kMostLines ? u" and %1 more lines"_s.arg(lines.size() - kMostLines) : QString();
+        c.print(
+            u"note: the sources assign to the name `%1` at %2%3; calls and pointers can also write it"_s.arg(
+                name, lines.mid(0, kMostLines).join(u", "), more));
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::app

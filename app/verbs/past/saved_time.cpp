@@ -1,0 +1,80 @@
+#include "app/verbs/past/saved_time.h"
+
+#include "app/verbs/past/assigning_lines.h"
+#include "replay/history/describe/words.h"
+#include "replay/job/stored/save_list.h"
+#include "replay/session/api/saved_rank_api.h"
+#include "replay/session/steps/time_steps.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+std::optional<LoneRank> restoredEventsOf(const Context& c, RankId rank) {
+    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    return saved != nullptr && !saved->canRestore(rank) ? saved->savedEvents(rank) : std::nullopt;
+}
+
+} // namespace
+
+bool isInSavedTime(const Context& c, CallRef call) {
+    const std::optional<LoneRank> saved = restoredEventsOf(c, call.rank);
+    const EventIndex event = c.session.recording().timeline().call(call).begin;
+    return !saved || (saved->first <= event && event <= saved->last);
+}
+
+void printSavedTime(Context& c, RankId rank) {
+    const std::optional<LoneRank> saved = restoredEventsOf(c, rank);
+    if (!saved) {
+        return;
+    }
+    const Timeline& timeline = c.session.recording().timeline();
+    const TimeSteps& steps = TimeSteps::of(c.session);
+    const StepLoop* loop = steps.chosen(rank);
+    const bool countsFromStart = timeline.firstEvent(rank).value() <= 1;
+    QStringList parts{u"events %1 to %2"_s.arg(saved->first.value()).arg(saved->last.value())};
+    if (loop != nullptr && !loop->isGuess() && countsFromStart) {
+        const auto stepAt = [&](EventIndex event) {
+            return std::clamp(steps.stepAt(rank, event), 1U, loop->steps->count());
+        };
+        parts << u"time steps %1 to %2"_s.arg(stepAt(saved->first)).arg(stepAt(saved->last));
+    }
+    parts << savedSecondsText(timeline, *saved);
+    parts.removeAll(QString());
+    c.print(u"note: the saved time of rank %1 is %2"_s.arg(rankText(rank), parts.join(u", ")));
+    if (loop != nullptr && !countsFromStart) {
+        c.print(u"note: time steps are counted from event %1; open the recording with --history-events 0 to "
+                u"count them from the start"_s.arg(timeline.firstEvent(rank).value()));
+    }
+}
+
+Task<> printSavedTimeOfChain(Context& c, QString expression) {
+    constexpr std::chrono::milliseconds kPatience{10'000};
+    const QVector<OriginLink> links = c.session.origin().chain().links;
+    if (links.isEmpty() || links.last().kind != seek::Link::Kind::Unknown) {
+        co_return Unit{};
+    }
+    const RankId rank = links.last().rank;
+    const std::optional<LoneRank> saved = restoredEventsOf(c, rank);
+    if (!saved) {
+        co_return Unit{};
+    }
+    constexpr EventIndex kEndOfInit{2};
+    if (links.size() == 2 && saved->first > kEndOfInit) {
+        co_await printAssigningLines(c, rank, expression);
+    }
+    TimeSteps& steps = TimeSteps::of(c.session);
+    steps.update(rank);
+    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    co_await c.untilAtMost([&] { return !steps.busy(rank); }, kPatience);
+    printSavedTime(c, rank);
+    co_return Unit{};
+}
+
+} // namespace stopline::app

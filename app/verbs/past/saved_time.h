@@ -1,0 +1,16 @@
+// Says which part of the run a flight recording has saved.
+#pragma once
+
+#include "app/dispatch/context.h"
+
+namespace stopline::app {
+
+/// True unless the rank is restored, and cannot reach the call.
+[[nodiscard]] bool isInSavedTime(const Context& c, replay::CallRef call);
+/// In seconds, and in time steps if they are known. It prints nothing unless the rank is restored.
+void printSavedTime(Context& c, RankId rank);
+/// The same after a chain that has ended at an unknown write. It looks for the time steps first.
+/// `expression` is that with which the chain has begun, if the command has begun it.
+Task<> printSavedTimeOfChain(Context& c, QString expression);
+
+} // namespace stopline::app

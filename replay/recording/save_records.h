@@ -1,0 +1,21 @@
+// Why a flight recorder has saved its job. A job can be saved several times.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace stopline::replay {
+
+/// The contents of a ChunkType::Save.
+struct SaveRecord {
+    std::uint64_t number = 0; ///< from 1, as in the images of the save
+    std::string cause = {};   ///< a sentence without its full stop
+    bool atNan = false;       ///< the cause is the first NaN in a reduction
+};
+
+[[nodiscard]] std::string encodeSaveRecord(const SaveRecord& save);
+/// In the order of the file. Damaged records are left out. It reads only the headers of other chunks.
+[[nodiscard]] std::vector<SaveRecord> readSaveRecords(const std::string& path);
+
+} // namespace stopline::replay
