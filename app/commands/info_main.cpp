@@ -3,9 +3,11 @@
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/base/native/native_text.h"
+#include "app/commands/saved_stacks.h"
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/suppressions.h"
 #include "replay/job/recorder/private_contents.h"
+#include "replay/job/stored/save_list.h"
 #include "replay/job/stored/saved_places.h"
 #include "replay/recording/recording_summary.h"
 
@@ -20,7 +22,13 @@ int runInfo(const CommandLine& line) {
         return kScriptFailed;
     }
     QStringList lines = replay::summaryLines(loaded);
-    lines << savedRankLines(loaded.file);
+    if (const replay::SaveList saves(loaded.file); saves.count() > 0) {
+        lines << QString() << QStringLiteral("Saves (`stopline open --from-save N` opens one)");
+        for (const QString& text : saves.lines()) {
+            lines << QStringLiteral("  ") + text;
+        }
+    }
+    lines << savedRankLines(loaded.file) << savedStackLines(loaded.file);
     if (const auto places = replay::decodePlaces(loaded.file.places, loaded.file.rankCount()); places && !places->bookmarks.empty()) {
         lines << QString() << QStringLiteral("Bookmarks");
         for (const replay::UserBookmark& one : places->bookmarks) {

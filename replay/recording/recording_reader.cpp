@@ -255,6 +255,10 @@ class Parser {
             m_file.outputs[header.rank] = bytes;
             return;
         }
+        if (type == ChunkType::Save) {
+            m_file.saves.emplace_back(bytes);
+            return;
+        }
         if (header.rank < 0) {
             takeJob(type, header, bytes);
             return;

@@ -115,6 +115,7 @@ struct RecordingFile {
     std::map<std::int32_t, std::string> outputs; ///< by rank; -1: the launcher's
     std::string places;                          ///< see ChunkType::Places
     std::vector<FileProblem> problems;
+    std::vector<std::string> saves; ///< see ChunkType::Save
 
     [[nodiscard]] std::int32_t rankCount() const { return static_cast<std::int32_t>(ranks.size()); }
     /// Which job each rank is of. Ranks that a file does not place are taken to be of the first job.

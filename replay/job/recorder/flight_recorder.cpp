@@ -2,9 +2,11 @@
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
 #include "gdbmi/agent/protocol/link_timeout.h"
+#include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/end_words.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
+#include "replay/recording/save_records.h"
 #include "replay/timeline/waits/rank_end.h"
 #include "tracelib/format/control/recorder_holds.h"
 
@@ -217,7 +219,9 @@ void FlightRecorder::start(const Request& request) {
     emit said(tr("%1. Saving the recent past.").arg(request.cause));
     m_current = request;
     m_nanSaved = m_nanSaved || request.atNan;
-    const SaveOrder order{.serial = ++m_saves,
+    const SaveRecord record{.number = ++m_saves, .cause = toNative(request.cause), .atNan = request.atNan};
+    m_file.add(ChunkType::Save, RankId(-1), encodeSaveRecord(record), 0);
+    const SaveOrder order{.serial = record.number,
                           .failed = request.failed,
                           .stopping = request.stopping,
                           .jobGoesOn = !request.last,

@@ -3,7 +3,6 @@
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
-#include "replay/job/recorder/program_keeper.h"
 #include "replay/job/recorder/stack_sampler.h"
 #include "replay/job/recorder/suspects.h"
 #include "replay/job/stored/saved_ranks.h"
@@ -18,9 +17,22 @@ namespace {
 
 constexpr int kTracePatienceMs = 3000;
 constexpr int kLatePatienceMs = 60'000;
+constexpr int kLatePatienceAfterTerminationMs = 10'000; // SIGKILL follows soon
 
 bool isConnected(const QPointer<agent::AgentLink>& link) {
     return link && link->connected();
+}
+
+/// A suspect whose agent has not answered takes no place, because its host may be unreachable.
+void fillWithLowestRanks(std::vector<RankId>& ranks, const std::vector<RankId>& answered) {
+    auto taken = std::size_t(std::ranges::count_if(
+        ranks, [&](RankId rank) { return std::ranges::binary_search(answered, rank); }));
+    for (const RankId rank : answered) {
+        if (taken < RestoredRanks::kMostAtOnce && std::ranges::count(ranks, rank) == 0) {
+            ranks.push_back(rank);
+            ++taken;
+        }
+    }
 }
 
 } // namespace
@@ -116,12 +128,25 @@ void FlightSave::onFetched() {
     enqueue(ranks);
 }
 
-void FlightSave::storePrograms() {
-    const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
+AddChunk FlightSave::jobChunks() {
+    return [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
         return m_file.add(type, RankId(-1), bytes, position);
     };
-    QStringList remarks = m_order.programs->storeCode(add);
-    for (const QString& remark : remarks << m_order.programs->storeSources(add)) {
+}
+
+void FlightSave::storePrograms() {
+    QStringList remarks = m_order.programs->storeCode(jobChunks());
+    for (const QString& remark : remarks << m_order.programs->storeSources(jobChunks())) {
+        emit said(remark);
+    }
+}
+
+/// They come last, because the images need them only after an update of the system.
+void FlightSave::storeLibraries() {
+    if (m_order.programs == nullptr || m_isFull || m_queue.savedRanks().empty()) {
+        return;
+    }
+    for (const QString& remark : m_order.programs->storeLibraries(jobChunks())) {
         emit said(remark);
     }
 }
@@ -150,7 +175,7 @@ void FlightSave::sampleStacks() {
 void FlightSave::findRanks(const QString& path) {
     std::vector<EventIndex> keptFrom;
     std::vector<RankId> others;
-    std::vector<RankId> firstRanks; // they stand in if the trace cannot be read
+    std::vector<RankId> answered;
     for (const auto& [rank, link] : m_links) {
         keptFrom.resize(std::size_t(rank.value()) + 1, EventIndex(0));
         if (link && !link->rewindState().checkpoints.empty()) {
@@ -159,22 +184,23 @@ void FlightSave::findRanks(const QString& path) {
         if (m_options.ranks == FlightOptions::Ranks::All) {
             others.push_back(rank);
         }
-        if (firstRanks.size() + (m_order.failed ? 1 : 0) < RestoredRanks::kMostAtOnce) {
-            firstRanks.push_back(rank);
+        if (m_kept.contains(rank)) {
+            answered.push_back(rank);
         }
     }
     // Ranks that end meanwhile append to the file, and a trace is incomplete between two of their chunks.
     const auto flushed = std::uint64_t(QFileInfo(path).size());
-    m_analysis = inBackground([this, path, flushed, keptFrom, others, firstRanks, failed = m_order.failed] {
+    m_analysis = inBackground([this, path, flushed, keptFrom, others, answered, failed = m_order.failed] {
         LoadedRecording loaded;
         const QString problem = loadRecording(path, loaded, &m_cancelled, kRecentEvents, Tallied::No, nullptr,
                                               0, {.fileBytes = flushed});
-        std::vector<RankId> ranks;
+        std::vector<RankId> ranks(failed ? 1 : 0, failed.value_or(RankId(0)));
         if (problem.isEmpty()) {
             ranks = findSuspects(loaded.recording->timeline(), failed, keptFrom, RestoredRanks::kMostAtOnce,
                                  loaded.file.ranks);
-        } else {
-            ranks = firstRanks;
+        }
+        if (!problem.isEmpty() || !failed) {
+            fillWithLowestRanks(ranks, answered);
         }
         ranks.insert(ranks.end(), others.begin(), others.end());
         const auto deliver = [this, ranks, problem] {
@@ -223,7 +249,7 @@ void FlightSave::awaitLateRank(RankId rank) {
             advance();
         }
     };
-    QTimer::singleShot(kLatePatienceMs, this, giveUp);
+    QTimer::singleShot(m_order.terminates ? kLatePatienceAfterTerminationMs : kLatePatienceMs, this, giveUp);
     connect(m_links[rank], &agent::AgentLink::closed, this, giveUp);
 }
 
@@ -234,8 +260,11 @@ QString FlightSave::whyNoImage(RankId rank) const {
     if (!kept.whyNoFinalState.empty()) {
         return tr("it has no checkpoint, and %1").arg(fromNative(kept.whyNoFinalState));
     }
-    return !kept.whyNoCheckpoint.empty() ? fromNative(kept.whyNoCheckpoint)
-                                         : tr("it %1").arg(state.explain(limit));
+    if (!kept.whyNoCheckpoint.empty()) {
+        return fromNative(kept.whyNoCheckpoint);
+    }
+    return limit == trace::DataLimit::None ? tr("it has no checkpoint")
+                                           : tr("it %1").arg(state.explain(limit));
 }
 
 void FlightSave::advance() {
@@ -252,6 +281,7 @@ void FlightSave::advance() {
         unstopRanks();
     }
     if (m_queue.isEmpty() && m_late.empty()) {
+        storeLibraries();
         finish();
     }
 }

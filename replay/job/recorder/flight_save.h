@@ -5,6 +5,7 @@
 #include "replay/job/recorder/flight_options.h"
 #include "replay/job/recorder/image_queue.h"
 #include "replay/job/recorder/image_transfer.h"
+#include "replay/job/recorder/program_keeper.h"
 
 #include <QElapsedTimer>
 #include <QTimer>
@@ -14,8 +15,6 @@
 #include <thread>
 
 namespace stopline::replay {
-
-class ProgramKeeper;
 
 struct SaveOrder {
     std::uint64_t serial = 1; ///< counts the saves of the job
@@ -59,7 +58,9 @@ class FlightSave : public QObject {
   private:
     void onKept(RankId rank, const QByteArray& bytes);
     void onFetched();
+    [[nodiscard]] AddChunk jobChunks();
     void storePrograms();
+    void storeLibraries();
     void sampleStacks();
     void findRanks(const QString& path);
     void enqueue(const std::vector<RankId>& ranks);

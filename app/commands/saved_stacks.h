@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/recording/recording_reader.h"
+
+#include <QStringList>
+
+namespace stopline::app {
+
+/// For `info`: the stacks that a flight recorder has stored. Ranks with equal stacks share one.
+[[nodiscard]] QStringList savedStackLines(const replay::RecordingFile& file);
+
+} // namespace stopline::app

@@ -1,0 +1,21 @@
+#include "replay/recording/save_records.h"
+
+#include "replay/recording/recording_file.h"
+
+#include <algorithm>
+
+namespace stopline::replay {
+
+std::string encodeSaveRecord(const SaveRecord& save) {
+    return encodeFileFields(
+        {{"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}});
+}
+
+SaveRecord decodeSaveRecord(std::string_view text) {
+    const FileFields fields = decodeFileFields(text);
+    return {.number = std::uint64_t(std::max<std::int64_t>(fileNumber(fields, "number", 0), 0)),
+            .cause = fileField(fields, "cause"),
+            .atNan = fileNumber(fields, "nan", 0) != 0};
+}
+
+} // namespace stopline::replay
