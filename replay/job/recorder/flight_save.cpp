@@ -128,7 +128,7 @@ void FlightSave::onFetched() {
     enqueue(ranks);
 }
 
-AddChunk FlightSave::jobChunks() {
+ProgramKeeper::AddChunk FlightSave::jobChunks() {
     return [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
         return m_file.add(type, RankId(-1), bytes, position);
     };

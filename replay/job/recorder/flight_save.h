@@ -58,7 +58,7 @@ class FlightSave : public QObject {
   private:
     void onKept(RankId rank, const QByteArray& bytes);
     void onFetched();
-    [[nodiscard]] AddChunk jobChunks();
+    [[nodiscard]] ProgramKeeper::AddChunk jobChunks();
     void storePrograms();
     void storeLibraries();
     void sampleStacks();

@@ -122,7 +122,7 @@ class Tests(Case):
         self.assertEqual(sorted(re.findall(r"\$\d+ = (\S+)", output)), tokens, output)
         self.assertEqual((self.gates / "saved.field").stat().st_size, megabytes << 20)
         self.assertTrue(filecmp.cmp(self.gates / "core.field", self.gates / "saved.field", shallow=False))
-        self.assertNotIn("shows a replay", output)
+        self.assertNotIn(" a replay, because", output)
         return output
 
     def expect_ending(self, ending: str, percent: int) -> None:
@@ -213,7 +213,7 @@ class Tests(Case):
             os.kill(int(self.await_text(r"^pid (\d+)")[0]), signal.SIGKILL)
         self.assertIn("The final state of rank 1 is not saved, because its process has ended.", self.printed())
         output = self.script("expect state 1 stopped", *OPEN)
-        self.assertIn("Rank 1 shows a replay, because its final state was not saved.", output)
+        self.assertIn("Rank 1 shows a replay, because the final state was not saved.", output)
         self.assertNotIn("Rank 0 shows a replay", output)
 
     def test_abort_in_free(self) -> None:
@@ -232,7 +232,7 @@ class Tests(Case):
         self.assertIn("Backtrace for this error", log)
         output = self.script(f"expect where 0 {line('STORE', 'optimised.f90')}; expect print weight = 1.25; "
                              f"expect print slot = {2**44}; continue; wait", *OPEN)
-        self.assertNotIn("shows a replay", output)
+        self.assertNotIn(" a replay, because", output)
 
     def test_restart_file(self) -> None:
         """The restart files are written while the recorder is still saving."""
@@ -267,7 +267,7 @@ class Tests(Case):
             self.gate.touch()
         self.assertEqual((recorder.returncode, self.await_text(r"^failures (\d+)")), (0, ["0"]))
         output = self.script(f"expect where 0 {line('EPOLL', 'waits_in_kernel.c')}", *OPEN)
-        self.assertNotIn("shows a replay", output)
+        self.assertNotIn(" a replay, because", output)
 
     def test_stacks_of_all_ranks(self) -> None:
         self.record("--save", 1, *job(self.build("endings.c"), "abort", 1, ranks=5))
@@ -302,7 +302,7 @@ class Tests(Case):
         self.assertEqual(other.read_bytes(), bytes(1 << 20))
         output = self.script(f"expect where 1 {line('CRASH')}; expect where 0 {line('MEET')}", "open",
                              "disk/run.stopline")
-        self.assertNotIn("shows a replay", output)
+        self.assertNotIn(" a replay, because", output)
 
     def test_another_processor(self) -> None:
         """The images ask for instructions that no processor has."""
@@ -313,7 +313,7 @@ class Tests(Case):
                              f"expect where 1 {line('CRASH')}; gdb 1 set scheduler-locking on; "
                              f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN)
         self.assertRegex(output, r"\$\d+ = -1\n")
-        self.assertIn("Rank 1 shows only its final state, because this processor lacks x86-99", output)
+        self.assertIn("Rank 1 shows only the final state, because this processor lacks x86-99", output)
         self.assertIn("Rank 1 cannot run on from its final state, because this processor lacks x86-99", output)
         self.assertEqual(output.count(line("WORKER")), 2)
         self.assertTrue(self.gate.exists())
@@ -324,7 +324,7 @@ class Tests(Case):
         self.record("--program-size", 0, *job(self.build("endings.c", "-Wl,--no-as-needed", library), "crash", 1))
         library.unlink()
         output = self.script(f"expect where 1 {line('CRASH')}; expect print turn rank 1 = 5", *OPEN)
-        self.assertIn(f"Rank 1 shows only its final state, because {library} is missing", output)
+        self.assertIn(f"Rank 1 shows only the final state, because {library} is missing", output)
 
     def test_final_state_changes_no_file(self) -> None:
         self.record(*job(self.build("endings.c"), "abort", 1))
