@@ -22,10 +22,13 @@ Task<> checkAndPerform(Context& c) {
         co_await command.prepare(c);
     }
     co_await failureIfAny(c.dispatcher.whyNot(c.line));
-    const RankId shown = c.session.ranks().shownRank();
+    bool selects = false;
+    const QObject scope;
+    QObject::connect(c.session.events(), &SessionEvents::focusChanged, &scope,
+                     [&selects] { selects = true; });
     co_await command.handler(c);
-    if (const RankId selected = c.session.ranks().shownRank(); selected != shown) {
-        co_await restoreIfSaved(c, selected);
+    if (selects) {
+        co_await restoreIfSaved(c, c.session.ranks().shownRank());
     }
     co_return Unit{};
 }

@@ -23,10 +23,27 @@ std::optional<LoneRank> restoredEventsOf(const Context& c, RankId rank) {
 
 } // namespace
 
-bool isInSavedTime(const Context& c, CallRef call) {
-    const std::optional<LoneRank> saved = restoredEventsOf(c, call.rank);
-    const EventIndex event = c.session.recording().timeline().call(call).begin;
-    return !saved || (saved->first <= event && event <= saved->last);
+void keepToSavedTime(Context& c, RankId subject, std::vector<std::optional<Place>>& places) {
+    const auto isUnsaved = [&](RankId rank) {
+        const std::optional<LoneRank> saved = restoredEventsOf(c, rank);
+        const std::optional<Place>& place = places.at(std::size_t(rank.value()));
+        return saved && place && (place->event < saved->first || place->event > saved->last);
+    };
+    if (isUnsaved(subject)) {
+        printSavedTime(c, subject);
+        return;
+    }
+    QVector<RankId> staying;
+    for (int i = 0; i < std::ssize(places); ++i) {
+        if (isUnsaved(RankId(i))) {
+            places[std::size_t(i)].reset();
+            staying << RankId(i);
+        }
+    }
+    if (!staying.isEmpty()) {
+        c.print(
+            u"note: the move leaves out %1, whose saved time lacks that step"_s.arg(rankListText(staying)));
+    }
 }
 
 void printSavedTime(Context& c, RankId rank) {

@@ -140,11 +140,9 @@ Task<> gotoTimeStepVerb(Context& c) {
                               .arg(loop.steps->count()));
     }
     const Point start{{rank, CallIndex{loop.steps->calls(number).first}}, false};
-    if (!isInSavedTime(c, start.call)) {
-        printSavedTime(c, rank);
-    }
     const Line line = co_await findNearestCut(c, start);
-    const std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
+    std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
+    keepToSavedTime(c, rank, places);
     c.reply.set(u"step", qint64(number));
     co_await performMove(c, [&] { c.session.travel().bring(places); });
     const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);

@@ -1,9 +1,12 @@
 """`stopline open` on a flight recording: ranks on demand, several saves, time steps, output and changed libraries."""
+import random
 import re
 import shutil
+import struct
 import subprocess
 import sys
 import unittest
+import zlib
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
@@ -11,6 +14,8 @@ from checkpoint_case import MPI, STOPLINE, Case, job  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 OPEN = ("open", "run.stopline")
+IMAGE_DATA = 22
+SAVE = 30
 
 
 def line(marker: str, source: str) -> str:
@@ -51,10 +56,40 @@ class Tests(Case):
         output = self.script(
             "expect state 2 stopped; expect state 1 not started; rollback; show 1; expect state 2 not started; "
             f"expect where 3 {line('TAKE', 'large.c')}; expect print step rank 1 = 8; undo; "
-            f"expect where 3 {line('FAIL', 'large.c')}; expect state 1 stopped; redo; undo; -first-nan; origin value rank 3; "
-            f"expect where 0 {line('SPOIL', 'large.c')}; expect state 3 stopped; visit 3; "
+            f"expect where 3 {line('FAIL', 'large.c')}; expect state 1 stopped; redo; undo; -first-nan; "
+            f"origin value rank 3; expect where 0 {line('SPOIL', 'large.c')}; expect state 3 stopped; visit 3; "
             f"expect where 2 {line('PASS', 'large.c')}; expect print step rank 2 = 8", *OPEN)
-        self.assertIn("the list leaves out ranks 0,2", output.replace(", ", ","))
+        self.assertIn("the list leaves out ranks 0,2", output)
+
+    def test_breakpoints_and_a_killed_job(self) -> None:
+        self.record_large_ranks(3)
+        self.environment["SLURM_MEM_PER_NODE"] = "900"
+        barrier = line("BARRIER", "large.c")
+        self.script(f"break {barrier}; focus 1; reverse-continue; reverse-continue; expect where 1 {barrier}; "
+                    "continue; wait; expect print step rank 1 = 8; kill; wait exited; focus 2; "
+                    f"expect where 2 {line('FAIL', 'large.c')}; focus 0; expect print step rank 0 = 8", *OPEN)
+
+    def test_damaged_image_on_demand(self) -> None:
+        """The other ranks stay usable."""
+        self.record_large_ranks(3)
+        with open(self.folder / "run.stopline", "r+b") as file:
+            file.seek(16)
+            while header := file.read(40):
+                _, kind, rank, _, _, stored = struct.unpack_from("<IIiIII", header)
+                file.write(b"damage" if (kind, rank) == (IMAGE_DATA, 0) else b"")
+                file.seek(stored - (6 if (kind, rank) == (IMAGE_DATA, 0) else 0), 1)
+        self.environment["SLURM_MEM_PER_NODE"] = "1250"
+        output = self.script(f"expect state 0 not started; -show 0; show 2; origin value; "
+                             f"expect where 1 {line('TAKE', 'large.c')}", *OPEN)
+        self.assertIn("Rank 0 cannot be restored, because its image is damaged", output)
+
+    def test_window(self) -> None:
+        self.record_large_ranks(2)
+        self.environment.update(SLURM_MEM_PER_NODE="900", QT_QPA_PLATFORM="offscreen")
+        (self.folder / "verbs").write_text(
+            "show 0\nexpect state 0 stopped\nexpect state 1 not started\nshow 1\n"
+            f"expect where 1 {line('FAIL', 'large.c')}\norigin value\nexpect where 0 {line('SPOIL', 'large.c')}\n")
+        self.stopline("--session-script", "verbs", *OPEN)
 
     def test_no_rank_fits(self) -> None:
         self.record_large_ranks(2)
@@ -80,17 +115,38 @@ class Tests(Case):
         self.assertIn("save 1 has the time before the first NaN in a reduction: open the recording with --from-save 1",
                       output)
         self.assertIn("s of the run); save 1 has that event: open the recording with --from-save 1", output)
-        output = self.script(f"expect print step rank 0 = 40; first-nan; expect where 0 {line('ROOT', 'late_abort.c')}; "
-                             f"findings; goto-finding 2; expect where 0 {line('SUM', 'late_abort.c')}; "
-                             "expect print step rank 0 = 40; time-steps", "--from-save", 1, *OPEN)
+        sender = re.findall(r"The first NaN in a message went from rank (\d)", output)[0]
+        output = self.script(
+            f"expect print step rank 0 = 40; first-nan; expect where 0 {line('ROOT', 'late_abort.c')}; findings; "
+            f"goto-finding 2; expect where {sender} {line('SUM', 'late_abort.c')}; "
+            f"expect print step rank {sender} = 40; time-steps", "--from-save", 1, *OPEN)
         self.assertIn("in time step 40 of 1500", output)
         self.assertNotIn("save 1 has", output)
         self.assertIn("The recording has no images of a save 3.", self.script("ranks", "--from-save", 3, *OPEN, code=1))
         self.assertIn("--from-save needs the number of a save", self.stopline("--from-save", "x", *OPEN, code=2))
 
+    def test_damaged_causes(self) -> None:
+        """The cause of a save is replaced by random fields. Half of the chunks also get a wrong byte."""
+        (self.folder / "go").touch()
+        self.record("--last", "60s", "--program-size", 0, *job(self.build("waits.c"), ranks=1))
+        data, at = (self.folder / "run.stopline").read_bytes(), 16
+        while (fields := struct.unpack_from("<IIiIII", data, at))[1] != SAVE:
+            at += 40 + fields[5]
+        words = [b"number ", b"cause ", b"nan ", b"1", b"-1", b"9" * 30, b"\n", b"\\", b"\0", b"\xff",
+                 b"\x1b[2J", b"SLCK"]
+        chance = random.Random(1)
+        for _ in range(40):
+            text = b"number 1\ncause " * chance.randrange(2) + b"".join(chance.choices(words, k=12)) + b"\n"
+            header = struct.pack("<IIiIIIQI", *fields[:3], 0, len(text), len(text), 0, zlib.crc32(text))
+            chunk = bytearray(header + struct.pack("<I", zlib.crc32(header)) + text)
+            chunk[chance.randrange(len(chunk))] ^= chance.randrange(2) * 0x55
+            (self.folder / "damaged").write_bytes(data[:at] + chunk + data[at + 40 + fields[5]:])
+            output = subprocess.check_output([STOPLINE, "info", "damaged"], cwd=self.folder, timeout=60)
+            self.assertRegex(output, rb"opens one\)\n  1  [^\n\x1b]* \(rank 0\)\n")
+
     def test_time_steps(self) -> None:
         self.record("--last", "100ms", "--program-size", 0, *job(self.build("steps.c")))
-        output = self.script("time-steps; origin gain rank 0; -goto-time-step 5; goto-time-step 1499; "
+        output = self.script("time-steps search; origin gain rank 0; -goto-time-step 5; goto-time-step 1499; "
                              "expect print step rank 0 = 1499", *OPEN)
         self.assertIn(f"* 1: 1501 steps of the loop at {line('LOOP', 'steps.c')} in main", output)
         self.assertIn("[0] in time step 1501 of 1501", output)
@@ -100,8 +156,8 @@ class Tests(Case):
         self.assertEqual(len(notes), 3, output)
         first = int(notes[0])
         self.assertGreater(first, 5)
-        self.script(f"goto-time-step {first + 1}; expect print step rank 0 = {first + 1}; -goto-time-step {first - 1}; "
-                    f"expect print step rank 0 = {first + 1}", *OPEN)
+        self.script(f"time-steps search; goto-time-step {first + 1}; expect print step rank 0 = {first + 1}; "
+                    f"-goto-time-step {first - 1}; expect print step rank 0 = {first + 1}", *OPEN)
 
     def test_output_has_its_rank(self) -> None:
         self.record("--last", "60s", "--program-size", 0, "--save-on", "nan", *job(self.build("late_abort.c")))
@@ -172,8 +228,8 @@ class Tests(Case):
     def test_libraries_beyond_the_limit(self) -> None:
         (self.folder / "go").touch()
         output = self.record("--last", "60s", "--program-size", "1M", *job(self.build("waits.c"), ranks=1))
-        self.assertEqual(len(re.findall(r"has no copy of .* exceed what is left of the limit .* It also lacks", output)),
-                         1, output)
+        self.assertRegex(output, r"has no copy of .* exceed what is left of the limit .* It also lacks \d+ more")
+        self.assertEqual(output.count("has no copy of"), 1)
         self.script("expect print wanted = 8", *OPEN)
 
 
