@@ -68,6 +68,8 @@ void printSavedTime(Context& c, RankId rank) {
     if (loop != nullptr && !countsFromStart) {
         c.print(u"note: time steps are counted from event %1; open the recording with --history-events 0 to "
                 u"count them from the start"_s.arg(timeline.firstEvent(rank).value()));
+    } else if (loop != nullptr && !loop->isGuess() && steps.stepAt(rank, saved->first) > 1) {
+        c.print(u"note: the earlier time steps are counted by an MPI call that each saved step makes"_s);
     }
 }
 
