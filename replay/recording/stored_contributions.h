@@ -18,6 +18,7 @@ class StoredContributions {
     /// Reads a value log. Damaged entries are left out.
     explicit StoredContributions(std::string_view values);
 
+    [[nodiscard]] bool empty() const { return m_byEvent.empty(); }
     /// Of the call that begins with this event; null if it was not stored.
     [[nodiscard]] const trace::Contribution* at(std::uint64_t event) const;
     /// A part of its packed data; empty if that was not stored.

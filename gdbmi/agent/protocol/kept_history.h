@@ -25,6 +25,9 @@ struct KeptHistory {
     std::uint64_t neededCheckpointMemory = 0;
     std::uint64_t missingMemory = 0; ///< beyond the job's limit
 
+    /// The size of a rank up to which the advice holds.
+    [[nodiscard]] static constexpr std::uint64_t withGrowth(std::uint64_t bytes) { return bytes + bytes / 4; }
+
     auto fields() {
         return std::tie(cause, longestNs, shortestNs, rankBytes, logBytesPerSecond, logShare, memoryShare,
                         neededLog, neededCheckpointMemory, missingMemory);

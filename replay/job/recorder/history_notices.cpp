@@ -52,16 +52,20 @@ void HistoryNotices::onLimit(RankId rank, const agent::RewindState& state) {
 }
 
 void HistoryNotices::onReport(RankId rank, const KeptHistory& kept) {
-    if (!m_toldLosses.emplace(kept.cause, kept.shortestNs == 0).second) {
-        return;
-    }
     const QString memory = tr("it has reached %1, and its share of the memory for checkpoints is %2")
                                .arg(bytesText(kept.rankBytes), bytesText(kept.memoryShare));
     if (kept.cause == KeptHistory::Cause::TooLarge) {
+        if (kept.rankBytes <= KeptHistory::withGrowth(m_toldRankBytes)) {
+            return;
+        }
+        m_toldRankBytes = kept.rankBytes;
         m_say(
             tr("Rank %1 is too large for checkpoints: %2. Once it has lost its earlier ones, only its final "
                "state will be kept.%3")
                 .arg(rankText(rank), memory, remedyText(kept, tr("some of its past"))));
+        return;
+    }
+    if (!m_toldLosses.emplace(kept.cause, kept.shortestNs == 0).second) {
         return;
     }
     const QString log = tr("it logs %1 per second, and its share of the log is %2")

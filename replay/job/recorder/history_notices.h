@@ -31,6 +31,7 @@ class HistoryNotices {
     std::function<void(const QString&)> m_say;
     std::set<trace::DataLimit> m_toldLimits;
     std::set<std::pair<agent::KeptHistory::Cause, bool>> m_toldLosses; ///< and whether no history was left
+    std::uint64_t m_toldRankBytes = 0;                                 ///< that were too large
     QObject m_connections;
 };
 

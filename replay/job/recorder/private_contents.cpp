@@ -7,6 +7,7 @@
 #include "replay/job/launch/replay_launch.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/recording/recording_writer.h"
+#include "replay/recording/stored_contributions.h"
 
 #include <QFile>
 
@@ -80,6 +81,10 @@ QStringList privateContents(const RecordingFile& file) {
             return !rank.images.empty() || !rank.unfinishedImage.empty();
         })) {
         lines << u"images: the memory and environment of ranks, and their recent messages and inputs"_s;
+    } else if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) {
+                   return !StoredContributions(rank.values).empty();
+               })) {
+        lines << u"the ranks' recent contributions to reductions"_s;
     }
     for (const StoredCode& one : file.code) {
         lines << u"a copy of "_s +

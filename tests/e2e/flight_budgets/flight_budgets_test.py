@@ -1,11 +1,13 @@
 """The flight recorder stays within its budgets of memory, log and time, and finds the rank behind a reduction."""
 import contextlib
+import ctypes
+import os
 import re
 import struct
 import subprocess
 import sys
 import unittest
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
@@ -17,6 +19,7 @@ CULPRIT = FIELD.with_name("culprit")
 OPEN = ("open", "run.stopline")
 VALUES = 13
 MIB = 1 << 20
+PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT = 17, 0x4206, 0x4207
 
 
 def line(marker: str, source: str = "field.c") -> str:
@@ -113,10 +116,11 @@ class Tests(Case):
 
     def test_rank_without_checkpoints(self) -> None:
         output = self.record("60s", "--checkpoint-memory", "1M",
-                             *job(FIELD, "halo=1024", "steps=50", "ms=5", "logged=1"))
+                             *job(FIELD, "mb=32", "halo=1024", "steps=60", "ms=15", "logged=1"))
         self.assertEqual(self.checkpoints(), [])
         self.assertLess(figure("logged", output), 10 * MIB)
-        self.assertEqual(len(re.findall(r"Rank \d is too large for checkpoints.*only its final state", output)), 1)
+        sizes = re.findall(r"Rank \d is too large for checkpoints: it has reached (\d+).*only its final state", output)
+        self.assertEqual([int(size) >= 32 for size in sizes], [True], output)
 
     def test_advice_works(self) -> None:
         """Each notice names all options that it takes to reach its goal."""
@@ -150,18 +154,43 @@ class Tests(Case):
             self.wait_until(lambda: not (group / "cgroup.procs").read_text())
             group.rmdir()
 
+    @contextlib.contextmanager
+    def stalled_agents(self) -> Iterator[None]:
+        """Stops their main threads, as a slow disk would."""
+        ptrace = ctypes.CDLL(None).ptrace
+        agents = [pid for pid, name in self.processes().items() if name == "stopline-agent"]
+        try:
+            for agent in agents:
+                self.assertEqual([ptrace(request, agent, 0, 0) for request in (PTRACE_SEIZE, PTRACE_INTERRUPT)], [0, 0])
+                os.waitpid(agent, 0)
+            yield
+        finally:
+            for agent in agents:
+                ptrace(PTRACE_DETACH, agent, 0, 0)
+
+    def expect_no_oom_kill(self, during_growth: Callable[[], contextlib.AbstractContextManager[None]]) -> None:
+        """The ranks rewrite small fields, and then suddenly fill 92% of the limit."""
+        command = (STOPLINE, "record", "--last", "60s", *job(FIELD, "mb=48", "steps=300", "grow=320"))
+        with self.memory_cgroup(800) as group, subprocess.Popen(
+                ["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh", *map(str, command)],
+                cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL) as process:
+            try:
+                self.wait_until((self.folder / "ready").exists)
+                self.assertGreaterEqual(list(self.processes().values()).count("stopline-ckpt"), 4)
+                with during_growth():
+                    (self.folder / "grow").touch()
+                    self.wait_until((self.folder / "grown").exists)
+                self.assertEqual(process.wait(120), 0)
+            finally:
+                process.kill()
+            self.assertEqual(figure("oom_kill", (group / "memory.oom_control").read_text()), 0)
+            self.assertGreater(int((group / "memory.max_usage_in_bytes").read_text()), 736 * MIB)
+
     def test_growing_job_has_no_oom_kill(self) -> None:
-        """The ranks first rewrite a twentieth of the limit, and then suddenly fill nine tenths."""
-        command = (STOPLINE, "record", "--debug-log", self.gates / "log", "--last", "4s",
-                   *job(FIELD, "mb=24", "steps=1000", "grow=410"))
-        with self.memory_cgroup(1000) as group:
-            result = subprocess.run(["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh",
-                                     *map(str, command)], cwd=self.folder, env=self.environment, text=True,
-                                    stdin=subprocess.DEVNULL, capture_output=True, timeout=300)
-            self.assertEqual(figure("oom_kill", (group / "memory.oom_control").read_text()), 0, result.stderr)
-            self.assertGreater(int((group / "memory.max_usage_in_bytes").read_text()), 870 * MIB)
-        self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertGreaterEqual(len([event for event in self.checkpoints() if event > 10]), 3)
+        self.expect_no_oom_kill(contextlib.nullcontext)
+
+    def test_growing_job_has_no_oom_kill_while_its_agents_stall(self) -> None:
+        self.expect_no_oom_kill(self.stalled_agents)
 
     def expect_culprit(self, reduction: str, variable: str, value: str) -> None:
         """The seven latest senders of rank 0 are the ranks 13 to 7."""

@@ -9,8 +9,9 @@ using trace::CheckpointInfo;
 
 std::optional<KeptHistory> HistoryWatch::look(const State& state) {
     constexpr std::uint64_t kEndOfInit = 2;
-    if (state.rankBytes * (state.needsShadow ? 2 : 1) > state.usableMemory &&
-        !std::exchange(m_hasToldTooLarge, true)) {
+    const bool isTooLarge = state.rankBytes * (state.needsShadow ? 2 : 1) > state.usableMemory;
+    if (hasSettled(state) && isTooLarge && state.rankBytes > KeptHistory::withGrowth(m_toldRankBytes)) {
+        m_toldRankBytes = state.rankBytes;
         KeptHistory report{.cause = KeptHistory::Cause::TooLarge,
                            .rankBytes = state.rankBytes,
                            .memoryShare = state.usableMemory};
@@ -26,7 +27,7 @@ std::optional<KeptHistory> HistoryWatch::look(const State& state) {
         }
     }
     std::optional<KeptHistory> report;
-    if (m_oldest && !seenAt.contains(m_oldest->time) && !m_hasToldTooLarge) {
+    if (m_oldest && !seenAt.contains(m_oldest->time) && !isTooLarge) {
         const TimeNs left = oldest ? ageOf(*oldest, state) : 0;
         const bool isGap = !oldest;
         if (left < m_wantedNs && (!m_hasToldLoss || (isGap && !m_hasToldGap))) {
@@ -39,6 +40,15 @@ std::optional<KeptHistory> HistoryWatch::look(const State& state) {
     m_oldest = oldest;
     m_seenAt = std::move(seenAt);
     return report;
+}
+
+/// Advice for a rank that is still filling its arrays would be too modest.
+bool HistoryWatch::hasSettled(const State& state) {
+    constexpr TimeNs kSteadyNs = 300'000'000;
+    if (state.rankBytes > m_growth.rankBytes + m_growth.rankBytes / 16) {
+        m_growth = {.rankBytes = state.rankBytes, .event = state.event, .time = state.now};
+    }
+    return state.event > m_growth.event && state.now >= m_growth.time + kSteadyNs;
 }
 
 /// The agent may have seen the checkpoint late, but it is older than the newest one by their distance.
@@ -77,7 +87,7 @@ KeptHistory HistoryWatch::describeLoss(const CheckpointInfo& dropped, const Stat
 
 void HistoryWatch::adviseOnMemory(KeptHistory& report, std::uint64_t checkpoints, const State& state) const {
     const std::uint64_t copies = checkpoints + (state.needsShadow ? 1 : 0);
-    const std::uint64_t needed = copies * (state.rankBytes + state.rankBytes / 8);
+    const std::uint64_t needed = copies * KeptHistory::withGrowth(state.rankBytes);
     if (needed > state.memoryShare) {
         report.neededCheckpointMemory = needed * m_localRanks;
     }

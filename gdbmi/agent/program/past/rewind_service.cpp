@@ -175,6 +175,7 @@ void RewindService::watchRecent() {
     const std::optional<KeptHistory> kept =
         m_history->look({.checkpoints = m_checkpoints.all(),
                          .now = monotonicNs(),
+                         .event = m_limits.currentEvent,
                          .logLength = m_files.end().totalBytes(),
                          .firstLogByte = m_limits.firstLogByte,
                          .logShare = m_keptLogBytes,

@@ -56,6 +56,21 @@ static void await(MPI_Request* requests) {
     }
 }
 
+/* Creates the file `ready`, waits for `grow`, and creates `grown`. */
+static void grow(size_t bytes) {
+    fclose(fopen("ready", "w"));
+    while (access("grow", F_OK) != 0) {
+        usleep(10000);
+    }
+    char* memory = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    madvise(memory, bytes, MADV_HUGEPAGE); /* faster */
+    for (size_t at = 0; at < bytes; at += 4096) {
+        memory[at] = 1;
+    }
+    MPI_Barrier(MPI_COMM_WORLD);
+    fclose(fopen("grown", "w"));
+}
+
 static void* tick(void* unused) {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     for (struct timespec now;; usleep(1000)) {
@@ -98,9 +113,7 @@ int main(int argc, char** argv) {
     }
     const double seconds = MPI_Wtime() - begin;
     if (option("grow", 0)) {
-        const size_t bytes = (size_t)option("grow", 0) << 20;
-        memset(mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, bytes);
-        MPI_Barrier(MPI_COMM_WORLD);
+        grow((size_t)option("grow", 0) << 20);
     }
     if (rank == 1) {
         printf("ticks %ld, logged %ld, Time in seconds = %f\n", ticks,
