@@ -14,6 +14,7 @@ from pathlib import Path
 sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import MPI, STOPLINE, Case, job  # noqa: E402
 from chunks import change_descriptions  # noqa: E402
+from memory_cgroup import memory_cgroup  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 OPEN = ("open", "run.stopline")
@@ -32,6 +33,7 @@ class Tests(Case):
         super().setUp()
         self.gate = self.gates / "go"
         self.environment["GATE"] = str(self.gate)
+        self.launcher: list[str] = []
 
     def build(self, source: str, *options: object) -> Path:
         program = self.folder / Path(source).stem
@@ -44,8 +46,9 @@ class Tests(Case):
     def recording(self, *arguments: object) -> Iterator[subprocess.Popen[bytes]]:
         """Its output is in printed()."""
         with open(self.gates / "printed", "w") as printed, subprocess.Popen(
-                [STOPLINE, "record", "--last", "60s", "--save", "all", *map(str, arguments)], cwd=self.folder, env=self.environment,
-                stdin=subprocess.DEVNULL, stdout=printed, stderr=printed, start_new_session=True) as process:
+                [*self.launcher, STOPLINE, "record", "--last", "60s", "--save", "all", *map(str, arguments)],
+                cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL, stdout=printed, stderr=printed,
+                start_new_session=True) as process:
             try:
                 yield process
                 process.wait(180)
@@ -126,7 +129,12 @@ class Tests(Case):
         return output
 
     def expect_ending(self, ending: str, percent: int) -> None:
+        """The limit is Slurm's, and also a real one where a cgroup can be made."""
+        group = self.enterContext(memory_cgroup(self.folder.name, LIMIT_MB))
+        self.launcher = group.launcher() if group else []
         self.expect_as_core(ending, LIMIT_MB * percent // 100 // 2)
+        if group:
+            self.assertEqual(group.oom_kills(), 0)
 
     def test_crash_at_20(self) -> None:
         self.expect_ending("crash", 20)

@@ -10,8 +10,9 @@ import unittest
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import BUILD, MPI, STOPLINE, Case, job  # noqa: E402
+from memory_cgroup import memory_cgroup  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 FIELD = BUILD / "tests/e2e/flight_budgets" / MPI / "field"
@@ -136,25 +137,6 @@ class Tests(Case):
         self.assertEqual(notices[1:], [{"1 s"}, set()], output)
 
     @contextlib.contextmanager
-    def memory_cgroup(self, mebibytes: int) -> Iterator[Path]:
-        """Below this process's own one, in version 1."""
-        own = re.findall(r"^\d+:memory:/(.*)", Path("/proc/self/cgroup").read_text(), re.M)
-        if not own:
-            self.skipTest("there is no memory cgroup of version 1")
-        group = Path("/sys/fs/cgroup/memory") / own[0] / f"stopline-{self.folder.name}"
-        try:
-            group.mkdir()
-        except OSError as error:
-            self.skipTest(f"no memory cgroup can be made: {error}")
-        try:
-            (group / "memory.limit_in_bytes").write_text(str(mebibytes * MIB))
-            (group / "memory.swappiness").write_text("0")
-            yield group
-        finally:
-            self.wait_until(lambda: not (group / "cgroup.procs").read_text())
-            group.rmdir()
-
-    @contextlib.contextmanager
     def stalled_agents(self) -> Iterator[None]:
         """Stops their main threads, as a slow disk would."""
         ptrace = ctypes.CDLL(None).ptrace
@@ -171,9 +153,11 @@ class Tests(Case):
     def expect_no_oom_kill(self, during_growth: Callable[[], contextlib.AbstractContextManager[None]]) -> None:
         """The ranks rewrite small fields, and then suddenly fill 92% of the limit."""
         command = (STOPLINE, "record", "--last", "60s", *job(FIELD, "mb=48", "steps=300", "grow=320"))
-        with self.memory_cgroup(800) as group, subprocess.Popen(
-                ["sh", "-c", f'echo $$ > {group}/cgroup.procs && exec "$@"', "sh", *map(str, command)],
-                cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL) as process:
+        group = self.enterContext(memory_cgroup(self.folder.name, 800))
+        if not group:
+            self.skipTest("no memory cgroup of version 1 can be made")
+        with subprocess.Popen([*group.launcher(), *map(str, command)], cwd=self.folder, env=self.environment,
+                              stdin=subprocess.DEVNULL) as process:
             try:
                 self.wait_until((self.folder / "ready").exists)
                 self.assertGreaterEqual(list(self.processes().values()).count("stopline-ckpt"), 4)
@@ -183,8 +167,8 @@ class Tests(Case):
                 self.assertEqual(process.wait(120), 0)
             finally:
                 process.kill()
-            self.assertEqual(figure("oom_kill", (group / "memory.oom_control").read_text()), 0)
-            self.assertGreater(int((group / "memory.max_usage_in_bytes").read_text()), 736 * MIB)
+            self.assertEqual(group.oom_kills(), 0)
+            self.assertGreater(group.peak_bytes(), 736 * MIB)
 
     def test_growing_job_has_no_oom_kill(self) -> None:
         self.expect_no_oom_kill(contextlib.nullcontext)
