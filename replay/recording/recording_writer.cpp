@@ -169,13 +169,14 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     std::string packed;
     std::string_view stored = bytes;
     // Message contents are large and mostly floating-point numbers: zlib would be slow and gain little.
+    // A save has no time for compressing code.
     if (type != ChunkType::Blocks && type != ChunkType::DataContents && type != ChunkType::ImageData &&
-        bytes.size() >= kWorthCompressing) {
+        type != ChunkType::CodeData && bytes.size() >= kWorthCompressing) {
         uLongf size = compressBound(static_cast<uLong>(bytes.size()));
         packed.resize(size);
         if (compress2(reinterpret_cast<Bytef*>(packed.data()), &size,
                       reinterpret_cast<const Bytef*>(bytes.data()), static_cast<uLong>(bytes.size()),
-                      type == ChunkType::DataCalls || type == ChunkType::CodeData ? 1 : 6) == Z_OK &&
+                      type == ChunkType::DataCalls ? 1 : 6) == Z_OK &&
             size < bytes.size()) {
             header.codec = static_cast<std::uint32_t>(ChunkCodec::Zlib);
             stored = std::string_view(packed.data(), size);

@@ -46,8 +46,9 @@ bool writeRegisterSet(int thread, long set, std::string bytes, std::size_t size)
     return ::ptrace(PTRACE_SETREGSET, thread, set, &buffer) == 0;
 }
 
-std::string upToAvx(std::string bytes) {
-    bytes.resize(kEndOfAvx);
+std::string upToAvx(const std::string& all) {
+    std::string bytes(kEndOfAvx, '\0');
+    all.copy(bytes.data(), bytes.size());
     std::uint64_t states = 0;
     std::memcpy(&states, &bytes[kStateBitsAt], sizeof states);
     states &= kStatesUpToAvx;
