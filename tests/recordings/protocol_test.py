@@ -12,9 +12,10 @@ HERE = Path(__file__).resolve().parent
 HEADERS = ("block_watch", "checkpoint_control", "descriptor_service", "library_notices", "memory_control",
            "python_control", "used_locks")
 # These may grow at their end. So may the header of the mapping, which has a page to itself.
-OUTERMOST = ("BlockWatch", "DataControl", "DescriptorRequest", "HeapHeader", "LibraryNotices", "MappingHeader",
-             "MemoryArea", "MemoryControl", "MemoryThread", "PastControl", "PythonControl", "SentMessage", "UsedLocks")
-ENUMS = ("Gate", "RankState", "Shadow", "StopReason")
+OUTERMOST = ("BlockWatch", "DataControl", "DescriptorRequest", "FinalStateRequest", "HeapHeader", "LibraryNotices",
+             "MappingHeader", "MemoryArea", "MemoryControl", "MemoryThread", "PastControl", "PythonControl",
+             "RestoredThread", "SentMessage", "SignalFrame", "UsedLocks")
+ENUMS = ("FinalStateResult", "Gate", "RankState", "Shadow", "StopReason")
 CONSTANTS = ("kCheckpointSignal", "kDataDescriptorOffset", "kHeaderBytes", "kPythonControlAddress", "kUnsetByte",
              "BlockWatch::kSlots", "CheckpointSlot::kAsLive", "CheckpointSlot::kFromSeeker",
              "CheckpointSlot::kFromVerifier", "LibraryNotices::kOffset", "shadowOf(0)")
