@@ -321,7 +321,7 @@ class Tests(Case):
                              f"expect where 1 {line('CRASH')}; gdb 1 set scheduler-locking on; "
                              f"gdb 1 print (int)unlink(\"{self.gate}\")", *OPEN)
         self.assertRegex(output, r"\$\d+ = -1\n")
-        self.assertIn("Rank 1 shows only the final state, because this processor lacks x86-99", output)
+        self.assertIn("Ranks 0,1 show only the final state, because this processor lacks x86-99", output)
         self.assertIn("Rank 1 cannot run on from its final state, because this processor lacks x86-99", output)
         self.assertEqual(output.count(line("WORKER")), 2)
         self.assertTrue(self.gate.exists())
@@ -332,7 +332,7 @@ class Tests(Case):
         self.record("--program-size", 0, *job(self.build("endings.c", "-Wl,--no-as-needed", library), "crash", 1))
         library.unlink()
         output = self.script(f"expect where 1 {line('CRASH')}; expect print turn rank 1 = 5", *OPEN)
-        self.assertIn(f"Rank 1 shows only the final state, because {library} is missing", output)
+        self.assertIn(f"Ranks 0,1 show only the final state, because {library} is missing", output)
 
     def test_final_state_changes_no_file(self) -> None:
         self.record(*job(self.build("endings.c"), "abort", 1))
