@@ -14,7 +14,8 @@ struct {
 
 /* It sleeps, so that many ranks can share a core. */
 static void await(int count, MPI_Request* requests) {
-    for (int done = 0; MPI_Testall(count, requests, &done, MPI_STATUSES_IGNORE), !done;) {
+    MPI_Status statuses[count];
+    for (int done = 0; MPI_Testall(count, requests, &done, statuses), !done;) {
         usleep(1000);
     }
 }

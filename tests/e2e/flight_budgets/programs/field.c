@@ -51,7 +51,8 @@ static long loggedBytes(void) {
 
 /* It sleeps, so that the ranks can share a core. */
 static void await(MPI_Request* requests) {
-    for (int done = 0; MPI_Testall(2, requests, &done, MPI_STATUSES_IGNORE), !done;) {
+    MPI_Status statuses[2];
+    for (int done = 0; MPI_Testall(2, requests, &done, statuses), !done;) {
         usleep(200);
     }
 }
