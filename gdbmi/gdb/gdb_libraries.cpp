@@ -1,5 +1,6 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 
+#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/gdb/gdb_values.h"
 
 #include <QRegularExpression>
@@ -23,6 +24,9 @@ bool isSystemPath(const QString& path) {
         return isSystemPath(path.mid(prefix.size()));
     }
     if (path.startsWith(QLatin1Char('['))) { // [vdso]
+        return true;
+    }
+    if (path.contains(QLatin1StringView(kInstalledCopiesFolder.data(), std::ssize(kInstalledCopiesFolder)))) {
         return true;
     }
     for (const QLatin1StringView top : {QLatin1StringView("/lib"), QLatin1StringView("/usr/lib")}) {

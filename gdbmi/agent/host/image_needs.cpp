@@ -1,6 +1,7 @@
 #include "gdbmi/agent/host/image_needs.h"
 
 #include "gdbmi/agent/protocol/sha256.h"
+#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "gdbmi/debuginfo/elf_file.h"
 
@@ -88,7 +89,9 @@ std::string findImageFile(const CheckpointImage& image, const ImageFile& file, c
     if (!places.program.empty() && file.path == image.process.program) {
         paths = {places.program};
     } else if (!places.program.empty()) {
-        paths.push_back(fs::path(places.program).replace_filename(fs::path(file.path).filename()));
+        const std::string name = fs::path(file.path).filename();
+        paths.push_back(fs::path(places.program).replace_filename(name));
+        paths.push_back(fs::path(places.program).parent_path().concat(kInstalledCopiesFolder).concat(name));
     }
     const auto found = std::ranges::find(paths, file.identity, fileIdentity);
     return found != paths.end() && !file.identity.empty() ? *found : std::string();

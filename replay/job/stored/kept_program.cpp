@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/image_needs.h"
 #include "gdbmi/agent/protocol/sha256.h"
+#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
 #include "replay/job/launch/replay_launch.h"
@@ -119,12 +120,18 @@ bool KeptProgram::unpackSource(const std::string& path, const std::string& text)
 QString KeptProgram::unpackCode(const QString& path, const StoredCode& code,
                                 const std::atomic<bool>* cancelled) {
     const FileFields fields = decodeFileFields(code.description);
-    QSaveFile copy(copyOf(fileField(fields, "path")));
+    const QFileInfo besideProgram(copyOf(fileField(fields, "path")));
+    // An installed program, such as Python, stays where placeOf() looks for it.
+    const bool isInstalled =
+        fileNumber(fields, "installed", 0) != 0 && besideProgram.fileName().contains(u".so");
+    const QString folder =
+        besideProgram.path() + (isInstalled ? fromNative(std::string(kInstalledCopiesFolder)) : u"/"_s);
+    QSaveFile copy(folder + besideProgram.fileName());
     const auto unwritable = [&copy] {
         return u"cannot be unpacked in %1 (%2). Set TMPDIR to another directory"_s.arg(QDir::tempPath(),
                                                                                        copy.errorString());
     };
-    if (!m_folder.isValid() || !QDir(m_folder.path()).mkpath(u"code"_s)) {
+    if (!m_folder.isValid() || !QDir().mkpath(folder)) {
         return unwritable();
     }
     if (QFileInfo::exists(copy.fileName())) {

@@ -92,7 +92,7 @@ class Tests(unittest.TestCase):
         self.assertRegex(log, r"The job's time limit is in \d+ s. Saving the recent past.")
         self.assertIn("DUE TO TIME LIMIT", log)
         self.expect_short_stretch()
-        self.follow_the_year("expect where 2 seasons.c:48", "focus 2", "break seasons.c:32", "continue", "wait")
+        self.follow_the_year("expect where 2 contains water", "focus 2", "break seasons.c:32", "continue", "wait")
 
     def test_time_limit_of_the_step(self):
         Path("idle.c").write_text("#include <mpi.h>\n#include <unistd.h>\n"

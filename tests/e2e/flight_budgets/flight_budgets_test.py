@@ -3,22 +3,22 @@ import contextlib
 import ctypes
 import os
 import re
-import struct
 import subprocess
 import sys
 import unittest
+import zlib
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import BUILD, MPI, STOPLINE, Case, job  # noqa: E402
+from chunks import VALUES, chunks_of  # noqa: E402
 from memory_cgroup import memory_cgroup  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 FIELD = BUILD / "tests/e2e/flight_budgets" / MPI / "field"
 CULPRIT = FIELD.with_name("culprit")
 OPEN = ("open", "run.stopline")
-VALUES = 13
 MIB = 1 << 20
 PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT = 17, 0x4206, 0x4207
 
@@ -47,12 +47,9 @@ class Tests(Case):
         return list(map(int, re.findall(r"^  (\d+) +events \d+ to", self.stopline("info", "run.stopline"), re.M)))
 
     def value_logs(self) -> list[int]:
-        data, at, sizes = (self.folder / "run.stopline").read_bytes(), 16, []
-        while at < len(data):
-            _, kind, _, _, raw, stored = struct.unpack_from("<IIiIII", data, at)
-            sizes += [raw] if kind == VALUES else []
-            at += 40 + stored
-        return sizes
+        data = (self.folder / "run.stopline").read_bytes()
+        return [len(zlib.decompress(data[chunk.data.start:chunk.data.stop]))
+                for chunk in chunks_of(data) if chunk.kind == VALUES]
 
     def expect_clock_readings(self, steps: int) -> None:
         """The last readings come from the data log, and the record of the abort from the value log."""

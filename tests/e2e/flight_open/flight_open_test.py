@@ -2,19 +2,17 @@
 import random
 import re
 import shutil
-import struct
 import subprocess
 import sys
 import unittest
-import zlib
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import MPI, STOPLINE, Case, job  # noqa: E402
+from chunks import chunks_of, image_places, stored_chunk  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 OPEN = ("open", "run.stopline")
-IMAGE_DATA = 22
 SAVE = 30
 
 
@@ -73,11 +71,9 @@ class Tests(Case):
         """The other ranks stay usable."""
         self.record_large_ranks(3)
         with open(self.folder / "run.stopline", "r+b") as file:
-            file.seek(16)
-            while header := file.read(40):
-                _, kind, rank, _, _, stored = struct.unpack_from("<IIiIII", header)
-                file.write(b"damage" if (kind, rank) == (IMAGE_DATA, 0) else b"")
-                file.seek(stored - (6 if (kind, rank) == (IMAGE_DATA, 0) else 0), 1)
+            for place in image_places(self.folder / "run.stopline", 0):
+                file.seek(place)
+                file.write(b"damage")
         self.environment["SLURM_MEM_PER_NODE"] = "1250"
         output = self.script(f"expect state 0 not started; -show 0; show 2; origin value; "
                              f"expect where 1 {line('TAKE', 'large.c')}", *OPEN)
@@ -129,18 +125,16 @@ class Tests(Case):
         """The cause of a save is replaced by random fields. Half of the chunks also get a wrong byte."""
         (self.folder / "go").touch()
         self.record("--last", "60s", "--program-size", 0, *job(self.build("waits.c"), ranks=1))
-        data, at = (self.folder / "run.stopline").read_bytes(), 16
-        while (fields := struct.unpack_from("<IIiIII", data, at))[1] != SAVE:
-            at += 40 + fields[5]
+        data = (self.folder / "run.stopline").read_bytes()
+        save = next(chunk for chunk in chunks_of(data) if chunk.kind == SAVE)
         words = [b"number ", b"cause ", b"nan ", b"1", b"-1", b"9" * 30, b"\n", b"\\", b"\0", b"\xff",
                  b"\x1b[2J", b"SLCK"]
         chance = random.Random(1)
         for _ in range(40):
             text = b"number 1\ncause " * chance.randrange(2) + b"".join(chance.choices(words, k=12)) + b"\n"
-            header = struct.pack("<IIiIIIQI", *fields[:3], 0, len(text), len(text), 0, zlib.crc32(text))
-            chunk = bytearray(header + struct.pack("<I", zlib.crc32(header)) + text)
+            chunk = bytearray(stored_chunk(SAVE, -1, 0, text))
             chunk[chance.randrange(len(chunk))] ^= chance.randrange(2) * 0x55
-            (self.folder / "damaged").write_bytes(data[:at] + chunk + data[at + 40 + fields[5]:])
+            (self.folder / "damaged").write_bytes(data[:save.begin] + chunk + data[save.data.stop:])
             output = subprocess.check_output([STOPLINE, "info", "damaged"], cwd=self.folder, timeout=60)
             self.assertRegex(output, rb"opens one\)\n  1  [^\n\x1b]* \(rank 0\)\n")
 
@@ -223,7 +217,7 @@ class Tests(Case):
         self.assertEqual(done.returncode, 0, done.stdout)
         self.assertIn("so the recording's copies are used", done.stdout)
         for library in libraries:
-            self.assertRegex(done.stdout, rf"/code/{re.escape(library.name)}")
+            self.assertRegex(done.stdout, rf"/stopline-installed/{re.escape(library.name)}")
 
     def test_libraries_beyond_the_limit(self) -> None:
         (self.folder / "go").touch()

@@ -1,5 +1,6 @@
 #include "replay/seeker/questions/peek/peek.h"
 
+#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "gdbmi/debuginfo/process_maps.h"
@@ -73,6 +74,7 @@ class PeekedThread {
             }
             // The search for a missing debug file loads libdebuginfod, which takes longer than all the rest.
             if (file == m_program || (!file.starts_with("/usr/lib") && !file.starts_with("/lib") &&
+                                      file.find(kInstalledCopiesFolder) == std::string::npos &&
                                       file.find("/libstopline-") == std::string::npos)) {
                 std::ignore = m_image.withDebugInformation(file);
             }

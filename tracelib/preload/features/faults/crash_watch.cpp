@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/guarded_access.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/base/own_lookup.h"
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/faults/library_fault.h"
@@ -25,6 +26,9 @@ constinit bool watchesCrashes = false;
 constinit CrashWatch::Observer crashObserver = nullptr;
 constinit CrashWatch::Keeper crashKeeper{};
 constinit SignalAction programActions[NSIG] = {};
+/// Those that MPI or its transports have installed. UCX's restores the default action behind sigaction's
+/// back, and a fault of another thread then kills the rank.
+constinit const void* handlersOfMpi[NSIG] = {};
 
 bool isEndingSignal(int number) {
     return std::ranges::count(kEndingSignals, number) > 0;
@@ -81,9 +85,10 @@ void onFatalSignal(int number, siginfo_t* info, void* context) {
         errno = savedErrno;
     }
     const SignalFrameScope frame(*info, context);
-    // A handler that is meant to run once only reports the crash, as Open MPI's does. It may block in malloc.
+    // MPI's handlers and those that are meant to run once only report the crash. They may block in malloc.
     constexpr unsigned long kReportsOnce = SA_RESETHAND | SA_SIGINFO;
-    if (byDefault || (action.flags & kReportsOnce) == kReportsOnce) {
+    if (byDefault || action.handler == handlersOfMpi[number] ||
+        (action.flags & kReportsOnce) == kReportsOnce) {
         keepEnd();
     }
     if (byDefault || (action.flags & SA_RESETHAND) != 0) {
@@ -191,6 +196,10 @@ void CrashWatch::setKeeper(const Keeper& keeper) {
     watchesCrashes = true;
     const auto watch = [](int number) {
         watchSignal(number);
+        if (const SignalAction& action = programActions[number];
+            !isDefault(action) && !isProgramCode(action.handler)) {
+            handlersOfMpi[number] = action.handler;
+        }
         crashKeeper.onFinalAction(number);
     };
     std::ranges::for_each(kFatalSignals, watch);
