@@ -92,11 +92,14 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
             const bool isNew = m_ranks.live(one.rank) != nullptr && wasRestoredLater(one, to);
             (lone.at(index) = isNew ? present().at(index) : to.at(index)).alone = false;
             // A restored rank cannot enter the call in which it waited or failed, because its data log ends
-            // there.
+            // there. Only its final state stands inside.
             Target& target = lone[index];
             const RankProcess* live = m_ranks.live(one.rank);
             const bool standsBefore = live != nullptr && live->view().place == Place{one.last, false};
-            if (target.place.event == one.last && m_recording.timeline().isBegin(one.rank, one.last) &&
+            const bool isFinalState = live != nullptr && target.place == Place{one.last, true} &&
+                                      live->view().place == target.place;
+            if (!isFinalState && target.place.event == one.last &&
+                m_recording.timeline().isBegin(one.rank, one.last) &&
                 (target.mark.kind <= Mark::Kind::Inside || (standsBefore && target.place.inside))) {
                 target = {{one.last, false}, {}, StopWhy::Stopline};
             }

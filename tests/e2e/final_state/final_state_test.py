@@ -201,7 +201,9 @@ class Tests(Case):
         """The replay draws another number, and the final state keeps the job's."""
         self.record(*job(self.build("endings.c"), "abort", 1))
         output = self.script(f"focus 1; print secret; break {line('FILL')}; reverse-continue; expect print turn = 4; "
-                             f"expect print secret = 0; present; expect where 1 {line('ABORT')}; print secret", *OPEN)
+                             f"expect print secret = 0; ranks; present; expect where 1 {line('ABORT')}; "
+                             "print secret; ranks", *OPEN)
+        self.assertEqual(output.count("[0] paused in MPI"), 2, output)
         before, after = re.findall(r"^\[1\] secret = (-?[1-9]\d+)", output, re.M)
         self.assertEqual(before, after)
 

@@ -2,10 +2,10 @@
 import subprocess
 import unittest
 
-from relax_case import STOPLINE, RelaxCase, job, line
+from relax_case import STOPLINE, RelaxCase, image_places, job, line
 
 OPEN = ("open", "run.stopline")
-IMAGE_DATA = 22
+IMAGE_SPACE = 31
 CODE_DATA = 27
 
 
@@ -105,7 +105,7 @@ class Tests(RelaxCase):
         sound = (self.folder / "run.stopline").read_bytes()
         for damaged, other, place in ((0, 1, "CRASH"), (1, 0, "REDUCE")):
             (self.folder / "run.stopline").write_bytes(sound)
-            self.damage("run.stopline", IMAGE_DATA, damaged)
+            self.damage("run.stopline", IMAGE_SPACE, damaged)
             output = self.script(f"expect where {other} {line(place)}; focus {other}; break weight; reverse-continue; "
                                  f"expect print step rank {other} = 30", *OPEN)
             self.assertIn(f"Rank {damaged} cannot be restored, because its image is damaged.", output)
@@ -113,9 +113,13 @@ class Tests(RelaxCase):
     def test_one_diverging_rank(self) -> None:
         """No log has the system call by which rank 0 asks for its process id."""
         self.stopline("record", "--last", "1h", *job("./relax", "diverge"), code=None)
-        output = self.script(f"expect where 1 {line('CRASH')}; focus 1; break weight; reverse-continue; "
-                             "expect print step rank 1 = 30", *OPEN)
-        self.assertIn("Not every restored rank has repeated the recording: rank 0 ", output)
+        verbs = (f"expect where 1 {line('CRASH')}; focus 1; break weight; reverse-continue; "
+                 "expect print step rank 1 = 30")
+        self.script(f"{verbs}; expect state 0 paused; expect print step rank 0 = 30", *OPEN)
+        with open(self.folder / "run.stopline", "r+b") as file:  # without its final state, rank 0 must replay
+            file.seek(image_places(self.folder / "run.stopline", 0)[0] + 500_000)
+            file.write(b"damage")
+        self.assertIn("Not every restored rank has repeated the recording: rank 0 ", self.script(verbs, *OPEN))
 
     def test_options(self) -> None:
         for options, text in ((["--save-on-output", "("], "--save-on-output needs a regular expression, not `(`"),

@@ -1,15 +1,15 @@
 """Builds programs/relax.c and its library in the test's folder."""
 import re
 import shutil
-import struct
 import subprocess
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+sys.path += [str(Path(__file__).resolve().parents[1] / folder) for folder in ("checkpoints", "flight")]
 from checkpoint_case import MEANWHILE, MPI, STOPLINE, Case, job  # noqa: E402
+from chunks import chunks_of, image_places  # noqa: E402
 
-__all__ = ["MEANWHILE", "MPI", "STOPLINE", "RelaxCase", "job", "line"]
+__all__ = ["MEANWHILE", "MPI", "STOPLINE", "RelaxCase", "image_places", "job", "line"]
 SOURCES = Path(__file__).resolve().parent / "programs"
 
 
@@ -48,12 +48,11 @@ class RelaxCase(Case):
 
     def damage(self, name: str, kind: int, rank: int) -> None:
         """Overwrites the middle of each such chunk."""
-        data, at, found = bytearray((self.folder / name).read_bytes()), 16, 0
-        while at < len(data):
-            _, stored_kind, owner, _, _, stored = struct.unpack_from("<IIiIII", data, at)
-            if (stored_kind, owner) == (kind, rank) and stored >= 12:
-                data[at + 40 + stored // 2:at + 46 + stored // 2] = b"damage"
+        data, found = bytearray((self.folder / name).read_bytes()), 0
+        for chunk in list(chunks_of(bytes(data))):
+            if (chunk.kind, chunk.rank) == (kind, rank) and len(chunk.data) >= 12:
+                middle = chunk.data[len(chunk.data) // 2]
+                data[middle:middle + 6] = b"damage"
                 found += 1
-            at += 40 + stored
         self.assertGreater(found, 0)
         (self.folder / name).write_bytes(data)
