@@ -1,6 +1,6 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 
-#include "gdbmi/base/native/installed_copies.h"
+#include "tracelib/format/installed_copies.h"
 #include "gdbmi/gdb/gdb_values.h"
 
 #include <QRegularExpression>

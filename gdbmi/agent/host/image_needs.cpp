@@ -1,9 +1,9 @@
 #include "gdbmi/agent/host/image_needs.h"
 
 #include "gdbmi/agent/protocol/sha256.h"
-#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/processor/restoration.h"
 #include "gdbmi/debuginfo/elf_file.h"
+#include "tracelib/format/installed_copies.h"
 
 #include <algorithm>
 #include <filesystem>

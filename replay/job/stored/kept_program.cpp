@@ -2,11 +2,11 @@
 
 #include "gdbmi/agent/host/image_needs.h"
 #include "gdbmi/agent/protocol/sha256.h"
-#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/recording/file_bytes.h"
+#include "tracelib/format/installed_copies.h"
 
 #include <QDir>
 #include <QFileInfo>

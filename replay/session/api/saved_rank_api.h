@@ -33,6 +33,8 @@ class SavedRankApi : public QObject {
     /// many others as fit. `done` learns whether they have arrived.
     virtual Status restoreFor(Verb verb, const QVector<RankId>& ranks,
                               const std::function<void(bool)>& done) = 0;
+    /// Its agent has failed to restore it, so it is not tried again.
+    virtual void noteUnrestorable(RankId rank) = 0;
     /// While the result exists, the rank does not give way.
     [[nodiscard]] virtual std::shared_ptr<const RankId> keep(RankId rank) = 0;
 

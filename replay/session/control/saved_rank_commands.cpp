@@ -161,10 +161,9 @@ void SavedRankCommands::setMembers(const std::vector<LoneRank>& members) {
 
 /// A rank whose agent has failed is no longer among the lone ranks. Its process would block all searches.
 void SavedRankCommands::dropUnrestored(const std::set<RankId>& expected) {
-    const std::size_t known = m_unusable.size();
-    std::ranges::copy_if(expected, std::inserter(m_unusable, m_unusable.end()),
-                         [this](RankId rank) { return !m_core.ranks.isLone(rank); });
-    if (Job* job = m_core.ranks.job(); job != nullptr && m_unusable.size() != known) {
+    const bool allCame =
+        std::ranges::all_of(expected, [this](RankId rank) { return m_core.ranks.isLone(rank); });
+    if (Job* job = m_core.ranks.job(); job != nullptr && !allCame) {
         job->changeLoneRanks(m_recording.execution().spec.alone);
         emit m_core.events.ranksChanged();
     }

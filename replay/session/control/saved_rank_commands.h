@@ -29,6 +29,7 @@ class SavedRankCommands final : public SavedRankApi {
     Status restore(RankId rank) override;
     Status restoreFor(Verb verb, const QVector<RankId>& ranks,
                       const std::function<void(bool)>& done) override;
+    void noteUnrestorable(RankId rank) override { m_unusable.insert(rank); }
     [[nodiscard]] std::shared_ptr<const RankId> keep(RankId rank) override;
 
   private:

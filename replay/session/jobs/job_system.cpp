@@ -2,21 +2,23 @@
 
 #include "gdbmi/agent/protocol/restore_fault.h"
 #include "replay/job/stored/selected_ranks.h"
+#include "replay/session/api/saved_rank_api.h"
 
 namespace stopline::replay {
 
 namespace {
 
 /// If the rank cannot be restored, ReExecution starts again with the others.
-void dropIfUnrestored(const RankProcess& rank, RankTable& ranks, LaunchSpec& spec) {
+void dropIfUnrestored(const RankProcess& rank, RankTable& ranks, LaunchSpec& spec, SavedRankApi& saved) {
     QObject::connect(rank.link(), &agent::AgentLink::fault, &ranks,
-                     [&ranks, &spec, id = rank.rank()](const QString& code) {
+                     [&ranks, &spec, &saved, id = rank.rank()](const QString& code) {
                          if (code == QLatin1StringView(agent::kUnrestoredCode) && spec.alone &&
                              ranks.isLone(id) && ranks.loneRanks().size() > 1) {
                              std::vector<LoneRank> others = ranks.loneRanks();
                              std::erase_if(others, [id](const LoneRank& one) { return one.rank == id; });
                              spec = std::make_shared<SelectedRanks>(spec.alone, others)->launch();
                              ranks.setLoneRanks(others);
+                             saved.noteUnrestorable(id);
                          }
                      });
 }
@@ -63,7 +65,8 @@ void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) 
     });
     QObject::connect(&jobControl, &JobControl::spawned, &setup, &RecordingSetup::addJob);
     QObject::connect(&jobControl, &JobControl::rankAdded, [this, &core, &record, &stops](RankProcess* rank) {
-        dropIfUnrestored(*rank, core.ranks, record.recording.execution().spec);
+        dropIfUnrestored(*rank, core.ranks, record.recording.execution().spec,
+                         *SavedRankApi::of(core.events));
         stops.assignments.watch(rank);
         m_files.watch(rank);
         stops.router.addLive(rank);

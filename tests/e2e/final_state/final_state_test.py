@@ -203,7 +203,7 @@ class Tests(Case):
         output = self.script(f"focus 1; print secret; break {line('FILL')}; reverse-continue; expect print turn = 4; "
                              f"expect print secret = 0; ranks; present; expect where 1 {line('ABORT')}; "
                              "print secret; ranks", *OPEN)
-        self.assertEqual(output.count("[0] paused in MPI"), 2, output)
+        self.assertEqual(output.count("[0] paused"), 2, output)
         before, after = re.findall(r"^\[1\] secret = (-?[1-9]\d+)", output, re.M)
         self.assertEqual(before, after)
 

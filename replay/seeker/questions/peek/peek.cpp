@@ -1,10 +1,10 @@
 #include "replay/seeker/questions/peek/peek.h"
 
-#include "gdbmi/base/native/installed_copies.h"
 #include "gdbmi/base/processor/processor.h"
 #include "gdbmi/debuginfo/function_names.h"
 #include "gdbmi/debuginfo/process_maps.h"
 #include "replay/seeker/questions/peek/plain_value.h"
+#include "tracelib/format/installed_copies.h"
 
 #include <algorithm>
 #include <cstring>

@@ -109,9 +109,13 @@ TEST(CheckpointImage, ContradictionsInAFinalStateAreDamage) {
         });
     };
     EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.unsaved = {{0x4000, 0x5000}}; }), "");
-    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.unsaved = {{0x4000, 0x6000}}; }), "is damaged");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) {
+                  state.unsaved = {{0x4000, 0x6000}};
+              }),
+              "is damaged");
     EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.shown = 1; }), "is damaged");
-    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.threads[0].registers.push_back(0); }), "is damaged");
+    EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.threads[0].registers.push_back(0); }),
+              "is damaged");
     EXPECT_EQ(problemOfFinalState([](FinalState& state) { state.signal = SIGSEGV; }), "is damaged");
 }
 
@@ -153,7 +157,7 @@ TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {
     CheckpointImage image = smallImage();
     image.version = 1;
     std::string bytes = wire::encode(image);
-    bytes.resize(bytes.size() - 40);
+    bytes.resize(bytes.size() - 40 - wire::encode(FinalState()).size());
     std::string problem;
     image = decodeImage(bytes, problem).value_or(CheckpointImage());
     EXPECT_EQ(problem, "");
