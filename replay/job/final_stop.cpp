@@ -10,6 +10,7 @@
 #include "replay/job/rank_process.h"
 
 #include <QJsonArray>
+#include <QPointer>
 
 #include <csignal>
 #include <cstring>

@@ -84,8 +84,8 @@ struct DataHeader {
         ImageUnwritten, ///< `value` is the errno of a write to the file
         FinalStop,
         // Of DataUse::Recent.
-        KeptHistory, ///< agent: see kept_history.h
-        Contributions,    ///< agent: trace::Contribution entries, in answer to the command keep
+        KeptHistory,   ///< agent: see kept_history.h
+        Contributions, ///< agent: trace::Contribution entries, in answer to the command keep
     };
     Kind kind;
     std::uint64_t value;

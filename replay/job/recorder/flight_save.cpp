@@ -10,6 +10,7 @@
 #include "replay/timeline/background.h"
 
 #include <QFileInfo>
+#include <QPointer>
 
 namespace stopline::replay {
 

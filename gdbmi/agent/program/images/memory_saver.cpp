@@ -291,13 +291,13 @@ class MemorySurvey {
         std::vector<std::uint64_t> needed;
         std::array<char, kImagePageBytes> whole{};
         for (std::size_t i = 0; i < pages.size(); ++i) {
-            if (!isZero(std::string_view(first).substr(i * kLookedAtBytes, kLookedAtBytes))) {
-                needed.push_back(pages[i]);
-            } else if (m_memory.read(pages[i], whole) != whole.size()) {
+            const bool startsWithZeros =
+                isZero(std::string_view(first).substr(i * kLookedAtBytes, kLookedAtBytes));
+            if (startsWithZeros && m_memory.read(pages[i], whole) != whole.size()) {
                 if (!mayEndEarly) {
                     throw ImageError("its memory cannot be read completely");
                 }
-            } else if (!isZero({whole.data(), whole.size()})) {
+            } else if (!startsWithZeros || !isZero({whole.data(), whole.size()})) {
                 needed.push_back(pages[i]);
             }
         }

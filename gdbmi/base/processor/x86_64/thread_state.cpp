@@ -97,8 +97,8 @@ bool returnToSignalContext(const ReadMemory& read, Word context, Registers& regi
     SignalXsaveNote note{};
     std::memcpy(&note, &bytes[kSoftwareBytesAt], sizeof note);
     const bool isExtended = note.magic == SignalXsaveNote::kMagic && note.bytes <= vectors.size;
-    vectors = isExtended ? withoutZeros(read(area, note.bytes), vectors.size)
-                         : withoutZeros(bytes, kLegacyBytes);
+    vectors =
+        isExtended ? withoutZeros(read(area, note.bytes), vectors.size) : withoutZeros(bytes, kLegacyBytes);
     for (const auto& [traced, signalled] : kPlaces) {
         registers.words[traced] = Word(saved.uc_mcontext.gregs[signalled]);
     }

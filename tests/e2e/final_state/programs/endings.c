@@ -38,7 +38,7 @@ static void* work(void* unused) {
 }
 
 static void block(int number) {
-    pthread_mutex_lock(&held);
+    pthread_mutex_lock(&held); /* NOLINT(bugprone-signal-handler) */
 }
 
 static void end(const char* how, long local) {
@@ -60,7 +60,7 @@ static void end(const char* how, long local) {
     if (strcmp(how, "hang") == 0) {
         MPI_Recv(&turn, 1, MPI_INT, 0, 9, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* HANG */
     }
-    while (local != 0) usleep(1000); /* SPIN */
+    while (local != 0) usleep(1000); /* SPIN */ /* NOLINT(bugprone-infinite-loop) */
 }
 
 static void meet(void) {

@@ -112,7 +112,7 @@ int main(int argc, char** argv) {
         }
         usleep(1000 * option("ms", 0));
     }
-    const double seconds = MPI_Wtime() - begin;
+    const double seconds = MPI_Wtime() - begin; /* NOLINT(clang-analyzer-unix.Malloc) */
     if (option("grow", 0)) {
         grow((size_t)option("grow", 0) << 20);
     }

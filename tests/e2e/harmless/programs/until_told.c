@@ -52,7 +52,7 @@ int main(int argc, char** argv) {
         printf("%d steps\n", steps);
         fflush(stdout);
         if (strcmp(ending, "crash") == 0) {
-            *(volatile int*)0 = 1;
+            *(volatile int*)0 = 1; /* NOLINT(clang-analyzer-core.NullDereference) */
         } else if (strcmp(ending, "abort") == 0) {
             MPI_Abort(MPI_COMM_WORLD, 7);
         }

@@ -67,6 +67,7 @@ TEST(Contributions, SeveralSavesFollowTheCheckRecords) {
 }
 
 TEST(Contributions, RandomEntriesAreSoundOrLeftOut) {
+    // NOLINTNEXTLINE(bugprone-random-generator-seed)
     std::mt19937 random(1);
     std::size_t accepted = 0;
     for (int round = 0; round < 2000; ++round) {
