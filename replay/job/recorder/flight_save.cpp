@@ -63,7 +63,11 @@ FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options
                                           .terminates = m_order.terminates};
         link->requestRewind({{"do", "keep"}, {"request", wire::encode(request)}});
         link->pull([self = QPointer(this)](bool) { // so the trace covers what is kept
-            if (self && self->m_fetching > 0 && --self->m_fetching == 0) {
+            if (!self || self->m_fetching == 0) {
+                return;
+            }
+            --self->m_fetching;
+            if (self->m_fetching == 0) {
                 self->m_patience.start(0);
             }
         });
