@@ -83,6 +83,7 @@ struct CommandLine {
     replay::AloneOptions alone; ///< of open and replay
     replay::LauncherChoice replayLauncher; ///< of open and replay
     std::optional<replay::FlightOptions> flight; ///< of record: --last
+    std::optional<replay::ExtractionOptions> extraction; ///< of replay: -o without --data
     bool recordData = false;    ///< of record and replay: --data=all
     bool eachJob = false;       ///< of check and record: `launch.command` starts the jobs
     QString chosenJob;          ///< of the debugger: the number or a text of that job of `launch.command`

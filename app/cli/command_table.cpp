@@ -7,6 +7,7 @@
 #include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
+#include "app/cli/history_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "app/cli/serve_command_line.h"
@@ -190,11 +191,12 @@ Subcommand recordEntry() {
                        u"Ctrl+C ends the job and writes the file."_s},
         .examples = {u"-o run.stopline mpirun -n 16 ./app args"_s,
                      u"--until-fail 500 --jitter random -n 4 ./app"_s, u"--last 60s srun ./app"_s,
-                     u"--each-job ./job.sh"_s},
+                     u"--history 2T srun ./app"_s, u"--each-job ./job.sh"_s},
         .groups = {launchGroup({eachJobOption()}),
                    traceGroup(contents),
                    {u"Catching a rare failure"_s, rareFailureOptions()},
                    {u"Keeping the end of a long job (flight recorder)"_s, flightOptions()},
+                   {u"Keeping all of a long job"_s, historyOptions()},
                    generalGroup({debugLogOption()})}};
 }
 
@@ -218,14 +220,17 @@ Subcommand replayEntry() {
     return {.name = u"replay"_s,
             .task = u"Record a job, and debug it later"_s,
             .operands = u"FILE"_s,
-            .summary = u"run one rank alone, or add a data log"_s,
-            .paragraphs = {u"Runs one rank of a recording alone, from the data log that `stopline record "
+            .summary = u"extract a part of a history, run one rank alone, or add a data log"_s,
+            .paragraphs = {u"Replays a part of the history that `stopline record --history` has kept, and writes a "
+                           u"flight recording of some ranks."_s,
+                           u"Or runs one rank of a recording alone, from the data log that `stopline record "
                            u"--data=all` has stored. Or replays the whole job to add such a log."_s},
-            .examples = {u"run.stopline --rank 3"_s, u"run.stopline --rank 3 --under 'valgrind -q'"_s,
+            .examples = {u"run.stopline --at 3h10m --last 60s --save 13 -o part.stopline"_s, u"run.stopline --rank 3"_s, u"run.stopline --rank 3 --under 'valgrind -q'"_s,
                          u"run.stopline --data=all -o full.stopline"_s},
             .groups = {
+                {u"Extracting a part of a history"_s, extractionOptions()},
                 {u"Replaying one rank"_s, aloneOptions() + OptionList{under}},
-                replayLauncherGroup({dataOption(), outputOption(u"With --data=all, the new recording."_s)}),
+                replayLauncherGroup({dataOption(), outputOption(u"The new recording."_s)}),
                 generalGroup({debugLogOption()})}};
 }
 

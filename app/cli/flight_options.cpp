@@ -1,5 +1,6 @@
 #include "app/cli/flight_options.h"
 
+#include "app/cli/history_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "replay/recording/recording_file.h"
@@ -20,29 +21,6 @@ QString readStretch(const QString& text, replay::FlightOptions& options) {
     options.last = std::chrono::milliseconds(parts.captured(1).toLongLong() * units.value(parts.captured(2)));
     return parts.hasMatch() ? QString()
                             : u"--last needs a time such as 500ms, 60s, 10m or 1h, not `%1`."_s.arg(text);
-}
-
-QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
-    using Ranks = replay::FlightOptions::Ranks;
-    if (text == u"suspects") {
-        options.ranks = Ranks::Suspects;
-    } else if (text == u"all") {
-        options.ranks = Ranks::All;
-    } else {
-        options.ranks = Ranks::Listed;
-    }
-    for (const QString& part : options.ranks == Ranks::Listed ? text.split(u',') : QStringList()) {
-        const auto bounds = QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6}))?\\z"_s).match(part);
-        const int first = bounds.captured(1).toInt();
-        const int last = bounds.captured(2).isEmpty() ? first : bounds.captured(2).toInt();
-        if (!bounds.hasMatch() || last < first || last >= replay::kMaxFileRank) {
-            return u"--save needs suspects, all or ranks such as 0-3,7, not `%1`."_s.arg(text);
-        }
-        for (int rank = first; rank <= last; ++rank) {
-            options.listed.push_back(rank);
-        }
-    }
-    return {};
 }
 
 QString readSaveCauses(const QStringList& values, replay::FlightOptions& options) {
@@ -76,33 +54,60 @@ QString readProgramSize(const QString& text, replay::FlightOptions& options) {
 
 } // namespace
 
+QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
+    using Ranks = replay::FlightOptions::Ranks;
+    if (text == u"suspects") {
+        options.ranks = Ranks::Suspects;
+    } else if (text == u"all") {
+        options.ranks = Ranks::All;
+    } else {
+        options.ranks = Ranks::Listed;
+    }
+    for (const QString& part : options.ranks == Ranks::Listed ? text.split(u',') : QStringList()) {
+        const auto bounds = QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6}))?\\z"_s).match(part);
+        const int first = bounds.captured(1).toInt();
+        const int last = bounds.captured(2).isEmpty() ? first : bounds.captured(2).toInt();
+        if (!bounds.hasMatch() || last < first || last >= replay::kMaxFileRank) {
+            return u"--save needs suspects, all or ranks such as 0-3,7, not `%1`."_s.arg(text);
+        }
+        for (int rank = first; rank <= last; ++rank) {
+            options.listed.push_back(rank);
+        }
+    }
+    return {};
+}
+
 QList<QCommandLineOption> flightOptions() {
     return QList<QCommandLineOption>{
                {u"last"_s,
                 u"Keep so much of each rank's past, such as 60s, and save it when the job fails or is ended. `stopline open` restores the saved ranks."_s,
                 u"time"_s},
                {u"save"_s,
-                u"With --last, the ranks to save after the failed one: its recent senders (suspects, the default), all, or a list such as 0-3,7."_s,
+                u"With --last or --history, the ranks to save after the failed one: its recent senders (suspects, the default), all, or a list such as 0-3,7."_s,
                 u"ranks"_s, u"suspects"_s},
                {u"save-on"_s,
-                u"With --last, save when Stopline gets this signal, or at the first NaN in a reduction, and let the job go on; may be repeated."_s,
+                u"With --last or --history, save when Stopline gets this signal, or at the first NaN in a reduction, and let the job go on; may be repeated."_s,
                 u"USR1|USR2|nan"_s},
                {u"save-on-output"_s,
-                u"With --last, save at the first line of output that matches this regular expression, and let the job go on."_s,
+                u"With --last or --history, save at the first line of output that matches this regular expression, and let the job go on."_s,
                 u"pattern"_s},
                {u"program-size"_s,
-                u"With --last, the limit for the copies of your program and libraries (default 256M). 0 keeps neither them nor the sources."_s,
+                u"With --last or --history, the limit for the copies of your program and libraries (default 256M). 0 keeps neither them nor the sources."_s,
                 u"size"_s},
                {u"discard-originals"_s,
-                u"With --last, keep no copies of the large files that the job has replaced, if it ends well and was not saved."_s},
+                u"With --last or --history, keep no copies of the large files that the job has replaced, if it ends well and was not saved."_s},
                {u"html"_s,
-                u"With --last, write a report of a saved job, with the variables of the first saved rank."_s,
+                u"With --last or --history, write a report of a saved job, with the variables of the first saved rank."_s,
                 u"file"_s}} +
            budgetOptions();
 }
 
 QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay::FlightOptions>& options) {
-    if (!parser.isSet(u"last"_s)) {
+    replay::HistoryOptions history;
+    if (const QString wrong = readHistoryOptions(parser, history); !wrong.isEmpty()) {
+        return wrong;
+    }
+    if (!parser.isSet(u"last"_s) && history.budgetBytes == 0) {
         for (const QCommandLineOption& option : flightOptions()) {
             if (parser.isSet(option)) {
                 return u"--%1 needs --last."_s.arg(option.names().first());
@@ -113,7 +118,7 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     replay::FlightOptions& flight = options.emplace();
     replay::RewindSettings budgets;
     for (const QString& wrong :
-         {readStretch(parser.value(u"last"_s), flight), readSavedRanks(parser.value(u"save"_s), flight),
+         {parser.isSet(u"last"_s) ? readStretch(parser.value(u"last"_s), flight) : QString(), readSavedRanks(parser.value(u"save"_s), flight),
           readSaveCauses(parser.values(u"save-on"_s), flight),
           parser.isSet(u"save-on-output"_s) ? readSavePattern(parser.value(u"save-on-output"_s), flight)
                                             : QString(),
@@ -124,6 +129,7 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
             return wrong;
         }
     }
+    flight.history = history;
     flight.memoryBytes = budgets.memoryBytes;
     flight.logBytes = budgets.logBytes;
     flight.logDirectory = budgets.logDirectory;

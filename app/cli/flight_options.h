@@ -13,5 +13,7 @@ namespace stopline::app {
 /// Leaves `options` empty without --last. Returns an error message, or an empty string.
 [[nodiscard]] QString readFlightOptions(const QCommandLineParser& parser,
                                         std::optional<replay::FlightOptions>& options);
+/// Takes the value of --save. Returns what is wrong, or nothing.
+[[nodiscard]] QString readSavedRanks(const QString& text, replay::FlightOptions& options);
 
 } // namespace stopline::app

@@ -13,7 +13,7 @@
 namespace stopline::app {
 
 std::optional<quint64> bytesOf(const QString& text) {
-    static const QString kUnits = QStringLiteral("KMG");
+    static const QString kUnits = QStringLiteral("KMGT");
     const qsizetype unit = text.isEmpty() ? -1 : kUnits.indexOf(text.back().toUpper());
     bool ok = false;
     const quint64 count = (unit < 0 ? text : text.chopped(1)).toULongLong(&ok);

@@ -6,6 +6,7 @@
 #include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
+#include "app/cli/history_options.h"
 #include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/man_page.h"
@@ -66,10 +67,16 @@ CommandLine readReplay(const QCommandLineParser& parser) {
     }
     const bool oneRank = result.alone.rank >= 0 && !result.recordData && !parser.isSet(u"output"_s);
     const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(u"under"_s);
-    if (parser.positionalArguments().size() != 1 || (!oneRank && !addsData)) {
-        return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE."));
+    const bool extracts = result.alone.rank < 0 && !result.recordData && parser.isSet(u"output"_s) && !parser.isSet(u"under"_s);
+    const bool choosesPart = std::ranges::any_of(extractionOptions(), [&](const auto& option) { return parser.isSet(option); });
+    if (parser.positionalArguments().size() != 1 || (!extracts && (choosesPart || (!oneRank && !addsData)))) {
+        return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE. "
+                                                     "For a part of a history, give -o FILE without those."));
     }
-    if (addsData && QFileInfo::exists(result.recordFile) && QFileInfo(result.recordFile) == QFileInfo(result.openFile)) {
+    if (const QString wrong = extracts ? readExtractionOptions(parser, result.extraction.emplace()) : QString(); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
+    if (!oneRank && QFileInfo::exists(result.recordFile) && QFileInfo(result.recordFile) == QFileInfo(result.openFile)) {
         return only(RunMode::Invalid, QStringLiteral("-o must name another file than the recording."));
     }
     return result;
@@ -89,6 +96,9 @@ CommandLine readRecord(const QCommandLineParser& parser) {
     }
     if (const QString wrong = readFlightOptions(parser, result.flight); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
+    }
+    if (result.flight && result.recordData && result.flight->history.budgetBytes != 0) {
+        return only(RunMode::Invalid, u"--history and --data=all exclude each other."_s);
     }
     if (result.flight && result.recordData) {
         return only(RunMode::Invalid, QStringLiteral("--last keeps the recent messages, and --data=all stores all: give one of them."));

@@ -6,6 +6,7 @@
 #include "app/commands/saved_stacks.h"
 #include "replay/checks/findings/analysis.h"
 #include "replay/checks/findings/suppressions.h"
+#include "replay/job/history/stored_history.h"
 #include "replay/job/recorder/private_contents.h"
 #include "replay/job/stored/save_list.h"
 #include "replay/job/stored/saved_places.h"
@@ -28,7 +29,7 @@ int runInfo(const CommandLine& line) {
             lines << QStringLiteral("  ") + text;
         }
     }
-    lines << savedRankLines(loaded.file) << savedStackLines(loaded.file);
+    lines << savedRankLines(loaded.file) << savedStackLines(loaded.file) << replay::historyLines(line.openFile, loaded.file.started);
     if (const auto places = replay::decodePlaces(loaded.file.places, loaded.file.rankCount()); places && !places->bookmarks.empty()) {
         lines << QString() << QStringLiteral("Bookmarks");
         for (const replay::UserBookmark& one : places->bookmarks) {

@@ -1,6 +1,7 @@
 #include "app/commands/replay_main.h"
 
 #include "app/batch/exit_codes.h"
+#include "app/commands/extract_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/terminal_consent.h"
 #include "replay/files/store_setup.h"
@@ -160,6 +161,9 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
 }
 
 int runReplay(const CommandLine& line) {
+    if (line.extraction) {
+        return runExtraction(line);
+    }
     TerminalConsent consent;
     return line.recordData ? addDataLog(line) : replayOneRank(line);
 }

@@ -7,15 +7,19 @@
 namespace stopline::replay {
 
 std::string encodeSaveRecord(const SaveRecord& save) {
-    return encodeFileFields(
-        {{"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}});
+    FileFields fields{{"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}};
+    if (!save.doubt.empty()) {
+        fields["doubt"] = save.doubt;
+    }
+    return encodeFileFields(fields);
 }
 
 SaveRecord decodeSaveRecord(std::string_view text) {
     const FileFields fields = decodeFileFields(text);
     return {.number = std::uint64_t(std::max<std::int64_t>(fileNumber(fields, "number", 0), 0)),
             .cause = fileField(fields, "cause"),
-            .atNan = fileNumber(fields, "nan", 0) != 0};
+            .atNan = fileNumber(fields, "nan", 0) != 0,
+            .doubt = fileField(fields, "doubt")};
 }
 
 } // namespace stopline::replay

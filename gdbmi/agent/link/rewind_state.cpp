@@ -17,6 +17,7 @@ Fields DataConfig::fields() const {
             {"calls", std::to_string(calls)},
             {"last", std::to_string(lastNs)},
             {"nan", holdsAtNan ? "1" : "0"},
+            {"history", history},
             {"images", toNative(images)},
             {"neighbours", std::to_string(neighbours)},
             {"ignoresends", ignoreSends ? "1" : "0"}};

@@ -23,6 +23,7 @@ struct DataConfig {
     // Of DataUse::Recent.
     qint64 lastNs = 0;
     bool holdsAtNan = false;
+    std::string history; ///< encoded history::RankSettings; empty: it keeps checkpoints in memory
     // Of DataUse::Restored.
     QString images;
     quint64 neighbours = 1;

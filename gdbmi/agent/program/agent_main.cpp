@@ -9,6 +9,7 @@
 #include "tracelib/files/store_lease.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/agent_session.h"
+#include "gdbmi/agent/program/history/rank_replay.h"
 
 #include <cerrno>
 #include <csignal>
@@ -188,6 +189,9 @@ int main(int argc, char** argv) {
     if ((argc == 3 || argc == 4) && std::strcmp(argv[1], kStepOption) == 0) {
         argc == 3 ? listStepRanks(argv[2], hostName()) : serveStepRanks(argv[2], hostName(), argv[3]);
         return 0;
+    }
+    if (argc == 2 && std::strcmp(argv[1], stopline::history::kReplayRankOption) == 0) {
+        return replayRankOfHistory();
     }
     const pid_t launcher = ::getppid();
     sigset_t before;

@@ -14,7 +14,7 @@
 // Commands for saving a rank: keep, save and write (see flight_protocol.h), unstop (the stopped rank goes on,
 // unless it is at its end), resume (the save is over. last: 1 lets failing ranks go on; nan: 1 does so for
 // those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks for Kind::Blocks).
-// The Config field nan 1 makes a rank hold at a NaN.
+// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field and the command history.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
@@ -86,6 +86,7 @@ struct DataHeader {
         // Of DataUse::Recent.
         KeptHistory,   ///< agent: see kept_history.h
         Contributions, ///< agent: trace::Contribution entries, in answer to the command keep
+        History,       ///< agent: see history_protocol.h
     };
     Kind kind;
     std::uint64_t value;

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "replay/job/history/history_options.h"
+
 #include <QString>
 
 #include <chrono>
@@ -29,6 +31,7 @@ struct FlightOptions {
     QString logDirectory;
     quint64 programBytes = kDefaultProgramBytes; ///< for copies of the program and its libraries
     QString html;                                ///< the report's file; empty: none
+    HistoryOptions history;                      ///< takes the place of `last`
 };
 
 } // namespace stopline::replay

@@ -23,6 +23,10 @@ FlightRecorder::FlightRecorder(FlightOptions options, FlightFile file)
     m_outputDelay.callOnTimeout(this, &FlightRecorder::release);
     connect(&m_timeLimit, &TimeLimit::approaches, this,
             [this](qint64 seconds) { saveNow(tr("The job's time limit is in %1 s").arg(seconds)); });
+    if (m_options.history.budgetBytes != 0) {
+        m_history = std::make_unique<HistoryKeeper>(m_options.history);
+        connect(m_history.get(), &HistoryKeeper::said, this, &FlightRecorder::said);
+    }
 }
 
 void FlightRecorder::relayOutputOf(QProcess& launcher) {
@@ -39,8 +43,19 @@ void FlightRecorder::relayOutputOf(QProcess& launcher) {
 }
 
 void FlightRecorder::onJobOver() {
-    if (m_hasSaved) {
+    if (m_hasSaved || m_history) {
         storeOutput();
+    }
+    if (!m_history) {
+        return;
+    }
+    const auto add = [this](ChunkType type, std::string_view bytes, std::uint64_t position) {
+        return m_file.add(type, RankId(-1), bytes, position);
+    };
+    QStringList remarks = m_programs.storeCode(add);
+    remarks << m_programs.storeSources(add);
+    for (const QString& remark : remarks << m_programs.storeLibraries(add)) {
+        emit said(remark);
     }
 }
 
@@ -70,7 +85,11 @@ void FlightRecorder::add(RankId rank, agent::AgentLink* link, agent::RankConfig&
     m_links[rank] = link;
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, rank](const agent::RankStatus&, const agent::RankStatus& now) { onStatus(rank, now); });
-    m_notices.watch(rank, link);
+    if (m_history) {
+        m_history->add(rank, link, config);
+    } else {
+        m_notices.watch(rank, link);
+    }
     connect(link, &agent::AgentLink::dataReceived, this,
             [this, rank](agent::DataHeader header, const QByteArray& bytes) {
                 if (header.kind == agent::DataHeader::Kind::Contributions && !bytes.isEmpty()) {
@@ -125,6 +144,9 @@ void FlightRecorder::onEnded(RankId rank) {
         return;
     }
     m_held.insert(rank);
+    if (m_history) {
+        m_history->stopCutting();
+    }
     const std::optional<RankEnd> end =
         rankEndOf(link->values().toStdString(), status.waitStatus, status.event);
     if (end && end->isFailure()) {
@@ -216,7 +238,10 @@ void FlightRecorder::request(const Request& request) {
 }
 
 void FlightRecorder::start(const Request& request) {
-    emit said(tr("%1. Saving the recent past.").arg(request.cause));
+    emit said((m_history ? tr("%1. Saving the state of the ranks.") : tr("%1. Saving the recent past.")).arg(request.cause));
+    if (m_history && request.last) {
+        m_history->stopCutting();
+    }
     m_current = request;
     m_nanSaved = m_nanSaved || request.atNan;
     const SaveRecord record{.number = ++m_saves, .cause = toNative(request.cause), .atNan = request.atNan};

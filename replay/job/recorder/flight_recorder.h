@@ -1,6 +1,7 @@
 // Decides when a recorded job is saved, and keeps the launcher from ending the job meanwhile.
 #pragma once
 
+#include "replay/job/history/history_keeper.h"
 #include "replay/job/recorder/flight_save.h"
 #include "replay/job/recorder/history_notices.h"
 #include "replay/job/recorder/output_relay.h"
@@ -21,7 +22,9 @@ class FlightRecorder : public QObject {
     void setStepLimit(std::optional<std::chrono::minutes> limit) { m_stepLimit = limit; }
     /// Call it before the launcher starts.
     void relayOutputOf(QProcess& launcher);
-    /// Stores the end of the output, if the job was saved.
+    /// Null without a long history.
+    [[nodiscard]] HistoryKeeper* history() const { return m_history.get(); }
+    /// Stores the end of the output, if the job was saved. A long history also needs the program.
     void onJobOver();
     [[nodiscard]] const ProgramKeeper& programs() const { return m_programs; }
     /// Call it before the link is configured with `config`.
@@ -76,6 +79,7 @@ class FlightRecorder : public QObject {
     TimeLimit m_timeLimit{[this] { return estimateSave(); }};
     std::optional<std::chrono::minutes> m_stepLimit;
     ProgramKeeper m_programs;
+    std::unique_ptr<HistoryKeeper> m_history;
     std::unique_ptr<OutputRelay> m_output;
     QTimer m_outputDelay; ///< the last lines of an ended job may still be on their way
     FlightLinks m_links;

@@ -176,6 +176,10 @@ QString RecordingJob::start() {
         m_flight->setStepLimit(stepLimitOf(QStringList(plan.program) + plan.arguments, m_launcher.processEnvironment()));
     }
     m_started = QDateTime::currentMSecsSinceEpoch() * 1'000'000;
+    if (const QString wrong = m_flight && m_flight->history() ? m_flight->history()->start(m_file, m_started) : QString(); !wrong.isEmpty()) {
+        m_writer.discard();
+        return wrong;
+    }
     m_clock.start();
     writeJob();
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });

@@ -40,7 +40,7 @@ quint64 RecordingJob::eventsSeen() const {
 }
 
 bool RecordingJob::mayHideProgress() {
-    return m_outages.mayStallJob() || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
+    return m_outages.mayStallJob() || (m_flight && m_flight->history() && m_flight->history()->pausesJob()) || std::ranges::any_of(m_ranks, [](const auto& rank) { return rank && rank->unrecorded; });
 }
 
 QString RecordingJob::failure() const {
@@ -99,6 +99,10 @@ SiteTable RecordingJob::sites() const {
 
 void RecordingJob::writeFile() {
     const qint64 took = m_clock.nsecsElapsed();
+    HistoryKeeper* const history = m_flight ? m_flight->history() : nullptr;
+    if (history != nullptr && (m_ranks.empty() || (eventsSeen() == 0 && QFile::exists(m_file)))) {
+        history->discard();
+    }
     if (m_ranks.empty()) {
         m_writer.discard();
         if (!m_startFailed) {
@@ -180,6 +184,9 @@ void RecordingJob::writeFile() {
                       {"seal", sealOf(written)},
                       {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
     const std::string wrong = m_writer.finish();
+    if (history != nullptr && wrong.empty()) {
+        history->onRecordingFinished();
+    }
     if (!wrong.empty()) {
         emit said(QStringLiteral("%1 cannot be given its name %2: %3.")
                       .arg(QString::fromLocal8Bit(m_writer.partName().c_str()), m_file,

@@ -163,6 +163,11 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
             replayed << one.events.rank.value();
         }
     }
+    for (const std::string& save : file.saves) {
+        if (const std::string doubt = decodeSaveRecord(save).doubt; !doubt.empty()) {
+            problems << printable(fromNative(doubt));
+        }
+    }
     if (!replayed.isEmpty()) {
         problems << u"%1 a replay, because the final state was not saved. Data races can give a replay other "
                     u"values than the job had."_s.arg(ranksThatShow(replayed));

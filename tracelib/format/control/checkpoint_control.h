@@ -5,6 +5,7 @@
 #include "tracelib/format/control/checkpoint_info.h"
 #include "tracelib/format/control/end_control.h"
 #include "tracelib/format/control/fidelity.h"
+#include "tracelib/format/control/history_control.h"
 #include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
 #include "tracelib/format/control/recent_control.h"
@@ -161,6 +162,7 @@ struct PastControl {
     RestControl rest;
     TrustControl trust;
     ThreadGate threadGate;
+    JointControl joint;
 };
 
 /// See resources/docs/internals/copies.md.
@@ -217,6 +219,8 @@ struct DataControl {
     CopyControl copies;
     RecentControl recent;
     EndControl end;
+    HistoryControl history;
+    CheckpointSlot historySlot; // for the fork of a cut
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

@@ -2,6 +2,7 @@
 
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/host/agent_process.h"
+#include "gdbmi/agent/program/images/checkpoint_description.h"
 #include "gdbmi/agent/program/images/image_error.h"
 #include "gdbmi/agent/program/images/process_description.h"
 #include "gdbmi/agent/program/live/pmix_connection.h"
@@ -32,17 +33,6 @@ std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& s
 template <typename Request>
 Request requestIn(const Fields& command) {
     return wire::decode<Request>(textField(command, "request")).value_or(Request());
-}
-
-void awaitImageEntry(const ReplayProcess& process) {
-    constexpr std::int64_t kPatienceNs = 30'000'000'000;
-    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
-         process.replay().image.ready.load() == 0;) {
-        if (process.pid() <= 0 || hasEnded(process.pid()) || monotonicNs() > deadline) {
-            throw ImageError("its checkpoint could not be forked: the host is out of memory or processes");
-        }
-        ::usleep(1000);
-    }
 }
 
 } // namespace
@@ -255,28 +245,19 @@ std::unique_ptr<ImageWriter> FlightService::prepareImage(const flight::SaveReque
                        .programBreak = image.process.heapBegin}; // until the heap is found
     } else if (request.checkpoint < m_kept.size()) {
         const Kept& kept = m_kept[request.checkpoint];
-        awaitImageEntry(*kept.process);
-        process = kept.process->pid();
-        image.checkpoint = kept.checkpoint;
+        image = describeCheckpoint(*kept.process, kept.checkpoint);
         image.logEnd = kept.logEnd;
-        image.process = describeProcess(process);
-        image.entry = kept.process->replay().image.entry;
+        process = kept.process->pid();
     } else {
         throw ImageError("its checkpoints are no longer kept");
     }
-    const trace::MappingHeader& header = m_mapping.guard().header();
-    processor::Features features = processor::features();
+    describeRank(m_mapping.guard().header(), image);
     image.save = request.save;
     image.order = request.order;
     image.age = request.age;
     image.keyName = request.keyName;
     image.lastEvent = m_lastEvent;
     image.rings = image.age == 0 ? m_rings : std::vector<ImageRing>();
-    image.instructions = std::move(features.instructions);
-    image.registers = std::move(features.registers);
-    image.controlBytes = sizeof m_control;
-    image.header = {header.stopFunction, header.libraryBase, header.mpiLinked, header.worldRank,
-                    header.worldSize};
     return std::make_unique<ImageWriter>(std::move(image), request.key, process, m_libraries, m_files);
 }
 

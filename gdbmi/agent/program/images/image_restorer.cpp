@@ -491,4 +491,27 @@ RestoredRank restoreRank(const Fields& config, trace::DataControl& control, int 
     return images.finish();
 }
 
+std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan, const std::string& libraries,
+                                           trace::DataControl& control, int controlDescriptor, DataLogFiles& files) {
+    std::string problem;
+    const RestorePlan::Image& stored = plan.images.at(0);
+    const std::optional<CheckpointImage> image = decodeImage(stored.description, problem);
+    const debuginfo::FileDescriptor file(::open(plan.recording.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!image || !file.valid()) {
+        return FaultText{"image", "its image " + (image ? "is missing" : problem), {}};
+    }
+    const ImagePlaces places{libraries, plan.program};
+    if (std::optional<FaultText> need = findUnmetNeed(*image, image->carried, places)) {
+        return need;
+    }
+    try {
+        RankRestorer restorer(control, controlDescriptor, files, places, plan.folder);
+        ImageSource source(file.get(), stored, *image);
+        restorer.finish(*restorer.begin(*image, std::move(source)));
+    } catch (const ImageError& error) {
+        return FaultText{"image", error.what(), {}};
+    }
+    return std::nullopt;
+}
+
 } // namespace stopline::agent

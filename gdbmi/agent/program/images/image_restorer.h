@@ -19,5 +19,9 @@ struct RestoredRank {
 /// The images become the rank's checkpoints, and their logs go into `files`.
 [[nodiscard]] RestoredRank restoreRank(const Fields& config, trace::DataControl& control,
                                        int controlDescriptor, DataLogFiles& files, Mapping& mapping);
+/// Makes the plan's one image the checkpoint of the first slot. The text of a fault follows "because".
+[[nodiscard]] std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan, const std::string& libraries,
+                                                         trace::DataControl& control, int controlDescriptor,
+                                                         DataLogFiles& files);
 
 } // namespace stopline::agent

@@ -101,13 +101,13 @@ void ImageWriter::writeFile(debuginfo::FileDescriptor file, std::uint64_t offset
 
 void ImageWriter::produce(const Sink& sink) {
     try {
-        produceOrThrow(sink);
+        writeTo(sink);
     } catch (const ImageError& error) {
         m_failure = error.what();
     }
 }
 
-void ImageWriter::produceOrThrow(const Sink& sink) {
+void ImageWriter::writeTo(const Sink& sink) {
     const std::uint64_t expected = m_image.dataBytes();
     ImageSum digest;
     ImageSum signature(m_key);

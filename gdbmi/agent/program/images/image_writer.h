@@ -25,6 +25,10 @@ class ImageWriter {
     /// Writes into the recording in a thread, so that a slow disk does not block the agent. SIGCHLD announces
     /// the end. If this host cannot reach that file, it sends the data before it returns.
     void start(const flight::WriteRequest& request, Connection& recorder);
+    /// Gets a piece of the data, and its position.
+    using Sink = std::function<void(std::string_view bytes, std::uint64_t position)>;
+    /// In place of start(). The description is complete when this returns. Throws ImageError.
+    void writeTo(const Sink& sink);
     /// The image fails for this reason, which follows "because".
     void cancel(const std::string& why);
     [[nodiscard]] bool isOver() const { return m_isOver; }
@@ -33,12 +37,8 @@ class ImageWriter {
     [[nodiscard]] std::string result();
 
   private:
-    /// Gets a piece of the data, and its position.
-    using Sink = std::function<void(std::string_view bytes, std::uint64_t position)>;
-
     void writeFile(debuginfo::FileDescriptor file, std::uint64_t offset);
     void produce(const Sink& sink);
-    void produceOrThrow(const Sink& sink);
 
     CheckpointImage m_image;
     std::string m_key;

@@ -23,6 +23,7 @@ class ReplayProcess {
     [[nodiscard]] bool valid() const { return m_control.valid(); }
     [[nodiscard]] trace::MappingHeader& header() const { return m_control->header; }
     [[nodiscard]] trace::ReplayControl& replay() const { return m_control->replay; }
+    [[nodiscard]] trace::JointControl& joint() const { return m_control->joint; }
 
     /// Has the checkpoint fork the process, and waits for that. False if the checkpoint is unusable.
     bool start(trace::CheckpointSlot& checkpoint);

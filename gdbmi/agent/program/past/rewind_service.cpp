@@ -117,8 +117,21 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     } else if (m_use == DataUse::Rewind) {
         m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints, 0);
     }
+    if (auto settings = wire::decode<history::RankSettings>(textField(config, "history")); settings && m_flight) {
+        keepLongHistory(std::move(*settings));
+        return;
+    }
     setBudgets();
     enforceBudgets();
+}
+
+/// Without a budget of memory, the rank forks only for a cut.
+void RewindService::keepLongHistory(history::RankSettings settings) {
+    constexpr std::uint64_t kNever = UINT64_MAX / 2;
+    m_guard.reset();
+    m_keptLogBytes = m_files.fitInto(m_space.share());
+    m_control.everyEvents = m_control.logStep = m_control.logCeiling = kNever;
+    m_longHistory.emplace(std::move(settings), m_window, m_mapping, m_control, m_files, m_flight->libraries());
 }
 
 RewindService::~RewindService() {
@@ -253,6 +266,9 @@ void RewindService::shareDisk() {
 }
 
 void RewindService::enforceBudgets() {
+    if (m_longHistory) {
+        return feedLongHistory();
+    }
     shareDisk();
     if (m_use == DataUse::Store) {
         return;
@@ -273,6 +289,17 @@ void RewindService::enforceBudgets() {
     discardLog();
     if (m_use == DataUse::Recent) {
         watchRecent();
+    }
+}
+
+/// The local log holds only what the history's writer has not read yet.
+void RewindService::feedLongHistory() {
+    if (m_space.measurementIsDue()) {
+        m_space.measure(m_files.diskBytes(), UINT64_MAX);
+    }
+    m_longHistory->update(std::min(m_keptLogBytes, m_space.share()));
+    if (m_control.limit.load() == trace::DataLimit::Disk && m_files.canDiscardMore()) {
+        m_files.discardAll();
     }
 }
 
@@ -374,7 +401,7 @@ void RewindService::discardLog() {
 }
 
 void RewindService::follow() {
-    if (!m_follower.isWanted()) {
+    if (!m_follower.isWanted() || m_longHistory) {
         m_follower.stop();
     } else if (!m_follower.runs()) {
         const bool fits = 2 * m_budget.rankBytes() <= usableMemory();
@@ -600,6 +627,9 @@ void RewindService::reaped(pid_t pid, int status) {
     if (m_flight) {
         m_flight->reaped(pid, status);
     }
+    if (m_longHistory) {
+        m_longHistory->reaped(pid, status);
+    }
     if (m_gdb.reaped(pid) && m_past) {
         m_past->onGdbEnded(status);
     }
@@ -661,6 +691,8 @@ void RewindService::obey(const Fields& command, pid_t live) {
         } else {
             sendData({DataHeader::Kind::RegenerationEnd, 0}, "has no memory for a replay");
         }
+    } else if (what == "history" && m_longHistory) {
+        m_longHistory->obey(wire::decode<history::Order>(textField(command, "request")).value_or(history::Order()));
     } else if (m_flight) {
         update(); // adopts the newest checkpoint
         if (what == "keep" && m_contributions) {
@@ -668,6 +700,9 @@ void RewindService::obey(const Fields& command, pid_t live) {
                      entryBytes<trace::Contribution>(m_contributions->copy()));
         }
         m_flight->obey(command);
+        if (what == "keep" && m_longHistory) {
+            m_longHistory->storeLog();
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/host/agent_mapping.h"
+#include "gdbmi/agent/program/history/history_service.h"
 #include "gdbmi/agent/program/images/flight_service.h"
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/logs/log_space.h"
@@ -64,12 +65,14 @@ class RewindService {
         return m_use == DataUse::Alone || m_use == DataUse::Restored;
     }
     void keepRecentOnly(TimeNs wantedNs);
+    void keepLongHistory(history::RankSettings settings);
     void setBudgets();
     /// For checkpoints and shadows.
     [[nodiscard]] std::uint64_t usableMemory() const;
     void watchRecent();
     void shareDisk();
     void enforceBudgets();
+    void feedLongHistory();
     void measure(bool routine = false);
     void shareMemory();
     void endReplays(const std::string& reason);
@@ -125,6 +128,7 @@ class RewindService {
     std::list<Regenerator> m_regenerators;
     ShadowFollower m_follower{m_control, m_files};
     std::optional<FlightService> m_flight; ///< of DataUse::Recent and DataUse::Rewind
+    std::optional<HistoryService> m_longHistory; ///< of DataUse::Recent, in place of its checkpoints
 
     std::uint64_t m_localRanks;
     RewindBudget m_budget;

@@ -7,6 +7,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/entry/stages/fatal_end.h"
 #include "tracelib/preload/features/checkpoint/final_state.h"
+#include "tracelib/preload/features/checkpoint/history_pause.h"
 #include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/checks/checks.h"
@@ -27,6 +28,7 @@
 #include "tracelib/preload/features/watch/memory_watcher.h"
 #include "tracelib/preload/logs/data/change_list.h"
 #include "tracelib/preload/logs/data/init_effects.h"
+#include "tracelib/preload/logs/data/joint_replay.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
@@ -320,6 +322,10 @@ bool ReplayLayer::beginCall() {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
+    if (HistoryPause::isWanted(m_control->history) && threadCall.call.events != Events::None && m_mpiIsReady)
+        [[unlikely]] {
+        cutHistory(CheckpointKind::BeforeCall);
+    }
     if (spec.action == Action::Finalize) [[unlikely]] {
         checkpointEnd(trace::kAtFinalize);
     }
@@ -366,6 +372,9 @@ void ReplayLayer::replayCall() {
     while (true) {
         const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call);
         dataLog.replayer.adoptSite(threadCall.call);
+        if (jointReplay.isOn() && !callback) [[unlikely]] {
+            jointReplay.beginCall(threadCall.call);
+        }
         if (callback) {
             void* copy = nullptr;
             int flag = 0;
@@ -423,7 +432,11 @@ void ReplayLayer::end(Word result) {
         rank.programThreads.afterMpiInit(*m_control, [](int tid) { return threadSlots.hasThread(tid); });
         m_mpiIsReady = true;
         rank.forkSafety.afterMpiInit();
-        checkpoint(CheckpointKind::AtEvent);
+        if (HistoryPause::isWanted(m_control->history)) {
+            cutHistory(CheckpointKind::AtEvent);
+        } else {
+            checkpoint(CheckpointKind::AtEvent);
+        }
     } else if (!replayable && !dataLog.logger.isPaused() && m_gapCheckpoints++ < kMostGapCheckpoints)
         [[unlikely]] {
         checkpoint(threadCall.call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
@@ -566,6 +579,17 @@ bool ReplayLayer::checkpointIsDue() {
     return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue(now());
 }
 
+void ReplayLayer::cutHistory(CheckpointKind kind) {
+    if (rank.replays() || !callTurn.allowsCheckpoint() || runtimeRegions.spoilCheckpoint()) {
+        return; // a later call takes it
+    }
+    HistoryPause pause(*m_control, dataLog.state.position);
+    checkpoint(kind, &m_control->historySlot);
+    if (!rank.replays()) {
+        pause.awaitImage();
+    }
+}
+
 void ReplayLayer::checkpointEnd(trace::EndCheckpoint which) {
     if (rank.logMode == LogMode::Log && Verification::hasRoom(*m_control)) {
         const DataLimit refusal = m_control->refusal.load();
@@ -594,6 +618,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Accepted);
     m_output.compare(dataLog.replayer, dataLog.state.position.calls + 1);
     m_output.beforeCheckpoint(*m_control);
+    jointReplay.stop();
     trace::CheckpointInfo info;
     info.kind = kind;
     if (!rank.replays()) {
@@ -688,6 +713,9 @@ void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl&
     header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
     startReplay(replay);
     sendSampler = {};
+    jointReplay.start(*m_control, &replay != &m_control->replay
+                                      ? reinterpret_cast<const trace::PastControl&>(header).joint
+                                      : trace::JointControl{});
     if (replay.follows != 0) {
         leaveRanksProcessors(m_control->agent);
     }

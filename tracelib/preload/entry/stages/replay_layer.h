@@ -106,6 +106,8 @@ class ReplayLayer {
     void awaitShadow() const;
     /// `end` is the slot of a checkpoint that only verifies replays.
     void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr);
+    /// Forks for the image of a long history, and waits until that is written.
+    void cutHistory(trace::CheckpointKind kind);
     void checkpointEnd(trace::EndCheckpoint which);
     void startReplay(trace::ReplayControl& control);
     void becomePast(trace::MappingHeader& header, trace::ReplayControl& replay,

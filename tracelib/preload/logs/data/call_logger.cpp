@@ -5,6 +5,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/logs/data/fortran_communicator.h"
+#include "tracelib/preload/logs/data/message_labeller.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/written_data.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -86,6 +87,9 @@ void CallLogger::open(trace::DataControl& control, LogState& state) {
     m_control = &control;
     m_state = &state;
     m_arrivals.open(state, m_pending);
+    if (control.history.isOn != 0) {
+        messageLabeller.open(control.history);
+    }
     m_windows.open(control, m_record, m_streams[trace::kContentStream]);
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
         m_streams[i].open(control, i);
@@ -257,7 +261,7 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
         static_cast<std::size_t>(call.has(Role::Requests) ? std::max<Word>(call.get(Role::Count), 0) : 1);
     m_statuses = call.get<MPI_Status*>(statusRole(call));
     m_requestCount = 0;
-    if (action == Action::None) {
+    if (action == Action::None && !(messageLabeller.isOn() && MessageLabeller::isMatchedProbe(call))) {
         return;
     }
     statuses = statuses != nullptr ? statuses : &m_ownStatuses;
@@ -278,6 +282,9 @@ void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) 
         m_before = call.element(Role::Position, 0);
     } else if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
         hashInPlaceData(call, m_record);
+    }
+    if (messageLabeller.isOn()) { // early arrivals would put the contents of messages into the log
+        return messageLabeller.announce(call);
     }
     const bool posts = (call.spec->timing == Timing::Request || call.spec->timing == Timing::Epoch) &&
                        call.has(Role::RecvBuffer);
@@ -341,6 +348,9 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     if (call.events == Events::Call && rank.handlers.runs() != m_handlerRuns) [[unlikely]] {
         logHandlerRuns();
     }
+    if (messageLabeller.isOn()) {
+        messageLabeller.flush(call);
+    }
     commit(spec.id, call.key(), &call);
     return m_replayable;
 }
@@ -383,6 +393,9 @@ bool CallLogger::interruptFor(std::uint32_t number) {
 /// MPI does not define the state of buffers after an error, and an error handler is program code.
 void CallLogger::logError(const LoggedCall& call) {
     const Action action = call.spec->action;
+    if (messageLabeller.isOn() && (exchangesData(action) || action == Action::Start || action == Action::Complete)) {
+        messageLabeller.giveUp(trace::CountingObstacle::FailedCall);
+    }
     // Programs often try to open or delete a file that does not exist.
     if (action == Action::UseFileName ? m_handlesFileNames : action != Action::None || m_hasErrorHandlers) {
         interrupt(GapCause::Error);
@@ -458,6 +471,8 @@ void CallLogger::act(const LoggedCall& call) {
             transfer(call);
         } else if (call.has(Role::File) && call.has(Role::SendBuffer)) {
             examineWrittenData(call);
+        } else if (messageLabeller.isOn() && MessageLabeller::isMatchedProbe(call) && !saysNo(call)) {
+            messageLabeller.noteProbe(call, *m_statuses);
         }
     }
 }
@@ -555,14 +570,21 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
         m_record.truncate(at);
         return;
     }
-    const std::byte* bytes = m_state->packed(*effect, start);
-    if (bytes == nullptr) {
+    const bool isSent = effect->kind == EffectKind::Sent;
+    const bool isOmitted = !isSent && messageLabeller.isOn() && messageLabeller.omits(call, size);
+    // The hash of kept contents follows from them.
+    const bool isHashed = !messageLabeller.isOn() || ((isSent || isOmitted) && messageLabeller.samples(call));
+    const bool isKept = !isSent && !isOmitted;
+    const std::byte* bytes = isHashed || isKept ? m_state->packed(*effect, start) : nullptr;
+    if (bytes == nullptr && (isHashed || isKept)) {
         end(DataLimit::Memory);
         return;
     }
     auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
-    payload->hash = trace::contentHash(bytes, size);
-    if (effect->kind != EffectKind::Sent) {
+    payload->hash = isHashed ? trace::contentHash(bytes, size) : 0;
+    if (isOmitted) {
+        payload->position = trace::kAbsentContents;
+    } else if (isKept) {
         // The rank does not know where a shadow takes its checkpoints, before which the log can be dropped.
         const bool mayShare = !m_arrivals.idle() && m_control->forkHazard.load() == trace::ForkHazard::None;
         const auto earlier = mayShare ? m_arrivals.positionOf(effect->base, {bytes, size}) : std::nullopt;
@@ -622,6 +644,9 @@ void CallLogger::transfer(const LoggedCall& call) {
     EffectList* const transfers = m_transfers.of(call);
     if (transfers == nullptr) {
         const Timing timing = call.spec->timing;
+        if (messageLabeller.isOn()) { // its messages would not be counted
+            end(DataLimit::Datatype);
+        }
         if (timing == Timing::Now) {
             interrupt(GapCause::Datatype);
         } else if (timing == Timing::Request && !call.has(Role::Window)) {
@@ -636,6 +661,9 @@ void CallLogger::transfer(const LoggedCall& call) {
     }
     if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
         annotateInPlaceType(call, m_record);
+    }
+    if (messageLabeller.isOn()) {
+        messageLabeller.noteTransfer(call, m_statuses);
     }
     const Timing timing = call.spec->timing;
     std::uint32_t number = 0;
@@ -677,6 +705,9 @@ void CallLogger::transfer(const LoggedCall& call) {
             end(DataLimit::Memory);
         }
     });
+    if (number != 0 && messageLabeller.isOn()) {
+        messageLabeller.noteRequest(call, number);
+    }
     if (number != 0 && timing != Timing::Persistent) {
         m_arrivals.activate(number, filledBaseOf(number));
     }
@@ -699,6 +730,9 @@ void CallLogger::start(const LoggedCall& call) {
         m_pending.rename(number, keyOf(call.get<const MPI_Request*>(requestRole(call))[i]));
         m_pending[number].active = true;
         trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+            if (messageLabeller.isOn()) {
+                messageLabeller.noteStart(number, effect);
+            }
             if (effect.kind == EffectKind::Sent) {
                 logPayload(call, effect, kWhole);
             } else {
@@ -744,7 +778,11 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
         trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
             if (entry.active && effect.kind != EffectKind::Sent) {
                 m_arrivals.complete(entry, effect.base, m_record);
-                logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
+                const std::uint64_t bytes = statusCancelled(status) ? 0 : statusBytes(status);
+                if (messageLabeller.isOn()) {
+                    messageLabeller.noteCompletion(number, status, bytes);
+                }
+                logPayload(call, effect, bytes);
             }
         });
         entry.active = false;
@@ -797,6 +835,9 @@ void CallLogger::deliverFreed(const LoggedCall& call) {
             auto& data = const_cast<Effect&>(effect);
             data.kind = EffectKind::Produced;
             data.value = hasMessage ? std::min(effect.value, statusBytes(arrived.status)) : 0;
+            if (messageLabeller.isOn()) {
+                messageLabeller.noteCompletion(number, arrived.status, data.value);
+            }
             logPayload(call, data, kWhole);
         });
         m_pending.remove(number);

@@ -7,6 +7,7 @@
 #include "tracelib/preload/logs/data/change_list.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/fortran_communicator.h"
+#include "tracelib/preload/logs/data/joint_replay.h"
 #include "tracelib/preload/logs/data/mpi_file_copies.h"
 #include "tracelib/preload/logs/data/other_build.h"
 #include "tracelib/preload/logs/data/probe.h"
@@ -661,6 +662,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
 }
 
 void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
+    if (jointReplay.isOn()) [[unlikely]] {
+        return jointReplay.checkSent(call, effect);
+    }
     if (variedReplay.isOn()) [[unlikely]] {
         return variedReplay.noteSent(call, effect, *m_state, m_eventAfter);
     }
@@ -853,6 +857,9 @@ void CallReplayer::deliverEarly(const LoggedCall& call, const Effect& effect) {
 
 void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     const trace::Payload& payload = trace::payloadOf(effect);
+    if (payload.position == trace::kAbsentContents && jointReplay.isOn()) [[unlikely]] {
+        return jointReplay.deliver(call, effect);
+    }
     const std::span<const std::byte> contents = m_streams[trace::kContentStream];
     if (payload.position > contents.size() || effect.value > contents.size() - payload.position) {
         damaged();

@@ -1,0 +1,108 @@
+#include "app/cli/history_options.h"
+
+#include "app/cli/flight_options.h"
+#include "app/cli/launch_options.h"
+
+#include <QFileInfo>
+#include <QRegularExpression>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// "0", "500ms", "1.5s", "3h10m".
+std::optional<std::chrono::milliseconds> jobTimeOf(const QString& text) {
+    static const QRegularExpression kTime(
+        uR"(\A(?:([0-9]{1,4})h)?(?:([0-9]{1,6})m)?(?:([0-9]{1,7}(?:\.[0-9]{1,3})?)s)?(?:([0-9]{1,9})ms)?\z)"_s);
+    const QRegularExpressionMatch parts = kTime.match(text);
+    if (text != u"0" && (text.isEmpty() || !parts.hasMatch())) {
+        return std::nullopt;
+    }
+    return std::chrono::hours(parts.captured(1).toInt()) + std::chrono::minutes(parts.captured(2).toInt()) +
+           std::chrono::milliseconds(qRound64(1000 * parts.captured(3).toDouble()) + parts.captured(4).toInt());
+}
+
+/// Leaves `time` alone if the option is not set.
+QString readJobTime(const QCommandLineParser& parser, const QString& option, bool allowsZero,
+                    std::chrono::milliseconds& time) {
+    if (!parser.isSet(option)) {
+        return {};
+    }
+    const auto given = jobTimeOf(parser.value(option));
+    if (!given || (given->count() == 0 && !allowsZero)) {
+        return u"--%1 needs a time such as 500ms, 90s or 3h10m, not `%2`."_s.arg(option, parser.value(option));
+    }
+    time = *given;
+    return {};
+}
+
+} // namespace
+
+QList<QCommandLineOption> historyOptions() {
+    return {{u"history"_s,
+             u"Keep the whole run within this space on the disk, such as 500G or 8T, in place of --last. `stopline replay` extracts any part of it."_s,
+             u"size"_s},
+            {u"checkpoint-interval"_s,
+             u"With --history, the time between two sets of images (default: so that the pauses take 3% of the run, and at least 1m)."_s,
+             u"time"_s},
+            {u"longest-pause"_s, u"With --history, give a set up if a rank has waited so long for its image (default 10m)."_s,
+             u"time"_s}};
+}
+
+QList<QCommandLineOption> extractionOptions() {
+    return {{u"at"_s, u"The end of the part, since the job's start, such as 3h10m (default: the job's end)."_s, u"time"_s},
+            {u"last"_s,
+             u"The length of the part (default 60s). With 0, the images of the set before --at are taken without a replay."_s,
+             u"time"_s},
+            {u"save"_s, u"The ranks to save: those of the failure (suspects, the default), all, or a list such as 0-3,7."_s,
+             u"ranks"_s, u"suspects"_s},
+            {u"log-directory"_s, u"Directory for the unpacked logs (default $TMPDIR or /var/tmp)."_s, u"directory"_s}};
+}
+
+QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOptions& options) {
+    constexpr quint64 kLeastBudgetBytes = quint64{1} << 20;
+    if (!parser.isSet(u"history"_s)) {
+        for (const QCommandLineOption& option : historyOptions()) {
+            if (parser.isSet(option)) {
+                return u"--%1 needs --history."_s.arg(option.names().first());
+            }
+        }
+        return {};
+    }
+    const QString size = parser.value(u"history"_s);
+    options.budgetBytes = bytesOf(size).value_or(0);
+    if (options.budgetBytes < kLeastBudgetBytes) {
+        return u"--history needs a size of at least 1M, such as 500G or 8T, not `%1`."_s.arg(size);
+    }
+    for (const QString& other : {u"last"_s, u"until-fail"_s, u"checkpoint-memory"_s}) {
+        if (parser.isSet(other)) {
+            return u"--history and --%1 exclude each other."_s.arg(other);
+        }
+    }
+    const QString wrong = readJobTime(parser, u"checkpoint-interval"_s, false, options.period);
+    return wrong.isEmpty() ? readJobTime(parser, u"longest-pause"_s, false, options.longestPause) : wrong;
+}
+
+QString readExtractionOptions(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
+    std::chrono::milliseconds at{0};
+    replay::FlightOptions ranks;
+    for (const QString& wrong : {readJobTime(parser, u"at"_s, true, at), readJobTime(parser, u"last"_s, true, options.last),
+                                 readSavedRanks(parser.value(u"save"_s), ranks)}) {
+        if (!wrong.isEmpty()) {
+            return wrong;
+        }
+    }
+    if (parser.isSet(u"at"_s)) {
+        options.at = at;
+    }
+    options.savesAll = ranks.ranks == replay::FlightOptions::Ranks::All;
+    options.ranks = ranks.listed;
+    if (parser.isSet(u"log-directory"_s)) {
+        options.logDirectory = QFileInfo(parser.value(u"log-directory"_s)).absoluteFilePath();
+    }
+    return {};
+}
+
+} // namespace stopline::app

@@ -1,0 +1,238 @@
+#include "gdbmi/agent/program/history/log_writer.h"
+
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/diagnostics/assertion.h"
+
+#include <csignal>
+
+namespace stopline::agent {
+
+using history::FileKind;
+using history::HistoryError;
+using history::RecordKind;
+using trace::kCallStream;
+using trace::kContentStream;
+
+namespace {
+
+constexpr std::uint64_t kLogReadBytes = std::uint64_t{512} << 10;
+constexpr std::int64_t kStorePeriodNs = 5'000'000'000;
+/// The recorder gives a set up earlier, unless it is unreachable.
+constexpr std::int64_t kCountsPatienceNs = 600'000'000'000;
+
+HistoryError unreadableLocalLog() {
+    return HistoryError("its log was discarded before it could be stored (raise --log-size)");
+}
+
+} // namespace
+
+LogWriter::LogWriter(history::RankSettings settings, LogWriterControl& control, trace::HistoryControl& library,
+                     const DataLogFiles& files)
+    : m_settings(std::move(settings)), m_control(control), m_library(library), m_files(files) {}
+
+void LogWriter::run() {
+    constexpr std::int64_t kShortestLookNs = 5'000'000;
+    constexpr std::int64_t kLongestLookNs = 999'000'000;
+    for (bool isLast = false; !isLast;) {
+        const std::uint32_t bell = m_control.bell.load();
+        const std::uint32_t requests = m_control.storeRequests.load();
+        isLast = m_control.isLast.load() != 0;
+        takeNewLog();
+        if (awaitsCounts()) {
+            readCounts();
+        } else {
+            publishOwed();
+        }
+        const bool isUrgent = std::exchange(m_storeRequests, requests) != requests || isLast;
+        if (isUrgent || monotonicNs() > m_storeTime + kStorePeriodNs) {
+            mark();
+            storeBlock();
+        }
+        const std::int64_t pause = awaitsCounts() ? (monotonicNs() - m_cutTime) / 8 : kLongestLookNs;
+        const timespec look{0, std::clamp(pause, kShortestLookNs, kLongestLookNs)};
+        if (!isLast) {
+            ::syscall(SYS_futex, &m_control.bell, FUTEX_WAIT, bell, &look, nullptr, 0);
+        }
+    }
+}
+
+/// The rank announces a cut before it logs more, so no cut that is read after the log's end can be missed.
+void LogWriter::takeNewLog() {
+    constexpr std::int64_t kShortestMarkPeriodNs = 50'000'000;
+    constexpr std::int64_t kLongestMarkPeriodNs = 1'000'000'000;
+    trace::LogPosition end;
+    end.calls = m_control.flushedCalls.load();
+    end.bytes[kCallStream] = m_control.flushedBytes[kCallStream].load();
+    end.bytes[kContentStream] = m_control.flushedBytes[kContentStream].load();
+    const std::uint32_t taken = m_library.takenCut.load();
+    const trace::LogPosition at = m_library.cutPosition;
+    // The rank overwrites that position for the next cut.
+    const bool isNewCut = taken > m_cut && m_library.wantedCut.load() == taken;
+    if (isNewCut && at.bytes[kCallStream] <= end.bytes[kCallStream] &&
+        at.bytes[kContentStream] <= end.bytes[kContentStream]) {
+        readUpTo(at);
+        cut(taken, at);
+    } else if (isNewCut) {
+        return;
+    }
+    readUpTo(end);
+    const std::int64_t now = history::timeOfDayNs() - m_settings.startedNs;
+    if (now - m_marked.timeNs >= std::clamp(now / 1000, kShortestMarkPeriodNs, kLongestMarkPeriodNs)) {
+        mark();
+    }
+}
+
+void LogWriter::readUpTo(const trace::LogPosition& end) {
+    for (std::uint64_t& at = m_read.position.bytes[kContentStream]; at < end.bytes[kContentStream];) {
+        const std::uint64_t size = std::min(end.bytes[kContentStream] - at, kLogReadBytes);
+        const std::string bytes = m_files.read(kContentStream, {at, size});
+        if (bytes.size() != size) {
+            throw unreadableLocalLog();
+        }
+        m_control.readBytes[kContentStream] = at += size;
+        if (m_packer) {
+            m_packer->addContents(bytes);
+        }
+        if (m_packer && m_packer->isFull()) {
+            storeBlock();
+        }
+    }
+    readCalls(end.bytes[kCallStream]);
+    m_read.position.calls = std::max(m_read.position.calls, end.calls);
+}
+
+void LogWriter::readCalls(std::uint64_t end) {
+    std::uint64_t wanted = kLogReadBytes;
+    for (std::uint64_t& at = m_read.position.bytes[kCallStream]; at < end;) {
+        const std::string bytes = m_files.read(kCallStream, {at, std::min(end - at, wanted)});
+        std::span<const std::byte> rest = std::as_bytes(std::span(bytes));
+        while (const trace::CallRecord* record = trace::validRecord(rest)) {
+            take(*record);
+            at += record->bytes;
+            rest = rest.subspan(record->bytes);
+            if (trace::asInput(*record) == nullptr) { // see cut()
+                m_control.readBytes[kCallStream].store(at, std::memory_order_relaxed);
+            }
+        }
+        wanted = kLogReadBytes;
+        if (rest.size() == bytes.size()) { // the next record is a long one
+            const auto* next = reinterpret_cast<const trace::CallRecord*>(rest.data());
+            if (rest.size() < sizeof *next || next->bytes <= rest.size() || next->bytes > end - at) {
+                throw unreadableLocalLog();
+            }
+            wanted = next->bytes;
+        }
+    }
+}
+
+void LogWriter::take(const trace::CallRecord& record) {
+    if (const trace::InputRecord* labels = trace::asLabels(record)) {
+        trace::forEachLabel(*labels, [this](const trace::MessageLabel& label, const trace::Effect* sent) {
+            if (sent != nullptr) {
+                m_ledger.countSend(label);
+            } else {
+                m_ledger.noteReceive(label, 1);
+            }
+        });
+    } else if (trace::asInput(record) == nullptr) {
+        m_read.position.calls = std::max(m_read.position.calls, record.call);
+        m_read.event = record.event;
+    }
+    if (m_packer) {
+        m_packer->add(record);
+    }
+    if (m_packer && m_packer->isFull()) {
+        storeBlock();
+    }
+}
+
+void LogWriter::mark() {
+    const trace::LogPosition& last = m_marked.position;
+    if (m_packer && (m_read.position.calls != last.calls || m_read.position.totalBytes() != last.totalBytes())) {
+        m_marked = m_read;
+        m_marked.timeNs = history::timeOfDayNs() - m_settings.startedNs;
+        m_packer->addMark(m_marked);
+    }
+}
+
+void LogWriter::store(FileKind file, RecordKind kind, const std::string& payload) {
+    const history::SetFile place{.set = m_cut, .host = m_settings.host, .kind = file};
+    m_control.storedBytes += m_settings.folder.append(place, kind, m_settings.rank, payload, file == FileKind::Counts);
+}
+
+void LogWriter::storeBlock() {
+    m_storeTime = monotonicNs();
+    if (m_packer && !m_packer->isEmpty()) {
+        store(FileKind::Log, RecordKind::LogBlock, wire::encode(m_packer->takeBlock()));
+    }
+}
+
+/// A checkpoint's position is the end of its last call. The inputs since then may already be in the previous
+/// set's log, and are read once more.
+void LogWriter::cut(std::uint32_t number, const trace::LogPosition& at) {
+    STOPLINE_ASSERT(number > m_cut, "cuts are made in the order of their numbers");
+    mark();
+    storeBlock();
+    STOPLINE_ASSERT(at.bytes[kCallStream] >= m_control.readBytes[kCallStream] &&
+                        at.bytes[kContentStream] == m_read.position.bytes[kContentStream],
+                    "no call after a cut is read before it");
+    m_read.position = at;
+    m_packer.emplace(at);
+    m_control.logSet = m_cut = number;
+    m_cutTime = monotonicNs();
+    m_countsOffsets.clear();
+    m_countedRanks.clear();
+    if (m_control.abandonedCut.load() < number) {
+        store(FileKind::States, RecordKind::Ledger, wire::encode(m_ledger.receiveState()));
+        store(FileKind::Counts, RecordKind::Counts, wire::encode(m_ledger.sentCounts()));
+    }
+}
+
+/// The recorder numbers the hosts from 0, so the first one without a file is the last that needs a look.
+void LogWriter::readCounts() {
+    const auto takeCounts = [this](RecordKind, std::int32_t rank, std::string_view payload) {
+        for (const history::ChannelCount& sent :
+             wire::decode<history::SentCounts>(payload).value_or(history::SentCounts())) {
+            if (std::int32_t(sent.receiver) == m_settings.rank && sent.count > m_ledger.receivedIn(sent.channel)) {
+                m_owed[sent.channel] = sent.count;
+            }
+        }
+        m_countedRanks.insert(rank);
+        return true;
+    };
+    for (std::size_t host = 0; host == 0 || m_countsOffsets[host - 1] != 0; ++host) {
+        m_countsOffsets.resize(std::max(m_countsOffsets.size(), host + 1));
+        m_countsOffsets[host] = m_settings.folder.read({.set = m_cut, .host = host, .kind = FileKind::Counts},
+                                                       history::HistoryFolder::kAllRanks, takeCounts,
+                                                       m_countsOffsets[host]);
+    }
+    publishOwed();
+    const bool isCounted = std::ssize(m_countedRanks) == m_settings.ranks;
+    if (isCounted) {
+        m_control.countedCut = m_cut;
+        ::kill(::getppid(), SIGCHLD);
+    }
+    if (isCounted || m_control.abandonedCut.load() >= m_cut ||
+        monotonicNs() > m_cutTime + 2 * m_settings.longestPauseNs + kCountsPatienceNs) {
+        m_library.settledCut.store(m_cut, std::memory_order_release);
+    }
+}
+
+/// The bit of a channel that is still owed stays set throughout.
+void LogWriter::publishOwed() {
+    std::erase_if(m_owed, [this](const auto& owed) { return m_ledger.receivedIn(owed.first) >= owed.second; });
+    std::uint64_t words[trace::HistoryControl::kOwedBits / 64] = {};
+    for (const auto& [channel, count] : m_owed) {
+        const std::uint64_t bit = trace::HistoryControl::owedBit(channel);
+        words[bit / 64] |= std::uint64_t{1} << bit % 64;
+    }
+    for (std::size_t i = 0; i < std::size(words); ++i) {
+        if (m_library.owed[i].load(std::memory_order_relaxed) != words[i]) {
+            m_library.owed[i].store(words[i], std::memory_order_relaxed);
+        }
+    }
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,71 @@
+// Runs in a WriterProcess. It packs the rank's log into the history, counts its messages, and tells the rank
+// which of them cross a cut. See resources/docs/internals/history.md.
+#pragma once
+
+#include "gdbmi/agent/history/history_protocol.h"
+#include "gdbmi/agent/history/log_packer.h"
+#include "gdbmi/agent/history/message_ledger.h"
+#include "gdbmi/agent/program/history/writer_process.h"
+#include "gdbmi/agent/program/logs/data_log_files.h"
+
+#include <set>
+
+namespace stopline::agent {
+
+/// Shared by the agent (A) and its log writer (W).
+struct LogWriterControl {
+    std::atomic<std::uint32_t> bell; // A: futex word; it grows after each change below
+    /// A: how far the rank's local files are written. `calls` is stored last.
+    std::atomic<std::uint64_t> flushedBytes[trace::kDataStreams];
+    std::atomic<std::uint64_t> flushedCalls;
+    std::atomic<std::uint32_t> storeRequests; // A: counts the times that the log is needed on the disk at once
+    std::atomic<std::uint32_t> abandonedCut;  // A
+    std::atomic<std::uint32_t> isLast;        // A: 1: the writer stores the rest, and exits
+
+    std::atomic<std::uint64_t> readBytes[trace::kDataStreams]; // W: the local files can go up to here
+    std::atomic<std::uint32_t> countedCut; // W: it has stored its own counts, and knows those of all ranks
+    std::atomic<std::uint32_t> logSet;     // W
+    std::atomic<std::uint64_t> storedBytes; // W
+    WriterFailure failure;
+};
+
+class LogWriter {
+  public:
+    LogWriter(history::RankSettings settings, LogWriterControl& control, trace::HistoryControl& library,
+              const DataLogFiles& files);
+
+    /// Returns after LogWriterControl::isLast. Throws HistoryError.
+    void run();
+
+  private:
+    void takeNewLog();
+    void readUpTo(const trace::LogPosition& end);
+    void readCalls(std::uint64_t end);
+    void take(const trace::CallRecord& record);
+    void mark();
+    void cut(std::uint32_t number, const trace::LogPosition& at);
+    void readCounts();
+    void publishOwed();
+    void storeBlock();
+    void store(history::FileKind file, history::RecordKind kind, const std::string& payload);
+    [[nodiscard]] bool awaitsCounts() const { return m_library.settledCut.load() != m_cut; }
+
+    history::RankSettings m_settings;
+    LogWriterControl& m_control;
+    trace::HistoryControl& m_library;
+    const DataLogFiles& m_files;
+    std::optional<history::LogPacker> m_packer; ///< from the first cut on
+    history::MessageLedger m_ledger;
+    history::LogMark m_read; ///< without a time
+    history::LogMark m_marked;
+    std::int64_t m_storeTime = 0;
+    std::uint32_t m_storeRequests = 0;
+
+    std::uint32_t m_cut = 0;
+    std::int64_t m_cutTime = 0;
+    std::vector<std::uint64_t> m_countsOffsets; ///< by host
+    std::set<std::int32_t> m_countedRanks;
+    std::map<trace::MessageChannel, std::uint64_t> m_owed; ///< the counts of the senders
+};
+
+} // namespace stopline::agent

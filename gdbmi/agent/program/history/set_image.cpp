@@ -1,0 +1,130 @@
+#include "gdbmi/agent/program/history/set_image.h"
+
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/host/agent_hold.h"
+#include "gdbmi/agent/program/images/checkpoint_description.h"
+#include "gdbmi/agent/program/images/image_writer.h"
+#include "gdbmi/agent/protocol/wire.h"
+
+#include <fcntl.h>
+
+namespace stopline::agent {
+
+namespace {
+
+/// Appends pieces to a file that the ranks of a host share. A batch system counts the page cache as memory of
+/// the job, so only a few pieces stay there.
+class PieceAppender {
+  public:
+    PieceAppender(const history::HistoryFolder& folder, const history::SetFile& file)
+        : m_path(folder.pathOf(file)), m_file(folder.openToAppend(file)) {}
+
+    void add(std::string_view bytes) {
+        constexpr std::size_t kCachedPieces = 16;
+        history::appendWhole(m_file.get(), bytes, m_path);
+        const auto end = std::uint64_t(::lseek(m_file.get(), 0, SEEK_CUR));
+        m_pieces.push_back({.begin = end - bytes.size(), .end = end});
+        ::sync_file_range(m_file.get(), off_t(m_pieces.back().begin), std::ssize(bytes), SYNC_FILE_RANGE_WRITE);
+        if (m_pieces.size() > m_evicted + kCachedPieces) {
+            evictNext();
+        }
+    }
+
+    [[nodiscard]] std::vector<ImageRange> finish() {
+        while (m_evicted < m_pieces.size()) {
+            evictNext();
+        }
+        if (::close(::dup(m_file.get())) != 0) { // NFS reports a full disk only then
+            throw history::HistoryError::ofSystem(m_path + " cannot be written");
+        }
+        return std::move(m_pieces);
+    }
+
+  private:
+    void evictNext() {
+        const ImageRange piece = m_pieces[m_evicted++];
+        if (::sync_file_range(m_file.get(), off_t(piece.begin), off_t(piece.bytes()),
+                              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER) != 0 &&
+            (errno == EIO || errno == ENOSPC || errno == EDQUOT)) {
+            throw history::HistoryError::ofSystem(m_path + " cannot be written");
+        }
+        ::posix_fadvise(m_file.get(), off_t(piece.begin), off_t(piece.bytes()), POSIX_FADV_DONTNEED);
+    }
+
+    std::string m_path;
+    debuginfo::FileDescriptor m_file;
+    std::vector<ImageRange> m_pieces;
+    std::size_t m_evicted = 0;
+};
+
+} // namespace
+
+SetImage::SetImage(const Source& source, const history::Order& order)
+    : m_order(order), m_process(source.header, source.checkpoint.info.position), m_progressTime(monotonicNs()) {
+    if (m_shared.valid() && m_process.valid()) {
+        m_process.replay().image.wanted = 1;
+        if (m_process.start(source.checkpoint) && m_process.pid() > 0) {
+            m_writer.emplace("stopline-image", m_shared->failure, [&] { write(source); });
+            return;
+        }
+    }
+    m_whyFailed = "it cannot be forked: the host is out of memory or processes";
+}
+
+void SetImage::write(const Source& source) {
+    const history::RankSettings& settings = source.settings;
+    CheckpointImage image = describeCheckpoint(m_process, source.checkpoint.info);
+    describeRank(source.header, image);
+    image.save = m_order.set;
+    image.logEnd = image.checkpoint.position;
+    image.lastEvent = image.checkpoint.event;
+    ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank), m_process.pid(),
+                       source.libraries, source.log);
+    m_shared->imageBytes = writer.image().dataBytes();
+    if (m_shared->imageBytes > m_order.mostImageBytes) {
+        return;
+    }
+    PieceAppender file(settings.folder, {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
+    writer.writeTo([&](std::string_view bytes, std::uint64_t position) {
+        file.add(bytes);
+        m_shared->writtenBytes = position + bytes.size();
+    });
+    history::StoredSetImage stored{.description = wire::encode(writer.image())};
+    stored.pieces = file.finish();
+    settings.folder.append({.set = m_order.set, .host = settings.host, .kind = history::FileKind::States},
+                           history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)), false);
+}
+
+void SetImage::reaped(pid_t pid, int status) {
+    if (m_process.valid()) {
+        m_process.reaped(pid, status);
+    }
+    if (m_writer) {
+        m_writer->reaped(pid, status);
+    }
+}
+
+history::RankReport::Cut SetImage::state() {
+    using Cut = history::RankReport::Cut;
+    constexpr std::int64_t kStalledDiskNs = 30'000'000'000;
+    if (!m_writer) {
+        return Cut::Failed;
+    }
+    if (m_writer->isOver()) {
+        m_whyFailed = m_writer->whyFailed();
+        if (!m_whyFailed.empty()) {
+            return Cut::Failed;
+        }
+        return bytes() > m_order.mostImageBytes ? Cut::TooLarge : Cut::Written;
+    }
+    if (const std::uint64_t written = m_shared->writtenBytes; std::exchange(m_seenBytes, written) != written) {
+        m_progressTime = monotonicNs();
+    }
+    if (monotonicNs() > m_progressTime + kStalledDiskNs) {
+        m_whyFailed = "its disk has taken no data for 30 s";
+        return Cut::Failed;
+    }
+    return Cut::Writing;
+}
+
+} // namespace stopline::agent

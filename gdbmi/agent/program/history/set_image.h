@@ -1,0 +1,51 @@
+// A rank's image on its way into a set, while the rank waits.
+#pragma once
+
+#include "gdbmi/agent/history/history_protocol.h"
+#include "gdbmi/agent/program/history/writer_process.h"
+#include "gdbmi/agent/program/images/own_libraries.h"
+#include "gdbmi/agent/program/logs/data_log_files.h"
+#include "gdbmi/agent/program/past/replay_process.h"
+
+namespace stopline::agent {
+
+class SetImage {
+  public:
+    struct Source {
+        const history::RankSettings& settings;
+        const trace::MappingHeader& header;
+        trace::CheckpointSlot& checkpoint; ///< is ready
+        const OwnLibraries& libraries;
+        const DataLogFiles& log;
+    };
+
+    /// Starts its writer.
+    SetImage(const Source& source, const history::Order& order);
+
+    void reaped(pid_t pid, int status);
+    /// Writing, Written, TooLarge or Failed. A writer that makes no progress fails.
+    [[nodiscard]] history::RankReport::Cut state();
+    /// 0 until the writer has looked at the memory.
+    [[nodiscard]] std::uint64_t bytes() const { return m_shared.valid() ? m_shared->imageBytes.load() : 0; }
+    /// Follows "because".
+    [[nodiscard]] const std::string& whyFailed() const { return m_whyFailed; }
+    [[nodiscard]] bool lackedRoom() const { return m_writer && m_writer->isOver() && m_writer->lackedRoom(); }
+
+  private:
+    struct Shared {
+        std::atomic<std::uint64_t> imageBytes;
+        std::atomic<std::uint64_t> writtenBytes;
+        WriterFailure failure;
+    };
+    void write(const Source& source);
+
+    history::Order m_order;
+    SharedBlock<Shared> m_shared{"stopline-image"};
+    ReplayProcess m_process;
+    std::optional<WriterProcess> m_writer;
+    std::string m_whyFailed;
+    std::uint64_t m_seenBytes = 0;
+    std::int64_t m_progressTime = 0;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,303 @@
+#include "replay/job/history/extraction.h"
+
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/history/stored_state.h"
+#include "gdbmi/agent/host/host_limits.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/history/describe/words.h"
+#include "replay/job/history/extracted_file.h"
+#include "replay/job/recorder/recording_seal.h"
+
+#include <QDir>
+
+#include <numeric>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+std::int64_t nanosecondsOf(std::chrono::milliseconds time) {
+    return std::chrono::nanoseconds(time).count();
+}
+
+} // namespace
+
+Extraction::Extraction(QString recording, ExtractionOptions options, Installation installation)
+    : m_recording(std::move(recording)), m_options(std::move(options)), m_installation(std::move(installation)) {
+    m_progress.callOnTimeout(this, [this] { showProgress(); });
+}
+
+void Extraction::begin() {
+    for (const auto step :
+         {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::chooseTime, &Extraction::startReplays}) {
+        if (const QString why = (this->*step)(); !why.isEmpty()) {
+            m_run.reset();
+            fail(why);
+            return;
+        }
+    }
+}
+
+QString Extraction::openRecording() {
+    if (const std::string why = readRecordingFile(toNative(m_recording), *m_file, BlocksIn::File); !why.empty()) {
+        return u"%1 cannot be opened: %2"_s.arg(m_recording, fromNative(why));
+    }
+    const Result<StoredHistory> stored = StoredHistory::open(m_recording, m_file->started);
+    if (!stored) {
+        return u"%1 has no history to replay, because %2"_s.arg(m_recording, stored.error().text);
+    }
+    m_history = stored.value();
+    if (m_history.index.completeSets().empty() || m_history.index.hostOfRank.size() > m_file->ranks.size()) {
+        return u"the history of %1 has no complete set of images"_s.arg(m_recording);
+    }
+    QStringList notes;
+    m_recorded = savedRanksOf(*m_file, notes);
+    // The images name the builds of all files, so a copy from a file without a signature is checked too.
+    m_kept = KeptProgram::unpack(m_recording, *m_file, notes);
+    for (const QString& note : notes) {
+        emit said(note);
+    }
+    return {};
+}
+
+QString Extraction::chooseRanks() {
+    const auto count = std::int32_t(m_history.index.hostOfRank.size());
+    std::vector<int> wanted = m_options.ranks;
+    if (m_options.savesAll) {
+        wanted.resize(std::size_t(count));
+        std::iota(wanted.begin(), wanted.end(), 0);
+    } else if (wanted.empty()) {
+        for (const SavedRank& rank : m_recorded) {
+            wanted.push_back(rank.events.rank.value());
+        }
+        wanted.resize(std::min(wanted.size(), RestoredRanks::kMostAtOnce));
+    }
+    for (const int rank : wanted) {
+        if (rank >= count) {
+            return u"the job has no rank %1, only 0 to %2"_s.arg(rank).arg(count - 1);
+        }
+        if (std::ranges::count(m_saved, rank) == 0) {
+            m_saved.push_back(rank);
+        }
+    }
+    return m_saved.empty() ? u"the job has not failed, so it has no suspects. Choose ranks with --save"_s : QString();
+}
+
+QString Extraction::chooseTime() {
+    constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
+    const history::HistoryIndex& index = m_history.index;
+    const history::ImageSet first = index.completeSets().front();
+    const std::int64_t lastNs = std::max(index.activeNs, index.completeSets().back().timeNs);
+    const std::int64_t atNs = m_options.at ? nanosecondsOf(*m_options.at) : lastNs;
+    if (atNs < first.timeNs || atNs > lastNs + kRoundingNs) {
+        return u"the history does not have the time %1. It reaches from %2"_s.arg(jobTimeText(atNs), m_history.rangeText());
+    }
+    m_fromNs = atNs - nanosecondsOf(m_options.last);
+    m_toNs = atNs < lastNs ? atNs : INT64_MAX;
+    m_set = index.setBefore(m_fromNs).value_or(first);
+    const QString ranks = rankSetText(QVector<int>(m_saved.begin(), m_saved.end()));
+    const QString noun = m_saved.size() == 1 ? u"rank"_s : u"ranks"_s;
+    if (isSnapshot()) {
+        emit said(u"Taking the images of %1 %2 from set %3, at %4."_s.arg(noun, ranks, QString::number(m_set.number),
+                                                                          jobTimeText(m_set.timeNs)));
+        return {};
+    }
+    emit said(u"Replaying all ranks from set %1, to save %2 %3 from %4 to %5. The job took %6 for that."_s.arg(
+        QString::number(m_set.number), noun, ranks, jobTimeText(std::max(m_fromNs, m_set.timeNs)), jobTimeText(atNs),
+        jobTimeText(atNs - m_set.timeNs)));
+    return {};
+}
+
+const SavedRank* Extraction::finalStateOf(std::int32_t rank) const {
+    const auto found = std::ranges::find_if(m_recorded, [rank](const SavedRank& one) {
+        return one.events.rank.value() == rank && one.images.front().isFinalState();
+    });
+    return found != m_recorded.end() && m_toNs == INT64_MAX && !isSnapshot() ? &*found : nullptr;
+}
+
+history::ReplayPlan Extraction::planFor(std::int32_t rank) {
+    const history::HistoryIndex& index = m_history.index;
+    const QString scratch = m_scratch.filePath(QString::number(rank));
+    QDir().mkdir(scratch);
+    const QString usualLogs = qEnvironmentVariable("TMPDIR", u"/var/tmp"_s); // /tmp is often in memory
+    history::ReplayPlan plan{
+        .folder = m_history.folder,
+        .rank = rank,
+        .host = index.hostOfRank[std::size_t(rank)],
+        .hosts = index.hosts,
+        .fromNs = m_fromNs,
+        .toNs = m_toNs,
+        .isSnapshot = isSnapshot(),
+        .libraries = toNative(m_installation.libraryDirectory),
+        .logDirectory = toNative(m_options.logDirectory.isEmpty() ? usualLogs : m_options.logDirectory),
+        .scratch = toNative(scratch)};
+    if (m_kept) {
+        const auto state = history::StoredState::read(plan.folder, m_set.number, plan.host, rank);
+        plan.program = m_kept->placeOf(state.image.process.program);
+    }
+    for (const history::ImageSet& set : index.sets) {
+        if (set.number >= m_set.number) {
+            plan.sets.push_back(set.number);
+        }
+    }
+    if (std::ranges::count(m_saved, rank) == 0) {
+        return plan;
+    }
+    plan.output = toNative(m_images->filePath(QString::number(rank)));
+    m_keyNames[rank] = {newImageKeyName(), newImageKeyName()};
+    std::ranges::transform(m_keyNames[rank], std::back_inserter(plan.keys), imageKeyOf);
+    if (const SavedRank* recorded = finalStateOf(rank)) {
+        plan.hasFinalState = true;
+        plan.end = {.event = recorded->images.front().lastEvent, .position = recorded->images.front().logEnd};
+    }
+    return plan;
+}
+
+QString Extraction::startReplays() {
+    const std::size_t count = m_history.index.hostOfRank.size();
+    // A saved rank keeps a checkpoint beside its replay.
+    const std::uint64_t needed = m_set.imageBytes / count * (m_saved.size() + (isSnapshot() ? 0 : count));
+    if (const std::uint64_t free = agent::HostMemory::read().available; needed > free) {
+        return u"the replay needs at least %1 of memory, and this host has %2 free. Run it on a larger host, or take "
+               u"a snapshot with --last 0"_s.arg(bytesText(needed), bytesText(free));
+    }
+    m_images = std::make_shared<QTemporaryDir>(file() + u".images-XXXXXX"_s);
+    for (const QTemporaryDir* folder : {m_images.get(), &m_scratch}) {
+        if (!folder->isValid()) {
+            return u"a temporary folder cannot be created (%1)"_s.arg(folder->errorString());
+        }
+    }
+    std::vector<history::ReplayPlan> plans;
+    try {
+        for (std::int32_t rank = 0; rank < std::int32_t(count); ++rank) {
+            if (!isSnapshot() || std::ranges::count(m_saved, rank) != 0) {
+                plans.push_back(planFor(rank));
+            }
+        }
+    } catch (const history::HistoryError& error) {
+        return fromNative(error.what());
+    }
+    m_run = std::make_unique<JointRun>(m_installation.agent, std::int32_t(count));
+    connect(m_run.get(), &JointRun::finished, this, [this] { onReplayed(); });
+    m_progress.start(std::chrono::seconds(1));
+    return m_run->start(std::move(plans));
+}
+
+void Extraction::showProgress() {
+    const std::optional<double> done = m_run->progress();
+    if (!done) {
+        emit progressed(u"Restoring the ranks"_s);
+        return;
+    }
+    if (!m_replayClock.isValid()) {
+        m_replayClock.start();
+    }
+    QString text = u"Replaying: %1%"_s.arg(int(100 * *done));
+    if (*done > 0.01 && *done < 1 && m_replayClock.hasExpired(1000)) {
+        text += u", about %1 left"_s.arg(jobTimeText(std::int64_t(double(m_replayClock.nsecsElapsed()) * (1 - *done) / *done)));
+    }
+    emit progressed(text);
+}
+
+QString Extraction::whyIncomplete() const {
+    const std::vector<history::ReplayResult>& results = m_run->results();
+    for (std::size_t rank = 0; rank < results.size(); ++rank) {
+        if (!results[rank].error.empty()) {
+            return u"rank %1 cannot be replayed, because %2"_s.arg(QString::number(rank), fromNative(results[rank].error));
+        }
+    }
+    const auto lacksImages = [&](std::int32_t rank) { return results[std::size_t(rank)].images.empty(); };
+    const bool isCutShort = std::ranges::any_of(m_saved, lacksImages);
+    for (std::size_t rank = 0; rank < results.size(); ++rank) {
+        const history::ReplayResult& result = results[rank];
+        const bool isNeeded = isCutShort || std::ranges::count(m_saved, std::int32_t(rank)) != 0;
+        if (isNeeded && !result.logDamage.empty() && result.logEndNs < m_toNs) {
+            return u"the log of rank %1 ends at %2, because %3"_s.arg(
+                QString::number(rank), jobTimeText(std::max(result.logEndNs, m_set.timeNs)), fromNative(result.logDamage));
+        }
+    }
+    if (!isCutShort) {
+        return {};
+    }
+    if (m_verdict && m_verdict->kind == ReplayVerdict::Kind::Diverged) {
+        return u"the replay cannot reach that time. Start from a later set with a shorter --last, or take a snapshot "
+               u"with --last 0"_s;
+    }
+    const auto shortest = std::ranges::min_element(results, {}, &history::ReplayResult::logEndNs);
+    const QString advice = u"The shortest log is that of rank %1, which ends at %2. Choose an earlier --at"_s.arg(
+        QString::number(shortest - results.begin()), jobTimeText(std::max(shortest->logEndNs, m_set.timeNs)));
+    if (const auto& starved = m_run->starvation()) {
+        const trace::MessageChannel& channel = starved->message.channel;
+        const QString what = channel.tag == trace::MessageChannel::kCollectiveTag ? u"the data of a collective"_s
+                                                                                  : u"a message with tag %1"_s.arg(channel.tag);
+        return u"rank %1 waits for %2 from member %3 of its communicator, which no replay sends. %4"_s.arg(
+            QString::number(starved->rank), what, QString::number(channel.source), advice);
+    }
+    return u"a replay has ended early. %1"_s.arg(advice);
+}
+
+void Extraction::onReplayed() {
+    m_progress.stop();
+    const std::vector<history::ReplayResult>& results = m_run->results();
+    const bool hasRun = std::ranges::all_of(results, &std::string::empty, &history::ReplayResult::error);
+    if (!isSnapshot() && hasRun) {
+        m_verdict = ReplayVerdict::of(results, *m_file);
+    }
+    const QString why = whyIncomplete();
+    if (m_verdict && (why.isEmpty() || m_verdict->kind != ReplayVerdict::Kind::Exact)) {
+        emit said(m_verdict->text);
+    }
+    if (!why.isEmpty()) {
+        fail(why);
+        return;
+    }
+    const QString cause = isSnapshot() ? u"A snapshot from set %1 of the history"_s.arg(m_set.number)
+                                       : u"A replay from set %1 of the history"_s.arg(m_set.number);
+    ExtractedFile extracted{.recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
+    if (m_verdict && m_verdict->kind != ReplayVerdict::Kind::Exact) {
+        extracted.save.doubt = toNative(m_verdict->text);
+    }
+    for (const std::int32_t rank : m_saved) {
+        const history::ReplayResult& result = results[std::size_t(rank)];
+        const std::size_t first = extracted.images.size();
+        std::uint64_t offset = 0;
+        for (std::size_t i = 0; i < result.images.size(); ++i) {
+            std::string problem;
+            std::optional<agent::CheckpointImage> image = agent::decodeImage(result.images[i], problem);
+            if (!image) {
+                fail(u"an image of rank %1 %2"_s.arg(QString::number(rank), fromNative(problem)));
+                return;
+            }
+            image->keyName = m_keyNames[rank].at(i);
+            const agent::ImageRange piece{.begin = offset, .end = offset + image->dataBytes()};
+            offset = piece.end;
+            extracted.images.push_back(
+                {.rank = rank, .description = *image, .source = m_images->filePath(QString::number(rank)), .pieces = {piece}});
+        }
+        if (const SavedRank* recorded = finalStateOf(rank); recorded != nullptr && result.reachesFinalState) {
+            ExtractedFile::Image end{.rank = rank,
+                                     .description = recorded->images.front(),
+                                     .source = m_recording,
+                                     .pieces = recorded->stored.front().pieces};
+            end.description.checkpoint.position = end.description.logEnd = extracted.images[first].description.logEnd;
+            extracted.images.insert(extracted.images.begin() + std::ptrdiff_t(first), end);
+        } else if (recorded != nullptr) {
+            emit said(u"The log of rank %1 ends at %2, before its final state."_s.arg(QString::number(rank),
+                                                                                      jobTimeText(result.logEndNs)));
+        }
+        for (ExtractedFile::Image& image : std::span(extracted.images).subspan(first)) {
+            image.description.save = extracted.save.number;
+            image.description.order = std::uint64_t(std::ranges::find(m_saved, rank) - m_saved.begin());
+        }
+    }
+    const auto write = [this, extracted, folder = m_images] {
+        return extracted.write([this](ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position) {
+            return add(type, rank, bytes, position);
+        });
+    };
+    finishWith(write, isOwnRecording(m_recording, *m_file), {});
+}
+
+} // namespace stopline::replay

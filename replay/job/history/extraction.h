@@ -1,0 +1,60 @@
+// Replays a part of a long history, and writes an ordinary flight recording of some ranks.
+#pragma once
+
+#include "replay/job/history/history_options.h"
+#include "replay/job/history/joint_run.h"
+#include "replay/job/history/replay_verdict.h"
+#include "replay/job/history/stored_history.h"
+#include "replay/job/job.h"
+#include "replay/job/recorder/session_save.h"
+#include "replay/job/stored/kept_program.h"
+#include "replay/job/stored/saved_ranks.h"
+
+#include <QElapsedTimer>
+
+namespace stopline::replay {
+
+class Extraction final : public SessionSave {
+  public:
+    Extraction(QString recording, ExtractionOptions options, Installation installation);
+
+    /// Once the replay is over. A snapshot has none.
+    [[nodiscard]] const std::optional<ReplayVerdict>& verdict() const { return m_verdict; }
+
+  private:
+    void begin() override;
+    // These return why the extraction cannot go on, or nothing.
+    [[nodiscard]] QString openRecording();
+    [[nodiscard]] QString chooseRanks();
+    [[nodiscard]] QString chooseTime();
+    [[nodiscard]] QString startReplays();
+    [[nodiscard]] QString whyIncomplete() const;
+
+    [[nodiscard]] bool isSnapshot() const { return m_options.last.count() == 0; }
+    /// Throws HistoryError.
+    [[nodiscard]] history::ReplayPlan planFor(std::int32_t rank);
+    [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;
+    void showProgress();
+    void onReplayed();
+
+    QString m_recording;
+    ExtractionOptions m_options;
+    Installation m_installation;
+    std::shared_ptr<RecordingFile> m_file = std::make_shared<RecordingFile>();
+    StoredHistory m_history;
+    std::shared_ptr<const KeptProgram> m_kept;
+    std::vector<SavedRank> m_recorded; ///< by the flight recorder
+    std::vector<std::int32_t> m_saved; ///< the most important first
+    std::map<std::int32_t, std::vector<std::string>> m_keyNames;
+    history::ImageSet m_set;
+    std::int64_t m_fromNs = 0;
+    std::int64_t m_toNs = 0;
+    std::shared_ptr<QTemporaryDir> m_images; ///< beside the new file
+    QTemporaryDir m_scratch;
+    std::unique_ptr<JointRun> m_run; ///< after the folders, so that it ends before they go
+    QTimer m_progress;
+    QElapsedTimer m_replayClock;
+    std::optional<ReplayVerdict> m_verdict;
+};
+
+} // namespace stopline::replay

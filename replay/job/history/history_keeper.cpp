@@ -1,0 +1,319 @@
+#include "replay/job/history/history_keeper.h"
+
+#include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/history/describe/words.h"
+#include "replay/recording/recording_reader.h"
+
+namespace stopline::replay {
+
+using namespace std::chrono_literals;
+using history::Order;
+
+namespace {
+
+/// Pauses take at most this share of the run time.
+constexpr int kRunTimePerPause = 34;
+constexpr std::chrono::milliseconds kShortestSetPeriod = 60s;
+
+} // namespace
+
+HistoryKeeper::HistoryKeeper(const HistoryOptions& options) : m_options(options) {
+    m_period = options.period.count() != 0 ? options.period : kShortestSetPeriod;
+    m_nextSet.setSingleShot(true);
+    m_nextSet.callOnTimeout(this, &HistoryKeeper::beginSet);
+    m_tick.callOnTimeout(this, &HistoryKeeper::onTick);
+}
+
+QString HistoryKeeper::start(const QString& recording, std::int64_t started) {
+    m_started = started;
+    if (RecordingFile earlier; readRecordingFile(toNative(recording), earlier, BlocksIn::Skipped).empty()) {
+        if (const Result<StoredHistory> stored = StoredHistory::open(recording, earlier.started)) {
+            m_replaced = stored.value();
+        }
+    }
+    if (const QString why = m_store.create(recording, started, m_options.budgetBytes); !why.isEmpty()) {
+        return tr("No history can be kept, because %1.").arg(why);
+    }
+    if (m_store.budget() < m_options.budgetBytes) {
+        emit said(tr("The history takes at most %1, which is half of the free space.").arg(bytesText(m_store.budget())));
+    }
+    m_openSet = m_store.beginSet();
+    m_store.save();
+    m_tick.start(1s);
+    return {};
+}
+
+void HistoryKeeper::add(RankId rank, agent::AgentLink* link, agent::RankConfig& config) {
+    const agent::Hello& hello = link->hello();
+    if (m_hasEnded || (!m_ranks.empty() && std::size_t(rank.value()) >= m_jobSize)) { // a spawned rank
+        return;
+    }
+    m_jobSize = std::size_t(std::max(hello.size, hello.rank + 1));
+    m_ranks[rank].link = link;
+    config.data.history = wire::encode(history::RankSettings{
+        .folder = m_store.stored().folder,
+        .rank = rank.value(),
+        .ranks = std::int32_t(m_jobSize),
+        .host = m_store.addRank(rank.value(), hello.host),
+        .startedNs = m_started,
+        .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
+        .mostImageBytes = m_store.roomForImages() / m_jobSize,
+        .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL")});
+    connect(link, &agent::AgentLink::dataReceived, this, [this, rank](agent::DataHeader header, const QByteArray& bytes) {
+        if (header.kind == agent::DataHeader::Kind::RankSize) {
+            m_ranks[rank].memoryBytes = header.value;
+        } else if (header.kind == agent::DataHeader::Kind::History) {
+            onReport(rank, wire::decode<history::RankReport>(bytes.toStdString()).value_or(m_ranks[rank].report));
+        }
+    });
+}
+
+bool HistoryKeeper::pausesJob() const {
+    return m_openSet != 0 && std::ranges::any_of(m_ranks, [this](const auto& one) {
+               return one.second.report.set == m_openSet && one.second.report.cut == Cut::Writing;
+           });
+}
+
+void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
+    Rank& rank = m_ranks[number];
+    const history::RankReport before = std::exchange(rank.report, report);
+    m_store.addLogBytes(report.logSet, report.logBytes - std::min(before.logBytes, report.logBytes));
+    if (report.roomRequests != before.roomRequests) {
+        giveRoom();
+    }
+    if (m_hasEnded) {
+        return;
+    }
+    m_store.noteActivity(report.activeNs);
+    if (report.hasEnded && report.why.empty()) {
+        // The agent's report of the log's limit follows.
+        QTimer::singleShot(100ms, this, [this, number, link = rank.link] {
+            const agent::RewindState state = link ? link->rewindState() : agent::RewindState();
+            end(tr("rank %1 %2").arg(rankText(number), state.explain(state.limit)));
+        });
+    } else if (report.hasEnded) {
+        end(tr("the log of rank %1 has ended: %2").arg(rankText(number), fromNative(report.why)));
+    } else if (report.set == m_openSet && !rank.isCounted && (report.set != before.set || report.cut != before.cut)) {
+        if (report.cut != Cut::Awaited && (report.set != before.set || before.cut == Cut::Awaited)) {
+            m_lastCutNs = now();
+        }
+        onCutReport(number, rank);
+    }
+}
+
+void HistoryKeeper::onCutReport(RankId number, Rank& rank) {
+    const history::RankReport& report = rank.report;
+    if (report.cut != Cut::Awaited || m_openSet > 1) { // the first set waits for the start of all ranks
+        m_setDeadline.setRemainingTime(m_patience);
+    }
+    if (report.cut == Cut::Failed) {
+        abandonSet(tr("rank %1 has written no image: %2").arg(rankText(number), fromNative(report.why)));
+    } else if (report.cut == Cut::TooLarge) {
+        abandonSet(tr("the image of rank %1 takes %2, and --history has no room for that")
+                       .arg(rankText(number), bytesText(report.imageBytes)));
+    } else if (report.cut == Cut::Stored) {
+        rank.isCounted = true;
+        if (++m_countedRanks == m_jobSize) {
+            completeSet();
+        }
+    }
+}
+
+void HistoryKeeper::onTick() {
+    if (m_openSet != 0 && pausesJob()) {
+        m_setDeadline.setRemainingTime(m_patience);
+    } else if (m_openSet != 0 && m_setDeadline.hasExpired()) {
+        const auto late = std::ranges::min_element(m_ranks, {}, [this](const auto& one) {
+            return one.second.report.set == m_openSet ? one.second.report.cut : Cut::Awaited;
+        });
+        const bool hasCut = late->second.report.set == m_openSet && late->second.report.cut != Cut::Awaited;
+        abandonSet((hasCut ? tr("rank %1 has not seen the counts of all ranks on the disk for %2 s")
+                           : tr("rank %1 has made no MPI call for %2 s"))
+                       .arg(rankText(late->first))
+                       .arg(m_patience.count()));
+        m_patience *= 2;
+    }
+    if (!m_hasEnded && !m_store.makeRoom(0)) {
+        sayOnce(tr("The log has filled the budget of --history, so the history starts anew."));
+        abandonSet({});
+        m_store.clear();
+        m_nextSet.start(0ms);
+    }
+    if (m_indexDue.hasExpired()) {
+        m_indexDue.setRemainingTime(5s);
+        m_store.save();
+    }
+}
+
+/// An image also has Stopline's libraries, and lacks the pages that are zero.
+std::uint64_t HistoryKeeper::estimateOf(const Rank& rank) {
+    constexpr std::uint64_t kLibraryBytes = std::uint64_t{6} << 20;
+    return std::max(rank.report.imageBytes, rank.memoryBytes + kLibraryBytes);
+}
+
+void HistoryKeeper::beginSet() {
+    if (!m_cuts || m_openSet != 0) {
+        return;
+    }
+    std::uint64_t estimate = 0;
+    for (const auto& [number, rank] : m_ranks) {
+        estimate += estimateOf(rank);
+    }
+    if (!m_store.makeRoom(estimate)) {
+        sayOnce(tr("No further set of images is written, because --history has no room for it beside the newest one. "
+                   "Give it at least %1.")
+                    .arg(bytesText(std::bit_ceil(3 * estimate))));
+        m_nextSet.start(m_period);
+        return;
+    }
+    const std::uint64_t spare = (m_store.roomForImages() - estimate) / m_ranks.size();
+    m_openSet = m_store.beginSet();
+    m_store.save();
+    m_setDeadline.setRemainingTime(m_patience);
+    emit said(tr("Writing set %1 of images (about %2). The job pauses meanwhile.").arg(m_openSet).arg(bytesText(estimate)));
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = Order::Kind::Cut, .set = m_openSet, .mostImageBytes = estimateOf(rank) + spare});
+    }
+}
+
+void HistoryKeeper::completeSet() {
+    std::uint64_t bytes = 0;
+    std::chrono::nanoseconds pause{0};
+    for (const auto& [number, rank] : m_ranks) {
+        bytes += rank.report.imageBytes;
+        pause = std::max(pause, std::chrono::nanoseconds(rank.report.pauseNs));
+    }
+    m_store.setImageBytes(m_openSet, bytes);
+    m_store.completeSet(m_openSet, m_lastCutNs);
+    if (const QString why = m_store.save(); !why.isEmpty()) {
+        sayOnce(tr("The history's index is not up to date, because %1.").arg(why));
+    }
+    if (m_options.period.count() == 0 && m_openSet > 1) { // the ranks were still empty for the first set
+        m_period = std::max(kShortestSetPeriod, std::chrono::ceil<std::chrono::milliseconds>(kRunTimePerPause * pause));
+    }
+    emit said(tr("Set %1 is complete, after a pause of %2. The history reaches from %3.")
+                  .arg(QString::number(m_openSet), jobTimeText(pause.count()), m_store.stored().rangeText()));
+    closeSet();
+}
+
+/// An empty reason is not worth a line.
+void HistoryKeeper::abandonSet(const QString& why) {
+    if (m_openSet == 0) {
+        return;
+    }
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = Order::Kind::Abandon, .set = m_openSet});
+    }
+    m_store.abandonSet(m_openSet);
+    if (!why.isEmpty()) {
+        emit said(tr("Set %1 is given up, because %2. The job goes on.").arg(m_openSet).arg(why));
+        // A cause that lasts must not pause the job again and again.
+        m_period = m_options.period.count() != 0 ? m_period : 2 * m_period;
+    }
+    closeSet();
+}
+
+void HistoryKeeper::closeSet() {
+    m_openSet = 0;
+    m_countedRanks = 0;
+    for (auto& [number, rank] : m_ranks) {
+        rank.isCounted = false;
+    }
+    m_nextSet.start(std::min<std::chrono::milliseconds>(m_period, 24h));
+}
+
+/// The program's write waits for 5 s.
+void HistoryKeeper::giveRoom() {
+    if (!m_roomGiven.hasExpired() || m_store.stored().index.bytes() == 0) {
+        abandonSet({});
+        return;
+    }
+    const bool didNotSuffice = !m_roomShort.hasExpired();
+    m_roomGiven.setRemainingTime(1s);
+    m_roomShort.setRemainingTime(5s);
+    const bool hadOpenSet = m_openSet != 0;
+    abandonSet({});
+    if (hadOpenSet && !didNotSuffice) {
+        emit said(tr("The disk is full, so the unfinished set of images is deleted."));
+        m_store.freezeBudget();
+        return;
+    }
+    m_store.halveBudget();
+    if (!didNotSuffice && m_store.makeRoom(0)) {
+        emit said(tr("The disk is full, so the history is cut down to %1.").arg(m_store.stored().rangeText()));
+        return;
+    }
+    end({});
+    m_store.clear();
+    emit said(tr("The disk is full, so the history is deleted. The job goes on."));
+}
+
+void HistoryKeeper::end(const QString& why) {
+    if (std::exchange(m_hasEnded, true)) {
+        return;
+    }
+    stopCutting();
+    for (const auto& [number, rank] : m_ranks) {
+        order(rank, {.kind = Order::Kind::End});
+    }
+    if (!why.isEmpty()) {
+        emit said(tr("The history ends at %1, because %2. The job goes on.").arg(jobTimeText(now()), why));
+    }
+}
+
+void HistoryKeeper::stopCutting() {
+    m_cuts = false;
+    // A set whose images are written needs only a moment more.
+    const auto isWritten = [this](const auto& one) {
+        const history::RankReport& report = one.second.report;
+        return report.set == m_openSet && (report.cut == Cut::Written || report.cut == Cut::Stored);
+    };
+    if (m_hasEnded || !std::ranges::all_of(m_ranks, isWritten)) {
+        abandonSet({});
+    }
+}
+
+void HistoryKeeper::onRecordingFinished() {
+    m_tick.stop();
+    m_cuts = false;
+    abandonSet({});
+    for (const history::ImageSet& set : m_store.stored().index.sets) {
+        if (!set.isComplete) { // a late writer may have added a file again
+            history::removeImages(m_store.stored().folder, m_store.stored().index, set.number);
+        }
+    }
+    if (m_replaced) {
+        history::removeHistory(m_replaced->folder, m_replaced->index);
+    }
+    const QString range = m_store.stored().rangeText();
+    if (range.isEmpty()) {
+        discard();
+        emit said(tr("There is no history, because no set of images is complete."));
+    } else if (const QString why = m_store.save(); !why.isEmpty()) {
+        emit said(tr("The history's index is not up to date, because %1.").arg(why));
+    } else {
+        emit said(tr("The history reaches from %1. `stopline replay --at TIME -o FILE` extracts a part of it.").arg(range));
+    }
+}
+
+void HistoryKeeper::discard() {
+    m_tick.stop();
+    m_nextSet.stop();
+    history::removeHistory(m_store.stored().folder, m_store.stored().index);
+}
+
+void HistoryKeeper::order(const Rank& rank, const Order& order) const {
+    if (rank.link && rank.link->connected()) {
+        rank.link->requestRewind({{"do", "history"}, {"request", wire::encode(order)}});
+    }
+}
+
+void HistoryKeeper::sayOnce(const QString& text) {
+    if (!m_said.contains(text)) {
+        m_said << text;
+        emit said(text);
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,52 @@
+// The recorder's hold on a history's folder: it keeps the index, and the files within the budget.
+#pragma once
+
+#include "replay/job/history/stored_history.h"
+
+namespace stopline::replay {
+
+class HistoryStore {
+  public:
+    /// Creates the folder beside the recording. Returns why it cannot, or nothing.
+    [[nodiscard]] QString create(const QString& recording, std::int64_t started, std::uint64_t budgetBytes);
+
+    [[nodiscard]] const StoredHistory& stored() const { return m_stored; }
+    [[nodiscard]] std::uint64_t budget() const { return m_budget; }
+    /// What a new set may take. A part of the budget is left to the log that is written meanwhile.
+    [[nodiscard]] std::uint64_t roomForImages() const;
+
+    /// Returns the number of the rank's host.
+    std::uint64_t addRank(std::int32_t rank, const QString& host);
+    /// Returns its number. The index names it before it has a file.
+    std::uint64_t beginSet();
+    void completeSet(std::uint64_t number, std::int64_t timeNs);
+    /// Its log stays.
+    void abandonSet(std::uint64_t number);
+    void setImageBytes(std::uint64_t number, std::uint64_t bytes);
+    void addLogBytes(std::uint64_t number, std::uint64_t bytes);
+    void noteActivity(std::int64_t timeNs);
+
+    /// Deletes old files until the history and so many further bytes fit. It spares the newest complete set and
+    /// what follows, and deletes nothing if that would not suffice.
+    [[nodiscard]] bool makeRoom(std::uint64_t bytes);
+    /// The budget becomes what the history takes, with some room for the log.
+    void freezeBudget();
+    /// The budget becomes half of what the history takes.
+    void halveBudget();
+    /// Deletes all sets.
+    void clear();
+    /// Returns why the index cannot be written, or nothing.
+    QString save();
+
+  private:
+    [[nodiscard]] history::ImageSet* find(std::uint64_t number);
+    void sacrifice(const history::Sacrifice& victim);
+
+    StoredHistory m_stored;
+    std::string m_keyName;
+    QStringList m_hosts;
+    std::uint64_t m_budget = 0;
+    std::uint64_t m_lastSet = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,93 @@
+#include "replay/job/history/stored_history.h"
+
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/history/describe/words.h"
+#include "replay/job/recorder/recording_seal.h"
+
+#include <QFileInfo>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+std::string historyFolderOf(const QString& recording, std::int64_t started) {
+    return history::historyPathOf(toNative(QFileInfo(recording).absoluteFilePath()), started);
+}
+
+} // namespace
+
+bool StoredHistory::exists(const QString& recording, std::int64_t started) {
+    return QFileInfo::exists(fromNative(historyFolderOf(recording, started)));
+}
+
+Result<StoredHistory> StoredHistory::open(const QString& recording, std::int64_t started) {
+    const auto refused = [](const QString& why) { return Error{ErrorCode::Unavailable, why}; };
+    StoredHistory stored;
+    stored.folder.path = historyFolderOf(recording, started);
+    const QString path = fromNative(stored.folder.path);
+    try {
+        const std::optional<std::string> keyName = history::readKeyName(stored.folder.path);
+        if (!keyName) {
+            return refused(u"%1/index does not exist. Record with --history, and keep that folder beside the "
+                           u"recording"_s.arg(path));
+        }
+        stored.folder.key = imageKeyOf(*keyName);
+        if (stored.folder.key.empty()) {
+            return refused(u"%1 is not signed with your key. Only the user who has recorded it can replay it"_s.arg(path));
+        }
+        stored.index = history::readIndex(stored.folder);
+    } catch (const history::HistoryError& error) {
+        return refused(fromNative(error.what()));
+    }
+    return stored;
+}
+
+QString StoredHistory::rangeText() const {
+    const std::vector<history::ImageSet> sets = index.completeSets();
+    if (sets.empty()) {
+        return {};
+    }
+    return u"%1 to %2, from %3 of images (%4)"_s.arg(
+        jobTimeText(sets.front().timeNs), jobTimeText(std::max(index.activeNs, sets.back().timeNs)),
+        sets.size() == 1 ? u"1 set"_s : u"%1 sets"_s.arg(sets.size()), bytesText(index.bytes()));
+}
+
+QStringList historyLines(const QString& recording, std::int64_t started) {
+    if (!StoredHistory::exists(recording, started)) {
+        return {};
+    }
+    const Result<StoredHistory> stored = StoredHistory::open(recording, started);
+    QStringList lines{QString(), u"History (`stopline replay --at TIME -o FILE` extracts a part)"_s};
+    if (!stored) {
+        return lines << u"  It cannot be opened, because %1."_s.arg(stored.error().text);
+    }
+    const QString range = stored.value().rangeText();
+    lines << u"  "_s + (range.isEmpty() ? u"It has no complete set of images."_s : range);
+    std::uint64_t logBytes = 0;
+    for (const history::ImageSet& set : stored.value().index.sets) {
+        logBytes += set.logBytes;
+        if (set.isComplete) {
+            lines << u"  Set %1 at %2, %3"_s.arg(QString::number(set.number), jobTimeText(set.timeNs),
+                                                 bytesText(set.imageBytes));
+        }
+    }
+    return lines << u"  Log, %1"_s.arg(bytesText(logBytes));
+}
+
+QString jobTimeText(std::int64_t timeNs) {
+    constexpr std::int64_t kTenthNs = 100'000'000;
+    const std::int64_t tenths = (std::max<std::int64_t>(timeNs, 0) + kTenthNs - 1) / kTenthNs;
+    if (tenths < 600) {
+        return u"%1.%2s"_s.arg(tenths / 10).arg(tenths % 10);
+    }
+    const std::int64_t seconds = (tenths + 9) / 10;
+    const auto part = [](std::int64_t count, QChar unit) {
+        return count != 0 ? QString::number(count) + unit : QString();
+    };
+    return part(seconds / 3600, u'h') + part(seconds / 60 % 60, u'm') + part(seconds % 60, u's');
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,30 @@
+// The history that lies beside a recording, and the words for it.
+#pragma once
+
+#include "gdbmi/agent/history/history_index.h"
+#include "gdbmi/mi/result.h"
+
+#include <QStringList>
+
+namespace stopline::replay {
+
+struct StoredHistory {
+    history::HistoryFolder folder;
+    history::HistoryIndex index;
+
+    /// `started` is that of the recording. The text of an error follows "because".
+    [[nodiscard]] static Result<StoredHistory> open(const QString& recording, std::int64_t started);
+    /// Whether there is one, even if it cannot be opened.
+    [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
+
+    /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
+    [[nodiscard]] QString rangeText() const;
+};
+
+/// For `stopline info`. Empty if the recording has no history.
+[[nodiscard]] QStringList historyLines(const QString& recording, std::int64_t started);
+
+/// "12.5s", "3h10m5s": a time since the job's start, as --at takes it. It is rounded up.
+[[nodiscard]] QString jobTimeText(std::int64_t timeNs);
+
+} // namespace stopline::replay
