@@ -55,13 +55,14 @@ struct RankReport {
     std::uint64_t logBytes = 0; ///< in all sets so far
     std::int64_t activeNs = 0;  ///< the time of its latest event
     std::uint64_t roomRequests = 0; ///< how often the program or a writer has found the disk full
+    bool lacksAtomicOrder = false;
     bool hasEnded = false;          ///< its log has
     /// Of a failed cut or an ended log; follows "because". Empty if the rank's RewindState tells.
     std::string why = {};
 
     friend bool operator==(const RankReport&, const RankReport&) = default;
     auto fields() {
-        return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests, hasEnded, why);
+        return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests, lacksAtomicOrder, hasEnded, why);
     }
 };
 

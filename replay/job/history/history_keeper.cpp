@@ -86,6 +86,10 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
         return;
     }
     m_store.noteActivity(report.activeNs);
+    if (report.lacksAtomicOrder) {
+        sayOnce(tr("A rank has an atomic operation that runs too often for its order to be logged. If its result depends "
+                   "on that order, a replay will differ from the job. The images stay true snapshots."));
+    }
     if (report.hasEnded && report.why.empty()) {
         // The agent's report of the log's limit follows.
         QTimer::singleShot(100ms, this, [this, number, link = rank.link] {

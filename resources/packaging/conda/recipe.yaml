@@ -49,6 +49,7 @@ requirements:
     - xxhash
     - zlib
     - zstd
+    - zstd
   run:
     - fonts-conda-forge
     - gdb >=13

@@ -34,6 +34,8 @@ stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host link launche
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
+stopline_unit_tests(history_tests FOLDERS history LIBRARIES stopline_history_files PkgConfig::ZSTD)
+
 stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo source LIBRARIES stopline_expression)
 target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
     FAKE_RANK_SOURCE="${PROJECT_SOURCE_DIR}/tests/unit/replay/seeker/search/fake_rank.cpp")

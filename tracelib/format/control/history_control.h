@@ -29,6 +29,7 @@ struct HistoryControl {
     std::uint32_t wasRefused;                // L
     std::int64_t pauseNs;                    // L
     LogPosition cutPosition;                 // L
+    std::atomic<std::uint32_t> lacksAtomicOrder; // L: 1: the order of a busy atomic operation is not logged
     /// W: a bit for each channel with messages that were sent before a cut, and have not arrived.
     std::atomic<std::uint64_t> owed[kOwedBits / 64];
 

@@ -111,6 +111,7 @@ void HistoryService::update(std::uint64_t mostBacklogBytes) {
     watchLog(mostBacklogBytes);
     advanceCut();
     watchDisk();
+    m_report.lacksAtomicOrder = m_control.history.lacksAtomicOrder.load() != 0;
     report();
 }
 

@@ -3,12 +3,14 @@
      steps   their number                 mb      size of the field, which each step rewrites
      cause   step in which rank 0 spoils the index that it sends to rank 1
      crash   step in which rank 1 uses that index
-     gate    1: it runs until the file `gate` exists, and makes the file `running` first
+     gate    1: it runs until the file `gate` exists, and writes its pid to `running` first
      fill    at the end, rank 0 writes so many MiB to `result`
      noise   1: the halo has bytes that differ in a replay; 2: so has the reduction
      polls   failed polls per step, each with a clock reading
+     handles 1: it has a handler for SIGUSR1
      error   step in which a send fails        atomics  1: three threads add to the halo */
 #include <mpi.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +37,10 @@ static long option(const char* name, long otherwise) {
     return otherwise;
 }
 
+static void ignore(int number) {
+    (void)number;
+}
+
 static void writeResult(long mebibytes) {
     static char block[1 << 20];
     FILE* file = fopen("result", "w");
@@ -54,12 +60,17 @@ int main(int argc, char** argv) {
     words = argv;
     const long cells = option("mb", 1) << 17, steps = option("steps", 1000000), noise = option("noise", 0);
     const long cause = option("cause", -1), crash = option("crash", -1), polls = option("polls", 0);
+    if (option("handles", 0)) {
+        signal(SIGUSR1, ignore);
+    }
     field = malloc((size_t)cells * sizeof *field);
     for (long i = 0; i < cells; i++) {
         field[i] = rank + 1.0 / (double)(i + 3);
     }
     if (option("gate", 0) && rank == 0) {
-        fclose(fopen("running", "w"));
+        FILE* running = fopen("running", "w");
+        fprintf(running, "%d\n", (int)getpid());
+        fclose(running);
     }
     for (double open = 0; step < steps && open == 0; step++) {
         memcpy(out.cells, field, sizeof out.cells);

@@ -244,6 +244,8 @@ void AtomicOrder::end(AtomicDetails::End what, PatchedAtomic& site) {
         dataLog.replayer.noteUnordered(site.update.resume());
         if (rank.replays()) {
             dataLog.replayer.checkOrder();
+        } else {
+            rank.dataControl->history.lacksAtomicOrder = 1;
         }
     }
 }

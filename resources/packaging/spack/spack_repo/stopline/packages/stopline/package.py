@@ -38,6 +38,7 @@ class Stopline(CMakePackage):
     depends_on("readline")
     depends_on("xxhash")
     depends_on("zlib +pic")  # the modules contain its static library
+    depends_on("zstd")
     depends_on("gdb@13: +python", type="run")
 
     def cmake_args(self) -> list:
