@@ -8,8 +8,8 @@ namespace stopline::replay {
 
 std::string encodeSaveRecord(const SaveRecord& save) {
     FileFields fields{{"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}};
-    if (!save.doubt.empty()) {
-        fields["doubt"] = save.doubt;
+    if (!save.remarks.empty()) {
+        fields["remarks"] = save.remarks;
     }
     return encodeFileFields(fields);
 }
@@ -19,7 +19,7 @@ SaveRecord decodeSaveRecord(std::string_view text) {
     return {.number = std::uint64_t(std::max<std::int64_t>(fileNumber(fields, "number", 0), 0)),
             .cause = fileField(fields, "cause"),
             .atNan = fileNumber(fields, "nan", 0) != 0,
-            .doubt = fileField(fields, "doubt")};
+            .remarks = fileField(fields, "remarks")};
 }
 
 } // namespace stopline::replay

@@ -12,7 +12,7 @@ struct SaveRecord {
     std::uint64_t number = 0; ///< from 1, as in the images of the save
     std::string cause = {};   ///< a sentence without its full stop
     bool atNan = false;       ///< the cause is the first NaN in a reduction
-    std::string doubt = {};   ///< sentences about a replay that has made the images; empty: none
+    std::string remarks = {}; ///< lines for whoever opens it, about a replay that has made the images
 };
 
 [[nodiscard]] std::string encodeSaveRecord(const SaveRecord& save);

@@ -97,7 +97,7 @@ QString Extraction::chooseTime() {
     m_fromNs = atNs - nanosecondsOf(m_options.last);
     m_toNs = atNs < lastNs ? atNs : INT64_MAX;
     m_set = index.setBefore(m_fromNs).value_or(first);
-    const QString ranks = rankSetText(QVector<int>(m_saved.begin(), m_saved.end()));
+    const QString ranks = savedRanksText();
     const QString noun = m_saved.size() == 1 ? u"rank"_s : u"ranks"_s;
     if (isSnapshot()) {
         emit said(u"Taking the images of %1 %2 from set %3, at %4."_s.arg(noun, ranks, QString::number(m_set.number),
@@ -238,6 +238,26 @@ QString Extraction::whyIncomplete() const {
     return u"a replay has ended early. %1"_s.arg(advice);
 }
 
+QStringList Extraction::remarks() const {
+    QStringList lines;
+    if (m_verdict && m_verdict->kind != ReplayVerdict::Kind::Exact) {
+        lines << m_verdict->text;
+    }
+    const std::int64_t firstNs = m_history.index.completeSets().front().timeNs;
+    if (const std::int64_t fromNs = isSnapshot() ? m_set.timeNs : m_fromNs; fromNs > firstNs) {
+        lines << u"This is a part of a history that reaches back to %1. For the time before it, use `stopline replay` "
+                 u"on %2 with --at %3 --save %4."_s.arg(jobTimeText(firstNs), QFileInfo(m_recording).absoluteFilePath(),
+                                                        jobTimeText(fromNs), savedRanksText());
+    }
+    return lines;
+}
+
+QString Extraction::savedRanksText() const {
+    QVector<int> ranks(m_saved.begin(), m_saved.end());
+    std::ranges::sort(ranks);
+    return rankSetText(ranks);
+}
+
 void Extraction::onReplayed() {
     m_progress.stop();
     const std::vector<history::ReplayResult>& results = m_run->results();
@@ -256,9 +276,7 @@ void Extraction::onReplayed() {
     const QString cause = isSnapshot() ? u"A snapshot from set %1 of the history"_s.arg(m_set.number)
                                        : u"A replay from set %1 of the history"_s.arg(m_set.number);
     ExtractedFile extracted{.recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
-    if (m_verdict && m_verdict->kind != ReplayVerdict::Kind::Exact) {
-        extracted.save.doubt = toNative(m_verdict->text);
-    }
+    extracted.save.remarks = toNative(remarks().join(u'\n'));
     for (const std::int32_t rank : m_saved) {
         const history::ReplayResult& result = results[std::size_t(rank)];
         const std::size_t first = extracted.images.size();

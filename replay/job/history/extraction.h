@@ -34,6 +34,9 @@ class Extraction final : public SessionSave {
     /// Throws HistoryError.
     [[nodiscard]] history::ReplayPlan planFor(std::int32_t rank);
     [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;
+    [[nodiscard]] QString savedRanksText() const;
+    /// For SaveRecord::remarks.
+    [[nodiscard]] QStringList remarks() const;
     void showProgress();
     void onReplayed();
 

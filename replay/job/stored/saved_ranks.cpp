@@ -164,8 +164,8 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         }
     }
     for (const std::string& save : file.saves) {
-        if (const std::string doubt = decodeSaveRecord(save).doubt; !doubt.empty()) {
-            problems << printable(fromNative(doubt));
+        for (const QString& remark : fromNative(decodeSaveRecord(save).remarks).split(u'\n', Qt::SkipEmptyParts)) {
+            problems << printable(remark);
         }
     }
     if (!replayed.isEmpty()) {

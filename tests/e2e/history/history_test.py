@@ -116,6 +116,7 @@ class Tests(Case):
         output = self.script(f"expect where 1 {line('CRASH')}; expect print slot rank 1 = {spoilt}; focus 1; "
                              "rollback; expect print step = 120; origin slot", *OPEN)
         self.assertNotIn("shows a replay", output)
+        self.assertRegex(output, r"For the time before it, use `stopline replay` on \S+ with --at \S+ --save 0-2\.")
         self.assertNotIn(line("TAKE") + " ", output.split("note:")[0])
 
         output = self.stopline("replay", moved / "run.stopline", "--last", "1h", "--save", "1,0", "-o", "part.stopline")

@@ -49,7 +49,11 @@ struct JointControl {
     std::int32_t exchangeDescriptor; ///< 0: this is an ordinary replay
     std::int32_t rank;
     std::uint64_t exchangeBytes;
-    std::int32_t hashesDescriptor; ///< a file that gets a SentHash for each send; 0: none
+    // Of a rank that is saved.
+    std::int32_t hashesDescriptor; ///< a file that gets a SentHash for each send from `firstEvent` on; 0: none
+    std::uint64_t firstEvent;
+    /// At or soon after event i, the replay takes the checkpoint of DataControl::slots[1 + i]. 0: none.
+    std::uint64_t checkpointEvents[2];
 };
 
 struct SentHash {

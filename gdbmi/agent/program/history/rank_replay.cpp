@@ -35,11 +35,10 @@ class RankReplay {
   public:
     RankReplay(const history::ReplayPlan& plan, int exchangeFile, std::span<std::byte> exchange,
                history::ReplayResult& result)
-        : m_plan(plan), m_result(result), m_state(history::StoredState::read(plan.folder, plan.sets.front(), plan.host, plan.rank)), m_exchange(exchange.data(), plan.rank),
-          m_joint{.exchangeDescriptor = exchangeFile,
-                  .rank = plan.rank,
-                  .exchangeBytes = exchange.size(),
-                  .hashesDescriptor = 0} {
+        : m_plan(plan), m_result(result), m_state(history::StoredState::read(plan.folder, plan.sets.front(), plan.host, plan.rank)), m_exchange(exchange.data(), plan.rank) {
+        m_joint.exchangeDescriptor = exchangeFile;
+        m_joint.rank = plan.rank;
+        m_joint.exchangeBytes = exchange.size();
         if (!m_control.valid()) {
             throw HistoryError::ofSystem("its agent has no memory");
         }
@@ -75,11 +74,12 @@ class RankReplay {
                                 hashes.bytes().size() / sizeof(trace::SentHash)});
         }
         m_goal.position.bytes[trace::kContentStream] = log.contentsEnd();
+        const std::vector<CheckpointSlot*> checkpoints = usableCheckpoints();
         m_result.images = writeExtractedImages({.plan = m_plan,
                                                 .original = m_state.image,
                                                 .header = *m_header,
                                                 .log = m_files,
-                                                .checkpoints = m_kept,
+                                                .checkpoints = checkpoints,
                                                 .end = m_goal,
                                                 .followsFinalState = m_result.reachesFinalState});
     }
@@ -92,7 +92,7 @@ class RankReplay {
         constexpr std::uint64_t kNever = UINT64_MAX / 2;
         m_control->version = trace::kDataLogVersion;
         m_control->agent = ::getpid();
-        m_control->interval = 1; // it takes only the checkpoints in which a replay ends
+        m_control->interval = 1; // it takes only the checkpoints of the JointControl
         m_control->everyEvents = m_control->logStep = m_control->logCeiling = kNever;
         m_files.create(m_plan.logDirectory);
         const ImageHeader& saved = m_state.image.header;
@@ -138,87 +138,59 @@ class RankReplay {
                 restoreCheckpoint(plan, m_plan.libraries, *m_control, m_control.descriptor(), m_files)) {
             throw HistoryError(fault->text + " (" + plan.recording + ")" + (fault->remedy.empty() ? "" : ". ") + fault->remedy);
         }
-        m_kept = {&m_control->slots[0]};
     }
 
     void replay() {
-        m_exchange.own().activity = Mailbox::Activity::Running;
-        bool goesOn = true;
-        if (isSaved() && m_window.firstEvent > m_state.image.checkpoint.event) {
-            goesOn = replayToCheckpoint(m_window.firstEvent, false);
+        Mailbox& box = m_exchange.own();
+        ReplayProcess process(*m_header, m_logEnd);
+        if (!process.valid()) {
+            throw HistoryError::ofSystem("its agent has no memory");
         }
         if (isSaved()) {
-            m_hashes = debuginfo::FileDescriptor(
-                ::open((m_plan.scratch + "/hashes").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
-            if (!m_hashes.valid()) {
-                throw HistoryError::ofSystem("no file can be created in " + m_plan.scratch);
-            }
-            m_joint.hashesDescriptor = m_hashes.get();
+            prepareSaving();
         }
-        // `stopline open` then need not replay the whole window.
-        if (goesOn && isSaved() && m_lastCheckpointEvent > m_kept.front()->info.event + trace::kMostEventsOfCall) {
-            goesOn = replayToCheckpoint(m_lastCheckpointEvent, true);
+        CheckpointSlot& start = m_control->slots[0];
+        process.joint() = m_joint;
+        process.replay().calls = start.info.position.calls;
+        box.activity = Mailbox::Activity::Running;
+        if (!process.start(start) || process.pid() <= 0) {
+            throw HistoryError("its checkpoint cannot fork: the host is out of memory or processes");
         }
-        if (goesOn) {
-            startProcess(0, isSaved());
-            watchProcess();
+        if (!isSaved() || m_joint.checkpointEvents[0] != 0) { // the rank then needs its memory only once
+            drop(start);
         }
-        stopProcess();
-        m_exchange.own().activity = Mailbox::Activity::Closed;
+        watch(process);
+        if (const pid_t pid = process.pid(); pid > 0) {
+            ::kill(pid, SIGKILL);
+            ::waitpid(pid, nullptr, 0);
+            process.reaped(pid, 0);
+        }
+        noteDifferences(process);
+        box.activity = Mailbox::Activity::Closed;
         for (; !isOver(); ::usleep(kReplayLookUs)) {
             m_exchange.dropAll();
         }
     }
 
-    /// A checkpoint that is not kept goes at once, so that the rank needs its memory only once.
-    void startProcess(std::uint64_t checkpointEvent, bool keepsStart) {
-        ReplayProcess& process = m_process.emplace(*m_header, m_logEnd);
-        if (!process.valid()) {
-            throw HistoryError::ofSystem("its agent has no memory");
+    void prepareSaving() {
+        m_hashes = debuginfo::FileDescriptor(
+            ::open((m_plan.scratch + "/hashes").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR));
+        if (!m_hashes.valid()) {
+            throw HistoryError::ofSystem("no file can be created in " + m_plan.scratch);
         }
-        process.joint() = m_joint;
-        process.replay().calls = m_kept.front()->info.position.calls;
-        if (checkpointEvent != 0) {
-            process.replay().laysCheckpoints = trace::ShadowKind::EndsInCheckpoint;
-            process.replay().lastEvent = checkpointEvent + trace::kMostEventsOfCall;
+        const std::uint64_t start = m_state.image.checkpoint.event;
+        m_joint.hashesDescriptor = m_hashes.get();
+        m_joint.firstEvent = m_window.firstEvent;
+        if (m_window.firstEvent > start) {
+            m_joint.checkpointEvents[0] = m_window.firstEvent;
         }
-        if (!process.start(*m_kept.front()) || process.pid() <= 0) {
-            throw HistoryError("its checkpoint cannot fork: the host is out of memory or processes");
-        }
-        if (!keepsStart) {
-            drop(*m_kept.front());
-            m_kept.erase(m_kept.begin());
+        // With a second one, `stopline open` need not replay the whole window.
+        if (m_lastCheckpointEvent > std::max(m_window.firstEvent, start) + trace::kMostEventsOfCall) {
+            m_joint.checkpointEvents[1] = m_lastCheckpointEvent;
         }
     }
 
-    /// False if the replay has ended before that event.
-    bool replayToCheckpoint(std::uint64_t event, bool keepsStart) {
-        constexpr std::int64_t kForkPatienceNs = 60'000'000'000;
-        startProcess(event, keepsStart);
-        watchProcess();
-        const auto isNew = [this](const CheckpointSlot& slot) {
-            return slot.state.load() != CheckpointSlot::State::Free && std::ranges::count(m_kept, &slot) == 0;
-        };
-        CheckpointSlot* taken = std::ranges::find_if(m_control->slots, isNew);
-        const bool hasCheckpoint = taken != std::end(m_control->slots);
-        for (const std::int64_t deadline = monotonicNs() + kForkPatienceNs;
-             hasCheckpoint && taken->state.load() == CheckpointSlot::State::Claimed && monotonicNs() < deadline;) {
-            ::usleep(1000);
-        }
-        if (!hasCheckpoint || taken->state.load() != CheckpointSlot::State::Ready) {
-            if (m_process->ended() == PastEnd::Present && m_result.failure.text.empty()) {
-                noteFailure("cannot take a checkpoint in its replay");
-            }
-            m_exchange.own().hasFinished = m_kept.empty() ? 0U : m_exchange.own().hasFinished.load();
-            return false;
-        }
-        stopProcess();
-        m_kept.insert(m_kept.begin(), taken);
-        return true;
-    }
-
-    void watchProcess() {
-        ReplayProcess& process = *m_process;
+    void watch(ReplayProcess& process) {
         Mailbox& box = m_exchange.own();
         for (bool hasEnded = false; !hasEnded && !isOver();) {
             ::usleep(kReplayLookUs);
@@ -232,31 +204,17 @@ class RankReplay {
             hasEnded = process.ended() != PastEnd::None;
             const std::uint64_t calls = process.replay().calls.load();
             box.doneCalls = calls - m_state.image.checkpoint.position.calls;
-            if (isSaved() && calls >= m_goal.position.calls && process.replay().lastEvent == 0) {
-                box.hasFinished = 1;
-            }
+            box.hasFinished = isSaved() && calls >= m_goal.position.calls ? 1 : 0;
         }
         // After its last call, the rank repeats the failure of the job.
         if (process.ended() > PastEnd::Present && process.replay().calls.load() < m_goal.position.calls) {
-            noteFailure(reasonOf(process.replay()));
+            m_result.failure = {.text = reasonOf(process.replay()), .event = process.header().eventCount};
         }
     }
 
-    void noteFailure(const std::string& text) {
-        m_result.failure = {.text = text, .event = m_process->header().eventCount};
-    }
-
-    void stopProcess() {
-        if (!m_process) {
-            return;
-        }
-        if (const auto difference = m_process->difference(); difference && m_result.doubt.text.empty()) {
-            m_result.doubt = {.text = difference->cause, .event = difference->event, .site = m_process->trustControl().site};
-        }
-        const pid_t pid = m_process->pid();
-        m_process.reset();
-        if (pid > 0) {
-            ::waitpid(pid, nullptr, 0);
+    void noteDifferences(const ReplayProcess& process) {
+        if (const auto difference = process.difference()) {
+            m_result.doubt = {.text = difference->cause, .event = difference->event, .site = process.trustControl().site};
         }
         const Mailbox& box = m_exchange.own();
         m_result.comparedMessages = box.comparedMessages;
@@ -265,6 +223,27 @@ class RankReplay {
                                   .event = box.wrongReductionEvent,
                                   .site = box.wrongReductionSite};
         }
+    }
+
+    /// Those within the window, newest first.
+    [[nodiscard]] std::vector<CheckpointSlot*> usableCheckpoints() const {
+        constexpr std::int64_t kForkPatienceNs = 30'000'000'000;
+        const std::int64_t deadline = monotonicNs() + kForkPatienceNs;
+        std::vector<CheckpointSlot*> usable;
+        for (CheckpointSlot& slot : std::span(m_control->slots).first(1 + std::size(m_joint.checkpointEvents))) {
+            const bool isInWindow = slot.info.position.calls <= m_goal.position.calls &&
+                                    firstReachableEvent(slot.info) <= m_goal.event;
+            while (isInWindow && slot.state.load() == CheckpointSlot::State::Claimed && monotonicNs() < deadline) {
+                ::usleep(1000);
+            }
+            if (isInWindow && slot.state.load() == CheckpointSlot::State::Ready) {
+                usable.insert(usable.begin(), &slot);
+            }
+        }
+        if (usable.empty()) {
+            throw HistoryError("its threads have allowed no checkpoint in the wanted time (raise --last)");
+        }
+        return usable;
     }
 
     static void drop(CheckpointSlot& slot) {
@@ -279,7 +258,7 @@ class RankReplay {
     history::ReplayResult& m_result;
     history::StoredState m_state;
     trace::Exchange m_exchange;
-    trace::JointControl m_joint;
+    trace::JointControl m_joint{};
     SharedBlock<trace::DataControl> m_control{"stopline-data"};
     DataLogFiles m_files{*m_control};
     std::unique_ptr<trace::MappingHeader> m_header = std::make_unique<trace::MappingHeader>();
@@ -288,8 +267,6 @@ class RankReplay {
     LogMark m_goal; ///< the end of the wanted time
     UnpackedLog::Window m_window;
     std::uint64_t m_lastCheckpointEvent = 0;
-    std::vector<CheckpointSlot*> m_kept; ///< newest first
-    std::optional<ReplayProcess> m_process;
 };
 
 } // namespace

@@ -53,17 +53,19 @@ static void writeResult(long mebibytes) {
 
 int main(int argc, char** argv) {
     int rank, size, found;
+    words = argv;
+    const long cells = option("mb", 1) << 17;
+    field = malloc((size_t)cells * sizeof *field);
+    memset(field, 1, (size_t)cells * sizeof *field); /* so all sets have the same size */
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &found);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &size);
     MPI_Comm_set_errhandler(MPI_COMM_WORLD, MPI_ERRORS_RETURN);
-    words = argv;
-    const long cells = option("mb", 1) << 17, steps = option("steps", 1000000), noise = option("noise", 0);
+    const long steps = option("steps", 1000000), noise = option("noise", 0);
     const long cause = option("cause", -1), crash = option("crash", -1), polls = option("polls", 0);
     if (option("handles", 0)) {
         signal(SIGUSR1, ignore);
     }
-    field = malloc((size_t)cells * sizeof *field);
     for (long i = 0; i < cells; i++) {
         field[i] = rank + 1.0 / (double)(i + 3);
     }

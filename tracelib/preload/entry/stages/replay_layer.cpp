@@ -326,6 +326,11 @@ bool ReplayLayer::beginCall() {
         [[unlikely]] {
         cutHistory(CheckpointKind::BeforeCall);
     }
+    if (jointReplay.isOn() && threadCall.call.events != Events::None) [[unlikely]] {
+        if (trace::CheckpointSlot* slot = jointReplay.dueCheckpoint(); slot != nullptr && !runtimeRegions.spoilCheckpoint()) {
+            checkpoint(CheckpointKind::BeforeCall, slot);
+        }
+    }
     if (spec.action == Action::Finalize) [[unlikely]] {
         checkpointEnd(trace::kAtFinalize);
     }
@@ -618,7 +623,6 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Accepted);
     m_output.compare(dataLog.replayer, dataLog.state.position.calls + 1);
     m_output.beforeCheckpoint(*m_control);
-    jointReplay.stop();
     trace::CheckpointInfo info;
     info.kind = kind;
     if (!rank.replays()) {

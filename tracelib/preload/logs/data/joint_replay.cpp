@@ -31,7 +31,7 @@ std::span<const std::byte> packedBytes(const LoggedCall& call, const Effect& eff
 
 } // namespace
 
-void JointReplay::start(const trace::DataControl& data, const trace::JointControl& control) {
+void JointReplay::start(trace::DataControl& data, const trace::JointControl& control) {
     m_exchange = {};
     if (control.exchangeDescriptor == 0) {
         return;
@@ -42,20 +42,23 @@ void JointReplay::start(const trace::DataControl& data, const trace::JointContro
     if (memory == nullptr) {
         dataLog.replayer.end(PastEnd::Failed, "cannot map the memory for messages (check ulimit -v)");
     }
+    kernel(SYS_madvise, memory, control.exchangeBytes, MADV_DONTFORK); // the images must not reserve its addresses
     m_exchange = trace::Exchange(memory, control.rank);
     m_data = &data;
     m_control = control;
     m_receives = {};
-    if (m_cursor == 0) {
-        m_cursor = dataLog.state.position.bytes[trace::kCallStream];
-    }
+    m_cursor = dataLog.state.position.bytes[trace::kCallStream];
 }
 
-void JointReplay::stop() {
-    if (isOn()) {
-        kernel(SYS_munmap, &m_exchange.header(), m_control.exchangeBytes);
-        m_exchange = {};
+trace::CheckpointSlot* JointReplay::dueCheckpoint() const {
+    for (std::size_t i = 0; i < std::size(m_control.checkpointEvents); ++i) {
+        trace::CheckpointSlot& slot = m_data->slots[1 + i];
+        if (m_control.checkpointEvents[i] != 0 && dataLog.state.event >= m_control.checkpointEvents[i] &&
+            slot.state.load() == trace::CheckpointSlot::State::Free) {
+            return &slot;
+        }
     }
+    return nullptr;
 }
 
 void JointReplay::beginCall(const LoggedCall& call) {
@@ -205,7 +208,7 @@ void JointReplay::deliver(const LoggedCall& call, const Effect& effect) {
 
 void JointReplay::checkSent(const LoggedCall& call, const Effect& effect) {
     const bool hasHash = trace::payloadOf(effect).hash != 0;
-    if (!hasHash && m_control.hashesDescriptor == 0) {
+    if (!hasHash && (m_control.hashesDescriptor == 0 || dataLog.state.event < m_control.firstEvent)) {
         return;
     }
     const std::span<const std::byte> bytes = packedBytes(call, effect);

@@ -10,10 +10,11 @@ namespace stopline::preload {
 class JointReplay {
   public:
     /// In each new past process. It stays off unless the control block asks for it.
-    void start(const trace::DataControl& data, const trace::JointControl& control);
-    /// Before the checkpoint in which the replay ends.
-    void stop();
+    void start(trace::DataControl& data, const trace::JointControl& control);
     [[nodiscard]] bool isOn() const { return m_exchange.exists(); }
+
+    /// The slot of a checkpoint that is due and has not been taken, or null. Its threads may be busy for a while.
+    [[nodiscard]] trace::CheckpointSlot* dueCheckpoint() const;
 
     /// Sends the messages of the call that comes next in the log, and looks up those that it receives.
     void beginCall(const LoggedCall& call);
@@ -31,9 +32,9 @@ class JointReplay {
     void writeToAgent(std::int32_t descriptor, std::span<const std::byte> bytes, std::uint64_t position) const;
 
     trace::Exchange m_exchange;
-    const trace::DataControl* m_data = nullptr;
+    trace::DataControl* m_data = nullptr;
     trace::JointControl m_control{};
-    std::uint64_t m_cursor = 0; ///< in the call stream. A replay from this one's checkpoint goes on there
+    std::uint64_t m_cursor = 0; ///< in the call stream
     std::span<const trace::MessageLabel> m_receives;
 };
 extern JointReplay jointReplay;
