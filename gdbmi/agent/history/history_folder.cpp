@@ -28,6 +28,12 @@ struct RecordHeader {
 };
 static_assert(sizeof(RecordHeader) == 56, "stored histories have this size");
 
+/// A record ends in the start of its signature.
+std::string_view trailerOf(const RecordHeader& header) {
+    constexpr std::size_t kTrailerBytes = 8;
+    return {reinterpret_cast<const char*>(header.signature.data()), kTrailerBytes};
+}
+
 RecordSignature signText(const std::string& key, std::string_view text) {
     RecordSignature signature{};
     HMAC(EVP_sha256(), key.data(), int(key.size()), reinterpret_cast<const unsigned char*>(text.data()),
@@ -73,7 +79,7 @@ std::string HistoryFolder::frame(std::uint64_t place, RecordKind kind, std::int3
     RecordHeader header{.kind = kind, .rank = rank, .bytes = payload.size()};
     kRecordMagic.copy(header.magic, sizeof header.magic);
     header.signature = signRecord(key, place, header, payload);
-    return std::string(reinterpret_cast<const char*>(&header), sizeof header).append(payload);
+    return std::string(reinterpret_cast<const char*>(&header), sizeof header).append(payload).append(trailerOf(header));
 }
 
 std::uint64_t HistoryFolder::append(const SetFile& file, RecordKind kind, std::int32_t rank,
@@ -98,12 +104,13 @@ std::uint64_t HistoryFolder::scan(std::string_view bytes, std::uint64_t place, s
         RecordHeader header;
         bytes.copy(reinterpret_cast<char*>(&header), sizeof header, at);
         const std::string_view payload = bytes.substr(at + sizeof header, header.bytes);
-        const std::size_t next = at + sizeof header + payload.size();
-        const bool isWhole = payload.size() == header.bytes;
+        const std::size_t trailer = at + sizeof header + payload.size();
+        const std::size_t next = trailer + trailerOf(header).size();
+        const bool isWhole = bytes.substr(trailer).starts_with(trailerOf(header));
         const bool isWanted = rank == kAllRanks || header.rank == rank;
-        if (isWhole && !isWanted && bytes.substr(next).starts_with(kRecordMagic)) {
+        if (isWhole && !isWanted) {
             at = next;
-        } else if (isWhole && isWanted &&
+        } else if (isWhole &&
                    CRYPTO_memcmp(signRecord(key, place, header, payload).data(), header.signature.data(),
                                  header.signature.size()) == 0) {
             end = at = next;

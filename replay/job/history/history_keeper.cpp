@@ -290,6 +290,7 @@ void HistoryKeeper::onRecordingFinished() {
     if (m_replaced) {
         history::removeHistory(m_replaced->folder, m_replaced->index);
     }
+    m_store.measureLastLog();
     const QString range = m_store.stored().rangeText();
     if (range.isEmpty()) {
         discard();

@@ -112,6 +112,18 @@ void HistoryStore::addLogBytes(std::uint64_t number, std::uint64_t bytes) {
     }
 }
 
+void HistoryStore::measureLastLog() {
+    constexpr std::size_t kSetsInUse = 2; // the last one may have been given up before all ranks made their cuts
+    std::vector<ImageSet>& sets = m_stored.index.sets;
+    for (ImageSet& set : std::span(sets).last(std::min(sets.size(), kSetsInUse))) {
+        set.logBytes = 0;
+        for (std::uint64_t host = 0; host < m_stored.index.hosts; ++host) {
+            const std::string path = m_stored.folder.pathOf({.set = set.number, .host = host, .kind = history::FileKind::Log});
+            set.logBytes += std::uint64_t(QFileInfo(fromNative(path)).size());
+        }
+    }
+}
+
 void HistoryStore::noteActivity(std::int64_t timeNs) {
     m_stored.index.activeNs = std::max(m_stored.index.activeNs, timeNs);
 }

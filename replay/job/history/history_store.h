@@ -24,6 +24,8 @@ class HistoryStore {
     void abandonSet(std::uint64_t number);
     void setImageBytes(std::uint64_t number, std::uint64_t bytes);
     void addLogBytes(std::uint64_t number, std::uint64_t bytes);
+    /// Takes the size of the newest log from its files. The ranks store its end after their last report.
+    void measureLastLog();
     void noteActivity(std::int64_t timeNs);
 
     /// Deletes old files until the history and so many further bytes fit. It spares the newest complete set and
