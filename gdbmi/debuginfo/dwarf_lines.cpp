@@ -453,7 +453,11 @@ std::string DwarfLines::nameOf(Dwarf_Die* die) {
             declaration = target;
         }
     }
-    return scopeOf(&declaration) + name;
+    const auto [scope, isNew] = m_scopeNames.try_emplace(declaration.addr);
+    if (isNew) {
+        scope->second = scopeOf(&declaration);
+    }
+    return scope->second + name;
 }
 
 } // namespace stopline::debuginfo

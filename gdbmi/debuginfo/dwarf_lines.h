@@ -7,6 +7,7 @@
 #include <elfutils/libdw.h>
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -77,7 +78,7 @@ class DwarfLines {
     void indexChildren(std::size_t unit, Dwarf_Die* parent, int depth);
     [[nodiscard]] const Function* functionAt(std::uint64_t address, std::size_t unit) const;
     [[nodiscard]] static std::vector<Scope> scopesAt(const Function& function, Dwarf_Die* root, std::uint64_t address);
-    [[nodiscard]] static std::string nameOf(Dwarf_Die* die);
+    [[nodiscard]] std::string nameOf(Dwarf_Die* die);
     [[nodiscard]] const PassedLines& passedLines(std::size_t unit);
     /// Removes the innermost scopes that are passed over, and returns the outermost of them.
     std::optional<Scope> dropPassed(std::vector<Scope>& scopes, std::size_t unit);
@@ -86,6 +87,7 @@ class DwarfLines {
     std::vector<Range> m_ranges; ///< by begin
     std::vector<Function> m_functions;
     FunctionSources m_sources;
+    std::map<const void*, std::string> m_scopeNames; ///< by declaration; finding one reads the whole unit
 };
 
 } // namespace stopline::debuginfo
