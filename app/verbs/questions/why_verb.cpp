@@ -41,8 +41,11 @@ QStringList describeReasons(Context& c, Question& question, RankId rank, const Q
             lines << u"  %1: %2"_s.arg(lineText(location), question.sourceOf(one.spot));
         }
         const QString operands = question.textOf(one.operands);
-        QString text =
-            (one.leadsToLine ? u"    led there %1"_s : u"    led away %1"_s).arg(timesText(one.count));
+        const bool isOwn =
+            location.line == reasons.line && lineText(location) == lineText({file, location.line, {}, {}});
+        const QString there = isOwn ? u"its own test held"_s : u"led there"_s;
+        const QString away = isOwn ? u"its own test failed"_s : u"led away"_s;
+        QString text = u"    %1 %2"_s.arg(one.leadsToLine ? there : away, timesText(one.count));
         if (!operands.isEmpty()) {
             text += (one.count == 1 ? u", with %1"_s : u", last with %1"_s).arg(operands);
         }

@@ -96,7 +96,8 @@ class WritesReport {
                 continue;
             }
             const seek::OriginRequest& start = found.value().query;
-            seek::WriteRequest request{one.second, start.cell, start.kind == Kind::Operand};
+            seek::WriteRequest request{one.second, start.cell, start.kind == Kind::Operand,
+                                       m_line.subject.toStdString()};
             request.range.exited = false;
             Scalar& scalar = m_scalars[one.first] = found.value().scalar;
             scalar.kind = scalar.isPythonObject ? u"text"_s : scalar.kind;

@@ -78,8 +78,9 @@ struct WriteRequest {
     static constexpr std::string_view kName = "writes";
     ScanRange range;
     Cell cell;
-    bool isInReplay = false; ///< the address is not that of the shown process
-    auto fields() { return std::tie(range, cell, isInReplay); }
+    bool isInReplay = false;     ///< the address is not that of the shown process
+    std::string expression = {}; ///< that names the cell, perhaps through a pointer or as a bit field
+    auto fields() { return std::tie(range, cell, isInReplay, expression); }
 };
 
 struct Write {

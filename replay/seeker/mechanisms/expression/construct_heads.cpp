@@ -1,6 +1,7 @@
 #include "replay/seeker/mechanisms/expression/construct_heads.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 #include <vector>
 
@@ -56,7 +57,68 @@ std::vector<ConstructBody> constructBodiesOf(const debuginfo::FortranSource& sou
     return bodies;
 }
 
+struct CaseSelection {
+    int head = 0;
+    ConstructBody body = {};
+    int statements = 0; ///< in its branches
+};
+
+/// An outer one precedes those inside it.
+std::vector<CaseSelection> caseSelectionsOf(const debuginfo::FortranSource& source) {
+    std::vector<CaseSelection> found;
+    std::vector<CaseSelection> open; // without a head for another kind of SELECT
+    for (const debuginfo::FortranSource::Statement& statement : source.statements()) {
+        const std::string_view text = bareStatement(statement.text);
+        if (!open.empty() && isKeywordStatement(text, {"endselect"})) {
+            open.back().body.last = statement.lastLine;
+            found.push_back(open.back());
+            open.pop_back();
+        } else if (!open.empty() && !isKeywordStatement(text, {"case(", "casedefault"})) {
+            ++open.back().statements;
+        }
+        if (isKeywordStatement(text, {"selectcase("})) {
+            open.push_back({.head = statement.firstLine, .body = {.first = statement.lastLine + 1}});
+        } else if (isKeywordStatement(text, {"selecttype(", "selectrank("})) {
+            open.emplace_back();
+        }
+    }
+    std::erase_if(found, [](const CaseSelection& one) { return one.head == 0; });
+    std::ranges::sort(found, {}, &CaseSelection::head);
+    return found;
+}
+
 } // namespace
+
+// The tests precede the branches. They are misplaced if an earlier statement of a branch follows them.
+std::map<std::uint64_t, int> rowsOfSelections(const debuginfo::FortranSource& source,
+                                              const std::map<std::uint64_t, int>& rows) {
+    const auto statementAt = [&source](int line) {
+        return std::ranges::lower_bound(source.statements(), line, {},
+                                        &debuginfo::FortranSource::Statement::lastLine);
+    };
+    std::map<std::uint64_t, int> tests;
+    for (const CaseSelection& selection : caseSelectionsOf(source)) {
+        std::vector<std::pair<std::uint64_t, int>> inside;
+        std::ranges::copy_if(rows, std::back_inserter(inside), [&](const auto& row) {
+            return selection.body.first <= row.second && row.second <= selection.body.last &&
+                   !tests.contains(row.first);
+        });
+        if (inside.size() < 2) {
+            continue;
+        }
+        const auto first = statementAt(inside.front().second);
+        const auto other =
+            std::ranges::find_if(inside, [&](const auto& row) { return statementAt(row.second) != first; });
+        if (other != inside.end() && statementAt(other->second) < first) {
+            for (auto row = inside.begin(); row != other; ++row) {
+                tests[row->first] = selection.head;
+            }
+        } else if (selection.statements == 1) {
+            tests[inside.front().first] = selection.head;
+        }
+    }
+    return tests;
+}
 
 std::set<std::uint64_t> rowsOfConstructHeads(const debuginfo::FortranSource& source,
                                              const std::map<std::uint64_t, int>& rows) {
@@ -65,6 +127,9 @@ std::set<std::uint64_t> rowsOfConstructHeads(const debuginfo::FortranSource& sou
         return std::ranges::lower_bound(source.statements(), line, {}, &Statement::lastLine);
     };
     std::set<std::uint64_t> heads;
+    for (const auto& [address, head] : rowsOfSelections(source, rows)) {
+        heads.insert(address);
+    }
     for (const auto& [address, line] : rows) {
         const auto statement = statementAt(line);
         if (statement != source.statements().end() &&

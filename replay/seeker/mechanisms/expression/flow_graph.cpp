@@ -12,9 +12,13 @@
 namespace stopline::expression {
 
 FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
-                     const std::set<std::uint64_t>& starts,
-                     const std::function<bool(std::uint64_t)>& isFatal) {
-    decode(code, starts, isFatal);
+                     const std::set<std::uint64_t>& starts, const std::function<bool(std::uint64_t)>& isFatal)
+    : FlowGraph(code, entry, starts, isFatal, {}) {}
+
+FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
+                     const std::set<std::uint64_t>& starts, const std::function<bool(std::uint64_t)>& isFatal,
+                     const JumpTables& tables) {
+    decode(code, starts, isFatal, tables);
     if (!m_nodeAt.contains(entry)) {
         return;
     }
@@ -32,7 +36,7 @@ FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint
 
 void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
                        const std::set<std::uint64_t>& starts,
-                       const std::function<bool(std::uint64_t)>& isFatal) {
+                       const std::function<bool(std::uint64_t)>& isFatal, const JumpTables& tables) {
     using Branch = flow::Instruction::Branch;
     const flow::Decoder decoder;
     std::vector<std::pair<std::size_t, std::uint64_t>> edges;
@@ -61,8 +65,14 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
             if (!fallsIn) {
                 afterJumps.push_back(one->address);
             }
-            if (one->branch == Branch::Jump) {
-                one->target() != 0 ? void(edges.emplace_back(node, one->target())) : switches.push_back(node);
+            if (const auto table = tables.find(one->address); table != tables.end()) {
+                for (const std::uint64_t target : table->second) {
+                    edges.emplace_back(node, target);
+                }
+            } else if (one->branch == Branch::Jump && one->target() != 0) {
+                edges.emplace_back(node, one->target());
+            } else if (one->branch == Branch::Jump) {
+                switches.push_back(node);
             }
             m_hasReturn |= one->branch == Branch::Return;
             fallsIn = one->fallsThrough && !(isFatal && isFatal(one->address));
@@ -80,7 +90,7 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
             targets.insert(found->first);
         }
     }
-    for (const std::uint64_t address : afterJumps) { // jump tables are not read
+    for (const std::uint64_t address : afterJumps) { // the guesses for unknown tables
         for (const std::size_t node : targets.contains(address) ? std::vector<std::size_t>() : switches) {
             m_nodes[node].successors.push_back(m_nodeAt[address]);
         }

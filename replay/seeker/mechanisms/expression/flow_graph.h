@@ -25,6 +25,12 @@ class FlowGraph {
               const std::set<std::uint64_t>& starts = {},
               const std::function<bool(std::uint64_t)>& isFatal = {});
 
+    /// The targets of indirect jumps. Those of a jump that is not listed are guessed.
+    using JumpTables = std::map<std::uint64_t, std::set<std::uint64_t>>;
+    FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
+              const std::set<std::uint64_t>& starts, const std::function<bool(std::uint64_t)>& isFatal,
+              const JumpTables& tables);
+
     [[nodiscard]] bool hasReturn() const { return m_hasReturn; }
     /// Each comes before those inside it.
     [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
@@ -81,7 +87,7 @@ class FlowGraph {
     };
 
     void decode(const std::map<std::uint64_t, std::string>& code, const std::set<std::uint64_t>& starts,
-                const std::function<bool(std::uint64_t)>& isFatal);
+                const std::function<bool(std::uint64_t)>& isFatal, const JumpTables& tables);
     [[nodiscard]] std::vector<std::size_t> reversePostorder() const;
     void findDominators(const std::vector<std::size_t>& order);
     void findLoops(const std::vector<std::size_t>& order);

@@ -32,8 +32,13 @@ bool isGnuFortran(Dwarf_Die unit) {
     return textOf(unit, DW_AT_producer).starts_with("GNU Fortran");
 }
 
-/// Keeps in `rows` those of the first line from `line` on. GNU Fortran can begin a statement before its loop,
-/// so its other rows count too.
+/// The skeleton of a split unit does not name its compiler.
+Dwarf_Die describedUnit(Dwarf_Die unit) {
+    return debuginfo::contentOf(unit).value_or(unit);
+}
+
+/// Keeps in `rows` those of the first line from `line` on. A row that begins no statement is code too: GNU
+/// Fortran can begin a statement before its loop, and GCC marks few statements of a template.
 void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,
                  int line, std::vector<StatementRow>& rows) {
     Dwarf_Lines* table = nullptr;
@@ -41,10 +46,6 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
     dwarf_getsrclines(&unit, &table, &count);
     std::map<const char*, std::string> paths; // empty for other files
     const bool isFortran = isGnuFortran(unit);
-    const auto mayLackMarks = [&unit] { // the skeleton of a split unit does not name its compiler
-        const Dwarf_Die content = debuginfo::contentOf(unit).value_or(unit);
-        return !isGnuFortran(content) && !marksStatements(content);
-    };
     std::uint64_t previous = 0;
     for (std::size_t i = 0; i < count; ++i) {
         Dwarf_Line* entry = dwarf_onesrcline(table, i);
@@ -60,10 +61,7 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
         Dwarf_Addr address = 0;
         dwarf_lineaddr(entry, &address);
         point.view = std::exchange(previous, ends ? 0 : address) == address ? point.view + 1 : 0;
-        statement = statement || (number == line && mayLackMarks());
-        const bool continues = isFortran && !rows.empty() && number == rows[0].line;
-        if (name == nullptr || !(statement || continues) || ends || number < line ||
-            (!rows.empty() && number > rows[0].line)) {
+        if (name == nullptr || ends || number < line || (!rows.empty() && number > rows[0].line)) {
             continue;
         }
         const auto [path, isNew] = paths.try_emplace(name);
@@ -72,7 +70,16 @@ void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, co
                 (std::filesystem::path(textOf(unit, DW_AT_comp_dir)) / name).lexically_normal();
             path->second = ('/' + whole).ends_with(file.starts_with('/') ? file : '/' + file) ? whole : "";
         }
-        point.address = path->second.empty() ? 0 : program.skipPrologue(address + point.bias);
+        if (path->second.empty()) {
+            continue;
+        }
+        Dwarf_Addr end = address;
+        dwarf_lineaddr(dwarf_onesrcline(table, i + 1), &end);
+        const bool hasMarks = marksStatements(describedUnit(unit));
+        statement = statement || (number == line && !hasMarks && !isGnuFortran(describedUnit(unit)));
+        const bool continues = isFortran && !rows.empty() && number == rows[0].line;
+        const bool isCode = statement || continues || (hasMarks && end > address);
+        point.address = isCode ? program.skipPrologue(address + point.bias) : 0;
         if (point.address != 0) {
             rows.resize(!rows.empty() && number < rows[0].line ? 0 : rows.size());
             rows.push_back({point, unit, path->second, number, column, statement});
@@ -110,6 +117,7 @@ struct FunctionCopy {
     std::map<std::uint64_t, Scope> scopes;
     std::map<int, std::vector<std::uint64_t>> byColumn;
     std::map<std::uint64_t, Scope> continuations;
+    bool isMarked = false; ///< GCC has marked the beginning of each copy of the statement
 
     [[nodiscard]] int lineAt(std::uint64_t address) const {
         int number = INT_MAX;
@@ -176,8 +184,7 @@ struct FunctionCopy {
     std::vector<std::uint64_t> stopsOf(const LineCopies& line, const std::string& file) {
         const Scope& first = scopes.begin()->second;
         std::vector<std::uint64_t> stops;
-        if (line.text().repeats && !marksStatements(first.unit) &&
-            (line.copies().size() > 1 || !isGnuFortran(first.unit))) {
+        if (line.text().repeats && !isMarked && (line.copies().size() > 1 || !isGnuFortran(first.unit))) {
             std::ranges::transform(line.copies(), std::back_inserter(stops), &LineCopies::Copy::stop);
         }
         std::erase_if(stops, [&](std::uint64_t one) {
@@ -191,7 +198,7 @@ struct FunctionCopy {
         if (!scope.optimised) {
             return {lowest};
         }
-        if (marksStatements(scope.unit)) {
+        if (isMarked) {
             return byColumn.begin()->second;
         }
         std::vector<std::uint64_t> addresses;
@@ -202,17 +209,32 @@ struct FunctionCopy {
     }
 };
 
-std::map<const void*, FunctionCopy> copiesOf(const std::vector<StatementRow>& rows) {
+std::map<const void*, FunctionCopy> copiesOf(std::vector<StatementRow> rows) {
+    std::ranges::stable_partition(rows, &StatementRow::begins);
     std::map<const void*, FunctionCopy> copies;
+    std::map<const void*, CodePoint> marked; // by machine function
     for (const StatementRow& row : rows) {
         const auto unit = debuginfo::contentOf(row.unit);
         if (!unit) {
             throw missingSplitFile(row.unit);
         }
+        const bool hasMarks = marksStatements(*unit);
+        const auto hasRow = [&row](const auto& one) {
+            Dwarf_Die function = one.second.function;
+            return one.second.module == row.point.module &&
+                   dwarf_haspc(&function, row.point.address - row.point.bias) > 0;
+        };
+        if (hasMarks && !row.begins && std::ranges::any_of(marked, hasRow)) {
+            continue;
+        }
         if (const auto scope = Scope::at(row.point, *unit, row.file, row.line)) {
             FunctionCopy& copy = copies[scope->blocks.back().addr];
-            (row.begins ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
+            (row.begins || hasMarks ? copy.scopes : copy.continuations).emplace(row.point.address, *scope);
             copy.byColumn[row.column].push_back(row.point.address);
+            if (hasMarks && row.begins) {
+                copy.isMarked = true;
+                marked.emplace(scope->point.function.addr, scope->point);
+            }
         }
     }
     std::erase_if(copies, [](const auto& one) { return one.second.scopes.empty(); });

@@ -40,6 +40,20 @@ bool isReadFromMemory(const AssignedName& name, const names::Meaning& meaning, c
             std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isAddress));
 }
 
+/// Without a mark, the stop can follow the place at which a statement has given a real variable its value as
+/// a formula. Only the instructions of that formula are still to come.
+bool hasFormulaAtStop(const AssignedName& name, const names::Meaning& meaning, const Scope& scope) {
+    const auto type = meaning.kind == names::Meaning::Kind::Local && !name.indirect
+                          ? debuginfo::plainTypeOf(meaning.entry)
+                          : std::nullopt;
+    const auto isFormula = [&scope](const LocationRange& range) {
+        return range.begin.first <= scope.point.address && scope.point.address < range.end.first &&
+               range.computed && !range.registers.empty();
+    };
+    return type && constantOf(*type, DW_AT_encoding) == std::uint64_t{DW_ATE_float} &&
+           std::ranges::any_of(rangesOf(meaning.entry, scope.point.bias), isFormula);
+}
+
 /// The variables that an expression reads.
 class ReadVariables {
   public:
@@ -390,6 +404,13 @@ std::string StatementOrder::doubtAbout(const std::string& expression, const Scop
                                        (m_fortran && !doubtAbout(file, one, true, around).empty());
                 if (!mayMatter || !used.includes(name, one)) {
                     continue;
+                }
+                const bool isOwnStatement =
+                    file == m_file && one.firstLine() <= m_line && m_line <= one.lastLine();
+                if (isOwnStatement && (m_fortran || around.isInStatement) &&
+                    hasFormulaAtStop(name, used.meaningOf(name.variable), scope)) {
+                    return "the assignment at line " + std::to_string(one.firstLine()) +
+                           " may already be done";
                 }
                 const bool inMemory = isReadFromMemory(name, used.meaningOf(name.variable), scope);
                 if (std::string doubt = doubtAbout(file, one, inMemory, around); !doubt.empty()) {

@@ -198,6 +198,8 @@ void Seeker::perform(const Query& query, Answer& result) {
         findLastHit(m_inquiry, m_search, stop(), hit->sites, result);
     } else if (const auto origin = query.origin()) {
         followValue(*origin, result);
+    } else if (const auto send = query.as<PendingSendRequest>()) {
+        OriginSearch(m_inquiry, m_search, result, send->term, send->compares).followPendingSend(*send);
     } else if (const auto nans = query.as<NanRange>()) {
         NanSearch(m_inquiry, m_search, *nans, result).run([&] {
             return !query.mark.pending().empty() && query.mark.isTraceable() ? stop()

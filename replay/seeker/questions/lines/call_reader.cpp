@@ -3,10 +3,13 @@
 #include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/expression/types.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
+#include "replay/seeker/questions/lines/argument_values.h"
 #include "replay/seeker/questions/lines/misplaced_rows.h"
+#include "replay/seeker/questions/lines/register_values.h"
+#include "replay/seeker/questions/lines/stored_values.h"
 
 #include <dwarf.h>
-#include <filesystem>
+#include <utility>
 
 namespace stopline::seek {
 
@@ -44,72 +47,169 @@ bool replacesResult(const flow::Instruction& instruction) {
            std::ranges::any_of(instruction.implicitWrites, isResult);
 }
 
-Term addressTermOf(const flow::Argument& memory) {
-    const auto registerOf = [](flow::Location at) {
-        return at == 0 ? Term::word(0)
-                       : Term::inRegister(unsigned((at - flow::kRegisters) / flow::kRegisterBytes));
-    };
-    return registerOf(memory.index)
-        .apply("*", Term::word(std::int64_t(memory.scale)))
-        .apply("+", registerOf(memory.base))
-        .apply("+", Term::word(std::int64_t(memory.constant)));
+/// Those after the stack pointer.
+std::vector<std::optional<std::uint64_t>> termsOfPass(const scan::Pass& pass, std::size_t count) {
+    std::vector<std::optional<std::uint64_t>> terms(count);
+    for (std::size_t i = 0; i < count; ++i) {
+        terms[i] = pass.value(i + 1);
+    }
+    return terms;
 }
 
 } // namespace
 
-void CallReader::add(Role role, Address code, std::vector<SourceValue> values, std::string callee) {
-    Spot place = m_statements.placeOf(code);
-    const bool isListed = std::ranges::any_of(
-        m_listed, [&place](const Spot& one) { return one.line == place.line && one.file == place.file; });
-    // Other inlined code belongs to the line of its call.
-    if (const auto line = m_image.files().lineAt(code); line && !line->callers.empty() && !isListed) {
-        if (role == Role::Store) {
-            return;
-        }
-        const debuginfo::CodeLine& outer = line->callers.back();
-        callee =
-            line->callers.size() == 1 ? line->function : line->callers[line->callers.size() - 2].function;
-        place = {
-            {}, 0, code, std::filesystem::path(outer.file).lexically_normal(), outer.line, outer.function};
-        role = role == Role::Row ? Role::Call : role;
-    } else {
-        place.line = m_statements.firstLineOf(code);
+void CallReader::listStatements(std::vector<Spot> starts) {
+    m_listed = std::move(starts);
+    for (const Spot& start : m_listed) {
+        m_shown.list(start);
     }
+}
+
+CallReader::Point& CallReader::addPoint(Role role, const Spot& place, std::vector<SourceValue> values,
+                                        bool isAfter, const std::vector<Term>& further) {
     values.resize(std::min(values.size(), translation::Tap::kMostTerms - 1));
     std::vector<Term> terms{Term::inRegister(processor::kSp)};
     std::ranges::transform(values, std::back_inserter(terms), &SourceValue::term);
-    addTap(code, std::move(terms), role == Role::Store);
-    m_points.push_back(
-        {role, place, std::move(values), std::move(callee), &m_lines[{place.file, place.line}]});
-    m_points.back().isStray = role == Role::Row && isListed;
+    std::ranges::copy(further, std::back_inserter(terms));
+    addTap(place.pc, std::move(terms), isAfter);
+    return m_points.emplace_back(Point{.role = role,
+                                       .place = place,
+                                       .values = std::move(values),
+                                       .callee = {},
+                                       .line = &m_lines[{place.file, place.line}]});
 }
 
-// A store assigns a target if it covers the target's address, so a value is never taken from another store.
+void CallReader::add(Role role, Address code, std::vector<SourceValue> values) {
+    addPoint(role, m_shown.placeOf(code).statement, std::move(values));
+}
+
+void CallReader::addCallee(const Spot& place, std::string name) {
+    if (listsCallees()) {
+        addPoint(Role::Call, place).callee = std::move(name);
+    }
+}
+
+void CallReader::addRow(Address code) {
+    const ShownLines::Place place = m_shown.placeOf(code);
+    if (place.isInlined) {
+        addCallee(place.statement, place.callee);
+    } else {
+        addPoint(Role::Row, place.statement, valuesOfRow(place.statement)).isStray =
+            m_shown.isListed(m_statements.placeOf(code));
+    }
+}
+
 void CallReader::addStore(const flow::Instruction& store, const Function* returned) {
     const flow::Argument& memory = *store.access();
-    const std::vector<std::string> targets = m_statements.targetsOf(store.address);
-    const auto scope = targets.empty() ? std::nullopt : m_statements.scopeAt(store.address);
-    if (!scope || memory.threadLocal || store.lanes || store.repeated) {
+    const ShownLines::Place place = m_shown.placeOf(store.address);
+    const std::vector<std::string> targets = m_statements.targetsOf(place.statement);
+    const auto scope =
+        targets.empty() || place.isInlined ? std::nullopt : m_statements.scopeAt(store.address);
+    if (!scope) {
         return;
     }
-    std::vector<SourceValue> values;
-    for (const std::string& target : targets) {
-        auto value = SourceValue::of(target, *scope);
-        if (value && !value->address.alwaysFails()) {
-            const Term offset = value->address.apply("-", addressTermOf(memory))
-                                    .bitsAs({expression::NumberType::Kind::Unsigned});
-            value->term = value->term.provided(offset.apply("<", Term::word(std::int64_t(memory.size))),
-                                               "another store");
-            values.push_back(*std::move(value));
-        }
-    }
+    std::vector<SourceValue> values = targetsCoveredBy(store, targets, *scope);
     if (values.empty() && returned != nullptr && memory.base == flow::kRegisters && memory.index == 0 &&
         memory.constant == 0) {
         values = valuesThrough(*returned, store);
     }
     if (!values.empty()) {
-        add(Role::Store, store.address, std::move(values));
+        addPoint(Role::Store, place.statement, std::move(values), true);
     }
+}
+
+void CallReader::addAssignments(const Function& function, const expression::Scope& scope) {
+    const FunctionEdges edges(m_image, m_memory, m_code, function);
+    const StatementCode code(edges, m_shown, m_statements);
+    std::vector<AssignmentSite> sites = RegisterAssignments(code, m_shown, m_statements, scope).find();
+    std::set<std::pair<StatementCode::Key, std::string>> inRegisters;
+    for (const AssignmentSite& site : sites) {
+        inRegisters.emplace(StatementCode::keyOf(site.statement), site.values.front().name);
+    }
+    OptimisedStores stores(m_image, code, m_statements);
+    for (const StatementCode::Step& step : code.steps()) {
+        if (!isTappableStore(*step.instruction)) {
+            continue;
+        }
+        m_tick();
+        for (AssignmentSite& site : stores.sitesOf(step)) {
+            std::erase_if(site.values, [&](const SourceValue& value) {
+                return inRegisters.contains({StatementCode::keyOf(site.statement), value.name});
+            });
+            sites.push_back(std::move(site));
+        }
+    }
+    for (AssignmentSite& site : sites) {
+        if (!site.values.empty() && function.begin <= site.statement.pc && site.statement.pc < function.end) {
+            addPoint(Role::Store, site.statement, std::move(site.values), site.isAfter);
+        }
+    }
+}
+
+// A tap cannot see the callee's stores, so it compares the arguments before and after the call.
+void CallReader::addArguments(const flow::Instruction& call) {
+    constexpr std::size_t kMostArguments = (translation::Tap::kMostTerms - 1) / 2;
+    const ShownLines::Place place = m_shown.placeOf(call.address);
+    const auto statement = place.isInlined ? std::nullopt : m_statements.statementOf(place.statement);
+    const std::vector<std::string> names =
+        statement ? changeableArguments(*statement, !place.statement.file.ends_with(".c"))
+                  : std::vector<std::string>();
+    const auto scope = names.empty() ? std::nullopt : m_statements.scopeOf(place.statement);
+    if (!scope) {
+        return;
+    }
+    expression::Scope returned = *scope;
+    returned.point.address = call.next;
+    std::vector<SourceValue> before;
+    std::vector<SourceValue> after;
+    for (const std::string& name : names) {
+        const auto old = SourceValue::of(name, *scope);
+        const auto changed = SourceValue::of(name, returned);
+        if (old && changed && !old->address.alwaysFails() && !changed->address.alwaysFails() &&
+            old->style != SourceValue::Style::Pointer && before.size() < kMostArguments) {
+            before.push_back(*old);
+            after.push_back(*changed);
+        }
+    }
+    if (before.empty()) {
+        return;
+    }
+    const auto addressesOf = [](const std::vector<SourceValue>& values) {
+        std::vector<Term> addresses;
+        std::ranges::transform(values, std::back_inserter(addresses), &SourceValue::address);
+        return addresses;
+    };
+    const std::size_t site = m_points.size();
+    addPoint(Role::BeforeCall, place.statement, before, false, addressesOf(before));
+    Spot next = place.statement;
+    next.pc = call.next;
+    addPoint(Role::Store, next, after, false, addressesOf(after)).before = site;
+}
+
+std::vector<NamedValue> CallReader::changedByCall(const Point& point,
+                                                  const std::vector<std::optional<std::uint64_t>>& terms) {
+    const auto held = std::exchange(m_points[point.before.value()].held, {});
+    const std::size_t count = point.values.size();
+    std::vector<NamedValue> changed;
+    for (std::size_t i = 0; i < count && !held.empty(); ++i) {
+        if (held[i] && terms[i] && held[i] != terms[i] && held[count + i] == terms[count + i]) {
+            changed.push_back({point.values[i].name, point.values[i].shown(terms[i])});
+        }
+    }
+    return changed;
+}
+
+std::vector<NamedValue> CallReader::assignedAt(const scan::Pass& pass, const Point& point) {
+    if (point.before) {
+        return changedByCall(point, termsOfPass(pass, 2 * point.values.size()));
+    }
+    std::vector<NamedValue> assigned;
+    for (std::size_t i = 0; i < point.values.size(); ++i) {
+        if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
+            assigned.push_back({point.values[i].name, point.values[i].shown(bits)});
+        }
+    }
+    return assigned;
 }
 
 void CallReader::addFunction(const Function& function) {
@@ -122,10 +222,10 @@ void CallReader::addFunction(const Function& function) {
             scope && !(scope->fortran && function.symbol == "main"); // which is generated
         add(Role::Arguments, function.body, hasArguments ? argumentsIn(*scope) : std::vector<SourceValue>());
         for (const Spot& start : m_listed) {
-            addTap(start.pc, {Term::inRegister(processor::kSp)});
-            m_points.push_back({Role::Row, start, {}, {}, &m_lines[{start.file, start.line}]});
+            addPoint(Role::Row, m_statements.startOf(start));
         }
     }
+    const bool isOptimised = scope && scope->optimised;
     MisplacedRows misplaced(m_memory.pid());
     // A clone of the optimiser may have dropped its result.
     const bool hasResult = scope && function.symbol.find('.') == std::string::npos;
@@ -133,7 +233,8 @@ void CallReader::addFunction(const Function& function) {
     for (const flow::Instruction* one : m_code.instructionsOf(m_memory, function)) {
         if (function.rowAt(one->address).address == one->address && one->address >= function.body &&
             !misplaced.contains(function, one->address)) {
-            add(Role::Row, one->address, valuesOfRow(one->address));
+            m_tick();
+            addRow(one->address);
         }
         const Function* callee = m_image.functionAt(one->target());
         const bool entersFunction =
@@ -141,17 +242,24 @@ void CallReader::addFunction(const Function& function) {
         const bool leaves = one->branch == Branch::Jump && !one->fallsThrough && one->target() != 0 &&
                             callee != &function && (callee == nullptr || entersFunction);
         if ((one->branch == Branch::Call || leaves) && entersFunction && callee->isAuthors()) {
-            add(Role::Call, one->address, {}, callee->name());
+            const ShownLines::Place place = m_shown.placeOf(one->address);
+            addCallee(place.statement, place.isInlined ? place.callee : callee->name());
+        }
+        if (one->branch == Branch::Call) {
+            addArguments(*one);
         }
         if (one->branch == Branch::Return || leaves) {
             add(Role::Return, one->address,
                 hasResult && !leaves ? resultIn(*scope) : std::vector<SourceValue>());
-        } else if (one->branch == Branch::None && one->access() != nullptr && one->access()->writes) {
+        } else if (!isOptimised && isTappableStore(*one)) {
             addStore(*one, returned);
         }
         if (one->branch != Branch::None || replacesResult(*one)) {
             returned = one->branch == Branch::Call && entersFunction ? callee : nullptr;
         }
+    }
+    if (isOptimised) {
+        addAssignments(function, *scope);
     }
 }
 
@@ -181,6 +289,12 @@ bool CallReader::followFrames(const scan::Pass& pass, Role role) {
 
 void CallReader::record(const scan::Pass& pass, Point& point) {
     WalkedLine& line = *point.line;
+    for (const NamedValue& one : assignedAt(pass, point)) {
+        scan::addAssignment(line.assignments, one.name, one.value);
+    }
+    if (point.before) { // other lines can lead to the instruction after a call
+        return;
+    }
     if (line.count == 0) {
         const Spot spot = spotOf(pass);
         line.first = point.place;
@@ -191,11 +305,6 @@ void CallReader::record(const scan::Pass& pass, Point& point) {
     line.count = std::max(line.count, point.role == Role::Call || point.isStray ? 1 : point.count);
     if (point.count == 1 && !point.callee.empty() && std::ranges::count(line.callees, point.callee) == 0) {
         line.callees.push_back(point.callee);
-    }
-    for (std::size_t i = 0; i < point.values.size(); ++i) {
-        if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
-            scan::addAssignment(line.assignments, point.values[i].name, point.values[i].shown(bits));
-        }
     }
 }
 
@@ -209,6 +318,8 @@ void CallReader::onPass(const scan::Pass& pass) {
         for (std::size_t i = m_call.arguments.size(); i < point.values.size(); ++i) {
             m_call.arguments.push_back({point.values[i].name, point.values[i].shown(pass.value(i + 1))});
         }
+    } else if (point.role == Role::BeforeCall) {
+        point.held = termsOfPass(pass, 2 * point.values.size());
     } else if (point.role == Role::Return) {
         m_isOver = m_call.hasReturned = true;
         for (const SourceValue& result : point.values) {

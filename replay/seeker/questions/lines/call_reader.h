@@ -2,20 +2,21 @@
 
 #include "replay/seeker/mechanisms/scan/tap_reader.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
-#include "replay/seeker/questions/lines/source_values.h"
+#include "replay/seeker/questions/lines/statement_code.h"
 
 namespace stopline::seek {
 
 /// Records one call of a function, from taps at its entry, rows, stores, calls and returns.
 class CallReader : public scan::TapReader {
   public:
-    CallReader(ProgramImage& image, int checkpoint)
-        : m_image(image), m_memory(checkpoint), m_statements(image) {}
+    /// `tick` must outlive it.
+    CallReader(ProgramImage& image, int checkpoint, const std::function<void()>& tick)
+        : m_image(image), m_memory(checkpoint), m_tick(tick), m_statements(image) {}
 
     /// An instance of the function, or its rarely run part.
     void addFunction(const Function& function);
     /// Before addFunction(). These statements are listed even if they are inlined, or have no instruction.
-    void listStatements(std::vector<Spot> starts) { m_listed = std::move(starts); }
+    void listStatements(std::vector<Spot> starts);
     /// The call is the one after so many entries.
     void skipEntries(std::uint64_t count) { m_skipped = count; }
     /// Only entries with this stack pointer count.
@@ -27,7 +28,7 @@ class CallReader : public scan::TapReader {
     [[nodiscard]] WalkedCall result() const;
 
   protected:
-    enum class Role : std::uint8_t { Entry, Arguments, Row, Store, Call, Return };
+    enum class Role : std::uint8_t { Entry, Arguments, Row, Store, Call, BeforeCall, Return };
     /// The first term of each tap is the stack pointer.
     struct Point {
         Role role;
@@ -37,9 +38,14 @@ class CallReader : public scan::TapReader {
         WalkedLine* line;
         bool isStray = false;
         std::uint64_t count = 0;
+        /// Of a Store after a call: the site of its BeforeCall. Both tap the values, and then their
+        /// addresses.
+        std::optional<std::size_t> before = {};
+        std::vector<std::optional<std::uint64_t>> held = {}; ///< by a BeforeCall, until its call returns
     };
 
-    [[nodiscard]] virtual std::vector<SourceValue> valuesOfRow(Address /*code*/) { return {}; }
+    [[nodiscard]] virtual bool listsCallees() const { return true; }
+    [[nodiscard]] virtual std::vector<SourceValue> valuesOfRow(const Spot& /*place*/) { return {}; }
     /// For a store through the reference that a function has just returned.
     [[nodiscard]] virtual std::vector<SourceValue> valuesThrough(const Function& /*accessor*/,
                                                                  const flow::Instruction& /*store*/) {
@@ -47,12 +53,24 @@ class CallReader : public scan::TapReader {
     }
     /// A row, store or call of the call itself.
     virtual void record(const scan::Pass& pass, Point& point);
+    /// For a Store after a call: its values that the call has changed. `terms` follow the stack pointer.
+    [[nodiscard]] std::vector<NamedValue>
+    changedByCall(const Point& point, const std::vector<std::optional<std::uint64_t>>& terms);
+    /// Those of a Store.
+    [[nodiscard]] std::vector<NamedValue> assignedAt(const scan::Pass& pass, const Point& point);
     /// The entry comes first.
     [[nodiscard]] const std::vector<Point>& points() const { return m_points; }
     [[nodiscard]] StatementValues& statements() { return m_statements; }
 
   private:
-    void add(Role role, Address code, std::vector<SourceValue> values = {}, std::string callee = {});
+    Point& addPoint(Role role, const Spot& place, std::vector<SourceValue> values = {}, bool isAfter = false,
+                    const std::vector<expression::Term>& further = {});
+    void add(Role role, Address code, std::vector<SourceValue> values = {});
+    void addRow(Address code);
+    void addCallee(const Spot& place, std::string name);
+    void addArguments(const flow::Instruction& call);
+    /// The stores and registers of an optimised function.
+    void addAssignments(const Function& function, const expression::Scope& scope);
     void addStore(const flow::Instruction& store, const Function* returned);
     void onPass(const scan::Pass& pass) override;
     /// False unless the pass belongs to the call itself, and not to a recursive one.
@@ -60,7 +78,9 @@ class CallReader : public scan::TapReader {
 
     ProgramImage& m_image;
     ProcessMemory m_memory;
+    const std::function<void()>& m_tick;
     StatementValues m_statements;
+    ShownLines m_shown{m_statements};
     CodeMap m_code;
     std::vector<Point> m_points; ///< by site
     std::vector<Spot> m_listed;

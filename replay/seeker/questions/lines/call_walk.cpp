@@ -81,12 +81,12 @@ class CallWalk {
         if (frame == nullptr) {
             throw SearchError(std::string("is in no compiled function with source lines") + kWalkAdvice);
         }
-        m_reader.listStatements(m_index.statementsBeside(frame->code));
         follow(*frame);
         return replay({startOfCall(search, *frame, end), end}, m_image.functionAt(entryOf(*frame))->name());
     }
 
     void follow(const StackFrame& frame) {
+        m_reader.listStatements(m_index.statementsBeside(frame.code));
         addFunction(*m_image.functionAt(entryOf(frame)));
         m_reader.requireFrame(frame.cfa - sizeof(Address));
     }
@@ -179,7 +179,7 @@ class CallWalk {
 } // namespace
 
 WalkedCall walkCall(const LineInquiry& asked, const WalkRequest& request) {
-    CallReader reader(asked.search.image(), asked.checkpoint());
+    CallReader reader(asked.search.image(), asked.checkpoint(), asked.inquiry.tick);
     CallWalk walk(asked, reader);
     return request.function.empty() ? walk.ofShownPlace() : walk.byNumber(request);
 }
@@ -194,7 +194,7 @@ CallReading readCall(const LineInquiry& asked, const ReadingRequest& request) {
     const Stack stack = search.at(end).stack;
     const auto frame = chosenFrame(stack, request.frame);
     const std::string name = frame->function->name();
-    OpenCallReader reader(search.image(), asked.checkpoint(), request);
+    OpenCallReader reader(search.image(), asked.checkpoint(), asked.inquiry.tick, request);
     CallWalk walk(asked, reader);
     const Mark recent = ReadingRequest::recentStart(end);
     const bool isMidway = request.onlyRecent && canResume(asked, *frame, recent, end);

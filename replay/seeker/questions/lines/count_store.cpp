@@ -42,8 +42,14 @@ std::shared_ptr<const IntervalCounts> CountStore::keptFrom(const Position& from,
 
 RangeCounts CountStore::count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range,
                               const Mark& stop) {
+    RangeCounts all = count(inquiry, search, range, scan::windowOf(inquiry, search, range, stop));
+    scan::doubtLateStart(inquiry, search.replays(), range);
+    return all;
+}
+
+RangeCounts CountStore::count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range,
+                              Window rest) {
     constexpr std::size_t kMostKept = 128;
-    Window rest = scan::windowOf(inquiry, search, range, stop);
     if (const auto code = ownCodeOf(search.image());
         code != m_code || search.replays().assignments() != m_assignments) {
         m_code = code;
@@ -85,7 +91,6 @@ RangeCounts CountStore::count(Inquiry& inquiry, const HistorySearch& search, con
         all.python.add(one->python);
         one->notes.addTo(inquiry);
     }
-    scan::doubtLateStart(inquiry, search.replays(), range);
     return all;
 }
 

@@ -37,6 +37,8 @@ class CountStore {
   public:
     RangeCounts count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range,
                       const Mark& stop);
+    /// Without a doubt about the start of the history.
+    RangeCounts count(Inquiry& inquiry, const HistorySearch& search, const ScanRange& range, Window rest);
 
   private:
     /// A kept interval serves also after its checkpoint has been dropped, or others have been added.

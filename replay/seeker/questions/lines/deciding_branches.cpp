@@ -1,15 +1,98 @@
 #include "replay/seeker/questions/lines/deciding_branches.h"
 
-#include "replay/seeker/mechanisms/probe/detour_view.h"
-#include "replay/seeker/mechanisms/search/fatal_calls.h"
+#include "replay/seeker/mechanisms/expression/assignments.h"
 
 #include <climits>
 #include <cstring>
 
 namespace stopline::seek {
 
-std::string DecidingBranches::codeOf(const Function& function) const {
-    return DetourView(m_memory).code(function.begin, function.end - function.begin);
+namespace {
+
+bool isLoopOfSource(const expression::Construct& one) {
+    return one.kind == expression::Construct::Kind::Loop;
+}
+
+/// It has one `if`, whose body stands in the same line, and no other branch.
+bool isIfWithBody(const source::Statement& statement) {
+    static const std::set<std::string> kOthers{"for", "while", "do", "switch", "then", "?"};
+    int conditions = 0;
+    for (std::size_t at = 0; at < statement.tokens.size(); ++at) {
+        const std::string word = expression::wordAt(statement, at);
+        conditions += word == "if" ? 1 : 0;
+        if (kOthers.contains(word) || (word == "else" && conditions != 0)) {
+            return false;
+        }
+    }
+    const std::string& last = statement.tokens.back().text;
+    return conditions == 1 && (statement.ignoresCase || last == ";" || last == "}");
+}
+
+bool isCxxFunction(const Function& function) {
+    const std::string& file = *function.rows.front().file;
+    return !source::isFortranFile(file) && !file.ends_with(".c");
+}
+
+} // namespace
+
+// The counts have no edges for tables and returns. Those are what remains of the count of their target.
+std::uint64_t DecidingBranches::Way::countIn(const scan::CodeCounts& counts) const {
+    if (kind == Kind::Taken || kind == Kind::NotTaken) {
+        return counts.ofWay(jump, kind == Kind::Taken);
+    }
+    if (target == 0) {
+        return counts.at(jump);
+    }
+    std::uint64_t arrivals = counts.at(target);
+    for (const FunctionEdges::Edge& other : others) {
+        arrivals -= std::min(arrivals, other.countIn(counts));
+    }
+    const std::uint64_t all = counts.at(jump);
+    return kind == Kind::Table ? std::min(arrivals, all) : all - std::min(all, arrivals + underWay);
+}
+
+const FunctionEdges& DecidingBranches::edgesOf(const Function& part) {
+    return m_edges.try_emplace(&part, m_image, m_memory, m_code, part).first->second;
+}
+
+Spot DecidingBranches::statementOf(Address jump) {
+    Spot place = m_statements.placeOf(jump);
+    const Function* function = m_image.functionAt(jump);
+    const flow::Instruction* instruction = m_code.at(m_memory, jump);
+    if (function == nullptr || instruction == nullptr) {
+        return place;
+    }
+    if (const int selection = m_misplaced.selectionAt(*function, jump); selection != 0) {
+        place.line = selection;
+    } else if (isParallelRegion(*function)) {
+        // The tests of a parallel loop have the line of other code. Nothing else may leave that loop.
+        const expression::FlowGraph::Loop* loop = edgesOf(*function).graph().loopAround(jump);
+        for (const expression::Construct& head : m_statements.constructsAround(place)) {
+            Spot start = place;
+            start.line = head.firstLine;
+            if (!isLoopOfSource(head)) {
+                continue;
+            }
+            if (m_statements.followsDirective(start) &&
+                (loop == nullptr || std::ranges::count(loop->exits, jump) != 0)) {
+                return start;
+            }
+            if (loop != nullptr) {
+                break;
+            }
+        }
+    }
+    return m_statements.startOf(place);
+}
+
+bool DecidingBranches::inOneStatement(Address jump, Address other) {
+    return statementOf(jump).place() == statementOf(other).place();
+}
+
+void DecidingBranches::addIfUsed(const Way& way) {
+    if (way.countIn(m_counts) != 0) {
+        m_ways.insert(way);
+    }
 }
 
 void DecidingBranches::add(Address instruction) {
@@ -21,17 +104,80 @@ void DecidingBranches::add(Address instruction) {
         return;
     }
     if (m_counts.mostIn(function->begin, function->end) != 0) {
-        const std::map<Address, std::string> code{{function->begin, codeOf(*function)},
-                                                  {part->begin, codeOf(*part)}};
-        const expression::FlowGraph graph = graphWithEnds(m_memory.pid(), code, function->begin);
-        if (graph.instructionAt(instruction) != instruction) {
-            return addJumpsTo(*part, instruction);
+        const FunctionEdges& edges = edgesOf(*part);
+        if (edges.graph().instructionAt(instruction) != instruction) {
+            addJumpsTo(*part, instruction);
+        } else if (!edges.graph().isReachable(instruction) && isCxxFunction(*function)) {
+            m_hasHandler = true;
+        } else {
+            addBranches(edges, instruction);
+            addWaysPast(edges, instruction);
         }
-        addBranches(graph, instruction);
-        addWaysPast(graph, instruction);
     } else if (std::ranges::count(m_uncalled, function) == 0 && m_uncalled.size() < kMostUncalled) {
         m_uncalled.push_back(function);
         addCallsOf(*function);
+    }
+}
+
+void DecidingBranches::addOwnTests(const std::vector<Address>& instructions) {
+    std::map<const Function*, Spot> lines;
+    for (const Address code : instructions) {
+        const Spot line = m_statements.startOf(m_statements.placeOf(code));
+        const auto statement = m_statements.statementOf(line);
+        const std::set<std::string> words =
+            statement ? expression::namesIn(*statement) : std::set<std::string>();
+        if (words.contains("switch") || words.contains("select") || words.contains("if")) {
+            std::erase_if(m_ways,
+                          [&](const Way& way) { return statementOf(way.jump).place() == line.place(); });
+        }
+        if (statement && isIfWithBody(*statement) && m_image.functionAt(code) != nullptr) {
+            lines.emplace(m_image.functionAt(code), line);
+        }
+    }
+    for (const auto& [function, line] : lines) {
+        addOwnTest(edgesOf(*function), line);
+    }
+}
+
+// The body is the line's code between a jump of the line and the end of the line.
+void DecidingBranches::addOwnTest(const FunctionEdges& edges, const Spot& line) {
+    const auto isOwn = [&](Address code) {
+        return m_statements.startOf(m_statements.placeOf(code)).place() == line.place();
+    };
+    const auto testsAgain = [&](Address code) {
+        const flow::Instruction* one = m_code.at(m_memory, code);
+        while (one != nullptr && isOwn(one->address) && one->fallsThrough && !isConditionalJump(*one)) {
+            one = m_code.at(m_memory, one->next);
+        }
+        return one != nullptr && isConditionalJump(*one) && statementOf(one->address).place() == line.place();
+    };
+    const Function& function = *m_image.functionAt(line.pc);
+    const auto beginsBody = [&](Address code) { // generated code can continue the row of the line
+        const Address row = function.rowAt(code).address;
+        const auto followsBody = [&edges](const FunctionEdges::Edge& edge) {
+            return !edge.isTaken && edges.graph().isReachable(edge.from);
+        };
+        return isOwn(code) && m_misplaced.ownEnd(m_image, function, row, code + 1) > code &&
+               std::ranges::none_of(edges.edgesInto(code), followsBody);
+    };
+    std::vector<Way> ways;
+    for (const flow::Instruction* jump : edges.instructions()) {
+        if (!isConditionalJump(*jump) || statementOf(jump->address).place() != line.place()) {
+            continue;
+        }
+        for (const bool isTaken : {true, false}) {
+            const Address next = isTaken ? jump->target() : jump->next;
+            const auto* loop = edges.graph().loopAround(jump->address);
+            const bool repeats = loop != nullptr && loop->header == next;
+            if (repeats || !testsAgain(next)) {
+                ways.push_back(Way::ofCondition(jump->address, isTaken, !repeats && beginsBody(next)));
+            }
+        }
+    }
+    // Otherwise the line table does not tell the body from the code after it.
+    if (const auto held = std::ranges::count_if(ways, &Way::leadsToLine);
+        held != 0 && held != std::ssize(ways)) {
+        std::ranges::for_each(ways, [this](const Way& way) { addIfUsed(way); });
     }
 }
 
@@ -44,14 +190,10 @@ void DecidingBranches::addJumpsTo(const Function& function, Address nop) {
             add(jump->address);
             continue;
         }
-        const flow::Instruction* next = m_code.at(m_memory, nextBranchFrom(jump->next, nop));
-        const bool goesOn =
-            next != nullptr && next->address > jump->address &&
-            m_statements.firstLineOf(next->address) == m_statements.firstLineOf(jump->address);
-        for (const Way way : {Way{jump->address, true, true}, Way{jump->address, false, false}}) {
-            if ((way.leadsToLine || !goesOn) && way.countIn(m_counts) != 0) {
-                m_ways.insert(way);
-            }
+        const Address next = nextBranchFrom(jump->next, nop);
+        addIfUsed(Way::ofCondition(jump->address, true, true));
+        if (next <= jump->address || !inOneStatement(next, jump->address)) {
+            addIfUsed(Way::ofCondition(jump->address, false, false));
         }
     }
 }
@@ -90,7 +232,7 @@ Address DecidingBranches::nextBranchFrom(Address code, Address avoided) {
         if (one == nullptr) {
             break;
         }
-        if (one->branch == flow::Instruction::Branch::Jump && one->fallsThrough) {
+        if (one->branch == flow::Instruction::Branch::Jump && (one->fallsThrough || one->target() == 0)) {
             return code;
         }
         code = one->fallsThrough ? one->next : one->target();
@@ -101,18 +243,50 @@ Address DecidingBranches::nextBranchFrom(Address code, Address avoided) {
 bool DecidingBranches::isLoopTest(const expression::FlowGraph& graph, const flow::Instruction& jump) {
     const expression::FlowGraph::Loop* loop = graph.loopAround(jump.address);
     return loop != nullptr && std::ranges::count(loop->exits, jump.address) != 0 &&
-           (jump.target() == loop->header ||
-            m_statements.firstLineOf(jump.address) == m_statements.firstLineOf(loop->header));
+           (jump.target() == loop->header || inOneStatement(jump.address, loop->header));
 }
 
-void DecidingBranches::addWaysPast(const expression::FlowGraph& graph, Address instruction) {
+void DecidingBranches::addExceptionsOf(const FunctionEdges& edges, const flow::Instruction& call) {
+    const Function* function = m_image.functionAt(call.address);
+    if (function == nullptr || !isCxxFunction(*function) || isParallelRegion(*function) ||
+        m_counts.at(call.address) == m_counts.at(call.next)) {
+        return;
+    }
+    Way way{.jump = call.address,
+            .kind = Way::Kind::Exception,
+            .target = call.next,
+            .others = edges.edgesInto(call.next)};
+    std::erase(way.others, FunctionEdges::Edge{call.address});
+    if (way.countIn(m_counts) == 0) {
+        return;
+    }
+    if (!m_lastStack) {
+        m_lastStack = m_asked.search.at(m_range.intervals.back()->window.to).stack;
+    }
+    way.underWay = std::uint64_t(std::ranges::count(*m_lastStack, call.next, &StackFrame::pc));
+    addIfUsed(way);
+}
+
+void DecidingBranches::addWaysPast(const FunctionEdges& edges, Address instruction) {
+    const expression::FlowGraph& graph = edges.graph();
     const expression::FlowGraph::Loop* loop = graph.loopAround(instruction);
     const Address header = loop != nullptr ? loop->header : 0;
     const std::set<Address> before = graph.leadingTo(instruction, {header});
     for (const Address code : before) {
         const flow::Instruction* jump =
             code != instruction && m_counts.at(code) != 0 ? m_code.at(m_memory, code) : nullptr;
-        if (jump == nullptr || jump->branch != flow::Instruction::Branch::Jump || !jump->fallsThrough ||
+        if (jump != nullptr && jump->branch == flow::Instruction::Branch::Call) {
+            addExceptionsOf(edges, *jump);
+        }
+        if (jump != nullptr && !edges.targetsOf(code).empty()) {
+            for (const Way& way : casesOf(edges, code, instruction)) {
+                if (!way.leadsToLine && (way.target == header || !before.contains(way.target)) &&
+                    way.target != 0) {
+                    addIfUsed(way);
+                }
+            }
+        }
+        if (jump == nullptr || !isConditionalJump(*jump) ||
             (graph.loopAround(code) == loop && isLoopTest(graph, *jump))) {
             continue;
         }
@@ -123,20 +297,68 @@ void DecidingBranches::addWaysPast(const expression::FlowGraph& graph, Address i
                  one = m_code.at(m_memory, next)) {
                 next = one->next;
             }
-            const Way way{code, isTaken, false};
-            if ((next == header || !before.contains(next)) && way.countIn(m_counts) != 0) {
-                m_ways.insert(way);
+            if (next == header || !before.contains(next)) {
+                addIfUsed(Way::ofCondition(code, isTaken, false));
             }
         }
     }
 }
 
-void DecidingBranches::addBranches(const expression::FlowGraph& graph, Address instruction) {
+std::vector<DecidingBranches::Way> DecidingBranches::casesOf(const FunctionEdges& edges, Address table,
+                                                             Address instruction) {
+    std::vector<Way> ways;
+    if (edges.targetsOf(table).empty()) {
+        if (m_counts.at(instruction) == 0) {
+            ways.push_back({.jump = table, .kind = Way::Kind::Table});
+        }
+        return ways;
+    }
+    std::set<Address> tests{table};
+    for (const flow::Instruction* one : edges.instructions()) {
+        if (isConditionalJump(*one) && inOneStatement(one->address, table)) {
+            tests.insert(one->address);
+        }
+    }
+    std::set<Address> barriers = tests;
+    if (const expression::FlowGraph::Loop* loop = edges.graph().loopAround(table)) {
+        barriers.insert(loop->header);
+    }
+    const std::set<Address> before = edges.graph().leadingTo(instruction, barriers);
+    const auto leadsThere = [&](Address code) {
+        while (edges.graph().instructionAt(code) != code && m_code.at(m_memory, code) != nullptr) {
+            code = m_code.at(m_memory, code)->next; // padding
+        }
+        return before.contains(code) && !barriers.contains(code);
+    };
+    for (const Address target : edges.targetsOf(table)) {
+        ways.push_back({.jump = table,
+                        .kind = Way::Kind::Table,
+                        .leadsToLine = leadsThere(target),
+                        .target = target,
+                        .others = edges.edgesInto(target)});
+    }
+    for (const Address test : tests) {
+        const flow::Instruction& jump = *m_code.at(m_memory, test);
+        for (const bool isTaken : {true, false}) {
+            const Address next = isTaken ? jump.target() : jump.next;
+            const Address later = test != table ? nextBranchFrom(next, instruction) : table;
+            const bool goesOn =
+                tests.contains(later) && (later == table || later > test) && inOneStatement(next, table);
+            if (test != table && !goesOn) {
+                ways.push_back(Way::ofCondition(test, isTaken, leadsThere(next)));
+            }
+        }
+    }
+    return ways;
+}
+
+void DecidingBranches::addBranches(const FunctionEdges& edges, Address instruction) {
+    const expression::FlowGraph& graph = edges.graph();
     for (const Address jump : graph.jumpsControlling(instruction)) {
         const flow::Instruction* table = m_code.at(m_memory, jump);
         if (table != nullptr && !table->fallsThrough && m_counts.at(jump) != 0) {
-            if (m_counts.at(instruction) == 0) {
-                m_ways.insert({jump, std::nullopt, false});
+            for (const Way& way : casesOf(edges, jump, instruction)) {
+                addIfUsed(way);
             }
             return;
         }
@@ -146,7 +368,7 @@ void DecidingBranches::addBranches(const expression::FlowGraph& graph, Address i
 
     // A condition with && or || has several jumps, which count as one branch.
     int nearest = INT_MAX;
-    std::set<int> statements;
+    std::set<std::string> statements;
     for (const auto& [jump, distances] : branches) {
         const int distance = std::ranges::min(distances);
         if (distance < nearest) {
@@ -154,26 +376,24 @@ void DecidingBranches::addBranches(const expression::FlowGraph& graph, Address i
             statements.clear();
         }
         if (distance == nearest) {
-            statements.insert(m_statements.firstLineOf(jump));
+            statements.insert(statementOf(jump).place());
         }
     }
     for (const auto& [jump, distances] : branches) {
-        const int statement = m_statements.firstLineOf(jump);
         const flow::Instruction* branch = m_code.at(m_memory, jump);
-        if (!statements.contains(statement) || branch == nullptr || !branch->fallsThrough) {
+        if (!statements.contains(statementOf(jump).place()) || branch == nullptr || !branch->fallsThrough) {
             continue;
         }
         for (const bool isTaken : {true, false}) {
             const Address next = nextBranchFrom(isTaken ? branch->target() : branch->next, instruction);
-            const bool goesOn =
-                next > jump && branches.contains(next) && m_statements.firstLineOf(next) == statement;
-            const Way way{jump, isTaken, distances[isTaken ? 0 : 1] < distances[isTaken ? 1 : 0]};
+            const bool goesOn = next > jump && branches.contains(next) && inOneStatement(next, jump);
+            const bool leadsToLine = distances[isTaken ? 0 : 1] < distances[isTaken ? 1 : 0];
             // Another iteration of a loop before the line decides nothing yet.
-            const bool repeats = !way.leadsToLine && m_counts.at(instruction) != 0 &&
+            const bool repeats = !leadsToLine && m_counts.at(instruction) != 0 &&
                                  isLoopTest(graph, *branch) &&
                                  !graph.loopAround(jump)->body.contains(instruction);
-            if (!goesOn && !repeats && way.countIn(m_counts) != 0) {
-                m_ways.insert(way);
+            if (!goesOn && !repeats) {
+                addIfUsed(Way::ofCondition(jump, isTaken, leadsToLine));
             }
         }
     }

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "replay/seeker/mechanisms/expression/flow_graph.h"
-#include "replay/seeker/mechanisms/search/code_map.h"
+#include "replay/seeker/questions/lines/function_edges.h"
 #include "replay/seeker/questions/lines/line_questions.h"
+#include "replay/seeker/questions/lines/misplaced_rows.h"
 #include "replay/seeker/questions/lines/source_values.h"
 
 namespace stopline::seek {
@@ -13,45 +13,73 @@ class DecidingBranches {
   public:
     /// One way out of a branch.
     struct Way {
+        enum class Kind : std::uint8_t {
+            Taken,
+            NotTaken,
+            Table,     ///< to `target`
+            Exception, ///< the call at `jump` has not returned to `target`
+        };
         Address jump = 0;
-        std::optional<bool> isTaken; ///< nothing: any target of a jump table
+        Kind kind = Kind::Taken;
         bool leadsToLine = false;
+        Address target = 0;                           ///< 0: any of a table that cannot be read
+        std::vector<FunctionEdges::Edge> others = {}; ///< that lead to `target` too
+        std::uint64_t underWay = 0;                   ///< the calls that may still return
         friend auto operator<=>(const Way&, const Way&) = default;
 
-        [[nodiscard]] std::uint64_t countIn(const scan::CodeCounts& counts) const {
-            return isTaken ? counts.ofWay(jump, *isTaken) : counts.at(jump);
+        [[nodiscard]] static Way ofCondition(Address jump, bool isTaken, bool leadsToLine) {
+            return {.jump = jump, .kind = isTaken ? Kind::Taken : Kind::NotTaken, .leadsToLine = leadsToLine};
         }
+        [[nodiscard]] std::uint64_t countIn(const scan::CodeCounts& counts) const;
     };
 
-    DecidingBranches(const LineInquiry& asked, const scan::CodeCounts& counts, StatementValues& statements)
-        : m_asked(asked), m_image(asked.search.image()), m_memory(asked.checkpoint()), m_counts(counts),
-          m_statements(statements) {}
+    DecidingBranches(const LineInquiry& asked, const RangeCounts& counts, StatementValues& statements)
+        : m_asked(asked), m_image(asked.search.image()), m_memory(asked.checkpoint()),
+          m_misplaced(asked.checkpoint()), m_range(counts), m_counts(counts.code), m_statements(statements) {}
 
     void add(Address instruction);
+    /// After all calls of add(). If the instruction's line has an `if` and its body, the ways in that line
+    /// become those of its condition. They lead to the line if the condition holds.
+    void addOwnTests(const std::vector<Address>& instructions);
     [[nodiscard]] const std::set<Way>& ways() const { return m_ways; }
     [[nodiscard]] const std::vector<const Function*>& uncalled() const { return m_uncalled; }
+    /// One of the instructions lies in the handler of an exception.
+    [[nodiscard]] bool hasHandler() const { return m_hasHandler; }
+    /// The start of the statement to which a jump belongs. The line table can give it another one.
+    [[nodiscard]] Spot statementOf(Address jump);
 
   private:
-    void addBranches(const expression::FlowGraph& graph, Address instruction);
+    [[nodiscard]] const FunctionEdges& edgesOf(const Function& part);
+    [[nodiscard]] bool inOneStatement(Address jump, Address other);
+    void addIfUsed(const Way& way);
+    void addBranches(const FunctionEdges& edges, Address instruction);
+    /// All ways out of a `switch` that has a jump table.
+    [[nodiscard]] std::vector<Way> casesOf(const FunctionEdges& edges, Address table, Address instruction);
     /// The ways after which the instruction can no longer run in this iteration of its loop, or in this call.
-    void addWaysPast(const expression::FlowGraph& graph, Address instruction);
+    void addWaysPast(const FunctionEdges& edges, Address instruction);
+    void addExceptionsOf(const FunctionEdges& edges, const flow::Instruction& call);
+    void addOwnTest(const FunctionEdges& edges, const Spot& line);
     /// The jump is the test of its loop.
     [[nodiscard]] bool isLoopTest(const expression::FlowGraph& graph, const flow::Instruction& jump);
     /// For a lone `nop`, as of `continue` or `cycle`, which the graph takes for padding.
     void addJumpsTo(const Function& function, Address nop);
     void addCallsOf(const Function& callee);
-    /// The next conditional jump that control comes to; 0 if it is far.
+    /// The next conditional or indirect jump that control comes to; 0 if it is far.
     [[nodiscard]] Address nextBranchFrom(Address code, Address avoided);
-    [[nodiscard]] std::string codeOf(const Function& function) const;
 
     const LineInquiry& m_asked;
     ProgramImage& m_image;
     ProcessMemory m_memory;
+    MisplacedRows m_misplaced;
+    const RangeCounts& m_range;
     const scan::CodeCounts& m_counts;
     StatementValues& m_statements;
     CodeMap m_code;
+    std::map<const Function*, FunctionEdges> m_edges;
+    std::optional<Stack> m_lastStack; ///< at the end of the range
     std::set<Way> m_ways;
     std::vector<const Function*> m_uncalled;
+    bool m_hasHandler = false;
 };
 
 } // namespace stopline::seek

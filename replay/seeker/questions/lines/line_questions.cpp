@@ -2,6 +2,7 @@
 
 #include "gdbmi/source/kept_sources.h"
 #include "replay/seeker/mechanisms/scan/intervals.h"
+#include "replay/seeker/questions/lines/library_loads.h"
 #include "replay/seeker/questions/lines/visit_search.h"
 #include "replay/seeker/questions/python/python_calls.h"
 
@@ -10,6 +11,13 @@ namespace stopline::seek {
 Window LineInquiry::window(const ScanRange& range) const {
     scan::doubtLateStart(inquiry, search.replays(), range);
     return scan::windowOf(inquiry, search, range, stop);
+}
+
+RangeCounts LineInquiry::countFor(Address code, const ScanRange& range) const {
+    if (!mayReplaceLibrary(search, code)) {
+        return count(range);
+    }
+    return store.count(inquiry, search, range, sinceLastLoad(inquiry, search, code, window(range)));
 }
 
 std::string LineQuestions::dataOf(Inquiry& inquiry, const HistorySearch& search, const Query& query) {

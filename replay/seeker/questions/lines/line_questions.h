@@ -15,6 +15,8 @@ struct LineInquiry {
     [[nodiscard]] RangeCounts count(const ScanRange& range) const {
         return store.count(inquiry, search, range, stop);
     }
+    /// The counts that hold for the library with this code; see library_loads.h.
+    [[nodiscard]] RangeCounts countFor(Address code, const ScanRange& range) const;
     /// With a doubt if the history lacks its start.
     [[nodiscard]] Window window(const ScanRange& range) const;
     /// A process whose code has no patches.

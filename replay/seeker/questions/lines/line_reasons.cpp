@@ -2,12 +2,27 @@
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/questions/lines/deciding_branches.h"
+#include "replay/seeker/questions/lines/source_index.h"
 #include "replay/seeker/questions/lines/visited_line.h"
 #include "replay/seeker/questions/python/python_reasons.h"
+
+#include <functional>
 
 namespace stopline::seek {
 
 namespace {
+
+using WayKind = DecidingBranches::Way::Kind;
+
+/// `code` starts with an indirect jump.
+expression::Term targetOfJump(const std::string& code, Address address) {
+    const auto jump = flow::Decoder().decode(code, address);
+    if (!jump || jump->arguments.empty()) {
+        return expression::Term::failure("no jump");
+    }
+    const flow::Argument& target = jump->arguments.front();
+    return jump->access() != nullptr ? addressTermOf(target).load({}) : addressTermOf({.base = target.base});
+}
 
 /// The ways of one statement that lead in one direction.
 struct OutcomeWays {
@@ -23,10 +38,15 @@ class LastOutcomes final : public scan::TapReader {
 
     void add(OutcomeWays& wanted) {
         for (const DecidingBranches::Way& way : wanted.ways) {
+            Spot place = wanted.outcome.spot;
+            place.pc = way.jump;
             m_ways.push_back({way, &wanted.outcome, m_memory.read(way.jump, processor::kLongestInstruction),
-                              m_statements.operandsOf(way.jump)});
+                              m_statements.operandsOf(place)});
             std::vector<expression::Term> terms;
             std::ranges::transform(m_ways.back().operands, std::back_inserter(terms), &SourceValue::term);
+            if (way.kind == WayKind::Table) {
+                terms.push_back(targetOfJump(m_ways.back().code, way.jump));
+            }
             addTap(way.jump, std::move(terms));
         }
     }
@@ -60,9 +80,16 @@ class LastOutcomes final : public scan::TapReader {
         std::string words;
     };
 
+    [[nodiscard]] static bool takes(const TappedWay& one, const scan::Pass& pass) {
+        if (one.way.kind == WayKind::Table) {
+            return one.way.target == 0 || pass.value(one.operands.size()) == one.way.target;
+        }
+        return translation::isTaken(one.code, pass.flags) == (one.way.kind == WayKind::Taken);
+    }
+
     void onPass(const scan::Pass& pass) override {
         const TappedWay& one = m_ways[pass.site];
-        if (one.outcome->spot.pc == 0 && translation::isTaken(one.code, pass.flags) == one.way.isTaken) {
+        if (one.outcome->spot.pc == 0 && takes(one, pass)) {
             Last& last = m_last[one.outcome];
             last.pass = pass;
             last.words.assign(pass.words, one.operands.size() * sizeof(std::uint64_t));
@@ -75,16 +102,16 @@ class LastOutcomes final : public scan::TapReader {
     std::map<BranchOutcome*, Last> m_last;
 };
 
-std::vector<OutcomeWays> outcomesOf(const DecidingBranches& branches, const scan::CodeCounts& counts,
-                                    StatementValues& statements) {
+std::vector<OutcomeWays> outcomesOf(DecidingBranches& branches, const scan::CodeCounts& counts) {
     std::map<std::tuple<std::string, int, bool>, OutcomeWays> merged;
     for (const DecidingBranches::Way& way : branches.ways()) {
-        Spot place = statements.placeOf(way.jump);
-        place.line = statements.firstLineOf(way.jump);
+        Spot place = branches.statementOf(way.jump);
         place.pc = 0;
         OutcomeWays& one = merged[{place.file, place.line, !way.leadsToLine}];
         one.outcome = {way.leadsToLine, one.outcome.count + way.countIn(counts), place};
-        one.ways.push_back(way);
+        if (way.kind != WayKind::Exception) { // no tap can tell which call will not return
+            one.ways.push_back(way);
+        }
     }
     std::vector<OutcomeWays> all;
     std::ranges::transform(merged, std::back_inserter(all), [](const auto& one) { return one.second; });
@@ -113,6 +140,33 @@ void findLastExecutions(const LineInquiry& asked, const RangeCounts& counts, Sta
     }
 }
 
+/// As `counts` gives it. That leaves out the headers of libraries.
+std::uint64_t runsOf(const LineInquiry& asked, const expression::LineCode& line,
+                     const scan::CodeCounts& counts) {
+    const SourceIndex index(asked.search.image(), asked.checkpoint(), asked.inquiry.tick);
+    if (const auto counted = index.countLines({line.file, line.line, line.line}, counts); !counted.empty()) {
+        return counted.front().count;
+    }
+    std::uint64_t runs = 0;
+    for (const auto& [start, evaluator] : line.evaluators) {
+        runs += counts.at(start);
+    }
+    return runs;
+}
+
+void addNotesOnExceptions(Inquiry& inquiry, DecidingBranches& branches) {
+    if (branches.hasHandler()) {
+        inquiry.doubts.insert(
+            "reaches this line only through an exception; ask about the line that throws it");
+    }
+    for (const DecidingBranches::Way& way : branches.ways()) {
+        if (way.kind == WayKind::Exception) {
+            inquiry.doubts.insert("has left line " + std::to_string(branches.statementOf(way.jump).line) +
+                                  " without a return from its call, as by an exception");
+        }
+    }
+}
+
 } // namespace
 
 LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
@@ -123,26 +177,29 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
         }
         throw noSuchLine(request.file, request.line);
     }
-    const RangeCounts counts = asked.count(request.range);
-    LineReasons reasons{line.columns.front().line, 0, line.columns.front().optimised};
-    for (const Address address : line.addresses()) {
-        reasons.runs += counts.code.at(address);
+    const expression::LineCode& code = line.columns.front();
+    const RangeCounts counts = asked.countFor(line.addresses().front(), request.range);
+    std::vector<Address> starts = line.addresses();
+    const auto hasRun = [&counts](Address start) { return counts.code.at(start) != 0; };
+    if (std::ranges::any_of(starts, hasRun)) {
+        std::erase_if(starts, std::not_fn(hasRun));
     }
+    LineReasons reasons{code.line, runsOf(asked, code, counts.code), code.optimised};
     StatementValues statements(asked.search.image());
-    DecidingBranches branches(asked, counts.code, statements);
-    for (const Address address : line.addresses()) {
-        if (reasons.runs == 0 || counts.code.at(address) != 0) {
-            branches.add(address);
-        }
+    DecidingBranches branches(asked, counts, statements);
+    for (const Address start : starts) {
+        branches.add(start);
     }
+    branches.addOwnTests(starts);
+    addNotesOnExceptions(asked.inquiry, branches);
     for (const Function* function : branches.uncalled()) {
         reasons.uncalled.push_back(function->name());
         doubtCodeOfOperator(asked.inquiry, asked.search.image(), function->begin);
     }
-    std::vector<OutcomeWays> outcomes = outcomesOf(branches, counts.code, statements);
+    std::vector<OutcomeWays> outcomes = outcomesOf(branches, counts.code);
     findLastExecutions(asked, counts, statements, outcomes);
     std::ranges::transform(outcomes, std::back_inserter(reasons.outcomes), &OutcomeWays::outcome);
-    const bool hasNoReason = outcomes.empty() && reasons.uncalled.empty();
+    const bool hasNoReason = outcomes.empty() && reasons.uncalled.empty() && !branches.hasHandler();
     reasons.isUnreached = reasons.runs == 0 &&
                           (hasNoReason || std::ranges::any_of(reasons.outcomes, &BranchOutcome::leadsToLine));
     return reasons;

@@ -3,19 +3,64 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/seeker/mechanisms/expression/construct_heads.h"
 #include "replay/seeker/mechanisms/search/code_map.h"
+#include "replay/seeker/questions/lines/function_edges.h"
+
+#include <algorithm>
 
 namespace stopline::seek {
 
-bool MisplacedRows::contains(const Function& function, Address code) {
-    return source::isFortranFile(*function.rowAt(code).file) &&
-           (leavesLoop(function, code) || isHead(function, code));
+namespace {
+
+/// The code that shares a parallel loop among the threads can have the line of any statement in that loop.
+bool isGeneratedStart(const Function& function, Address code) {
+    if (!isParallelRegion(function) || function.body == function.begin || code != function.body) {
+        return false;
+    }
+    const Row& own = function.rowAt(code);
+    return std::ranges::any_of(function.rows, [&](const Row& row) {
+        return row.file == own.file && function.rows.front().line + 1 < row.line && row.line < own.line;
+    });
 }
 
-bool MisplacedRows::isHead(const Function& function, Address code) {
+/// The jump that closes an endless DO, which only some paths take. Also a first call that has the END's line.
+std::set<Address> rowsWithoutStatement(const debuginfo::FortranSource& source, const Function& function,
+                                       const std::map<Address, int>& lines) {
+    std::set<Address> rows;
+    for (const auto& [address, line] : lines) {
+        const auto statement = std::ranges::lower_bound(source.statements(), line, {},
+                                                        &debuginfo::FortranSource::Statement::lastLine);
+        const std::string text = statement != source.statements().end() ? statement->text : std::string();
+        const bool ends = text.starts_with("endprogram") || text.starts_with("endsubroutine") ||
+                          text.starts_with("endfunction") || text == "end";
+        const bool isEarly = address == function.body && address != lines.rbegin()->first;
+        if (text == "do" || text.ends_with(":do") || (ends && isEarly)) {
+            rows.insert(address);
+        }
+    }
+    return rows;
+}
+
+} // namespace
+
+bool MisplacedRows::contains(const Function& function, Address code) {
+    if (isGeneratedStart(function, code)) {
+        return true;
+    }
+    return source::isFortranFile(*function.rowAt(code).file) &&
+           (leavesLoop(function, code) || headsOf(function).all.contains(code));
+}
+
+int MisplacedRows::selectionAt(const Function& function, Address code) {
+    const std::map<Address, int>& selections = headsOf(function).selections;
+    const auto found = selections.find(function.rowAt(code).address);
+    return found != selections.end() ? found->second : 0;
+}
+
+const MisplacedRows::Heads& MisplacedRows::headsOf(const Function& function) {
     const auto [heads, isNew] = m_heads.try_emplace(&function);
     const bool mayBeUnoptimised = function.body != function.begin;
-    if (isNew && mayBeUnoptimised) {
-        const std::string* file = function.rows.front().file;
+    if (const std::string* file = function.rows.front().file;
+        isNew && mayBeUnoptimised && source::isFortranFile(*file)) {
         if (!m_sources.contains(file)) {
             m_sources.emplace(file, debuginfo::FortranSource::read(*file));
         }
@@ -25,9 +70,36 @@ bool MisplacedRows::isHead(const Function& function, Address code) {
                 lines.emplace(row.address, row.line);
             }
         }
-        heads->second = expression::rowsOfConstructHeads(m_sources.at(file), lines);
+        heads->second.all = expression::rowsOfConstructHeads(m_sources.at(file), lines);
+        heads->second.all.merge(rowsWithoutStatement(m_sources.at(file), function, lines));
+        heads->second.selections = expression::rowsOfSelections(m_sources.at(file), lines);
     }
-    return heads->second.contains(code);
+    return heads->second;
+}
+
+// Another line jumps into the middle of a row only for generated code, or for the test of a loop's head.
+Address MisplacedRows::ownEnd(const ProgramImage& image, const Function& function, Address begin,
+                              Address end) {
+    if (!isParallelRegion(function)) {
+        return end;
+    }
+    const auto [generated, isNew] = m_generated.try_emplace(&function);
+    if (isNew) {
+        CodeMap code;
+        const FunctionEdges edges(image, m_memory, code, function);
+        for (const flow::Instruction* jump : edges.instructions()) {
+            const Address target = jump->target();
+            if (function.begin <= target && target < function.end &&
+                !function.rowAt(target).sameLine(function.rowAt(jump->address))) {
+                generated->second.insert(target);
+            }
+        }
+        for (const expression::FlowGraph::Loop& loop : edges.graph().loops()) {
+            generated->second.erase(loop.header);
+        }
+    }
+    const auto first = generated->second.upper_bound(begin);
+    return first != generated->second.end() ? std::min(*first, end) : end;
 }
 
 bool MisplacedRows::leavesLoop(const Function& function, Address code) {

@@ -6,21 +6,38 @@
 
 namespace stopline::seek {
 
-/// The rows of gfortran's unoptimised code that are no execution of their line: rowsOfConstructHeads(), and
-/// the `nop` through which a DO loop is left, which can have the last line of the loop's body.
+/// The rows of unoptimised code that are no execution of their line. In gfortran's code these are
+/// rowsOfConstructHeads(), and the `nop` through which a DO loop is left, which can have the last line of the
+/// loop's body. In a parallel region, the code that GCC generates continues the row before it.
 class MisplacedRows {
   public:
     explicit MisplacedRows(int checkpoint) : m_memory(checkpoint) {}
     [[nodiscard]] bool contains(const Function& function, Address code);
+    /// The line of the SELECT CASE statement whose tests include the instruction, or else 0.
+    [[nodiscard]] int selectionAt(const Function& function, Address code);
+    /// The end of the line's own code in a row.
+    [[nodiscard]] Address ownEnd(const ProgramImage& image, const Function& function, Address begin,
+                                 Address end);
 
   private:
+    struct Heads {
+        std::set<Address> all;
+        std::map<Address, int> selections;
+    };
+
     [[nodiscard]] bool leavesLoop(const Function& function, Address code);
-    [[nodiscard]] bool isHead(const Function& function, Address code);
+    [[nodiscard]] const Heads& headsOf(const Function& function);
 
     ProcessMemory m_memory;
     std::map<const std::string*, debuginfo::FortranSource> m_sources;
-    std::map<const Function*, std::set<Address>> m_heads;
+    std::map<const Function*, Heads> m_heads;
     std::map<const Function*, std::set<Address>> m_exits;
+    std::map<const Function*, std::set<Address>> m_generated; ///< where such code begins
 };
+
+/// GCC has made it of an OpenMP region.
+[[nodiscard]] inline bool isParallelRegion(const Function& function) {
+    return function.symbol.find("._omp_fn.") != std::string::npos;
+}
 
 } // namespace stopline::seek

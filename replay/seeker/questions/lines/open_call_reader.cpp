@@ -60,15 +60,14 @@ bool OpenCallReader::isInFile(const Spot& place) const {
     return place.line != 0 && std::filesystem::path(place.file).filename() == m_request.fileName;
 }
 
-std::vector<SourceValue> OpenCallReader::valuesOfRow(Address code) {
+std::vector<SourceValue> OpenCallReader::valuesOfRow(const Spot& place) {
     std::vector<SourceValue> values;
-    const auto statement =
-        isInFile(statements().placeOf(code)) ? statements().statementAt(code) : std::nullopt;
+    const auto statement = isInFile(place) ? statements().statementOf(place) : std::nullopt;
     if (!statement || m_request.line < statement->firstLine() || m_request.line > statement->lastLine()) {
         return values;
     }
-    m_currentRows.insert(code);
-    const auto scope = statements().scopeAt(code);
+    m_currentRows.insert(place.pc);
+    const auto scope = statements().scopeAt(place.pc);
     for (const std::string& text : inputsOf(*statement)) {
         if (scope && std::ranges::count(values, text, &SourceValue::name) == 0) {
             if (auto value = SourceValue::of(text, *scope)) {
@@ -81,7 +80,7 @@ std::vector<SourceValue> OpenCallReader::valuesOfRow(Address code) {
 
 std::vector<SourceValue> OpenCallReader::valuesThrough(const Function& accessor,
                                                        const flow::Instruction& store) try {
-    const std::vector<std::string> targets = statements().targetsOf(store.address);
+    const std::vector<std::string> targets = statements().targetsOf(statements().placeOf(store.address));
     const auto own = statements().scopeAt(store.address);
     const auto callee = statements().scopeAt(accessor.body);
     if (targets.size() != 1 || !own || own->optimised || !callee) {
@@ -108,7 +107,7 @@ void OpenCallReader::begin(bool isMidway) {
     for (const Point& point : points()) {
         const auto loop = std::ranges::find(loops, point.place.line, &ReadLoop::head);
         if (const auto head = loop != loops.end() && isInFile(point.place)
-                                  ? statements().statementAt(point.place.pc)
+                                  ? statements().statementOf(point.place)
                                   : std::nullopt) {
             loop->body = std::max(loop->body, head->lastLine() + 1);
         }
@@ -121,7 +120,7 @@ void OpenCallReader::begin(bool isMidway) {
     for (const Point& point : points()) {
         m_isInFile.push_back(isInFile(point.place));
         if (point.role == Role::Row && m_isInFile.back()) {
-            const auto statement = statements().statementAt(point.place.pc);
+            const auto statement = statements().statementOf(point.place);
             m_iterations->declare(point.place.line, statement ? statement->lastLine() : point.place.line,
                                   point.place.pc);
         }
@@ -129,19 +128,17 @@ void OpenCallReader::begin(bool isMidway) {
 }
 
 void OpenCallReader::record(const scan::Pass& pass, Point& point) {
-    if (!m_isInFile[pass.site] || point.role == Role::Call) {
+    if (!m_isInFile[pass.site]) {
         return;
     }
     if (point.role == Role::Store) {
-        for (std::size_t i = 0; i < point.values.size(); ++i) {
-            if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
-                m_iterations->assign(point.place.line, point.values[i].name, point.values[i].shown(bits));
-            }
+        for (const NamedValue& one : assignedAt(pass, point)) {
+            m_iterations->assign(point.place.line, one.name, one.value);
         }
         return;
     }
     m_iterations->arrive(point.place.line, point.place.pc);
-    if (isCurrentRow(point.place.pc)) {
+    if (isCurrentRow(point.place.pc) && !point.values.empty()) {
         m_operands.resize(point.values.size());
         for (std::size_t i = 0; i < point.values.size(); ++i) {
             m_operands[i] = {point.values[i].name, point.values[i].shown(pass.value(i + 1))};
@@ -150,21 +147,38 @@ void OpenCallReader::record(const scan::Pass& pass, Point& point) {
 }
 
 void OpenCallReader::endBefore(Address code, const expression::ThreadView& thread) {
-    const auto valuesAt = [&thread](const Point& point) {
+    const auto bitsOf = [&thread](const expression::Term& term) -> std::optional<std::uint64_t> {
+        try {
+            return term(thread).bits();
+        } catch (const expression::NoValue&) {
+            return std::nullopt;
+        }
+    };
+    const auto valuesAt = [&bitsOf](const Point& point) {
         std::vector<NamedValue> values;
         for (const SourceValue& one : point.values) {
-            try {
-                values.push_back({one.name, one.shown(one.term(thread).bits())});
-            } catch (const expression::NoValue&) {
-                values.push_back({one.name, one.shown(std::nullopt)});
-            }
+            values.push_back({one.name, one.shown(bitsOf(one.term))});
         }
         return values;
     };
     for (const Point& point : points()) {
+        if (point.place.pc != code || !point.before || !isInFile(point.place)) {
+            continue;
+        }
+        std::vector<std::optional<std::uint64_t>> terms;
+        for (const auto part : {&SourceValue::term, &SourceValue::address}) {
+            for (const SourceValue& one : point.values) {
+                terms.push_back(bitsOf(one.*part));
+            }
+        }
+        for (const NamedValue& one : changedByCall(point, terms)) {
+            m_iterations->assign(point.place.line, one.name, one.value);
+        }
+    }
+    for (const Point& point : points()) {
         if (point.place.pc == code && point.role == Role::Row) {
             m_iterations->arrive(point.place.line, code);
-            m_operands = valuesAt(point);
+            m_operands = point.values.empty() ? m_operands : valuesAt(point);
         } else if (point.place.pc == code && point.role == Role::Arguments) {
             m_arguments = valuesAt(point);
         }

@@ -8,8 +8,9 @@ namespace stopline::seek {
 /// Records a call for a ReadingRequest: one iteration of each loop, and the operands of the current line.
 class OpenCallReader final : public CallReader {
   public:
-    OpenCallReader(ProgramImage& image, int checkpoint, const ReadingRequest& request)
-        : CallReader(image, checkpoint), m_request(request) {}
+    OpenCallReader(ProgramImage& image, int checkpoint, const std::function<void()>& tick,
+                   const ReadingRequest& request)
+        : CallReader(image, checkpoint, tick), m_request(request) {}
 
     /// After the functions have been added, and before the replay.
     void begin(bool isMidway);
@@ -20,7 +21,8 @@ class OpenCallReader final : public CallReader {
     [[nodiscard]] CallReading finish();
 
   private:
-    std::vector<SourceValue> valuesOfRow(Address code) override;
+    [[nodiscard]] bool listsCallees() const override { return false; }
+    std::vector<SourceValue> valuesOfRow(const Spot& place) override;
     std::vector<SourceValue> valuesThrough(const Function& accessor, const flow::Instruction& store) override;
     void record(const scan::Pass& pass, Point& point) override;
     [[nodiscard]] bool isInFile(const Spot& place) const;

@@ -5,6 +5,7 @@
 #include "replay/seeker/mechanisms/expression/line_code.h"
 #include "replay/seeker/mechanisms/expression/line_copies.h"
 #include "replay/seeker/mechanisms/expression/types.h"
+#include "replay/seeker/mechanisms/search/code_map.h"
 
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
@@ -39,6 +40,17 @@ std::vector<Dwarf_Die> functionsOfUnit(Dwarf_Die unit) {
     return all;
 }
 
+bool onlyMovesData(const flow::Instruction& instruction) {
+    const auto isLoad = [](const flow::Flow& one) {
+        return one.operation == flow::Operation::Copy && flow::isRegister(one.to.at);
+    };
+    const bool clears = instruction.name.find("xor") != std::string::npos &&
+                        instruction.arguments.size() > 1 &&
+                        instruction.arguments.front().base == instruction.arguments.back().base;
+    return instruction.branch == flow::Instruction::Branch::None &&
+           (clears || instruction.name == "lea" || std::ranges::all_of(flow::flowsOf(instruction), isLoad));
+}
+
 } // namespace
 
 bool pathEndsWith(const std::string& path, const std::string& name) {
@@ -47,7 +59,7 @@ bool pathEndsWith(const std::string& path, const std::string& name) {
 }
 
 SourceIndex::SourceIndex(ProgramImage& image, int checkpoint, const std::function<void()>& tick)
-    : m_image(image), m_tick(tick), m_misplaced(checkpoint) {
+    : m_image(image), m_memory(checkpoint), m_tick(tick), m_misplaced(checkpoint) {
     for (Dwfl_Module* module : image.ownModules()) {
         Dwarf_Addr bias = 0;
         for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
@@ -159,13 +171,35 @@ bool SourceIndex::isOptimised(const Code& code, const std::string& file, int lin
     return unit.isOptimised.value_or(true);
 }
 
+std::uint64_t SourceIndex::busiestWork(const std::vector<const Code*>& rows,
+                                       const scan::CodeCounts& counts) const {
+    std::set<std::uint64_t> seen;
+    for (const Code* row : rows) {
+        seen.insert(counts.mostIn(row->begin, std::max(row->end, row->begin + 1)));
+    }
+    if (seen.size() == 1) {
+        return *seen.begin();
+    }
+    CodeMap code;
+    std::map<bool, std::uint64_t> busiest; // by whether it is work
+    for (const Code* row : rows) {
+        for (const flow::Instruction* one = code.at(m_memory, row->begin);
+             one != nullptr && one->address < row->end; one = code.at(m_memory, one->next)) {
+            std::uint64_t& most = busiest[!onlyMovesData(*one)];
+            most = std::max(most, counts.at(one->address));
+        }
+    }
+    return busiest.empty() ? *seen.rbegin() : busiest.rbegin()->second;
+}
+
 // In each function, the line counts as often as its busiest instruction. Where GCC marks each copy of an
 // optimised statement, the copies add up instead.
 std::optional<LineCount> SourceIndex::countLine(const std::string& file, int line,
                                                 const scan::CodeCounts& counts) const {
     struct InFunction {
-        std::size_t unit = 0; ///< other units describe discarded copies
-        std::uint64_t busiest = 0;
+        std::size_t unit = 0;      ///< other units describe discarded copies
+        std::uint64_t busiest = 0; ///< in unoptimised code
+        std::vector<const Code*> optimised = {};
         std::map<int, std::uint64_t> marks = {}; ///< by column
     };
     std::map<Address, InFunction> functions;
@@ -183,14 +217,23 @@ std::optional<LineCount> SourceIndex::countLine(const std::string& file, int lin
         }
         const bool optimised = isOptimised(code, file, line);
         result.isBlurred = result.isBlurred || optimised;
-        own.busiest = std::max(own.busiest, counts.mostIn(code.begin, std::max(code.end, code.begin + 1)));
-        if (optimised && m_units[code.unit].marksStatements && code.isStatement) {
+        if (!optimised) {
+            const Address end = m_misplaced.ownEnd(m_image, *function, code.begin, code.end);
+            own.busiest = std::max(own.busiest, counts.mostIn(code.begin, std::max(end, code.begin + 1)));
+            continue;
+        }
+        own.optimised.push_back(&code);
+        if (m_units[code.unit].marksStatements && code.isStatement) {
             own.marks[code.column] += counts.at(code.begin);
         }
     }
     for (const auto& [entry, own] : functions) {
         const auto most = std::ranges::max_element(own.marks, {}, [](const auto& one) { return one.second; });
-        result.count += own.marks.empty() ? own.busiest : most->second;
+        if (most != own.marks.end()) {
+            result.count += most->second;
+        } else {
+            result.count += own.optimised.empty() ? own.busiest : busiestWork(own.optimised, counts);
+        }
     }
     return functions.empty() ? std::nullopt : std::optional(result);
 }
@@ -221,11 +264,16 @@ std::vector<Spot> SourceIndex::statementsBeside(Address address) const {
         bool isCurrent = false;
         for (auto line = lines.lower_bound(one.first); line != lines.end() && line->first <= one.last;
              ++line) {
+            const auto isInside = [function](const Code& code) {
+                return function->begin <= code.begin && code.begin < function->end;
+            };
+            const bool hasStart = std::ranges::any_of(
+                line->second, [&](const Code& code) { return code.isStatement && isInside(code); });
             for (const Code& code : line->second) {
                 if (code.begin == address || (code.begin < address && address < code.end)) {
                     isCurrent = isOptimised(code, one.file, line->first);
                 }
-                if (code.isStatement && function->begin <= code.begin && code.begin < function->end) {
+                if (isInside(code) && (hasStart ? code.isStatement : code.begin < code.end)) {
                     starts.push_back({{}, 0, code.begin, one.file, line->first, one.name});
                 }
             }

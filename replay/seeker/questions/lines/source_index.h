@@ -34,8 +34,8 @@ class SourceIndex {
     [[nodiscard]] std::set<const Function*> functionsWith(const LineRange& lines) const;
 
     /// In optimised code, the starts of the statements of the functions, inlined or not, that have code at
-    /// this
-    /// address. Only those in the same machine function count.
+    /// this address. Only those in the same machine function count. A line without a start gives all its
+    /// rows.
     [[nodiscard]] std::vector<Spot> statementsBeside(Address address) const;
 
   private:
@@ -58,7 +58,13 @@ class SourceIndex {
     [[nodiscard]] std::optional<LineCount> countLine(const std::string& file, int line,
                                                      const scan::CodeCounts& counts) const;
 
+    /// Of the line's code in one optimised function. Loads and copies move far from their statement, so they
+    /// count only if it has nothing else.
+    [[nodiscard]] std::uint64_t busiestWork(const std::vector<const Code*>& rows,
+                                            const scan::CodeCounts& counts) const;
+
     ProgramImage& m_image;
+    ProcessMemory m_memory;
     const std::function<void()>& m_tick;
     mutable MisplacedRows m_misplaced;
     std::vector<Unit> m_units;

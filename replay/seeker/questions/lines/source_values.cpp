@@ -74,27 +74,94 @@ VisitValue SourceValue::shown(std::optional<std::uint64_t> bits) const {
     return {VisitValue::Kind::Text, *bits, text.str()};
 }
 
-Spot StatementValues::placeOf(Address code) const {
-    const debuginfo::CodeLine line = m_image.files().lineAt(code).value_or(debuginfo::CodeLine());
-    return {{}, 0, code, std::filesystem::path(line.file).lexically_normal(), line.line, line.function};
+expression::Term addressTermOf(const flow::Argument& memory) {
+    using expression::Term;
+    const auto registerOf = [](flow::Location at) {
+        return at == 0 ? Term::word(0)
+                       : Term::inRegister(unsigned((at - flow::kRegisters) / flow::kRegisterBytes));
+    };
+    return registerOf(memory.index)
+        .apply("*", Term::word(std::int64_t(memory.scale)))
+        .apply("+", registerOf(memory.base))
+        .apply("+", Term::word(std::int64_t(memory.constant)));
 }
 
-std::optional<source::Statement> StatementValues::statementAt(Address code) {
-    const Spot place = placeOf(code);
-    const auto [known, isNew] = m_statements.try_emplace(place.file);
-    if (isNew) {
-        const std::string text = source::readText(place.file);
-        known->second = m_files.emplace_back(text, source::formOf(place.file, text)).statementsByLine();
+const debuginfo::CodeLine& StatementValues::lineAt(Address code) {
+    const auto [known, isNew] = m_lines.try_emplace(code);
+    if (debuginfo::CodeLine& line = known->second; isNew) {
+        line = m_image.files().lineAt(code).value_or(debuginfo::CodeLine());
+        line.file = std::filesystem::path(line.file).lexically_normal();
     }
-    const auto found = std::ranges::find_if(known->second, [&place](const source::Statement& one) {
-        return !one.isDirective() && one.firstLine() <= place.line && place.line <= one.lastLine();
-    });
-    return found != known->second.end() ? std::optional(*found) : std::nullopt;
+    return known->second;
 }
 
-int StatementValues::firstLineOf(Address code) {
-    const auto statement = statementAt(code);
-    return statement ? statement->firstLine() : placeOf(code).line;
+Spot StatementValues::placeOf(Address code) {
+    const debuginfo::CodeLine& line = lineAt(code);
+    return {{}, 0, code, line.file, line.line, line.function};
+}
+
+StatementValues::File& StatementValues::fileOf(const Spot& place) {
+    if (const auto known = m_files.find(place.file); known != m_files.end()) {
+        return known->second;
+    }
+    // The name of an included file does not tell its language.
+    const Function* function = m_image.functionAt(place.pc);
+    const bool isFortran = function != nullptr && source::isFortranFile(*function->rows.front().file) &&
+                           !place.file.ends_with(".c") && !place.file.ends_with(".cpp");
+    const std::string text = source::readText(place.file);
+    const source::Form form = source::formOf(place.file, text, isFortran);
+    File& file = m_files.emplace(place.file, File{source::SourceFile(text, form)}).first->second;
+    file.byLine = file.scanned.statementsByLine();
+    file.single = file.scanned.statements();
+    return file;
+}
+
+std::optional<source::Statement> StatementValues::statementOf(const Spot& place) {
+    const std::vector<source::Statement>& all = fileOf(place).byLine;
+    const auto found = std::ranges::lower_bound(all, place.line, {}, &source::Statement::lastLine);
+    const bool hasLine = found != all.end() && !found->isDirective() && found->firstLine() <= place.line;
+    return hasLine ? std::optional(*found) : std::nullopt;
+}
+
+Spot StatementValues::startOf(Spot place) {
+    if (const auto statement = statementOf(place)) {
+        place.line = statement->firstLine();
+    }
+    return place;
+}
+
+const std::vector<expression::Construct>& StatementValues::constructsAround(const Spot& place) {
+    File& file = fileOf(place);
+    const auto [known, isNew] = file.constructs.try_emplace(place.line);
+    if (isNew) {
+        known->second = expression::constructsAround(file.single, place.line);
+    }
+    return known->second;
+}
+
+bool StatementValues::followsDirective(const Spot& place) {
+    const std::vector<source::Statement>& all = fileOf(place).byLine;
+    const auto own = std::ranges::lower_bound(all, place.line, {}, &source::Statement::lastLine);
+    return own != all.begin() && std::prev(own)->isDirective() &&
+           std::prev(own)->code().find("omp") != std::string::npos;
+}
+
+std::optional<expression::Scope> StatementValues::scopeOf(const Spot& place) {
+    const Function* function = m_image.functionAt(place.pc);
+    const auto [entry, isNew] = m_entryScopes.try_emplace(function);
+    if (isNew && function != nullptr) {
+        entry->second = scopeAt(function->body);
+    }
+    if (!entry->second) {
+        return std::nullopt;
+    }
+    expression::CodePoint point = entry->second->point;
+    point.address = place.pc;
+    auto scope = expression::Scope::at(point, entry->second->unit, place.file, place.line);
+    if (scope) {
+        scope->files = entry->second->files;
+    }
+    return scope;
 }
 
 std::optional<expression::Scope> StatementValues::scopeAt(Address code) const try {
@@ -103,10 +170,10 @@ std::optional<expression::Scope> StatementValues::scopeAt(Address code) const tr
     return std::nullopt;
 }
 
-std::vector<SourceValue> StatementValues::operandsOf(Address jump) {
+std::vector<SourceValue> StatementValues::operandsOf(const Spot& place) {
     constexpr std::size_t kMostOperands = 12;
-    const auto statement = statementAt(jump);
-    const auto scope = scopeAt(jump);
+    const auto statement = statementOf(place);
+    const auto scope = scopeAt(place.pc);
     std::vector<SourceValue> values;
     if (!statement || !scope) {
         return values;
@@ -121,9 +188,9 @@ std::vector<SourceValue> StatementValues::operandsOf(Address jump) {
     return values;
 }
 
-std::vector<std::string> StatementValues::targetsOf(Address code) {
+std::vector<std::string> StatementValues::targetsOf(const Spot& place) {
     std::vector<std::string> targets;
-    if (const auto statement = statementAt(code)) {
+    if (const auto statement = statementOf(place)) {
         for (const expression::AssignedName& name : expression::assignedWithCounters(*statement)) {
             const std::string& text = name.declares ? name.variable : name.text;
             if (std::ranges::count(targets, text) == 0) {

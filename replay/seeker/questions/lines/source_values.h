@@ -2,10 +2,12 @@
 
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/source/source_file.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/flow/instruction.h"
 #include "replay/seeker/mechanisms/probe/program_image.h"
 
-#include <list>
+#include <map>
 
 namespace stopline::seek {
 
@@ -29,22 +31,46 @@ class StatementValues {
   public:
     explicit StatementValues(ProgramImage& image) : m_image(image) {}
 
+    /// With the calls into which it was inlined.
+    [[nodiscard]] const debuginfo::CodeLine& lineAt(Address code);
     /// Without a moment.
-    [[nodiscard]] Spot placeOf(Address code) const;
-    /// Where the statement of an instruction begins.
-    [[nodiscard]] int firstLineOf(Address code);
+    [[nodiscard]] Spot placeOf(Address code);
+    /// The same with the first line of its statement.
+    [[nodiscard]] Spot startOf(Spot place);
     [[nodiscard]] std::optional<expression::Scope> scopeAt(Address code) const;
-    /// Those of the condition that a jump belongs to.
-    [[nodiscard]] std::vector<SourceValue> operandsOf(Address jump);
-    /// The targets of all assignments in the line of an instruction.
-    [[nodiscard]] std::vector<std::string> targetsOf(Address code);
+    /// The scope at `place.pc` of the function, inlined or not, that has the line.
+    [[nodiscard]] std::optional<expression::Scope> scopeOf(const Spot& place);
+    /// Those of the condition at a line, for the jump at `place.pc`.
+    [[nodiscard]] std::vector<SourceValue> operandsOf(const Spot& place);
+    /// The targets of all assignments in a line.
+    [[nodiscard]] std::vector<std::string> targetsOf(const Spot& place);
 
-    [[nodiscard]] std::optional<source::Statement> statementAt(Address code);
+    /// All statements that share the line count as one.
+    [[nodiscard]] std::optional<source::Statement> statementOf(const Spot& place);
+    [[nodiscard]] std::optional<source::Statement> statementAt(Address code) {
+        return statementOf(placeOf(code));
+    }
+    /// The innermost one comes first.
+    [[nodiscard]] const std::vector<expression::Construct>& constructsAround(const Spot& place);
+    /// An OpenMP directive precedes the line.
+    [[nodiscard]] bool followsDirective(const Spot& place);
 
   private:
+    struct File {
+        source::SourceFile scanned;
+        std::vector<source::Statement> byLine = {};
+        std::vector<source::Statement> single = {};
+        std::map<int, std::vector<expression::Construct>> constructs = {};
+    };
+    [[nodiscard]] File& fileOf(const Spot& place);
+
     ProgramImage& m_image;
-    std::list<source::SourceFile> m_files;
-    std::map<std::string, std::vector<source::Statement>> m_statements;
+    std::map<Address, debuginfo::CodeLine> m_lines;
+    std::map<std::string, File> m_files;
+    std::map<const Function*, std::optional<expression::Scope>> m_entryScopes;
 };
+
+/// The address that an argument in memory has before its instruction.
+[[nodiscard]] expression::Term addressTermOf(const flow::Argument& memory);
 
 } // namespace stopline::seek

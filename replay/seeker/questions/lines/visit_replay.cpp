@@ -227,6 +227,32 @@ void VisitReplay::evaluateInGdb(const Window& window, std::size_t column, std::v
     }
 }
 
+bool VisitReplay::giveUpLostArgument(const Window& window, std::size_t column,
+                                     std::vector<ThreadVisit>& visits) {
+    constexpr std::ptrdiff_t kTrials = 16;
+    const std::string name = m_line.lostArgument(column);
+    if (name.empty() || std::ssize(visits) <= kTrials) {
+        return false;
+    }
+    std::vector<ThreadVisit> trials(visits.begin(), visits.begin() + kTrials);
+    evaluateInGdb(window, column, trials);
+    const auto isMissing = [column](ThreadVisit& one) {
+        return one.column(column).kind == VisitValue::Kind::Missing;
+    };
+    if (!std::ranges::all_of(trials, isMissing)) {
+        return false;
+    }
+    if (m_request.untilTrue || column == m_request.expressions.size()) {
+        throw SearchError("cannot test the condition, because `" + name +
+                          "` is optimised out at this line; ask at the first line of " +
+                          m_line.columns[column].function);
+    }
+    for (ThreadVisit& one : visits) {
+        one.column(column) = {VisitValue::Kind::Missing, 0, "optimised out"};
+    }
+    return true;
+}
+
 void VisitReplay::deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const {
     for (ThreadVisit& visit : visits) {
         if (!visitor(std::move(visit))) {
@@ -255,7 +281,7 @@ bool VisitReplay::run(const Window& window, const Visitor& visitor, std::functio
         return visits.size() <= m_mostHeld;
     });
     for (std::size_t column = 0; column < m_line.columns.size() && !visits.empty(); ++column) {
-        if (!m_line.columns[column].whyGdb.empty()) {
+        if (!m_line.columns[column].whyGdb.empty() && !giveUpLostArgument(window, column, visits)) {
             evaluateInGdb(window, column, visits);
         }
     }

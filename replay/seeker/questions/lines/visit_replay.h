@@ -37,6 +37,10 @@ class VisitReplay {
                  const Visitor& visitor);
     /// Without values if gdb has to evaluate.
     void findAll(const Window& window, const Visitor& visitor);
+    /// gdb recovers an argument only if the caller has kept it. True if the first visits show that it has
+    /// not; the column then has no values. Throws SearchError if the column is the condition.
+    [[nodiscard]] bool giveUpLostArgument(const Window& window, std::size_t column,
+                                          std::vector<ThreadVisit>& visits);
     /// Passes on visits that were collected up to the request's limit.
     void deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const;
     void evaluateInGdb(const Window& window, std::size_t column, std::vector<ThreadVisit>& visits);

@@ -7,6 +7,7 @@
 #include "replay/seeker/mechanisms/scan/translated_replay.h"
 #include "replay/seeker/mechanisms/search/trust/operators.h"
 #include "replay/seeker/mechanisms/search/trust/unset_values.h"
+#include "replay/seeker/questions/lines/library_loads.h"
 #include "replay/seeker/questions/lines/python_visits.h"
 #include "replay/seeker/questions/lines/visit_replay.h"
 #include "replay/seeker/questions/lines/visit_taps.h"
@@ -95,8 +96,11 @@ class VisitSearch {
     }
 
     VisitSummary run(const Mark& stop) {
-        std::vector<Window> intervals = scan::intervalsOf(
-            m_inquiry, m_search.replays(), scan::windowOf(m_inquiry, m_search, m_request.range, stop));
+        Window whole = scan::windowOf(m_inquiry, m_search, m_request.range, stop);
+        if (!m_python) {
+            whole = sinceLastLoad(m_inquiry, m_search, m_line.addresses().front(), whole);
+        }
+        std::vector<Window> intervals = scan::intervalsOf(m_inquiry, m_search.replays(), whole);
         std::erase_if(intervals, [this](const Window& one) {
             return m_section && !m_section->wantsSegments(one.from.at.calls, one.to.calls);
         });

@@ -1,5 +1,7 @@
 #include "replay/seeker/questions/lines/visited_line.h"
 
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
 #include "replay/seeker/mechanisms/probe/detour_view.h"
 #include "replay/seeker/mechanisms/translation/tap.h"
 #include "replay/seeker/questions/lines/misplaced_rows.h"
@@ -41,6 +43,28 @@ std::vector<Address> VisitedLine::addresses() const {
 
 bool VisitedLine::needsGdb() const {
     return std::ranges::any_of(columns, [](const expression::LineCode& one) { return !one.whyGdb.empty(); });
+}
+
+std::string VisitedLine::lostArgument(std::size_t column) const try {
+    for (const auto& [address, scope] : columns.at(column).scopes) {
+        const std::vector<source::Token> tokens =
+            scope.fortran ? source::scanFortran(texts[column], source::Form::FreeFortran)
+                          : source::scanC(texts[column]);
+        const expression::LocationRange::Point here(address, scope.point.view);
+        const auto isLost = [&here](const expression::LocationRange& range) {
+            return range.needsEntry && range.begin <= here && here < range.end;
+        };
+        for (const std::string& name : expression::namesIn({tokens, scope.fortran})) {
+            if (const names::Meaning meaning = names::resolve(scope, name);
+                meaning.kind == names::Meaning::Kind::Local &&
+                std::ranges::any_of(expression::rangesOf(meaning.entry, scope.point.bias), isLost)) {
+                return name;
+            }
+        }
+    }
+    return {};
+} catch (const expression::Unsupported&) {
+    return {};
 }
 
 bool VisitedLine::fitsTaps() const {

@@ -15,6 +15,8 @@ struct VisitedLine {
     VisitedLine(const HistorySearch& search, const VisitRequest& request);
     [[nodiscard]] std::vector<Address> addresses() const;
     [[nodiscard]] bool needsGdb() const;
+    /// An argument in the column that only its caller can still know. Empty if there is none.
+    [[nodiscard]] std::string lostArgument(std::size_t column) const;
     /// Translated code can compute all values.
     [[nodiscard]] bool fitsTaps() const;
 };

@@ -249,7 +249,8 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle, std::uint64_t w
 
 Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, bool real,
                                           std::uint64_t wanted,
-                                          const std::function<bool(const Term&)>& updates) const {
+                                          const std::function<bool(const Term&)>& updates,
+                                          bool chooses) const {
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
     const std::uint64_t size = cell.bytes.size();
     const auto valueOf = [real, size](std::uint64_t word) {
@@ -282,7 +283,12 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
             if (isNew && function != nullptr && m_search.image().functionAt(pc) == function) {
                 known->second = updates(termAt(place));
             }
-            known->second ? terms.add(place) : terms.restart();
+            if (!known->second || (chooses && old != result)) {
+                terms.restart();
+            }
+            if (known->second) {
+                terms.add(place);
+            }
         };
         Observed observed{{}, watched};
         if (watched.front().size == size) {

@@ -17,9 +17,11 @@ class AccumulationSearch {
     /// gap at the position `wanted`.
     [[nodiscard]] Accumulation inRegisters(const Cycle& cycle, std::uint64_t wanted) const;
     /// The same for the stores to `cell`, of which the last one is `write`. `updates` tells whether a store
-    /// by another instruction of the same function has added to the value too.
+    /// by another instruction of the same function has added to the value too. With `chooses`, the result
+    /// starts at the last store that has changed the value.
     [[nodiscard]] Accumulation inMemory(const Mark& write, const Cell& cell, bool real, std::uint64_t wanted,
-                                        const std::function<bool(const Term&)>& updates) const;
+                                        const std::function<bool(const Term&)>& updates,
+                                        bool chooses = false) const;
     /// A term that has only been logged takes a replay.
     [[nodiscard]] Term termAt(const KeptTerm& place) const;
 

@@ -82,6 +82,22 @@ const Leaf* previousValue(const Slice& slice, Address address) {
     return found != slice.leaves().end() ? &*found : nullptr;
 }
 
+/// The store has chosen the value that it replaces, as that of a running minimum or maximum does.
+bool keepsOldValue(const Slice& slice, const Cell& cell) {
+    const auto keeps = [&cell](const Leaf& leaf) {
+        for (const Passage* one = leaf.path.get(); one != nullptr; one = one->later.get()) {
+            if (one->flow.operation != flow::Operation::Minimum &&
+                one->flow.operation != flow::Operation::Maximum) {
+                return false;
+            }
+        }
+        return leaf.operand.cell.address == cell.address && leaf.operand.cell.bytes == cell.bytes;
+    };
+    const auto isOther = [&keeps](const Leaf& leaf) { return isValue(leaf.operand) && !keeps(leaf); };
+    return !slice.selects() && std::ranges::any_of(slice.leaves(), keeps) &&
+           std::ranges::none_of(slice.leaves(), isOther);
+}
+
 void addOperand(Computation& computation, Operand operand) {
     const auto same = std::ranges::find_if(computation.operands, [&operand](const Operand& one) {
         return one.cell.address == operand.cell.address &&
@@ -322,6 +338,26 @@ void OperandSearch::markForeignAddresses(Computation& computation, const Mark& e
     }
 }
 
+std::optional<OperandSearch::Result> OperandSearch::explainKeptValue(const Mark& write, const Cell& cell,
+                                                                     bool real) {
+    const auto isCopyOfStore = [&](const Term& other) {
+        const auto lineBefore = [this](const Mark& after) {
+            const Address store = m_search.at(after).stack.front().pc - 1;
+            return m_search.image().files().innermostLineAt(store).line;
+        };
+        return lineBefore(other.after) == lineBefore(write);
+    };
+    const Accumulation kept = accumulations().inMemory(write, cell, real, 0, isCopyOfStore, true);
+    if (kept.count < 2) {
+        return std::nullopt;
+    }
+    const Term first = accumulations().termAt(kept.terms.front());
+    Result result = explainSlice(sliceBefore(first.after, first.result, real), first.after);
+    result.earlierWrite = first;
+    result.computation.summary = "the later updates by this line have kept this value";
+    return result;
+}
+
 OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell& cell) {
     const bool parallel = write.endsWith(Trigger::Kind::Store);
     if (const auto slice = parallel ? sliceRepeatedStatement(write, cell) : std::nullopt) {
@@ -338,6 +374,13 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
         }
     }
     const Slice slice = sliceBefore(end, {cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false);
+    const bool isReal = std::ranges::any_of(slice.leaves(), [](const Leaf& one) { return one.operand.real; });
+    const bool isFinite = !isReal || std::isfinite(flow::realOf(cell.bytes));
+    if (!parallel && !m_compares && isFinite && keepsOldValue(slice, cell)) {
+        if (auto result = explainKeptValue(end, cell, isReal)) {
+            return *std::move(result);
+        }
+    }
     const Leaf* old = previousValue(slice, cell.address);
     if (old == nullptr || parallel || m_term == kLastUpdate) {
         return explainSlice(slice, end);
@@ -364,6 +407,7 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
     if (isBad) {
         Result result = explainSlice(sliceBefore(first.after, first.result, real), first.after);
         result.earlierWrite = first;
+        result.computation.summary = "the first of several updates that left it NaN or infinite";
         return result;
     }
     Result result;

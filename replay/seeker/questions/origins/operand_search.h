@@ -10,8 +10,8 @@ class OperandSearch {
     struct Result {
         Computation computation = {};
         std::optional<Mark> source = {}; ///< of the instruction that has computed or loaded the value
-        /// An earlier write by the same instruction, which has made the value NaN or infinite. The operands
-        /// are those of that write.
+        /// An earlier write by the same statement, which has made the value NaN or infinite, or has decided a
+        /// running minimum or maximum. The operands are those of that write.
         std::optional<Term> earlierWrite = {};
         std::vector<Address> makers = {}; ///< see Slice, as the next one
         bool selects = false;
@@ -38,6 +38,8 @@ class OperandSearch {
     [[nodiscard]] std::optional<Slice> sliceRepeatedStatement(const Mark& store, const Cell& cell);
     [[nodiscard]] std::optional<Mark> lastSpill(const Slice::Open& open) const;
     [[nodiscard]] Result explainWrite(const Mark& write, const Cell& cell);
+    /// For a write that has only kept the value. Nothing if it is the first of its kind.
+    [[nodiscard]] std::optional<Result> explainKeptValue(const Mark& write, const Cell& cell, bool real);
     /// The leaves of a slice, with the terms of its accumulations in place of their last ones.
     [[nodiscard]] Result explainSlice(const Slice& slice, const Mark& end);
     void addSum(const Cycle& cycle, bool isOnly, bool isLast, Computation& computation);

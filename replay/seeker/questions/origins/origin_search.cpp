@@ -3,13 +3,16 @@
 #include "replay/seeker/mechanisms/flow/arithmetic.h"
 #include "replay/seeker/mechanisms/probe/python_memory.h"
 #include "replay/seeker/mechanisms/probe/relocation.h"
+#include "replay/seeker/mechanisms/search/stops/site_conditions.h"
 #include "replay/seeker/mechanisms/search/stops/stop_resolver.h"
 #include "replay/seeker/mechanisms/search/stops/thread_search.h"
+#include "replay/seeker/questions/origins/call_wrapper.h"
 #include "replay/seeker/questions/origins/math_call.h"
 #include "replay/seeker/questions/origins/merged_stores.h"
 #include "replay/seeker/questions/origins/nan_search.h"
 #include "replay/seeker/questions/origins/python_reference.h"
 #include "replay/seeker/questions/origins/reused_slot.h"
+#include "replay/seeker/questions/origins/shared_store.h"
 #include "replay/seeker/questions/origins/window_search.h"
 
 #include <algorithm>
@@ -63,7 +66,39 @@ void OriginSearch::startAt(const SentElement& element, const std::string& receiv
     m_address = call.sentAddress(element);
     m_value = call.probe().memory().read(m_address, received.size());
     m_value = m_python.present() && isReversed(m_value, received) ? received : m_value;
-    add(Link::Kind::Sent, spotOfCall(call, element.event), call.facts().name);
+    add(Link::Kind::Sent, spotOfCall(call, element.event), nameWithCaller(call));
+}
+
+void OriginSearch::followPendingSend(const PendingSendRequest& request) {
+    const auto call = ReplayedCall::atEvent(m_search.replays(), m_log, request.sent.event);
+    const std::uint64_t firstSegment = call.entry().calls + 1;
+    const Mark end = request.completion != 0 ? Mark::endOf(m_log.callOfEvent(request.completion) - 1)
+                                             : Mark{m_inquiry.context.end.calls};
+    m_address = call.sentAddress(request.sent);
+    m_value = request.received;
+    const Trigger write = m_search.watch(call.probe(), m_address, m_value.size()).front();
+    const Wanted change{{{}, {write}}, [&](const Hit& hit, Probe& probe) {
+                            return hit.position.at.calls >= firstSegment &&
+                                   probe.memory().read(m_address, m_value.size()) == m_value;
+                        }};
+    for (const Window& window : m_search.windowsBefore(end)) {
+        const bool hasAddress =
+            write.lineage == 0 || write.lineage == m_search.replays().rootOf(window.from.at.calls).lineage;
+        if (window.to.calls < firstSegment) {
+            return;
+        }
+        const auto found = hasAddress ? m_search.lastIn(window, change) : std::nullopt;
+        if (!found) {
+            continue;
+        }
+        m_moment = found->hit.inCall ? Mark{found->moment().calls + 1} : found->moment();
+        m_moment = found->hit.threadPc != 0 ? window.to : m_moment;
+        if (m_search.replays().reach(m_moment)->memory().read(m_address, m_value.size()) == m_value) {
+            add(Link::Kind::Sent, spotOfCall(call, request.sent.event), call.facts().name);
+            follow();
+            return;
+        }
+    }
 }
 
 void OriginSearch::followOperand(const Mark& moment, const Cell& cell) {
@@ -145,7 +180,6 @@ void OriginSearch::findOperands(Found& write) {
         write.hit.trigger = term->after.hops.back().trigger;
         m_address = term->result.at;
         m_value.replace(0, term->result.size, term->result.value);
-        m_answer.computation.summary = "the first of several updates that left it NaN or infinite";
     }
 }
 
@@ -180,6 +214,12 @@ Spot OriginSearch::spotOfCall(const ReplayedCall& call, std::uint64_t event) con
     spot.event = event;
     spot.pc = 0;
     return spot;
+}
+
+std::string OriginSearch::nameWithCaller(const ReplayedCall& call) const {
+    ProgramImage& image = m_search.image();
+    return call.facts().name +
+           (m_compares ? "" : callerOfWrapper(image, image.unwind(call.probe().tracee())));
 }
 
 void OriginSearch::follow() {
@@ -334,12 +374,38 @@ bool OriginSearch::followOnce() {
     }
     const std::string remark =
         m_inquiry.remarkOnStore ? m_inquiry.remarkOnStore(*probe, stored, m_address) : "";
-    explainAssignment(*write);
-    if (Link& link = m_answer.links.back(); link.kind == Link::Kind::Assigned) {
-        link.by = remark;
-        return settleStore(*frame, frame->pc - 1);
+    const Address cell = m_address;
+    const Address store = explainAssignment(*write);
+    if (m_answer.links.back().kind != Link::Kind::Assigned) {
+        return false;
+    }
+    m_answer.links.back().by = remark;
+    if (settleStore(*frame, store)) {
+        return true;
+    }
+    if (store == frame->pc - 1) {
+        settleSharedStore(*probe, cell);
     }
     return false;
+}
+
+void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
+    const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
+    const SharedStore store(m_search.image(), unpatched, m_operands.code(), probe.registers().pc(),
+                            m_value.size());
+    const std::vector<int> lines =
+        store.isPossible() ? store.linesFor(cell, viewOfHit({}, probe)) : std::vector<int>();
+    if (lines.empty() || (m_compares && lines.size() > 1)) {
+        return;
+    }
+    Spot& spot = m_answer.links.back().spot;
+    spot.line = lines.front();
+    if (!m_compares) {
+        m_answer.computation.statements.clear();
+    }
+    for (const int line : lines | std::views::drop(1)) {
+        m_answer.computation.statements.push_back({spot.moment, spot.event, spot.pc, spot.file, line});
+    }
 }
 
 bool OriginSearch::settleStore(const StackFrame& frame, Address code) {
@@ -410,7 +476,7 @@ bool OriginSearch::explainAllocation(const Allocation& allocation) {
     return false;
 }
 
-void OriginSearch::explainAssignment(Found write) {
+Address OriginSearch::explainAssignment(Found write) {
     findOperands(write);
     const StackFrame& frame = write.stack.front();
     const StackFrame* caller = programFrame(write.stack, 1);
@@ -422,6 +488,7 @@ void OriginSearch::explainAssignment(Found write) {
     } else {
         add(Link::Kind::Assigned, authorsSpot(m_search.image(), m_search.rowOfWrite(write, frame)));
     }
+    return frame.pc - 1;
 }
 
 /// The loops of memcpy keep data in registers for too long to be traced, but its arguments tell all.
@@ -672,7 +739,8 @@ bool OriginSearch::explainCall(const Found& write) {
         if (element->movement != trace::Movement::None && !lacksPeer) {
             m_answer.received = *element;
             add(Link::Kind::Received, spotOfCall(call, call.endEvent()),
-                isEarly && post ? std::string(post->facts().name) + " before its wait" : call.facts().name);
+                isEarly && post ? std::string(post->facts().name) + " before its wait"
+                                : nameWithCaller(call));
             return false;
         }
     }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/pending_send_protocol.h"
 #include "replay/seeker/mechanisms/search/replayed_call.h"
 #include "replay/seeker/mechanisms/search/stops/python_search.h"
 #include "replay/seeker/questions/origins/operand_search.h"
@@ -21,6 +22,9 @@ class OriginSearch {
     void startAt(const Mark& moment, const Cell& cell);
     /// Starts in a send buffer, with a link for the send.
     void startAt(const SentElement& element, const std::string& received);
+    /// Follows the write with which the program has changed the buffer of a nonblocking send. Adds no link
+    /// if there is none.
+    void followPendingSend(const PendingSendRequest& request);
     void follow();
     /// Starts at memory or a register of the moment's replays, and follows it.
     void followOperand(const Mark& moment, const Cell& cell);
@@ -44,6 +48,9 @@ class OriginSearch {
     /// Outside a comparison, Computation::statements gets the other lines that may share the store.
     /// They have no pc if the line table speaks against them.
     bool settleStore(const StackFrame& frame, Address code);
+    /// Gives the last link the statement that has assigned its cell, if several share the store. The probe
+    /// stands after that store.
+    void settleSharedStore(Probe& probe, Address cell);
 
     [[nodiscard]] std::string routineName(const StackFrame& caller, Address running);
     /// Replaces the operands that a library has written during the call in this line by their own operands.
@@ -57,13 +64,16 @@ class OriginSearch {
 
     /// Adds the last link if there is no write. An allocation after the last write takes its place.
     std::optional<Found> lastWrite(std::optional<Allocation>& allocation);
-    void explainAssignment(Found write);
+    /// Returns an address in the store, which can be that of an earlier write; see findOperands().
+    Address explainAssignment(Found write);
     void explainRegister();
-    /// Sets the answer's computation. If an earlier write has made the value NaN, the search moves there.
+    /// Sets the answer's computation. If an earlier write has decided the value, the search moves there.
     void findOperands(Found& write);
     /// At the instruction, or at the line that has called its library.
     [[nodiscard]] Spot spotOfInstruction(const Mark& moment) const;
     void add(Link::Kind kind, Spot spot, std::string by = {});
+    /// See call_wrapper.h.
+    [[nodiscard]] std::string nameWithCaller(const ReplayedCall& call) const;
     [[nodiscard]] Spot spotOfCall(const ReplayedCall& call, std::uint64_t event) const;
 
     Inquiry& m_inquiry;

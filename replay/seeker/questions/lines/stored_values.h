@@ -1,0 +1,37 @@
+// The values that statements store to memory.
+#pragma once
+
+#include "replay/seeker/questions/lines/statement_code.h"
+
+namespace stopline::seek {
+
+/// It writes one piece of memory that an expression can name, and is no branch.
+[[nodiscard]] bool isTappableStore(const flow::Instruction& instruction);
+
+/// The targets whose address is known. Each has a value only if the store covers it, so a value is never
+/// taken from another store.
+[[nodiscard]] std::vector<SourceValue> targetsCoveredBy(const flow::Instruction& store,
+                                                        const std::vector<std::string>& targets,
+                                                        const expression::Scope& scope);
+
+/// The stores of an optimised function. A target without a known address gets the lanes of its line's store.
+class OptimisedStores {
+  public:
+    OptimisedStores(ProgramImage& image, const StatementCode& code, StatementValues& statements);
+
+    /// For a tappable store among the code's steps.
+    [[nodiscard]] std::vector<AssignmentSite> sitesOf(const StatementCode::Step& store);
+
+  private:
+    /// The assignments next to a statement that have no store, and so may share its store.
+    [[nodiscard]] std::vector<Spot> neighboursWithoutStore(const Spot& statement);
+    [[nodiscard]] std::vector<SourceValue> lanesOf(const StatementCode::Step& store,
+                                                   const expression::Scope& scope);
+
+    ProgramImage& m_image;
+    const StatementCode& m_code;
+    StatementValues& m_statements;
+    std::map<StatementCode::Key, std::multiset<std::size_t>> m_storingBlocks;
+};
+
+} // namespace stopline::seek

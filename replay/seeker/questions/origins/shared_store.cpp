@@ -1,0 +1,124 @@
+#include "replay/seeker/questions/origins/shared_store.h"
+
+#include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/scope.h"
+#include "replay/seeker/mechanisms/expression/syntax.h"
+
+#include <algorithm>
+#include <span>
+
+namespace stopline::seek {
+
+namespace {
+
+bool isPlainAssignment(const source::Statement& statement) {
+    return !expression::assignedBy(statement).empty() && !expression::namesIn(statement).contains("if");
+}
+
+/// The assignments that run together with the one at a line.
+std::span<const source::Statement> assignmentsAround(const std::vector<source::Statement>& all, int line) {
+    constexpr std::ptrdiff_t kMostAtEachSide = 16;
+    const auto own = std::ranges::find_if(all, [line](const source::Statement& one) {
+        return one.firstLine() <= line && line <= one.lastLine() && isPlainAssignment(one);
+    });
+    if (own == all.end()) {
+        return {};
+    }
+    auto first = own;
+    auto end = std::next(own);
+    while (first != all.begin() && own - first < kMostAtEachSide && isPlainAssignment(*std::prev(first))) {
+        --first;
+    }
+    while (end != all.end() && end - own <= kMostAtEachSide && isPlainAssignment(*end)) {
+        ++end;
+    }
+    return {first, end};
+}
+
+std::optional<expression::Scope> optimisedScopeAt(debuginfo::ProcessImage& files, Address code,
+                                                  const debuginfo::CodeLine& line) try {
+    const expression::Scope frame = expression::Scope::ofCondition(files, code);
+    return frame.optimised ? expression::Scope::at(frame.point, frame.unit, line.file, line.line)
+                           : std::nullopt;
+} catch (const expression::Unsupported&) {
+    return std::nullopt;
+}
+
+expression::Term addressOfTarget(const std::string& text, const expression::Scope& scope) try {
+    const auto object = expression::compileObject(text, scope);
+    return object && !object->storage.address.isMissing() ? object->storage.address
+                                                          : expression::Term::optimisedOut();
+} catch (const expression::Unsupported&) {
+    return expression::Term::optimisedOut();
+}
+
+std::optional<Address> valueOfAddress(const expression::Term& address,
+                                      const expression::ThreadView& thread) try {
+    return address(thread).bits();
+} catch (const expression::NoValue&) {
+    return std::nullopt;
+}
+
+} // namespace
+
+SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeMap& code, Address end,
+                         std::uint64_t cellBytes) {
+    const Function* function = image.functionAt(end - 1);
+    const Address store = function != nullptr ? code.storeBefore(memory, *function, end) : 0;
+    m_bytes = store != 0 ? code.at(memory, store)->access()->size : 0;
+    const auto line = m_bytes > cellBytes ? image.files().lineAt(store) : std::nullopt;
+    const auto scope = line ? optimisedScopeAt(image.files(), store, *line) : std::nullopt;
+    if (!scope) {
+        return;
+    }
+    std::set<int> storing;
+    for (const flow::Instruction* one : code.instructionsOf(memory, *function)) {
+        if (one->access() != nullptr && one->access()->writes) {
+            storing.insert(image.files().innermostLineAt(one->address).line);
+        }
+    }
+    const std::string text = source::readText(line->file);
+    const source::SourceFile file(text, source::formOf(line->file, text, scope->fortran));
+    const std::vector<source::Statement> statements = file.statements();
+    for (const source::Statement& one : assignmentsAround(statements, line->line)) {
+        const expression::AssignedName target = expression::assignedBy(one).front();
+        const auto stored = storing.lower_bound(one.firstLine());
+        m_targets.push_back({.line = one.firstLine(),
+                             .isOwn = one.firstLine() <= line->line && line->line <= one.lastLine(),
+                             .hasStore = stored != storing.end() && *stored <= one.lastLine(),
+                             .variable = target.text != target.variable ? target.variable : std::string(),
+                             .address = addressOfTarget(target.text, *scope)});
+    }
+}
+
+std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadView& thread) const {
+    const auto own = std::ranges::find_if(m_targets, &Target::isOwn);
+    if (own == m_targets.end()) {
+        return {};
+    }
+    std::vector<int> lines;
+    if (const auto ownAddress = valueOfAddress(own->address, thread)) {
+        // A target that lies far from the store has a stale subscript, as in a vector loop.
+        const bool isNear = std::max(*ownAddress, cell) - std::min(*ownAddress, cell) < m_bytes;
+        for (const Target& one : m_targets) {
+            if (isNear && valueOfAddress(one.address, thread) == cell) {
+                if (one.isOwn) {
+                    return {};
+                }
+                lines = {one.line};
+            }
+        }
+        return lines;
+    }
+    for (const Target& one : m_targets) {
+        if (!one.hasStore && !one.variable.empty() && one.variable == own->variable) {
+            lines.push_back(one.line);
+        }
+    }
+    if (!lines.empty()) {
+        lines.insert(lines.begin(), own->line);
+    }
+    return lines;
+}
+
+} // namespace stopline::seek
