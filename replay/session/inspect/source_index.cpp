@@ -32,13 +32,28 @@ std::optional<int> matchQuality(const QString& name, const QString& pattern) {
     return 3;
 }
 
-/// Of the Python files beside a script.
-QVector<SourceLocation> functionsBeside(const QString& script) {
+/// The Python files in a folder, and then those of its packages.
+QFileInfoList pythonFilesIn(const QDir& top) {
     constexpr qsizetype kMostFiles = 200;
+    QFileInfoList files;
+    for (QList<QDir> due{top}; !due.isEmpty() && files.size() < kMostFiles;) {
+        const QDir folder = due.takeFirst();
+        files += folder.entryInfoList({u"*.py"_s}, QDir::Files);
+        for (const QFileInfo& one :
+             folder.entryInfoList(QDir::Dirs | QDir::NoDotAndDotDot | QDir::NoSymLinks)) {
+            if (const QDir inner(one.filePath()); inner.exists(u"__init__.py"_s)) {
+                due << inner;
+            }
+        }
+    }
+    return files.mid(0, kMostFiles);
+}
+
+/// Of the Python files and packages beside a script.
+QVector<SourceLocation> functionsBeside(const QString& script) {
     static const QRegularExpression definition(uR"(^\s*(?:async\s+)?def\s+(\w+))"_s);
     QVector<SourceLocation> entries;
-    for (const QFileInfo& one :
-         QFileInfo(script).dir().entryInfoList({u"*.py"_s}, QDir::Files).mid(0, kMostFiles)) {
+    for (const QFileInfo& one : pythonFilesIn(QFileInfo(script).dir())) {
         entries.append({one.filePath(), 0, {}, {}});
         entries.append({one.filePath(), 1, u"<module>"_s, {}});
         QFile file(one.filePath());

@@ -5,6 +5,7 @@
 #include "replay/recording/stored_contributions.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/input_search.h"
+#include "replay/session/search/pending_send.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
@@ -130,7 +131,22 @@ Task<> ChainSearch::search(Draft& draft, const OriginChoice& choice) const {
     draft.chain.verdict.reset();
     // A sender that still runs may be ahead of the timeline.
     co_await m_search.refreshTrace();
-    const seek::Answer answer = co_await m_search.ask(choice.rank, query);
+    seek::Answer answer = co_await m_search.ask(choice.rank, query);
+    if (query.kind == seek::OriginRequest::Kind::SentOrigin && !draft.startsAtResult &&
+        !answer.links.empty() && answer.links.front().value != draft.scalar.cell.bytes &&
+        !seek::combinesWithWindow(answer.links.front().by)) {
+        Task<seek::Answer> following =
+            followPendingSend(m_search, m_recording.timeline(), draft.last->choice);
+        const seek::Answer changed = co_await following;
+        if (!changed.links.empty()) {
+            draft.addNote(tr("link %1 changes the buffer of %2 before that send is complete; the buffer had "
+                             "%3 at the call")
+                              .arg(draft.chain.links.size() + 2)
+                              .arg(QString::fromStdString(changed.links.front().by),
+                                   draft.scalar.format(answer.links.front().value)));
+            answer = changed;
+        }
+    }
     addLinks(draft, answer);
     co_return Unit{};
 }

@@ -19,6 +19,21 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// The value is an operand of the chain's last link, or the earlier content of its target.
+bool continuesChain(const OriginChain& chain, const Scalar& value) {
+    const auto isSame = [&value](const seek::Cell& cell) {
+        return cell.address != 0 && cell.address == value.cell.address;
+    };
+    return isSame(chain.links.last().cell) ||
+           std::ranges::any_of(chain.choices, [&](const OriginChoice& one) {
+               return one.scalar.expression == value.expression || isSame(one.scalar.cell);
+           });
+}
+
+} // namespace
+
 OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
                                GoodChain::SessionFactory sessions)
     : m_ranks(core.ranks), m_targets(stops.targets), m_inspector(stops.inspector), m_search(search),
@@ -84,7 +99,8 @@ OriginChain OriginCommands::chainFor(const ValueLocator::Start& start) const {
     const RankView view = m_ranks.current(value.rank)->view();
     const Target& here = m_targets.all().at(std::size_t(value.rank.value()));
     const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
-                         m_chain.links.last().target.value_or(Target()).stop == here.stop;
+                         m_chain.links.last().target.value_or(Target()).stop == here.stop &&
+                         continuesChain(m_chain, value.scalar);
     OriginChain chain = extends ? m_chain : OriginChain();
     chain.newest = chain.links.size();
     if (!extends) {

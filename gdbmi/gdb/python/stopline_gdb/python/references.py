@@ -117,10 +117,14 @@ def _text(value: "Any") -> str:
 
 
 def reference(level: int, text: str) -> "Tuple[int, bytes, str]":
-    """Its address, its bytes, and the text of the object."""
+    """Its address, its bytes, and the text of the object. A length stands for the object that has it."""
     memory, tree = _Memory(), _parse(text)
+    shown = _text(_evaluate(level, tree))
+    call = tree.body
+    if type(call).__name__ == "Call" and getattr(call.func, "id", "") == "len" and len(call.args) == 1:
+        tree = type(tree)(body=call.args[0])
     value = _evaluate(level, tree)
     slot = None if _is_a(value, _CODE) else _slot(memory, level, tree, value)
     if slot is None or memory.pointer(slot) != id(value):
         raise _Refusal(f"{text} is not stored data. Name a variable, an object's own attribute, or one element.")
-    return slot, memory.word(slot).to_bytes(_WORD, "little"), _text(value)
+    return slot, memory.word(slot).to_bytes(_WORD, "little"), shown
