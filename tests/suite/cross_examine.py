@@ -2,7 +2,8 @@
 """Asks seeded questions about rank 0 of a job, and checks the answers against a live run and against each other.
 
 Plain gdb or Python's trace function observes that run, so the job must compute the same numbers each time. Lines that
-read clocks can be left out. The exit code is 1 if an answer hangs or is wrong without a mark.
+read clocks can be left out. The exit code is 1 if an answer hangs or is wrong without a mark. gdb shares the line table
+with Stopline, so examine_generated.py is the stricter judge of lines.
 """
 import argparse
 import json
@@ -27,6 +28,9 @@ PYTHON = DESIGNATOR.format(r"\[[\w ,+*-]+\]"), "#.*"
 ASSIGNMENT = re.compile(r"(?!\s*(?:for|do|if|elif|else|while|call|def|return)\b)"
                         r"((?:[^=(]|\([^=]*\))*?)(?<![<>!])[-+*]?=([^=&;]*[^=&;,(\\\s]);?\s*$", re.I)
 INTRINSIC = re.compile(r"(abs|mod|modulo|size|[lu]bound|floor|ceiling|kind)\(", re.I)
+CONDITION = re.compile(r"\b(if|elif|elseif|else|for|while|do|switch|select|case|where|except|match|try)\b|\?|&&|\|\||"
+                       r"\.and\.|\.or\.", re.I)
+STORE = re.compile(r"=|\+\+|--|[({]|\b(for|import|read|return)\b", re.I)
 MOST_VISITS = 3000  # plain gdb stops at each
 
 
@@ -66,6 +70,25 @@ def equal(one, other):
     return one == other or (None not in pair and math.isclose(*pair, rel_tol=2e-7))
 
 
+def is_marked(verb, data):
+    """The reply doubts its own answer. The general note on optimised code counts only for counts and visits."""
+    if verb in ("counts", "why", "walk"):
+        return any(one.get("exact") is False for key in ("lines", "reasons", "calls") for one in data.get(key, []))
+    return any("doubt" in one for one in data.get("values", [])) or any(
+        re.search("may give wrong values|visits can be merged|may be at line|may not be exact|without an instruction",
+                  note) for note in data.get("notes", []))
+
+
+def line_has(pattern, location):
+    """Of a line that continues a statement, the lines before it count too."""
+    path, line = Path(location.get("file", "")), location.get("line", 0)
+    lines = path.read_text(errors="replace").split("\n") if path.is_file() else []
+    first = line
+    while 1 < first <= len(lines) and re.search(r"[-+*/,&(\\]\s*$", lines[first - 2]):
+        first -= 1
+    return any(pattern.search(text) for text in lines[max(first, 1) - 1:line])
+
+
 class Judge:
     """Each check returns None if it does not apply."""
 
@@ -75,7 +98,7 @@ class Judge:
         self.count = coverage.get((Path(place.file).name, place.line), place.visits)
 
     def data(self, name):
-        return self.replies[name]["data"] if self.replies[name]["ok"] else None
+        return self.replies[name]["data"] if self.replies.get(name, {}).get("ok") else None
 
     def last_write(self):
         return self.data("writes")["writes"][0]["rows"][-1:] if self.data("writes") else []
@@ -86,7 +109,9 @@ class Judge:
         return any(one["counts"][0] in truths for one in data["lines"] if one["line"] == self.place.line)
 
     def why(self, data):
-        return data["reasons"][0]["runs"] == self.place.visits
+        reason = data["reasons"][0]
+        return reason["runs"] in (self.count, self.place.visits) and all(
+            line_has(CONDITION, one["location"]) for one in reason["branches"])
 
     def values(self, data):
         rows = data["visits"][0]["values"]
@@ -100,8 +125,15 @@ class Judge:
         known = [equal(shown[name], value) for name, value in self.place.numbers.items() if name in shown]
         return all(known) if known else None
 
+    def is_initial(self):
+        """The value may never have been written."""
+        links = (self.data("origin") or {}).get("links", [])
+        return number_in(self.value) == 0 or any(link["what"].startswith("never written") for link in links)
+
     def writes(self, _):
-        return all(equal(row["value"], self.value) for row in self.last_write())
+        if not self.last_write():
+            return None if self.is_initial() else False
+        return all(equal(row["value"], self.value) and line_has(STORE, row["location"]) for row in self.last_write())
 
     def walk(self, data):
         call = data["calls"][0]
@@ -125,7 +157,8 @@ class Judge:
         is_passed_on = any(link["what"].startswith("passed to") for link in data["links"]) or (
             self.place.file.endswith(".py") and not self.value.lstrip("-").isdigit())
         begins_there = is_passed_on or all(row["location"].get("line") in lines for row in self.last_write())
-        return begins_there and equal(data["links"][0]["value"], self.value)
+        stores = all(line_has(STORE, link["location"]) for link in data["links"] if link["what"].startswith("assigned"))
+        return bool(lines) and begins_there and stores and equal(data["links"][0]["value"], self.value)
 
     def operand(self, data):
         known = self.data("origin")
@@ -142,7 +175,7 @@ class Judge:
             return "optimised out"
         if not reply["ok"] or (name not in ("counts", "why", "values") and not (self.data("go") and self.data("wait"))):
             return "refused"
-        verdicts = {True: "right", False: "wrong" if self.place.exact else "differs in optimised code", None: None}
+        verdicts = {True: "right", False: "marked" if is_marked(name, reply["data"]) else "wrong", None: None}
         return verdicts[getattr(self, name)(reply["data"])]
 
 
