@@ -73,6 +73,13 @@ class Tests(QuestionCase):
             with self.subTest(language):
                 self.expect_true_answers(1, language, "--openmp", "--seed", "2")
 
+    def test_store_with_the_line_of_another_statement(self):
+        self.expect_true_answers(0, "fortran", "-O2", "--seed", "6", "--verb", "origin", "--verb", "writes", "--places",
+                                 "10")
+
+    def test_parallel_fortran(self):
+        self.expect_true_answers(1, "fortran", "--openmp", "--verb", "why", "--verb", "values", "--places", "40")
+
     def test_optimised(self):
         for language in "c", "cxx", "fortran":
             with self.subTest(language):

@@ -193,10 +193,25 @@ struct FunctionCopy {
         return stops;
     }
 
+    /// The lowest one that control does not reach only through another.
+    [[nodiscard]] std::uint64_t firstRow(const FlowGraph& graph) const {
+        for (const auto& row : scopes) {
+            const auto precedes = [&](const auto& other) {
+                return other.first != row.first && graph.isReachable(other.first) &&
+                       graph.commonDominator(other.first, row.first) == other.first;
+            };
+            if (graph.isReachable(row.first) && std::ranges::none_of(scopes, precedes)) {
+                return row.first;
+            }
+        }
+        return scopes.begin()->first;
+    }
+
     [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
+        // Unoptimised code keeps the order of the source, except in a parallel region.
         if (!scope.optimised) {
-            return {lowest};
+            return {names::isRegion(scope.point.function) ? firstRow(graph) : lowest};
         }
         if (isMarked) {
             return byColumn.begin()->second;

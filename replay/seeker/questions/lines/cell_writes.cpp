@@ -20,11 +20,10 @@ namespace {
 /// Lists the writes to a cell with a watchpoint, from the latest interval back to the variable's birth.
 class WriteSearch {
   public:
-    WriteSearch(const LineInquiry& asked, const WriteRequest& request, std::size_t mostWrites)
+    WriteSearch(const LineInquiry& asked, const WriteRequest& request, Mark end, std::size_t mostWrites)
         : m_inquiry(asked.inquiry), m_search(asked.search), m_image(asked.search.image()), m_request(request),
-          m_python(asked.search), m_log(m_inquiry, m_search.replays()),
-          m_end(resolveStop(m_inquiry, m_search, asked.stop)), m_mostWrites(mostWrites),
-          m_unpatched(asked.checkpoint()) {}
+          m_python(asked.search), m_log(m_inquiry, m_search.replays()), m_end(std::move(end)),
+          m_mostWrites(mostWrites), m_unpatched(asked.checkpoint()) {}
 
     WriteList run() {
         const Window range = scan::windowOf(m_inquiry, m_search, m_request.range, m_end);
@@ -47,6 +46,7 @@ class WriteSearch {
         return m_list;
     }
 
+    [[nodiscard]] const Mark& end() const { return m_end; }
     // These are known after run().
     [[nodiscard]] const NamedCell& name() const { return m_name; }
     /// The calls of realloc that the list has passed.
@@ -193,9 +193,8 @@ class WriteSearch {
         const SharedStore& store =
             m_stores.try_emplace(end, m_image, m_unpatched, m_code, end, m_request.cell.bytes.size())
                 .first->second;
-        const std::vector<int> lines = store.isPossible()
-                                           ? store.linesFor(m_watched.front().address, viewOfHit(hit, probe))
-                                           : std::vector<int>();
+        std::vector<int> lines = store.linesFor(m_watched.front().address, viewOfHit(hit, probe));
+        lines = lines.empty() ? store.branches() : lines;
         std::string others;
         for (std::size_t i = 1; i < lines.size(); ++i) {
             others += (i == 1 ? "" : " or ") + std::to_string(lines[i]);
@@ -310,7 +309,7 @@ bool hasPointedElsewhere(const LineInquiry& asked, const WriteRequest& request, 
     const std::string null(sizeof(Address), '\0');
     const WriteRequest pointer{
         .range = request.range, .cell = {cell.name().pointer, null}, .isInReplay = true};
-    const WriteList list = WriteSearch(asked, pointer, kMostWrites).run();
+    const WriteList list = WriteSearch(asked, pointer, cell.end(), kMostWrites).run();
     std::set<std::string> targets;
     for (const Write& write : list.writes) {
         targets.insert(write.bytes);
@@ -325,7 +324,7 @@ bool hasPointedElsewhere(const LineInquiry& asked, const WriteRequest& request, 
 
 WriteList findWrites(const LineInquiry& asked, const WriteRequest& request) {
     constexpr std::size_t kMostWrites = 10'000;
-    WriteSearch search(asked, request, kMostWrites);
+    WriteSearch search(asked, request, resolveStop(asked.inquiry, asked.search, asked.stop), kMostWrites);
     WriteList list = search.run();
     if (search.name().pointer != 0) {
         const std::set<std::string> doubts = asked.inquiry.doubts; // those about the pointer do not matter

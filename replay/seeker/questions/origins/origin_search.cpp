@@ -393,12 +393,22 @@ void OriginSearch::settleSharedStore(Probe& probe, Address cell) {
     const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     const SharedStore store(m_search.image(), unpatched, m_operands.code(), probe.registers().pc(),
                             m_value.size());
-    const std::vector<int> lines =
-        store.isPossible() ? store.linesFor(cell, viewOfHit({}, probe)) : std::vector<int>();
+    Spot& spot = m_answer.links.back().spot;
+    std::vector<int> lines = store.linesFor(cell, viewOfHit({}, probe));
+    const auto lineAt = [this](Address code) { return m_search.image().files().innermostLineAt(code).line; };
+    if (const int own = lineAt(probe.registers().pc() - 1);
+        store.isMisplaced() && spot.line == own && m_answer.computation.statements.empty()) {
+        lines = store.branches();
+        const auto maker = std::ranges::find_if(m_makers, [&](Address code) {
+            return lineAt(code) != own && std::ranges::count(lines, lineAt(code)) != 0;
+        });
+        if (maker != m_makers.end()) { // the operands still have to confirm it
+            std::iter_swap(lines.begin(), std::ranges::find(lines, lineAt(*maker)));
+        }
+    }
     if (lines.empty() || (m_compares && lines.size() > 1)) {
         return;
     }
-    Spot& spot = m_answer.links.back().spot;
     spot.line = lines.front();
     if (!m_compares) {
         m_answer.computation.statements.clear();

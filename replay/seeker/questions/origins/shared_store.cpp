@@ -1,10 +1,13 @@
 #include "replay/seeker/questions/origins/shared_store.h"
 
 #include "replay/seeker/mechanisms/expression/assignments.h"
+#include "replay/seeker/mechanisms/expression/constructs.h"
 #include "replay/seeker/mechanisms/expression/scope.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
+#include "replay/seeker/questions/origins/merged_stores.h"
 
 #include <algorithm>
+#include <dwarf.h>
 #include <span>
 
 namespace stopline::seek {
@@ -59,6 +62,50 @@ std::optional<Address> valueOfAddress(const expression::Term& address,
     return std::nullopt;
 }
 
+/// The statements at the line are conditions, or assign only numbers that are local variables.
+bool storesNoData(const std::vector<source::Statement>& all, int line, const expression::Scope& scope) {
+    static const std::set<std::string> kHeads{"if", "else", "for", "do", "while", "select", "switch"};
+    const auto isLocalNumber = [&scope](const expression::AssignedName& name) {
+        const names::Meaning meaning = names::resolve(scope, name.variable);
+        const bool isLocal = meaning.kind == names::Meaning::Kind::Local && meaning.address == 0 &&
+                             debuginfo::tagOf(meaning.entry) == DW_TAG_variable;
+        const auto type = isLocal && !name.indirect ? debuginfo::plainTypeOf(meaning.entry) : std::nullopt;
+        return type && debuginfo::tagOf(*type) == DW_TAG_base_type;
+    };
+    bool isFound = false;
+    for (const source::Statement& one : all) {
+        if (line < one.firstLine() || one.lastLine() < line || one.tokens.size() == 1) {
+            continue;
+        }
+        const std::vector<expression::AssignedName> assigned = expression::assignedWithCounters(one);
+        const bool isHead = kHeads.contains(expression::wordAt(one, 0)) || one.tokens.front().inHead;
+        if ((assigned.empty() && !isHead) || expression::namesIn(one).contains("call") ||
+            !std::ranges::all_of(assigned, isLocalNumber)) {
+            return false;
+        }
+        isFound = true;
+    }
+    return isFound;
+}
+
+/// The lines in the loop around a line, or else just before it, that assign to an element or a member.
+std::vector<int> dataAssignmentsNear(const std::vector<source::Statement>& all, int line, int functionLine) {
+    constexpr int kMostLines = 30;
+    const std::vector<expression::Construct> around = expression::constructsAround(all, line);
+    const auto loop =
+        std::ranges::find(around, expression::Construct::Kind::Loop, &expression::Construct::kind);
+    const int first = loop != around.end() ? loop->firstLine : std::max(functionLine, line - kMostLines);
+    const int last = loop != around.end() ? loop->lastLine : line;
+    std::vector<int> lines;
+    for (const source::Statement& one : all) {
+        if (first <= one.firstLine() && one.firstLine() <= last &&
+            std::ranges::any_of(expression::assignedBy(one), &expression::AssignedName::indirect)) {
+            lines.push_back(one.firstLine());
+        }
+    }
+    return lines;
+}
+
 } // namespace
 
 SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeMap& code, Address end,
@@ -66,7 +113,7 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     const Function* function = image.functionAt(end - 1);
     const Address store = function != nullptr ? code.storeBefore(memory, *function, end) : 0;
     m_bytes = store != 0 ? code.at(memory, store)->access()->size : 0;
-    const auto line = m_bytes > cellBytes ? image.files().lineAt(store) : std::nullopt;
+    const auto line = store != 0 ? image.files().lineAt(store) : std::nullopt;
     const auto scope = line ? optimisedScopeAt(image.files(), store, *line) : std::nullopt;
     if (!scope) {
         return;
@@ -80,6 +127,22 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     const std::string text = source::readText(line->file);
     const source::SourceFile file(text, source::formOf(line->file, text, scope->fortran));
     const std::vector<source::Statement> statements = file.statements();
+    const flow::Argument& memoryOperand = *code.at(memory, store)->access();
+    const bool isFrameSlot =
+        memoryOperand.index == 0 && (memoryOperand.base == flow::generalRegister(processor::kSp) ||
+                                     memoryOperand.base == flow::generalRegister(processor::kFramePointer));
+    m_isMisplaced = !isFrameSlot && image.files().innermostLineAt(store).line == line->line &&
+                    storesNoData(statements, line->line, *scope);
+    m_branches = m_isMisplaced
+                     ? dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()))
+                     : alternativeAssignments(line->file, line->line);
+    std::erase_if(m_branches, [&storing](int other) { return storing.contains(other); });
+    if (!m_branches.empty() && (!m_isMisplaced || m_branches.size() == 1)) { // one candidate is no proof
+        m_branches.insert(m_isMisplaced ? m_branches.end() : m_branches.begin(), line->line);
+    }
+    if (m_bytes <= cellBytes) {
+        return;
+    }
     for (const source::Statement& one : assignmentsAround(statements, line->line)) {
         const expression::AssignedName target = expression::assignedBy(one).front();
         const auto stored = storing.lower_bound(one.firstLine());

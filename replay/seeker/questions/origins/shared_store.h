@@ -7,16 +7,20 @@ namespace stopline::seek {
 
 /// An optimiser joins assignments to neighbouring members or elements into one wide store, which has the line
 /// of one of them. The addresses of their targets tell which one has assigned a cell.
+/// It also joins the stores of several branches. That store can even get the line of a later statement.
 class SharedStore {
   public:
     /// For the store that ends at `end`, and a cell of this size.
     SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeMap& code, Address end,
                 std::uint64_t cellBytes);
 
-    /// Other statements may share the store.
-    [[nodiscard]] bool isPossible() const { return m_targets.size() > 1; }
-    /// The thread stands just after the store. Empty if nothing speaks against the store's own line. Several
-    /// lines are candidates, and the first is the store's.
+    /// Its own line stores no element or member.
+    [[nodiscard]] bool isMisplaced() const { return m_isMisplaced; }
+    /// The lines of the branches that may share the store, with its own unless that is misplaced. Empty if
+    /// there are none.
+    [[nodiscard]] const std::vector<int>& branches() const { return m_branches; }
+    /// For a wide store, just after which the thread stands. Empty if nothing speaks against the store's own
+    /// line. Several lines are candidates, and the first is the store's.
     [[nodiscard]] std::vector<int> linesFor(Address cell, const expression::ThreadView& thread) const;
 
   private:
@@ -28,6 +32,8 @@ class SharedStore {
         expression::Term address = expression::Term::optimisedOut();
     };
 
+    bool m_isMisplaced = false;
+    std::vector<int> m_branches;
     std::vector<Target> m_targets; ///< in the order of the source
     std::uint64_t m_bytes = 0;     ///< of the store
 };
