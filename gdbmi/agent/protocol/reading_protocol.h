@@ -23,6 +23,14 @@ struct ReadLoop {
     auto fields() { return std::tie(head, body, last, shown, count); }
 };
 
+/// A place in the shown iterations: the start of a line's last visit, or of the visit that assigns `target`.
+struct WantedPlace {
+    int line = 0; ///< 0: none is wanted
+    std::string target = {};
+    bool isAfter = false; ///< the first statement after that assignment instead
+    auto fields() { return std::tie(line, target, isAfter); }
+};
+
 struct ReadingRequest {
     static constexpr std::string_view kName = "reading";
     FrameChoice frame;
@@ -32,10 +40,13 @@ struct ReadingRequest {
     std::vector<std::string> pythonOperands = {};
     bool onlyRecent = false;      ///< a long call is read only from recentStart() on
     std::string keptSources = {}; ///< see source::setKeptSources()
+    WantedPlace wanted = {};
     [[nodiscard]] static Mark recentStart(const Mark& end) {
         return {end.calls - std::min<std::uint64_t>(end.calls, 2)};
     }
-    auto fields() { return std::tie(frame, fileName, line, loops, pythonOperands, onlyRecent, keptSources); }
+    auto fields() {
+        return std::tie(frame, fileName, line, loops, pythonOperands, onlyRecent, keptSources, wanted);
+    }
 };
 
 /// A statement, in the shown iterations of its loops.
@@ -56,8 +67,10 @@ struct CallReading {
     std::vector<ReadLoop> loops = {};
     bool isBlurred = false;
     bool isPartial = false; ///< the loops that were under way at the start have no count
+    /// The wanted one. A place without a line is the end of the replay, at which the rank stands.
+    std::vector<Spot> place = {};
     auto fields() {
-        return std::tie(frame, entryLine, arguments, operands, lines, loops, isBlurred, isPartial);
+        return std::tie(frame, entryLine, arguments, operands, lines, loops, isBlurred, isPartial, place);
     }
 };
 

@@ -77,7 +77,7 @@ void ShownIterations::beginIteration(Loop& loop) {
     }
 }
 
-void ShownIterations::arrive(int number, std::uint64_t code) {
+bool ShownIterations::arrive(int number, std::uint64_t code) {
     Line& line = lineAt(number);
     bool isShown = true;
     for (std::size_t depth = 0; isShown && depth < line.loops.size(); ++depth) {
@@ -93,6 +93,7 @@ void ShownIterations::arrive(int number, std::uint64_t code) {
     }
     line.shown.hasRun = line.shown.hasRun || isShown;
     m_previous = number;
+    return isShown;
 }
 
 void ShownIterations::endIn(int number) {
@@ -102,17 +103,18 @@ void ShownIterations::endIn(int number) {
     }
 }
 
-void ShownIterations::assign(int number, const std::string& target, const seek::VisitValue& value) {
+bool ShownIterations::assign(int number, const std::string& target, const seek::VisitValue& value) {
     Line& line = lineAt(number);
     if (std::ranges::any_of(line.loops, &Loop::isBeyondShown)) {
-        return;
+        return false;
     }
     Loop* inner = line.loops.empty() ? nullptr : line.loops.back();
     if (inner != nullptr && number < inner->lines.body && inner->lines.body <= inner->lines.last) {
         inner->counters[target] = value;
-    } else {
-        addAssignment(line.shown.assignments, target, value);
+        return false;
     }
+    addAssignment(line.shown.assignments, target, value);
+    return true;
 }
 
 void ShownIterations::fill(seek::CallReading& reading) const {

@@ -15,11 +15,12 @@ class ShownIterations {
     void declare(int line, int lastLine, std::uint64_t code);
     /// The loops around the first line have had further iterations.
     void startMidway() { m_startsMidway = true; }
-    /// `code` tells the parts of a compiled line apart, and is 0 in Python.
-    void arrive(int line, std::uint64_t code);
+    /// `code` tells the parts of a compiled line apart, and is 0 in Python. True within the shown iterations.
+    bool arrive(int line, std::uint64_t code);
     /// The call stands in a statement without rows. gfortran gives some calls the line of their loop.
     void endIn(int line);
-    void assign(int line, const std::string& target, const seek::VisitValue& value);
+    /// True if the value is kept for the shown iterations.
+    bool assign(int line, const std::string& target, const seek::VisitValue& value);
     /// Sets the lines and the loops.
     void fill(seek::CallReading& reading) const;
 

@@ -135,12 +135,20 @@ void OpenCallReader::record(const scan::Pass& pass, Point& point) {
     if (point.role == Role::Store) {
         for (std::size_t i = 0; i < point.values.size(); ++i) {
             if (const std::optional<std::uint64_t> bits = pass.value(i + 1)) {
-                m_iterations->assign(point.place.line, point.values[i].name, point.values[i].shown(bits));
+                const std::string& name = point.values[i].name;
+                m_place.assign(point.place.line, name,
+                               m_iterations->assign(point.place.line, name, point.values[i].shown(bits)));
             }
         }
         return;
     }
-    m_iterations->arrive(point.place.line, point.place.pc);
+    m_place.arrive(point.place.line, m_iterations->arrive(point.place.line, point.place.pc), [&] {
+        const Spot passed = spotOf(pass);
+        Spot spot = point.place;
+        spot.moment = passed.moment;
+        spot.event = passed.event;
+        return spot;
+    });
     if (isCurrentRow(point.place.pc)) {
         m_operands.resize(point.values.size());
         for (std::size_t i = 0; i < point.values.size(); ++i) {
@@ -182,6 +190,7 @@ CallReading OpenCallReader::finish() {
                         .operands = m_operands,
                         .isBlurred = call.isBlurred};
     m_iterations->fill(reading);
+    m_place.fill(reading);
     return reading;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/mechanisms/scan/place_finder.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/lines/call_reader.h"
 
@@ -27,6 +28,7 @@ class OpenCallReader final : public CallReader {
 
     const ReadingRequest& m_request;
     std::optional<scan::ShownIterations> m_iterations;
+    scan::PlaceFinder m_place{m_request.wanted};
     std::vector<bool> m_isInFile; ///< by site
     std::set<Address> m_currentRows;
     std::vector<NamedValue> m_arguments; ///< if the replay ends before their tap

@@ -1,6 +1,7 @@
 #include "replay/seeker/questions/python/python_calls.h"
 
 #include "replay/seeker/mechanisms/probe/python_memory.h"
+#include "replay/seeker/mechanisms/scan/place_finder.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/process_state/python_reader.h"
 
@@ -84,6 +85,7 @@ CallReading PythonCalls::read(Window whole, const ReadingRequest& request) const
     }
     CallReading reading{request.frame};
     scan::ShownIterations iterations(request.loops);
+    scan::PlaceFinder finder(request.wanted);
     PythonRecord current;
     const Mark recent = ReadingRequest::recentStart(whole.to);
     const bool isRecent = request.onlyRecent && recent.calls > whole.from.at.calls;
@@ -96,11 +98,12 @@ CallReading PythonCalls::read(Window whole, const ReadingRequest& request) const
         if (record.kind == Kind::Call) {
             reading.arguments = record.values;
         } else if (record.kind == Kind::Line) {
-            iterations.arrive(record.line, 0);
+            finder.arrive(record.line, iterations.arrive(record.line, 0),
+                          [&] { return m_replay.spotOf(record); });
             current = record;
         } else if (record.kind == Kind::Assigned) {
             for (const NamedValue& one : record.values) {
-                iterations.assign(record.line, one.name, one.value);
+                finder.assign(record.line, one.name, iterations.assign(record.line, one.name, one.value));
             }
         }
         return record.kind != Kind::Return;
@@ -113,6 +116,7 @@ CallReading PythonCalls::read(Window whole, const ReadingRequest& request) const
         current = ahead;
     }
     iterations.fill(reading);
+    finder.fill(reading);
     if (current.line == request.line) {
         for (const std::string& name : request.pythonOperands) {
             current.values.push_back({name, {}});
