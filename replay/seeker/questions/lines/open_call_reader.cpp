@@ -127,17 +127,27 @@ void OpenCallReader::begin(bool isMidway) {
     }
 }
 
+void OpenCallReader::assign(int line, const NamedValue& assigned) {
+    m_place.assign(line, assigned.name, m_iterations->assign(line, assigned.name, assigned.value));
+}
+
 void OpenCallReader::record(const scan::Pass& pass, Point& point) {
     if (!m_isInFile[pass.site]) {
         return;
     }
     if (point.role == Role::Store) {
         for (const NamedValue& one : assignedAt(pass, point)) {
-            m_iterations->assign(point.place.line, one.name, one.value);
+            assign(point.place.line, one);
         }
         return;
     }
-    m_iterations->arrive(point.place.line, point.place.pc);
+    m_place.arrive(point.place.line, m_iterations->arrive(point.place.line, point.place.pc), [&] {
+        const Spot passed = spotOf(pass);
+        Spot spot = point.place;
+        spot.moment = passed.moment;
+        spot.event = passed.event;
+        return spot;
+    });
     if (isCurrentRow(point.place.pc) && !point.values.empty()) {
         m_operands.resize(point.values.size());
         for (std::size_t i = 0; i < point.values.size(); ++i) {
@@ -172,7 +182,7 @@ void OpenCallReader::endBefore(Address code, const expression::ThreadView& threa
             }
         }
         for (const NamedValue& one : changedByCall(point, terms)) {
-            m_iterations->assign(point.place.line, one.name, one.value);
+            assign(point.place.line, one);
         }
     }
     for (const Point& point : points()) {
@@ -196,6 +206,7 @@ CallReading OpenCallReader::finish() {
                         .operands = m_operands,
                         .isBlurred = call.isBlurred};
     m_iterations->fill(reading);
+    m_place.fill(reading);
     return reading;
 }
 
