@@ -84,7 +84,7 @@ void printWalkedCall(Context& c, Question& question, RankId rank, const seek::Wa
     c.reply.list(u"calls") << json;
     if (call.isBlurred) {
         question.note(
-            u"the code is optimised, so lines and counts are approximate, and most inlined calls and values in registers are missing; a debug build gives them all"_s);
+            u"the code is optimised, so lines and counts are approximate, and most inlined calls and some values are missing; a debug build gives them all"_s);
     }
 }
 

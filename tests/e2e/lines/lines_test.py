@@ -141,6 +141,17 @@ class Tests(QuestionCase):
             for shown, mass in zip(assigned(call)[key], masses, strict=True):
                 self.assertAlmostEqual(float(shown), formula(mass), 12)
 
+    def test_optimised_values_equal_unoptimised_ones(self):
+        shown = {}
+        for level in "-O0", "-O2", "-O3":
+            self.compile("kernel.cpp", level)
+            shown[level] = assigned(*self.replies(EXITED + "walk advance"))
+        true = {key: values for key, values in shown.pop("-O0").items() if key[1] != "i"}
+        self.assertEqual(len(true), 14)
+        for level, values in shown.items():
+            self.assertEqual({key: one for key, one in values.items() if not set(one) <= set(true[key])}, {}, level)
+        self.assertGreaterEqual(len(true.keys() & shown["-O2"].keys()), 0.65 * len(true), shown["-O2"])
+
     def test_lost_argument(self):
         self.compile("tally.c", "-O2")
         refused, = self.replies(EXITED + f"-values twice at {self.at('LATE')} if limit < 0")

@@ -9,6 +9,7 @@
 #include "replay/seeker/questions/lines/stored_values.h"
 
 #include <dwarf.h>
+#include <tuple>
 #include <utility>
 
 namespace stopline::seek {
@@ -99,6 +100,26 @@ void CallReader::addRow(Address code) {
     }
 }
 
+std::vector<SourceValue> CallReader::valuesThrough(const Function& accessor,
+                                                   const flow::Instruction& store) try {
+    const std::vector<std::string> targets = m_statements.targetsOf(m_statements.placeOf(store.address));
+    const auto own = m_statements.scopeAt(store.address);
+    const auto callee = m_statements.scopeAt(accessor.body);
+    if (targets.size() != 1 || !own || own->optimised || !callee) {
+        return {};
+    }
+    const Dwarf_Die reference = expression::typeOf(callee->point.function);
+    if (debuginfo::tagOf(reference) != DW_TAG_reference_type) {
+        return {};
+    }
+    const Dwarf_Die type = expression::typeOf(reference);
+    return {{.name = targets.front(),
+             .term = expression::Term::inRegister(0).load(expression::numberTypeOf(type)),
+             .style = SourceValue::styleOf(type, false)}};
+} catch (const expression::Unsupported&) {
+    return {};
+}
+
 void CallReader::addStore(const flow::Instruction& store, const Function* returned) {
     const flow::Argument& memory = *store.access();
     const ShownLines::Place place = m_shown.placeOf(store.address);
@@ -120,6 +141,10 @@ void CallReader::addStore(const flow::Instruction& store, const Function* return
 
 void CallReader::addAssignments(const Function& function, const expression::Scope& scope) {
     const FunctionEdges edges(m_image, m_memory, m_code, function);
+    for (const flow::Instruction* one : edges.instructions()) { // this takes long in much inlined code
+        m_tick();
+        std::ignore = m_statements.lineAt(one->address);
+    }
     const StatementCode code(edges, m_shown, m_statements);
     std::vector<AssignmentSite> sites = RegisterAssignments(code, m_shown, m_statements, scope).find();
     std::set<std::pair<StatementCode::Key, std::string>> inRegisters;

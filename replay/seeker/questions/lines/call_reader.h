@@ -46,11 +46,6 @@ class CallReader : public scan::TapReader {
 
     [[nodiscard]] virtual bool listsCallees() const { return true; }
     [[nodiscard]] virtual std::vector<SourceValue> valuesOfRow(const Spot& /*place*/) { return {}; }
-    /// For a store through the reference that a function has just returned.
-    [[nodiscard]] virtual std::vector<SourceValue> valuesThrough(const Function& /*accessor*/,
-                                                                 const flow::Instruction& /*store*/) {
-        return {};
-    }
     /// A row, store or call of the call itself.
     virtual void record(const scan::Pass& pass, Point& point);
     /// For a Store after a call: its values that the call has changed. `terms` follow the stack pointer.
@@ -71,6 +66,9 @@ class CallReader : public scan::TapReader {
     void addArguments(const flow::Instruction& call);
     /// The stores and registers of an optimised function.
     void addAssignments(const Function& function, const expression::Scope& scope);
+    /// For a store through the reference that a function has just returned.
+    [[nodiscard]] std::vector<SourceValue> valuesThrough(const Function& accessor,
+                                                         const flow::Instruction& store);
     void addStore(const flow::Instruction& store, const Function* returned);
     void onPass(const scan::Pass& pass) override;
     /// False unless the pass belongs to the call itself, and not to a recursive one.

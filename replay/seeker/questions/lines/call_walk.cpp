@@ -86,7 +86,9 @@ class CallWalk {
     }
 
     void follow(const StackFrame& frame) {
-        m_reader.listStatements(m_index.statementsBeside(frame.code));
+        if (isOptimisedAt(m_image.files(), frame.code)) {
+            m_reader.listStatements(m_index.statementsBeside(frame.code));
+        }
         addFunction(*m_image.functionAt(entryOf(frame)));
         m_reader.requireFrame(frame.cfa - sizeof(Address));
     }

@@ -2,9 +2,7 @@
 
 #include "replay/seeker/mechanisms/expression/assignments.h"
 #include "replay/seeker/mechanisms/expression/syntax.h"
-#include "replay/seeker/mechanisms/expression/types.h"
 
-#include <dwarf.h>
 #include <filesystem>
 
 namespace stopline::seek {
@@ -76,26 +74,6 @@ std::vector<SourceValue> OpenCallReader::valuesOfRow(const Spot& place) {
         }
     }
     return values;
-}
-
-std::vector<SourceValue> OpenCallReader::valuesThrough(const Function& accessor,
-                                                       const flow::Instruction& store) try {
-    const std::vector<std::string> targets = statements().targetsOf(statements().placeOf(store.address));
-    const auto own = statements().scopeAt(store.address);
-    const auto callee = statements().scopeAt(accessor.body);
-    if (targets.size() != 1 || !own || own->optimised || !callee) {
-        return {};
-    }
-    const Dwarf_Die reference = expression::typeOf(callee->point.function);
-    if (debuginfo::tagOf(reference) != DW_TAG_reference_type) {
-        return {};
-    }
-    const Dwarf_Die type = expression::typeOf(reference);
-    return {{.name = targets.front(),
-             .term = expression::Term::inRegister(0).load(expression::numberTypeOf(type)),
-             .style = SourceValue::styleOf(type, false)}};
-} catch (const expression::Unsupported&) {
-    return {};
 }
 
 void OpenCallReader::begin(bool isMidway) {

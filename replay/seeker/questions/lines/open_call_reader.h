@@ -24,7 +24,7 @@ class OpenCallReader final : public CallReader {
   private:
     [[nodiscard]] bool listsCallees() const override { return false; }
     std::vector<SourceValue> valuesOfRow(const Spot& place) override;
-    std::vector<SourceValue> valuesThrough(const Function& accessor, const flow::Instruction& store) override;
+
     void record(const scan::Pass& pass, Point& point) override;
     void assign(int line, const NamedValue& assigned);
     [[nodiscard]] bool isInFile(const Spot& place) const;

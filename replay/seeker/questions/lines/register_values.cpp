@@ -123,9 +123,12 @@ std::optional<unsigned> RegisterAssignments::resultOf(std::size_t step, const Ta
     const std::vector<StatementCode::Step>& steps = m_code.steps();
     const Spot& own = steps[step].place.statement;
     std::set<unsigned> written = registersSetBy(*steps[step].instruction);
-    for (std::size_t last = step; !written.empty();) {
+    constexpr int kMostSteps = 64;
+    std::size_t last = step;
+    for (int count = 0; count < kMostSteps && !written.empty(); ++count) {
         // Up to the mark of the next assignment, the location belongs to this one.
-        const Address address = steps[last].instruction->next;
+        const flow::Instruction& before = *steps[last].instruction;
+        const Address address = before.fallsThrough ? before.next : before.target();
         std::uint64_t lastView = UINT64_MAX;
         for (auto [mark, end] = m_marks.equal_range(address); mark != end; ++mark) {
             if (isAssignedByOther(mark->second.statement, own, target.value.name)) {
@@ -139,7 +142,12 @@ std::optional<unsigned> RegisterAssignments::resultOf(std::size_t step, const Ta
                 return range.registers.front();
             }
         }
-        if (++last == steps.size() || steps[last].block != steps[step].block || lastView != UINT64_MAX ||
+        const auto isThere = [address](const StatementCode::Step& one) {
+            return one.instruction->address == address;
+        };
+        last = before.fallsThrough ? last + 1
+                                   : std::size_t(std::ranges::find_if(steps, isThere) - steps.begin());
+        if (last == steps.size() || isConditionalJump(before) || lastView != UINT64_MAX ||
             isCallStep(*steps[last].instruction) ||
             isAssignedByOther(steps[last].place.statement, own, target.value.name)) {
             break;

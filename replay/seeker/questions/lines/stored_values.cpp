@@ -9,8 +9,8 @@ namespace stopline::seek {
 
 namespace {
 
-bool isFrameSlot(const flow::Argument& memory, const expression::Scope& scope, const Function& function) {
-    const bool hasFramePointer = function.body != function.begin || !scope.optimised;
+bool isFrameSlot(const flow::Argument& memory, const Function& function) {
+    const bool hasFramePointer = function.body != function.begin;
     return memory.index == 0 &&
            (memory.base == flow::generalRegister(processor::kSp) ||
             (hasFramePointer && memory.base == flow::generalRegister(processor::kFramePointer)));
@@ -86,6 +86,23 @@ std::vector<Spot> OptimisedStores::neighboursWithoutStore(const Spot& statement)
     return found;
 }
 
+bool OptimisedStores::storesForOtherBranch(const Spot& statement, const std::vector<std::string>& targets) {
+    for (const expression::Construct& choice : m_statements.constructsAround(statement)) {
+        Spot other = statement;
+        for (other.line = choice.firstLine; other.line <= choice.lastLine; ++other.line) {
+            if (choice.branchOf(other.line) == choice.branchOf(statement.line) ||
+                m_storingBlocks.contains(StatementCode::keyOf(m_statements.startOf(other)))) {
+                continue;
+            }
+            const std::vector<std::string> theirs = m_statements.targetsOf(other);
+            if (std::ranges::find_first_of(theirs, targets) != theirs.end()) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 std::vector<SourceValue> OptimisedStores::lanesOf(const StatementCode::Step& store,
                                                   const expression::Scope& scope) {
     const Spot& place = store.place.statement;
@@ -94,7 +111,7 @@ std::vector<SourceValue> OptimisedStores::lanesOf(const StatementCode::Step& sto
     std::vector<expression::AssignedName> targets = expression::assignedWithCounters(statement);
     std::erase_if(targets, [](const expression::AssignedName& one) { return !one.indirect; });
     const debuginfo::CodeLine own = m_image.files().innermostLineAt(place.pc);
-    if (targets.size() != 1 || isFrameSlot(memory, scope, *m_image.functionAt(place.pc)) ||
+    if (targets.size() != 1 || isFrameSlot(memory, *m_image.functionAt(place.pc)) ||
         own.line < statement.firstLine() || own.line > statement.lastLine() ||
         m_statements.lineAt(place.pc).line != own.line) {
         return {};
@@ -102,7 +119,9 @@ std::vector<SourceValue> OptimisedStores::lanesOf(const StatementCode::Step& sto
     SourceValue value{.name = targets.front().text, .term = {}};
     std::optional<expression::Object> object;
     try {
-        object = expression::compileObject(value.name, scope);
+        expression::Scope forType = scope; // the address is not needed
+        forType.point.knowsEntry = true;
+        object = expression::compileObject(value.name, forType);
     } catch (const expression::Unsupported&) { // an accessor, or a subscript that only gdb can compute
         object.reset();
     }
@@ -114,7 +133,8 @@ std::vector<SourceValue> OptimisedStores::lanesOf(const StatementCode::Step& sto
         }
         type = declared;
         value.style = SourceValue::styleOf(object->type, scope.fortran);
-    } else if (m_storingBlocks[StatementCode::keyOf(place)].count(store.block) != 1) {
+    } else if (const auto blocks = m_storingBlocks.find(StatementCode::keyOf(place));
+               blocks == m_storingBlocks.end() || blocks->second.count(store.block) != 1) {
         return {}; // they may be the parts of a structure
     }
     const bool isWide = type && memory.size != type->bytes;
@@ -138,7 +158,7 @@ std::vector<AssignmentSite> OptimisedStores::sitesOf(const StatementCode::Step& 
         store.place.isInlined ? std::vector<std::string>() : m_statements.targetsOf(place);
     const auto scope =
         !targets.empty() && m_code.followsItsCondition(place) ? m_statements.scopeOf(place) : std::nullopt;
-    if (!scope) {
+    if (!scope || storesForOtherBranch(place, targets)) {
         return {};
     }
     std::vector<AssignmentSite> sites{{place, true, targetsCoveredBy(*store.instruction, targets, *scope)}};

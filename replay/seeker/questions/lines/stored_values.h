@@ -25,6 +25,8 @@ class OptimisedStores {
   private:
     /// The assignments next to a statement that have no store, and so may share its store.
     [[nodiscard]] std::vector<Spot> neighboursWithoutStore(const Spot& statement);
+    /// Another branch assigns one of the targets and has no store, so this statement's stores serve both.
+    [[nodiscard]] bool storesForOtherBranch(const Spot& statement, const std::vector<std::string>& targets);
     [[nodiscard]] std::vector<SourceValue> lanesOf(const StatementCode::Step& store,
                                                    const expression::Scope& scope);
 
