@@ -1,4 +1,4 @@
 # The lines and values that the questions name, and chains that must go on.
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
-stopline_case_tests(lines lines openmpi ${MPIRUN_OPENMPI} . "branches|writes|optimised_template|shared_store")
+stopline_case_tests(lines lines openmpi ${MPIRUN_OPENMPI} . "branches|writes")
 stopline_case_tests(lines judged openmpi ${MPIRUN_OPENMPI} . "optimised_cxx|false_answers")

@@ -169,7 +169,8 @@ class Tests(QuestionCase):
 
     def test_wrapper_and_endless_loop(self):
         self.compile("wrapped.f90")
-        lines, chain = self.replies(f"break {self.at('LAST')}; run; wait; counts wrapped.f90; origin dt rank 0", ranks=2)
+        lines, chain = self.replies(f"break {self.at('LAST')}; run; wait; counts wrapped.f90; origin dt rank 0",
+                                    ranks=2)
         self.assertEqual([one["what"] for one in chain["data"]["links"][1:3]],
                          [f"{way} by MPI_Bcast in share, called at {self.at('SHARE')}" for way in ("received", "sent")])
         self.assertEqual([counts(lines).get(self.line(one)) for one in ("ENDLESS", "SHARE", "END")], [None, 3, 0])
