@@ -13,10 +13,15 @@ namespace {
 
 /// The code that shares a parallel loop among the threads can have the line of any statement in that loop.
 bool isGeneratedStart(const Function& function, Address code) {
-    if (!isParallelRegion(function) || function.body == function.begin || code != function.body) {
+    if (!isParallelRegion(function) || function.body == function.begin) {
         return false;
     }
     const Row& own = function.rowAt(code);
+    const auto first = std::ranges::find_if(
+        function.rows, [&function](const Row& row) { return !row.sameLine(function.rows.front()); });
+    if (first == function.rows.end() || first->address != code) {
+        return false;
+    }
     return std::ranges::any_of(function.rows, [&](const Row& row) {
         return row.file == own.file && function.rows.front().line + 1 < row.line && row.line < own.line;
     });
