@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/seeker/mechanisms/scan/place_finder.h"
 #include "replay/seeker/mechanisms/scan/shown_iterations.h"
 #include "replay/seeker/questions/lines/call_reader.h"
 
@@ -8,8 +9,9 @@ namespace stopline::seek {
 /// Records a call for a ReadingRequest: one iteration of each loop, and the operands of the current line.
 class OpenCallReader final : public CallReader {
   public:
-    OpenCallReader(ProgramImage& image, int checkpoint, const ReadingRequest& request)
-        : CallReader(image, checkpoint), m_request(request) {}
+    OpenCallReader(ProgramImage& image, int checkpoint, const std::function<void()>& tick,
+                   const ReadingRequest& request)
+        : CallReader(image, checkpoint, tick), m_request(request) {}
 
     /// After the functions have been added, and before the replay.
     void begin(bool isMidway);
@@ -20,13 +22,16 @@ class OpenCallReader final : public CallReader {
     [[nodiscard]] CallReading finish();
 
   private:
-    std::vector<SourceValue> valuesOfRow(Address code) override;
-    std::vector<SourceValue> valuesThrough(const Function& accessor, const flow::Instruction& store) override;
+    [[nodiscard]] bool listsCallees() const override { return false; }
+    std::vector<SourceValue> valuesOfRow(const Spot& place) override;
+
     void record(const scan::Pass& pass, Point& point) override;
+    void assign(int line, const NamedValue& assigned);
     [[nodiscard]] bool isInFile(const Spot& place) const;
 
     const ReadingRequest& m_request;
     std::optional<scan::ShownIterations> m_iterations;
+    scan::PlaceFinder m_place{m_request.wanted};
     std::vector<bool> m_isInFile; ///< by site
     std::set<Address> m_currentRows;
     std::vector<NamedValue> m_arguments; ///< if the replay ends before their tap
