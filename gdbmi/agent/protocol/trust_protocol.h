@@ -64,6 +64,14 @@ struct Report {
             doubt = found;
         }
     }
+    /// A check has left out a part of the replays. That is no sign of a difference, so the state stays. Any
+    /// real doubt replaces this mark.
+    void markUnsearched(const std::string& reason) {
+        if (doubt.sign == Sign::None) {
+            doubt.reason += doubt.reason.empty() ? reason : ", and " + reason;
+        }
+    }
+    [[nodiscard]] bool hasUnsearchedPart() const { return doubt.sign == Sign::None && !doubt.reason.empty(); }
     void add(const Report& other) {
         raise(other.doubt);
         signs |= other.signs;

@@ -24,7 +24,7 @@ inline constexpr const char* kBusyAtomic =
 /// Two replays find accesses to memory that has changed at a moment which the log lacks. They share a file of
 /// watch_file.h, with one anchor at address 0.
 enum class RacePass : std::uint32_t { None, ListChanges, WatchAccesses };
-enum RaceGroup : std::uint32_t { kPendingBuffers, kSharedWindows, kRaceGroups };
+enum RaceGroup : std::uint32_t { kPendingBuffers, kSharedWindows, kExposedWindows, kRaceGroups };
 
 struct TrustControl {
     static constexpr std::uint32_t kOperators = 16;

@@ -85,7 +85,9 @@ enum class EffectKind : std::uint8_t {
     /// The start of a pending buffer, which MPI has changed in this call. A Payload follows. The request's
     /// completion can name the same contents.
     Arrived,
-    Unwatched,     ///< the pending buffer `base` may have changed at any time since event `value`
+    /// The pending buffer `base`, or the part of that window region at `offset`, may have changed at any time
+    /// since event `value`. See also kAbandonedBuffer.
+    Unwatched,
     RacingChanges, ///< nothing orders the window changes before it with the segment before the call
     ScanDeferred,  ///< as ScanSkipped, for windows that have long been constant; `value` is 1 at a barrier
     ScanResumed,   ///< `value` is 1 if those windows have changed meanwhile
@@ -96,6 +98,10 @@ enum class EffectKind : std::uint8_t {
 
 /// Bases below this number are the call's arguments. The others are pointers remembered by earlier calls.
 inline constexpr std::uint32_t kArgumentBases = 16;
+/// The base of an Unwatched effect whose call receives into the buffer of a request that was never completed.
+inline constexpr std::uint32_t kAbandonedBuffer = 0;
+/// So many completions after each checkpoint get an Unwatched effect.
+inline constexpr std::uint64_t kMostUnwatched = 128;
 
 struct Effect {
     EffectKind kind : 8;

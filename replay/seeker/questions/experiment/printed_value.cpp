@@ -328,13 +328,17 @@ seek::Operand findPrintedValue(const Setup& setup) {
 
 void findFormattedNumber(const Setup& setup, seek::Answer& answer) {
     const seek::HistorySearch& search = setup.search;
-    const seek::Mark begin{search.replays().roots().front().firstSegment};
+    const seek::Mark oldest{search.replays().roots().front().firstSegment};
+    const seek::Mark& statement = setup.request.witness.moment; // if the debugger knows it
+    const seek::Mark begin = statement != seek::Mark() ? statement : oldest;
     const std::uint64_t end =
         seek::CallLog(setup.inquiry, search.replays()).callOfEvent(setup.request.change.event);
     if (const auto found =
-            end > begin.calls ? findFormatted(search, {seek::Position::on(begin), seek::Mark::endOf(end - 1)},
-                                              formattersOf(search), setup.request.change.value, true)
-                              : std::nullopt) {
+            end > begin.calls
+                ? findFormatted(search,
+                                {seek::Position{begin, seek::Mark{begin.calls}}, seek::Mark::endOf(end - 1)},
+                                formattersOf(search), setup.request.change.value, true)
+                : std::nullopt) {
         answer.computation.operands = {found->argument};
         answer.spot = seek::authorsSpot(search.image(), found->call);
     }

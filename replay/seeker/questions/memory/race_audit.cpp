@@ -44,12 +44,16 @@ seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery
     seek::Answer answer = answerQuery();
     m_progress.allowance += (std::chrono::steady_clock::now() - begin) / kSearchPerAudit;
     const trust::Report& report = m_inquiry.trust;
-    if (!report.hasThreads || report.state() != trust::State::Unchecked || seek::searchedBuild != 0 ||
-        !m_search.image().hasLines() || !translation::missingFeature().empty()) {
+    if (!report.hasThreads || report.state() != trust::State::Unchecked || seek::searchedBuild != 0) {
         return answer;
     }
     try {
-        if (const std::optional<trust::Doubt> race = findRace()) {
+        if (const std::string why = whyNoDetector(); !why.empty()) {
+            if (std::ranges::count(answer.doubts, seek::kSeveralThreads) != 0) {
+                m_inquiry.trust.markUnsearched("has threads, and was not searched for data races, because " +
+                                               why);
+            }
+        } else if (const std::optional<trust::Doubt> race = findRace()) {
             m_inquiry.trust.raise(*race);
             if (report.source == trust::Report::Source::Verifier) {
                 amendVerdict(answer, *race);
@@ -59,6 +63,17 @@ seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery
         STOPLINE_LOG("in the search for races, the rank ", error.what());
     }
     return answer;
+}
+
+std::string RaceAudit::whyNoDetector() const {
+    if (seek::runsPython(seek::ProcessMemory(m_search.replays().roots().back().slot->pid.load()))) {
+        return "it runs Python";
+    }
+    if (!m_search.image().hasLines()) {
+        return "it has no source lines";
+    }
+    return translation::missingFeature().empty() ? ""
+                                                 : "this processor lacks a feature that the search needs";
 }
 
 void RaceAudit::amendVerdict(seek::Answer& answer, const trust::Doubt& race) {
@@ -79,6 +94,7 @@ std::optional<trust::Doubt> RaceAudit::findRace() {
     // The verifier also forks the checkpoint at the end of its interval.
     const std::uint64_t lastSegment =
         report.source == trust::Report::Source::Verifier ? report.firstSegment : report.lastSegment;
+    std::uint64_t unsearchedFrom = UINT64_MAX;
     for (std::size_t i = 0; i < roots.size() && roots[i].firstSegment <= lastSegment; ++i) {
         if (i + 1 < roots.size() && roots[i + 1].firstSegment <= report.firstSegment) {
             continue;
@@ -87,6 +103,7 @@ std::optional<trust::Doubt> RaceAudit::findRace() {
         if (!searched.race && searched.lastEvent < report.lastEvent && m_progress.allowance > 0s) {
             searched.lastEvent = UINT64_MAX; // a search that throws is not repeated
             if (canRace(roots[i])) {
+                searched.unsearchedFrom = roots[i].info.event;
                 searched = searchFrom(roots[i]);
             }
         }
@@ -96,6 +113,17 @@ std::optional<trust::Doubt> RaceAudit::findRace() {
         if (searched.lastEvent != UINT64_MAX && searched.lastEvent >= report.lastEvent) {
             break;
         }
+        const std::uint64_t end = searched.lastEvent < report.lastEvent
+                                      ? std::max(searched.lastEvent, roots[i].info.event)
+                                      : searched.unsearchedFrom;
+        if (i + 1 == roots.size() || end < roots[i + 1].info.event) {
+            unsearchedFrom = std::min(unsearchedFrom, end);
+        }
+    }
+    if (unsearchedFrom <= report.lastEvent) {
+        m_inquiry.trust.markUnsearched("was not fully searched for data races after event " +
+                                       std::to_string(unsearchedFrom) +
+                                       " (`check-threads` searches the whole run)");
     }
     return std::nullopt;
 }
@@ -103,7 +131,7 @@ std::optional<trust::Doubt> RaceAudit::findRace() {
 bool RaceAudit::canRace(const seek::Root& root) const {
     const int pid = m_search.replays().roots().back().slot->pid.load();
     verify::AddressSpace space(pid);
-    if (seek::runsPython(space.memory()) || !verify::startsOwnThreads(verify::LoadedFiles(pid, space))) {
+    if (!verify::startsOwnThreads(verify::LoadedFiles(pid, space))) {
         return false;
     }
     const seek::UntracedReplay process(m_inquiry, root.info.event + 1);
@@ -141,6 +169,9 @@ RaceAudit::Searched RaceAudit::searchFrom(const seek::Root& root) {
     Summary summary;
     const Ending ending = searchRaces(stretch, keepFirst, summary).ending;
     searched.lastEvent = ending.isCutOff() || ending.kind == Ending::Kind::Failed ? UINT64_MAX : ending.event;
+    if (searched.lastEvent == UINT64_MAX) {
+        searched.unsearchedFrom = std::max(ending.event, root.info.event);
+    }
     m_progress.allowance -= std::chrono::steady_clock::now() - begin;
     STOPLINE_LOG("the search for races has covered events ", root.info.event, " to ", ending.event);
     return searched;

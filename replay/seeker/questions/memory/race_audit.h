@@ -22,14 +22,18 @@ class RaceAudit {
   private:
     struct Searched {
         std::uint64_t lastEvent = 0; ///< the maximum if the time did not suffice
-        std::optional<trust::Doubt> race;
+        std::optional<trust::Doubt> race = {};
+        std::uint64_t unsearchedFrom = UINT64_MAX; ///< the event at which the time ran out
     };
     struct Progress {
         std::chrono::nanoseconds allowance = std::chrono::seconds(1);
         std::map<std::uint64_t, Searched> searched; ///< by first segment
     };
 
+    /// Marks the inquiry if it finds none, and a part of the replays was not searched.
     [[nodiscard]] std::optional<trust::Doubt> findRace();
+    /// Empty if the detector can run. Otherwise it completes "because".
+    [[nodiscard]] std::string whyNoDetector() const;
     [[nodiscard]] bool canRace(const seek::Root& root) const;
     [[nodiscard]] Searched searchFrom(const seek::Root& root);
     void amendVerdict(seek::Answer& answer, const trust::Doubt& race);

@@ -288,7 +288,6 @@ long LoggedDescriptors::mapSharedMemory(std::size_t length, int protection, int 
 void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int fd, off_t offset,
                              Call<> call) {
     constexpr std::size_t kPieceBytes = std::size_t{1} << 30;
-    constexpr std::size_t kMostFollowedFileBytes = std::size_t{1} << 20;
     const bool shared = (flags & MAP_SHARED) != 0;
     if (fd < 0 && shared) {
         return fromWord<void*>(mapSharedMemory(length, protection, flags, call));
@@ -306,7 +305,8 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
         const bool mayChange = (protection & PROT_WRITE) != 0 || hasChangedInRun(status);
         if (isSharedMemory(files::pathOfDescriptor(fd).view())) {
             peers = Peers::OfMemory;
-        } else if (mayChange && length <= kMostFollowedFileBytes) {
+        } else if (mayChange &&
+                   (length <= SharedMappings::kMostLoggedFileBytes || rank.header->worldSize != 1)) {
             peers = Peers::OfFile;
         } else {
             peers = Peers::None;
@@ -330,9 +330,10 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
         kernel(SYS_mprotect, address, length, protection | PROT_READ);
     }
     // Memory that a peer writes must not change between its hash and its copy in the log.
-    void* const copy = peers != Peers::None && bytes > 0 && !input.replayed()
-                           ? mapAside(-1, bytes, PROT_READ | PROT_WRITE)
-                           : nullptr;
+    const bool isFollowed = peers == Peers::OfMemory ||
+                            (peers == Peers::OfFile && length <= SharedMappings::kMostLoggedFileBytes);
+    void* const copy =
+        isFollowed && bytes > 0 && !input.replayed() ? mapAside(-1, bytes, PROT_READ | PROT_WRITE) : nullptr;
     auto* const contents = static_cast<std::byte*>(
         copy != nullptr ? std::memcpy(copy, fromWord<void*>(address), bytes) : fromWord<void*>(address));
     for (std::size_t done = 0; done < bytes; done += kPieceBytes) {

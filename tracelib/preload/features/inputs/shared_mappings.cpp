@@ -26,6 +26,10 @@ std::uint64_t hashOfPage(const std::byte* page) {
     return zeros ? 0 : trace::contentHash(page, kPageBytes) | 1;
 }
 
+bool isLargeFile(const SharedMappings::Mapping& mapping) {
+    return !mapping.isMemory && mapping.range.bytes > SharedMappings::kMostLoggedFileBytes;
+}
+
 long openPageMap() {
     return kernel(SYS_openat, AT_FDCWD, "/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
 }
@@ -102,7 +106,8 @@ void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> cont
             entry.state = State::Free;
             break;
         }
-        for (std::uint64_t i = 0; i * kPageBytes < contents.size() && !rank.replays(); ++i) {
+        for (std::uint64_t i = 0;
+             i * kPageBytes < contents.size() && !rank.replays() && !isLargeFile(mapping); ++i) {
             entry.hashes[i] = hashOfPage(&contents[i * kPageBytes]);
         }
         if (!rank.replays()) { // copying the contents was no access of the program
@@ -120,7 +125,7 @@ void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> cont
         entry.state = State::Used;
         return;
     }
-    if (mapping.isMemory && rank.replays()) {
+    if ((mapping.isMemory || isLargeFile(mapping)) && rank.replays()) {
         dataLog.replayer.noteDoubt(trace::kIncomplete, 0,
                                    "has more shared mappings than the data log follows");
     }
@@ -179,8 +184,10 @@ void SharedMappings::exchange(Moment moment) {
         m_paidUntil = std::max(m_paidUntil, begin) + (clockNow() - begin) * kTimePerScanTime;
         return;
     }
-    const auto isMemory = [](const Entry& one) { return one.state == State::Used && one.mapping.isMemory; };
-    if (!m_skipIsLogged && std::ranges::any_of(m_entries, isMemory)) {
+    const auto mayHavePeers = [](const Entry& one) {
+        return one.state == State::Used && (one.mapping.isMemory || isLargeFile(one.mapping));
+    };
+    if (!m_skipIsLogged && std::ranges::any_of(m_entries, mayHavePeers)) {
         m_skipIsLogged = true;
         log(moment, {});
     }
@@ -204,6 +211,10 @@ void SharedMappings::scanAll(Moment moment) {
 }
 
 void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
+    const bool isLarge = isLargeFile(entry.mapping);
+    if (isLarge && moment != Moment::BeforeCall) {
+        return;
+    }
     UntouchedPages untouched(entry.mapping.range);
     const std::uint64_t end = entry.endPage;
     for (std::uint64_t first = entry.firstPage; first < end; first += PageEntries::kMostPages) {
@@ -215,6 +226,9 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
                 if (accessed.mayBePresent(i)) {
                     examinePage(entry, first + i, moment);
                 }
+            }
+            if (isLarge) {
+                forgetAccesses(pageMap, address, pages);
             }
             continue;
         }
@@ -242,6 +256,10 @@ void SharedMappings::examinePage(Entry& entry, std::uint64_t page, Moment moment
         return;
     }
     const std::uint64_t hash = hashOfPage(m_record.contents);
+    if (isLargeFile(entry.mapping)) {
+        log(moment, {entry.mapping.liveAddress, page, hash});
+        return;
+    }
     if (hash == entry.hashes[page]) {
         return;
     }
@@ -290,8 +308,10 @@ void SharedMappings::replay(Moment moment) {
             storePage(address, data.data() + sizeof piece, entry->mapping.protection);
         } else if (hashOfPage(m_record.contents) != piece.hash) {
             replayer.noteDifference(
-                "uses a page of shared memory that another process has changed between two "
-                "MPI calls");
+                "%s",
+                isLargeFile(entry->mapping)
+                    ? "uses a page of a large mapped file that another process has changed"
+                    : "uses a page of shared memory that another process has changed between two MPI calls");
         }
     }
 }

@@ -14,6 +14,9 @@ namespace stopline::preload {
 /// replay whose own stores do not explain that hash is marked.
 class SharedMappings {
   public:
+    /// Of a larger mapping of a file, only the pages that the rank accesses are compared, and none is logged.
+    static constexpr std::uint64_t kMostLoggedFileBytes = std::uint64_t{1} << 20;
+
     struct Mapping {
         AddressRange range;
         std::uint64_t liveAddress = 0;

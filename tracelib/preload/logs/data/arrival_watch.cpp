@@ -59,6 +59,22 @@ AddressRange extentOf(const Effect& effect, Word start) {
     return {std::uint64_t(start + lowest), std::uint64_t(highest - lowest)};
 }
 
+/// Null unless the request fills memory.
+const Effect* filledBy(PendingTransfers::Entry& entry) {
+    const Effect* filled = nullptr;
+    trace::forEachEffect(entry.effects.bytes(), [&filled](const Effect& effect) {
+        if (effect.kind != EffectKind::Sent && effect.value != 0) {
+            filled = &effect;
+        }
+    });
+    return filled;
+}
+
+bool haveSameLayout(const Effect& one, const Effect& other) {
+    return one.offset == other.offset && one.value == other.value &&
+           std::ranges::equal(std::as_bytes(trace::runsOf(one)), std::as_bytes(trace::runsOf(other)));
+}
+
 } // namespace
 
 template <typename Keeps>
@@ -125,6 +141,9 @@ void ArrivalWatch::expect(const LoggedCall& call, std::span<const std::byte> tra
             ++count;
         }
     });
+    if (m_used == UINT64_MAX) { // a program that forgets its waits would fill the table
+        filter([](const Buffer& buffer) { return !buffer.isFull; });
+    }
     if (count != 1 || m_used == UINT64_MAX || filled->value > kMostCopyBytes) {
         return;
     }
@@ -161,6 +180,28 @@ void ArrivalWatch::activate(std::uint32_t number, std::uint32_t base) {
         }
         return true;
     });
+}
+
+/// Entries that are never completed are never reused, so the one of the last time step is near.
+void ArrivalWatch::markAbandoned(const LoggedCall& call, std::uint32_t number, EffectList& record) const {
+    constexpr std::uint32_t kMostLooks = 32;
+    constexpr std::uint64_t kEventsPerCall = 2;
+    PendingTransfers::Entry& entry = (*m_pending)[number];
+    for (std::uint32_t age = 1; age < std::min(number, kMostLooks) && entry.variable != 0; ++age) {
+        PendingTransfers::Entry& older = (*m_pending)[number - age];
+        // A series of receives into one scratch buffer has no other calls between them.
+        if (older.variable != entry.variable || !older.active || older.unwatchedSince == 0 ||
+            older.startEvent + kEventsPerCall * age >= entry.startEvent) {
+            continue;
+        }
+        const Effect* const own = filledBy(entry);
+        const Effect* const theirs = filledBy(older);
+        if (own != nullptr && theirs != nullptr && haveSameLayout(*own, *theirs) &&
+            m_state->base(call, own->base) == m_state->base(call, theirs->base)) {
+            record.add(EffectKind::Unwatched, trace::kAbandonedBuffer, 0, older.unwatchedSince);
+            return;
+        }
+    }
 }
 
 int ArrivalWatch::afterCall(EffectList& record, StreamWriter& contents) {
@@ -210,9 +251,8 @@ int ArrivalWatch::logChange(Buffer& buffer, const std::byte* now, EffectList& re
 
 /// An early read recurs in each time step, so a sample of the requests shows it.
 void ArrivalWatch::complete(PendingTransfers::Entry& entry, std::uint32_t base, EffectList& record) {
-    constexpr std::uint64_t kSampled = 128;
     const std::uint64_t since = std::exchange(entry.unwatchedSince, 0);
-    if (since != 0 && !m_state->isShared() && m_unwatched++ < kSampled) {
+    if (since != 0 && !m_state->isShared() && m_unwatched++ < trace::kMostUnwatched) {
         record.add(EffectKind::Unwatched, base, 0, since);
     }
 }

@@ -27,6 +27,9 @@ class ArrivalWatch {
     void expect(const LoggedCall& call, std::span<const std::byte> transfers, std::uint32_t number);
     /// After that call.
     void activate(std::uint32_t number, std::uint32_t base);
+    /// After activate(). Marks the log if the request replaces an unwatched one, whose data it will never
+    /// get.
+    void markAbandoned(const LoggedCall& call, std::uint32_t number, EffectList& record) const;
     /// Logs the changes. Returns 0, or the errno of a failed write.
     int afterCall(EffectList& record, StreamWriter& contents);
 

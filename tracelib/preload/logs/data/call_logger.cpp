@@ -679,6 +679,7 @@ void CallLogger::transfer(const LoggedCall& call) {
     });
     if (number != 0 && timing != Timing::Persistent) {
         m_arrivals.activate(number, filledBaseOf(number));
+        m_arrivals.markAbandoned(call, number, m_record);
     }
 }
 

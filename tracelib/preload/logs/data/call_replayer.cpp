@@ -796,8 +796,13 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
                       "has a window that is too large to compare at every call");
         }
         return;
-    case EffectKind::ScanResumed:
     case EffectKind::Unwatched:
+        if (effect.base == trace::kAbandonedBuffer) {
+            noteDoubt(trace::kIncomplete, call.site,
+                      "has not waited for its previous receive into this buffer, so the log lacks that data");
+        }
+        return;
+    case EffectKind::ScanResumed:
     case EffectKind::RacingChanges:
     case EffectKind::Written:
     case EffectKind::WindowTarget:

@@ -8,6 +8,24 @@ namespace stopline::preload {
 
 constinit ChangeList changeList{};
 
+namespace {
+
+/// See markEarlyWrites().
+bool isEarlyWrite(const Effect& written, std::span<const std::byte> effects) {
+    if (written.kind != EffectKind::WindowWritten ||
+        written.base - trace::kRegionBases >= dataLog.windows.slots().size()) {
+        return false;
+    }
+    bool isMarked = false;
+    trace::forEachEffect(effects, [&](const Effect& mark) {
+        isMarked = isMarked || (mark.kind == EffectKind::Unwatched && mark.base == written.base &&
+                                mark.offset == written.offset);
+    });
+    return isMarked;
+}
+
+} // namespace
+
 void ChangeList::note(const LoggedCall& call, std::span<const std::byte> effects,
                       std::span<const std::byte> contents) {
     constexpr std::uint32_t kWatchesPerEffect = 64;
@@ -22,14 +40,23 @@ void ChangeList::note(const LoggedCall& call, std::span<const std::byte> effects
             effect.kind == EffectKind::WindowChanged && endOfRacing != nullptr && &effect < endOfRacing;
         const bool isLate = (effect.kind == EffectKind::Received || effect.kind == EffectKind::Produced) &&
                             unwatched != nullptr && unwatched->base == effect.base;
-        if (!(races || isLate) || effect.value > contents.size() ||
+        const bool isEarly = unwatched != nullptr && isEarlyWrite(effect, effects);
+        if (!(races || isLate || isEarly) || effect.value > contents.size() ||
             trace::payloadOf(effect).position > contents.size() - effect.value) {
             return;
         }
         const std::byte* logged = contents.data() + trace::payloadOf(effect).position;
         m_left = kWatchesPerEffect;
-        races ? noteWindow(effect, logged)
-              : noteBuffer(effect, dataLog.state.base(call, effect.base), logged, unwatched->value);
+        if (races) {
+            noteWindow(effect, logged);
+        } else if (isLate) {
+            noteBuffer(trace::kPendingBuffers, effect, dataLog.state.base(call, effect.base), logged,
+                       unwatched->value);
+        } else {
+            noteBuffer(trace::kExposedWindows, effect,
+                       toWord(dataLog.windows.slots()[effect.base - trace::kRegionBases].address), logged,
+                       dataLog.state.event);
+        }
     });
 }
 
@@ -57,12 +84,13 @@ void ChangeList::noteWindow(const Effect& effect, const std::byte* logged) {
 }
 
 /// Blocks at equal distances share a watch.
-void ChangeList::noteBuffer(const Effect& effect, Word start, const std::byte* logged, std::uint64_t since) {
+void ChangeList::noteBuffer(trace::RaceGroup group, const Effect& effect, Word start, const std::byte* logged,
+                            std::uint64_t since) {
     trace::Region blocks;
     bool differs = false;
     const auto flush = [&] {
         if (std::exchange(differs, false)) {
-            add(trace::kPendingBuffers, blocks, since);
+            add(group, blocks, since);
         }
     };
     trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {

@@ -17,7 +17,8 @@ class ChangeList {
 
   private:
     void noteWindow(const Effect& effect, const std::byte* logged);
-    void noteBuffer(const Effect& effect, Word start, const std::byte* logged, std::uint64_t since);
+    void noteBuffer(trace::RaceGroup group, const Effect& effect, Word start, const std::byte* logged,
+                    std::uint64_t since);
     void add(trace::RaceGroup group, const trace::Region& region, std::uint64_t since);
 
     std::span<trace::Watch> m_watches;

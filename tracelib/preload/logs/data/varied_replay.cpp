@@ -2,6 +2,7 @@
 
 #include "tracelib/files/store.h"
 #include "tracelib/preload/base/aside.h"
+#include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -173,6 +174,12 @@ void VariedReplay::noteSent(const LoggedCall& call, const Effect& effect, LogSta
                             std::uint64_t event) {
     const std::uint64_t reduction = numberOfReduction(call, effect, event);
     m_lastSentBytes = effect.value;
+    if (!varies() && !dataLog.replayer.differs()) { // its results stand for those of the live run
+        const std::byte* bytes = state.packed(effect, state.base(call, effect.base));
+        if (bytes != nullptr && trace::contentHash(bytes, effect.value) != trace::payloadOf(effect).hash) {
+            dataLog.replayer.noteDifference("sends other data in %s than it did live", call.spec->name);
+        }
+    }
     if (effect.value > varied::kMostMessageBytes) {
         return;
     }

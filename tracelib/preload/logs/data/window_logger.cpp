@@ -37,6 +37,14 @@ bool onlyReceives(const LoggedCall& call) {
            (call.spec->action == Action::Message && !call.has(Role::SendBuffer));
 }
 
+/// After a fence with MPI_MODE_NOPRECEDE, a peer can announce a write before this rank has begun the epoch.
+bool endsExposure(const LoggedCall& call) {
+    if (call.spec->window == WindowAction::Fence) {
+        return (call.words[0] & MPI_MODE_NOPRECEDE) == 0;
+    }
+    return call.spec->window == WindowAction::Wait && call.events == Events::Call;
+}
+
 Urgency urgencyOf(const LoggedCall& call) {
     const Action action = call.spec->action;
     const bool onlySynchronises = (action == Action::None || action == Action::UseFileName) &&
@@ -94,7 +102,15 @@ void WindowLogger::before(const LoggedCall& call) {
     followPolling(call);
     if (spec.action != Action::Access && !onlyReceives(call)) {
         // A loop that polls window memory races on purpose.
-        spec.events == Events::Poll ? m_scanner.mark() : scan(urgencyOf(call), m_pollKey != call.key());
+        if (spec.events == Events::Poll) {
+            m_scanner.mark();
+        } else {
+            scan(urgencyOf(call), m_pollKey != call.key());
+        }
+    }
+    if (const Window* window = endsExposure(call) ? windowOf(call) : nullptr;
+        window != nullptr && window->board.complete()) {
+        markEarlyWrites(window->pattern.window, window->board, m_output.record());
     }
     if (createsWindow(spec.window)) {
         prepareCreation(call);
@@ -133,7 +149,11 @@ void WindowLogger::followPolling(const LoggedCall& call) {
 DataLimit WindowLogger::after(const LoggedCall& call, bool succeeded) {
     if (createsWindow(call.spec->window)) {
         m_meeting.leave();
-        succeeded ? create(call) : dropBoard(m_created);
+        if (succeeded) {
+            create(call);
+        } else {
+            dropBoard(m_created);
+        }
     } else if (call.spec->action == Action::Finalize) {
         while (m_count > 0) {
             remove(windows().back());

@@ -83,6 +83,27 @@ bool describeAccess(const LoggedCall& call, std::uint64_t window, WriteBoard& bo
     return true;
 }
 
+void markEarlyWrites(std::uint64_t window, const WriteBoard& board, EffectList& record) {
+    constexpr int kMostMarks = 16;
+    int left = kMostMarks;
+    board.forEachUnseen([&](const WriteNotice& notice) {
+        for (const WindowRegion& region : dataLog.windows.slots()) {
+            if (region.window != window) {
+                continue;
+            }
+            Run range = notice.range;
+            range.offset -= toWord(region.firstOffset());
+            forEachPart(range, toWord(region.bytes), [&](const Run& part, std::int64_t) {
+                if (left-- > 0) {
+                    record.add(EffectKind::Unwatched, trace::kRegionBases + dataLog.windows.slotOf(region),
+                               part.offset, dataLog.state.event);
+                }
+            });
+        }
+        return left > 0;
+    });
+}
+
 void logAnnouncedWrites(std::uint64_t window, WriteBoard& board, WriteBoard::Occasion occasion,
                         WindowOutput& output) {
     const WindowRegion* mapped = nullptr;

@@ -11,6 +11,10 @@ namespace stopline::preload {
 /// layout is unknown.
 bool describeAccess(const LoggedCall& call, std::uint64_t window, WriteBoard& board, EffectList& record);
 
+/// Before a call that ends an epoch. The writes that were announced meanwhile may have landed already, so a
+/// program that reads them early sees other data in a replay. This marks a sample of them as Unwatched.
+void markEarlyWrites(std::uint64_t window, const WriteBoard& board, EffectList& record);
+
 /// Logs the announced writes to this rank's regions of a window.
 void logAnnouncedWrites(std::uint64_t window, WriteBoard& board, WriteBoard::Occasion occasion,
                         WindowOutput& output);

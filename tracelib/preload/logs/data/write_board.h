@@ -119,6 +119,22 @@ class WriteBoard {
         }
     }
 
+    /// Calls `visit(notice)` for the listed notices that collect() has not seen yet, until it returns false.
+    template <typename Visit>
+    void forEachUnseen(Visit visit) const {
+        if (member(m_self).announced == m_retired) {
+            return;
+        }
+        for (int origin = 0; origin < m_members; ++origin) {
+            const Channel& pair = channel(origin, m_self);
+            for (std::uint64_t i = pair.seen, end = pair.listed.issued; i < end; ++i) {
+                if (!visit(noticeAt(pair, i))) {
+                    return;
+                }
+            }
+        }
+    }
+
   private:
     static constexpr std::uint64_t kPolledNotices = 16;
     static constexpr std::int64_t kPolledBytes = 64 << 10;

@@ -17,21 +17,29 @@ class RacingAccesses {
 
     /// Adds to the processor time that the replays may take.
     void allow(Duration time) { m_allowance += time; }
-    /// One that the replays of the report have passed.
+    /// One that the replays of the report have passed. Marks the inquiry if a part of them was not searched.
     [[nodiscard]] std::optional<trust::Doubt> within(const trust::Report& replays);
     /// The first one from a checkpoint up to the call with this serial number.
-    [[nodiscard]] std::optional<trust::Doubt> after(const Root& root, std::uint64_t lastCall);
+    [[nodiscard]] std::optional<trust::Doubt> after(const Root& root, std::uint64_t lastCall) {
+        return search(root, lastCall).found;
+    }
 
   private:
     struct Searched {
         std::uint64_t lastCall = 0;
-        std::optional<trust::Doubt> found;
+        std::optional<trust::Doubt> found = {};
+        std::uint64_t unsearchedFrom = UINT64_MAX; ///< an event
     };
     class WatchFile;
 
-    /// Returns the number of listed watches.
-    std::uint32_t replay(const Root& root, trace::RacePass pass, const WatchFile& file,
-                         std::uint64_t lastEvent, Duration most);
+    struct Pass {
+        std::uint32_t listed = 0; ///< watches
+        std::uint64_t reachedEvent = 0;
+    };
+
+    [[nodiscard]] Searched search(const Root& root, std::uint64_t lastCall);
+    Pass replay(const Root& root, trace::RacePass pass, const WatchFile& file, std::uint64_t lastEvent,
+                Duration most);
     [[nodiscard]] trust::Doubt describe(const WatchFile& file, int checkpoint) const;
 
     Inquiry& m_inquiry;
