@@ -12,6 +12,9 @@ set_tests_properties(structure.processor PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
 set_tests_properties(structure.long_sample PROPERTIES LABELS structure)
+add_test(NAME structure.statement_rules
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/statement_rules_test.py)
+set_tests_properties(structure.statement_rules PROPERTIES LABELS structure)
 add_test(NAME structure.skips COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/skips_test.py)
 set_tests_properties(structure.skips PROPERTIES LABELS structure)
 add_test(NAME structure.documented_names
