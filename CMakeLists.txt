@@ -26,6 +26,7 @@ option(STOPLINE_DIAGRAM "Without the window: draw the diagram for editors (needs
 if(STOPLINE_GUI)
     set(STOPLINE_DIAGRAM ON)
 endif()
+option(STOPLINE_SEEKER "Build stopline-seeker, which searches the past (needs Zydis)" ON)
 option(STOPLINE_TESTS "Build the tests and benchmarks" ON)
 option(STOPLINE_WARNINGS_AS_ERRORS "Treat compiler warnings as errors" OFF)
 option(STOPLINE_ASSERTIONS "Check the invariants of the debugger, the agent and the seeker" ON)
@@ -81,8 +82,8 @@ elseif(STOPLINE_DIAGRAM)
 endif()
 
 add_subdirectory(tracelib)
-if(STOPLINE_TESTS AND NOT (STOPLINE_GUI AND TARGET stopline_mpi_openmpi))
-    message(STATUS "The tests are not built: they need the window and Open MPI")
+if(STOPLINE_TESTS AND NOT (STOPLINE_GUI AND STOPLINE_SEEKER AND TARGET stopline_mpi_openmpi))
+    message(STATUS "The tests are not built: they need the window, the seeker and Open MPI")
     set(STOPLINE_TESTS OFF)
 endif()
 

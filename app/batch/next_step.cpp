@@ -2,7 +2,7 @@
 
 #include "app/dispatch/rank_lists.h"
 
-#include <QRegularExpression>
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -50,20 +50,33 @@ QString nextStepForJobState(UsesAll session) {
                : u"note: `pause` stops %1, and `wait` waits for a stop."_s.arg(rankListText(running));
 }
 
+/// These join the errors of several ranks into one.
+bool readsStoppedRanks(const QString& verb) {
+    static const QStringList verbs{u"print"_s, u"parts"_s, u"locals"_s, u"stack"_s, u"across"_s, u"array"_s};
+    return verbs.contains(verb);
+}
+
+bool hasStoppedRank(UsesAll session) {
+    return std::ranges::any_of(focusRanks(session), [session](RankId rank) {
+        return session.ranks().rank(rank).phase == RankPhase::Stopped;
+    });
+}
+
 } // namespace
 
-QString nextStepAfterRefusal(UsesAll session, const QString& refusal) {
-    static const QRegularExpression ofState(
-        u"there is no job|is not stopped$|(no rank|chosen ranks) is stopped$|"
-        u"the job has 0 ranks|no program is chosen|the job is still starting"_s);
-    if (refusal.startsWith(u"no stopline is set")) {
-        return !session.recording().hasEvents() && !session.ranks().anyoneLives()
-                   ? nextStepForJobState(session)
-                   : u"note: `events RANK` lists the calls, `point RANK EVENT before` picks one, and "
-                     u"`stopline past` "
-                     u"sets the stopline."_s;
+QString nextStepAfterRefusal(UsesAll session, const QString& verb, const Error& refusal) {
+    if (refusal.code == ErrorCode::NotStopped) {
+        return nextStepForJobState(session);
     }
-    return refusal.contains(ofState) && !refusal.contains(u'`') ? nextStepForJobState(session) : QString();
+    if (refusal.code != ErrorCode::NotNow && !readsStoppedRanks(verb)) {
+        return {};
+    }
+    const bool hasRun = session.recording().hasEvents() || session.ranks().anyoneLives();
+    if (verb == u"go" && hasRun && !session.ranks().isExternal() && !session.stoplines().stopline()) {
+        return u"note: `events RANK` lists the calls, `point RANK EVENT before` picks one, and "
+               u"`stopline past` sets the stopline."_s;
+    }
+    return hasStoppedRank(session) ? QString() : nextStepForJobState(session);
 }
 
 QString nextStepAfterEmptyRead(UsesAll session, const QString& verb) {

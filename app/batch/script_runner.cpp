@@ -223,7 +223,7 @@ void ScriptRunner::reportFailure(const ScriptLine& line, const Error& error) {
 }
 
 void ScriptRunner::printNextStep(const ScriptLine& line, const Reply& reply) const {
-    const QString note = reply.error ? nextStepAfterRefusal(m_dispatcher.session(), reply.error->text)
+    const QString note = reply.error ? nextStepAfterRefusal(m_dispatcher.session(), line.name, *reply.error)
                                      : nextStepAfterEmptyRead(m_dispatcher.session(), line.name);
     if (!note.isEmpty()) {
         m_options.err(note);

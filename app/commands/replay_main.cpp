@@ -2,6 +2,7 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
+#include "app/commands/sent_hashes.h"
 #include "app/commands/terminal_consent.h"
 #include "replay/files/store_setup.h"
 #include "replay/history/order/order_log.h"
@@ -84,6 +85,9 @@ void compareEnds(const replay::LoadedRecording& original, const QString& path) {
             return;
         }
     }
+    if (const QString text = compareSentHashes(original.file, copy.file); !text.isEmpty()) {
+        say(text);
+    }
 }
 
 int addDataLog(CommandLine line) {
@@ -148,7 +152,8 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
         config.files = layer;
         if (rank.value() < loaded.file.rankCount()) {
             config.order = QByteArrayView(order(rank)).toByteArray();
-            config.values = QByteArray::fromStdString(loaded.file.ranks[std::size_t(rank.value())].values);
+            config.values = QByteArray::fromStdString(
+                withoutSentHashes(loaded.file.ranks[std::size_t(rank.value())].values));
         }
     };
     return runOnce(line, line.recordFile, 0, [&](replay::RecordingJob& job) {

@@ -14,6 +14,7 @@
 #include "replay/job/verdicts.h"
 
 #include <QEventLoop>
+#include <QVersionNumber>
 
 #include <unordered_map>
 
@@ -209,6 +210,18 @@ class StoredRankVerifier {
     bool m_hasHashes = true;
 };
 
+/// Completes "is verified ...".
+QString scopeWithoutVariables(const replay::RecordingFile& file, const Verdict& verdict) {
+    const QVersionNumber firstWithWrittenData(0, 6);
+    const QString version = QString::fromStdString(file.stopline);
+    const QString reason = QString::fromStdString(verdict.reason);
+    if (QVersionNumber::fromString(version) >= firstWithWrittenData) {
+        return u"in its calls, messages, output and files; it "_s + reason;
+    }
+    return u"in its calls and messages; it %1. Its output and files were not compared, because Stopline %2 "
+           u"stored no hashes of them"_s.arg(reason, version);
+}
+
 } // namespace
 
 int runVerify(const CommandLine& line) {
@@ -238,9 +251,7 @@ int runVerify(const CommandLine& line) {
         const Verdict verdict = StoredRankVerifier(line.openFile, file, options).run();
         verified = verified && verdict.state == Verdict::State::Verified;
         const bool isPartial = verdict.state == Verdict::State::Verified && !verdict.reason.empty();
-        const QString scope = isPartial ? u"in its calls, messages, output and files; it "_s +
-                                              QString::fromStdString(verdict.reason)
-                                        : u"at MPI_Finalize"_s;
+        const QString scope = isPartial ? scopeWithoutVariables(file, verdict) : u"at MPI_Finalize"_s;
         std::printf("[%d] %s\n", options.rank, replay::verdictText(verdict, scope).toUtf8().constData());
         std::fflush(stdout);
     }

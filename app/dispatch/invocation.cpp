@@ -21,7 +21,9 @@ Task<> checkAndPerform(Context& c) {
     if (command.prepare) {
         co_await command.prepare(c);
     }
-    co_await failureIfAny(c.dispatcher.whyNot(c.line));
+    if (const QString why = c.dispatcher.whyNot(c.line); !why.isEmpty()) {
+        co_return Error{command.needsWindow ? ErrorCode::Unavailable : ErrorCode::NotNow, why};
+    }
     bool selects = false;
     const QObject scope;
     QObject::connect(c.session.events(), &SessionEvents::focusChanged, &scope,

@@ -36,15 +36,17 @@ Result<QVector<RankId>> readRanks(Uses<RankApi, RankGroups> session, const QStri
     }
     for (const RankId rank : *ranks) {
         if (rank.value() >= session.ranks().rankCount()) {
-            return failure(u"there is no rank %1: the job has %2 ranks"_s.arg(rankText(rank))
-                               .arg(session.ranks().rankCount()));
+            const int count = session.ranks().rankCount();
+            return Error{count == 0 ? ErrorCode::NotNow : ErrorCode::Unavailable,
+                         u"there is no rank %1: the job has %2 ranks"_s.arg(rankText(rank)).arg(count)};
         }
     }
     return *ranks;
 }
 
 Result<QVector<RankId>> readJobRanks(Uses<RankApi, RankGroups> session, const QString& text) {
-    return session.ranks().rankCount() > 0 ? readRanks(session, text) : failure(u"there is no job"_s);
+    return session.ranks().rankCount() > 0 ? readRanks(session, text)
+                                           : Error{ErrorCode::NotNow, u"there is no job"_s};
 }
 
 Result<RankId> readRank(Uses<RankApi, RankGroups> session, const QString& text) {

@@ -2,6 +2,8 @@
 
 #include "app/dispatch/context.h"
 
+#include <QJsonArray>
+
 #include <array>
 #include <set>
 
@@ -49,6 +51,10 @@ ReplyTrust::ReplyTrust(Context& context)
     connect(m_ledger, &replay::TrustLedger::used, this, [this](const replay::Trust& replays) {
         m_hasSearched = true;
         add(replays);
+        if (replays.state == trust::State::Unchecked && replays.report.hasUnsearchedPart() &&
+            !replays.inGoodRun) {
+            m_unsearched[replays.rank] = QString::fromStdString(replays.report.doubt.reason);
+        }
     });
     const replay::SessionEvents* events = context.session.events();
     connect(events, &replay::SessionEvents::message, this,
@@ -58,7 +64,11 @@ ReplyTrust::ReplyTrust(Context& context)
 }
 
 void ReplyTrust::add(const replay::Trust& replays) {
-    m_worst ? m_worst->add(replays) : void(m_worst = replays);
+    if (m_worst) {
+        m_worst->add(replays);
+    } else {
+        m_worst = replays;
+    }
 }
 
 void ReplyTrust::finish() {
@@ -72,10 +82,31 @@ void ReplyTrust::finish() {
         }
     }
     if (m_worst) {
-        m_context.reply.set(u"trust", trustObject(*m_worst));
+        QJsonObject object = trustObject(*m_worst);
+        reportUnsearched(object);
+        m_context.reply.set(u"trust", object);
     }
     if (m_worst && m_worst->isDoubtful()) {
         warn();
+    }
+}
+
+void ReplyTrust::reportUnsearched(QJsonObject& trust) {
+    if (m_unsearched.empty()) {
+        return;
+    }
+    QJsonArray parts;
+    for (const auto& [rank, reason] : m_unsearched) {
+        parts << QJsonObject{{u"rank"_s, rank.value()}, {u"reason"_s, reason}};
+    }
+    trust.insert(u"unsearched", parts);
+    const auto& [rank, reason] = *m_unsearched.begin();
+    QString text = u"note: rank %1 %2"_s.arg(QString::number(rank.value()), reason);
+    if (m_unsearched.size() > 1) {
+        text += u"; %1 ranks have such gaps"_s.arg(m_unsearched.size());
+    }
+    if (m_context.dispatcher.state<ShownDoubts>().texts.insert(text).second) {
+        m_context.print(text);
     }
 }
 

@@ -2,8 +2,10 @@
 
 #include "replay/session/api/trust.h"
 
+#include <QJsonObject>
 #include <QStringList>
 
+#include <map>
 #include <optional>
 
 namespace stopline::app {
@@ -23,10 +25,14 @@ class ReplyTrust : public QObject {
   private:
     void add(const replay::Trust& replays);
     void warn();
+    /// Adds them to `trust`, and prints a note that the user has not seen yet.
+    void reportUnsearched(QJsonObject& trust);
 
     Context& m_context;
     const replay::TrustLedger* m_ledger;
     std::optional<replay::Trust> m_worst;
+    std::map<RankId, QString>
+        m_unsearched; ///< the parts that a check has left out; each completes "rank N ..."
     bool m_hasSearched = false;
     QStringList m_said;
 };

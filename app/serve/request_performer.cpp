@@ -34,7 +34,7 @@ void reportReply(UsesAll session, ServedRequest& request, const ScriptLine& line
     if (reply.error) {
         request.add({RunEvent::Kind::Note, u"%1: %2"_s.arg(line.text, reply.error->text)});
     }
-    const QString advice = reply.error ? nextStepAfterRefusal(session, reply.error->text)
+    const QString advice = reply.error ? nextStepAfterRefusal(session, line.name, *reply.error)
                                        : nextStepAfterEmptyRead(session, line.name);
     if (!advice.isEmpty()) {
         request.add({RunEvent::Kind::Note, advice});

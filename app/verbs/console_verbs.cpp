@@ -63,7 +63,7 @@ Task<> inputVerb(Context& c) {
 
 Task<> endInputVerb(Context& c) {
     if (jobIsGone(c.session)) {
-        co_return failure(u"there is no job"_s);
+        co_return Error{ErrorCode::NotNow, u"there is no job"_s};
     }
     c.session.job().writeInput({});
     co_return Unit{};

@@ -18,6 +18,7 @@ enum class ErrorCode {
     NotStopped,  ///< the request needs a stopped rank
     Unavailable, ///< rank gone, no symbols, no such frame
     UnknownVerb, ///< the first word of a line is no command of ours or of gdb
+    NotNow,      ///< the session's state does not allow the command
 };
 
 struct Error {

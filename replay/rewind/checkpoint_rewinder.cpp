@@ -4,10 +4,10 @@
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/causes/chains/rank_debug_build.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/queries/rank_debug_build.h"
+#include "replay/queries/seek_client.h"
 #include "replay/rewind/cuts.h"
 
 #include <QHash>

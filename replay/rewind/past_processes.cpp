@@ -1,12 +1,12 @@
 #include "replay/rewind/past_processes.h"
 
 #include "gdbmi/agent/host/checkpoint_policy.h"
-#include "replay/causes/chains/rank_debug_build.h"
 #include "replay/history/describe/signals.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/statement_frames.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/queries/rank_debug_build.h"
 
 #include <QTimer>
 

@@ -2,9 +2,9 @@
 
 #include "gdbmi/base/diagnostics/assertion.h"
 #include "gdbmi/base/diagnostics/debug_log.h"
-#include "replay/causes/chains/rank_debug_build.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/countdown.h"
+#include "replay/queries/rank_debug_build.h"
 #include "replay/rewind/cuts.h"
 
 #include <QPointer>

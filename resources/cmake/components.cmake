@@ -77,7 +77,7 @@ function(stopline_component target folder)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
     # These folders mostly wait for the user or for gdb, and -Og builds them fastest.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(describe|output)|recording/export|files|rewind|session))(/|$)"
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|agent/launcher)|replay/(job|causes/(chains|differences)|checks/report|history/(coverage|describe|output)|recording/export|files|queries|rewind|session))(/|$)"
         AND NOT path STREQUAL replay/session/inspect)
         string(APPEND arg_QT _light)
     elseif(TARGET stopline_headers_standard_light AND path MATCHES "^(gdbmi/(agent/(containment|host|protocol)|debuginfo)|replay/seeker/[a-z]+/(bounds|debug_build|description|dispatch|experiment|flow|origins|path|peek|probe|registers|search))")

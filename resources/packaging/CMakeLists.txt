@@ -2,10 +2,14 @@
 set(id org.stopline.Stopline)
 
 # Keeps libraries outside the system's directories, such as conda's Qt, reachable after installation.
-set_target_properties(stopline stopline-agent stopline-files stopline-seeker PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
-set_property(TARGET stopline-seeker APPEND PROPERTY INSTALL_RPATH $ORIGIN) # for Zydis
+set_target_properties(stopline stopline-agent stopline-files PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
 install(TARGETS stopline DESTINATION bin)
-install(TARGETS stopline-agent stopline-files stopline-seeker DESTINATION ${STOPLINE_PRIVATE_DIR})
+install(TARGETS stopline-agent stopline-files DESTINATION ${STOPLINE_PRIVATE_DIR})
+if(STOPLINE_SEEKER)
+    set_target_properties(stopline-seeker PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
+    set_property(TARGET stopline-seeker APPEND PROPERTY INSTALL_RPATH $ORIGIN) # for Zydis
+    install(TARGETS stopline-seeker DESTINATION ${STOPLINE_PRIVATE_DIR})
+endif()
 
 configure_file(stopline-add-mpi ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ @ONLY)
 install(PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/stopline-add-mpi stopline-remote DESTINATION bin)

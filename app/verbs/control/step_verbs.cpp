@@ -73,7 +73,8 @@ Task<> stepVerb(Context& c) {
     if (!counted && !inFrame && kind == Verb::StepOver && c.line.words.first() != u"over") {
         co_return failure(u"step over, into or out, not `%1`"_s.arg(c.line.words.first()));
     }
-    const int count = co_await readStepCount(c.line.words.mid(counted ? 0 : 1));
+    const QStringList countWords = c.line.words.mid(counted ? 0 : 1);
+    const int count = co_await readStepCount(countWords);
     if (!inFrame) {
         c.session.inspector().selectFrame(c.session.ranks().shownRank(), std::nullopt);
     }

@@ -100,7 +100,8 @@ Task<> diffOriginVerb(Context& c) {
         c.print(*paused, u"is paused outside MPI, and no call differs so far"_s);
     } else if (number < 1 || number > std::ssize(differences)) {
         co_return failure(differences.empty()
-                              ? u"the run does not differ from the good one"_s
+                              ? negativeAnswer(u"the run does not differ from the good one"_s,
+                                               comparison.report()->coverage)
                               : u"choose a difference from 1 to %1"_s.arg(differences.size()));
     } else {
         const compare::Difference& difference = differences[std::size_t(number - 1)];

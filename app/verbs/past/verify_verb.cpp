@@ -53,7 +53,8 @@ void printScopeOfVerdicts(Context& c, RankId rank, std::span<const Verdict> inte
 
 Task<> verifyVerb(Context& c) {
     const bool whole = c.line.words.value(0) == u"all";
-    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.words.mid(whole ? 1 : 0).join(u' '));
+    const QString named = c.line.words.mid(whole ? 1 : 0).join(u' ');
+    const QVector<RankId> ranks = co_await readRanks(c.session, named);
     const auto verdicts = std::make_shared<VerdictsByRank>();
     const auto stop = qScopeGuard([&c] { c.session.searches().stopVerifying(); });
     const Pending<> complete(c.waiter);

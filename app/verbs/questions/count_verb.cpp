@@ -83,8 +83,8 @@ class CountTable {
             }
         }
         if (m_lines.empty()) {
-            c.print(m_onlyDiffering ? u"these ranks have run the same lines"_s
-                                    : u"no line of that name has run"_s);
+            c.print(question.negative(m_onlyDiffering ? u"these ranks have run the same lines"_s
+                                                      : u"no line of that name has run"_s));
         }
     }
 
@@ -171,7 +171,7 @@ Task<> countsVerb(Context& c) {
     const bool hasGoodRun = differ && !c.session.comparison().options().reference.isEmpty();
     const QString defaultRanks = differ ? u"all"_s : QString();
     const RankRanges ranges = co_await rangesOf(c, line, defaultRanks);
-    Question question(c);
+    Question question(c, ranges);
     for (const auto& [rank, range] : ranges) {
         question.add(rank, seek::CountRequest{range, isOfAll ? std::string() : line.subject.toStdString()});
     }

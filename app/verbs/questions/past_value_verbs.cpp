@@ -35,6 +35,12 @@ Task<VisitQuery> readVisitQuery(Context& c, bool untilTrue) {
     co_return query;
 }
 
+QString negativeOfVisits(const Context& c, RankId rank, const QString& claim) {
+    PastValuesApi& past = c.session.pastValues();
+    const RankRanges own{{rank, past.values().query.rangeOf(rank)}};
+    return negativeAnswer(claim, past.scans().coverage(own));
+}
+
 void listVisits(Context& c) {
     const PastValues& values = c.session.pastValues().values();
     c.reply.set(u"expression", values.query.expression);
@@ -68,6 +74,7 @@ void listVisits(Context& c) {
         }
         ranks << json;
     }
+    c.reply.set(u"coverage", c.session.pastValues().scans().coverage(values.query.rangesOfRanks()).toJson());
     c.reply.set(u"notes", QJsonArray::fromStringList(visitNotes(values)));
 }
 
@@ -115,9 +122,12 @@ class VisitPrinter : public QObject {
                     m_context.print(rank.rank, text);
                 }
             } else if (rank.summary && rank.visits.empty() && !values.query.condition.isEmpty()) {
-                m_context.print(rank.rank, u"the condition holds at no visit"_s);
+                m_context.print(rank.rank,
+                                negativeOfVisits(m_context, rank.rank, u"the condition holds at no visit"_s));
             } else if (rank.summary && rank.visits.empty()) {
-                m_context.print(rank.rank, u"no visit of %1"_s.arg(visitedLineText(*rank.summary)));
+                m_context.print(rank.rank,
+                                negativeOfVisits(m_context, rank.rank,
+                                                 u"no visit of %1"_s.arg(visitedLineText(*rank.summary))));
             }
         }
         m_context.publish();
@@ -184,7 +194,8 @@ Task<> whenVerb(Context& c) {
                                    QString::number(visit.number), VisitPrinter::threadText(visit),
                                    stands ? u", where the rank now stands"_s : QString()));
         } else if (rank.summary) {
-            c.print(rank.rank, u"holds at none of %1 visits"_s.arg(rank.summary->visits));
+            c.print(rank.rank, negativeOfVisits(c, rank.rank,
+                                                u"holds at none of %1 visits"_s.arg(rank.summary->visits)));
         }
     }
     listRanks(c, allRanks(c.session));

@@ -3,7 +3,8 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/state/source_library.h"
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/answer_doubts.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
 #include "replay/session/steps/time_steps.h"
@@ -121,15 +122,20 @@ Task<std::map<RankId, std::string>> Question::askForData() {
     for (std::size_t i = 0; i < jobs.size(); ++i) {
         if (!answers[i].error.empty()) {
             remarks[answers[i].error] << jobs[i].rank;
+            m_errors[jobs[i].rank] = QString::fromStdString(answers[i].error);
             continue;
         }
         data[jobs[i].rank] = answers[i].data;
         m_hasAnswers = true;
-        for (const std::string& doubt : answers[i].doubts) {
+        for (const std::string& doubt : doubtsOf(answers[i]).shown) {
             remarks[doubt] << jobs[i].rank;
         }
     }
     if (!m_hasAnswers) {
+        // The error can be a negative answer, such as "has made 0 calls".
+        for (const QString& text : notesOnGaps(coverage())) {
+            m_context.print(u"note: "_s + text);
+        }
         co_return failure(jobs.empty() ? u"no rank is chosen"_s
                                        : rankSentence(jobs.front().rank, answers.front().error));
     }
@@ -153,7 +159,38 @@ qint64 Question::addRow(RankId rank, const seek::Spot& spot, const QString& valu
     return std::ssize(own.visits);
 }
 
+Coverage Question::coverage() const {
+    Coverage found = m_context.session.pastValues().scans().coverage(m_ranges);
+    for (const auto& [rank, error] : m_errors) {
+        const auto isAbsent = [id = rank](const Coverage::Gap& gap) {
+            return gap.limit == Coverage::Limit::AbsentRank && gap.ranks.contains(id);
+        };
+        if (std::ranges::none_of(found.gaps(), isAbsent)) {
+            found.dropRank(rank, Coverage::Limit::Unfinished, u"the rank "_s + error);
+        }
+    }
+    return found;
+}
+
+QString Question::negative(RankId rank, const QString& claim) {
+    m_hasWordedGaps = true;
+    const RankRanges own{{rank, m_ranges.at(rank)}};
+    return negativeAnswer(claim, m_context.session.pastValues().scans().coverage(own));
+}
+
+QString Question::negative(const QString& claim) {
+    m_hasWordedGaps = true;
+    return negativeAnswer(claim, coverage());
+}
+
 void Question::finish() {
+    if (!m_ranges.empty()) {
+        const Coverage examined = coverage();
+        m_context.reply.set(u"coverage", examined.toJson());
+        if (!m_hasWordedGaps) {
+            m_notes << notesOnGaps(examined);
+        }
+    }
     m_notes.removeDuplicates();
     for (const QString& text : std::as_const(m_notes)) {
         m_context.print(u"note: "_s + text);

@@ -32,7 +32,8 @@ Task<Result<T>> awaitScanTask(Context& c, Task<T> task) {
 /// Asks the ranks, and collects the notes and rows of the reply.
 class Question {
   public:
-    explicit Question(Context& c) : m_context(c) {}
+    /// The reply states how much of these ranges was examined.
+    explicit Question(Context& c, RankRanges ranges = {}) : m_context(c), m_ranges(std::move(ranges)) {}
 
     void add(RankId rank, seek::Query query, replay::ScanApi::End end = replay::ScanApi::End::Present);
     /// The answers to the added queries. The error of a rank becomes a note, unless no rank answers.
@@ -53,6 +54,10 @@ class Question {
     /// A place for `goto-visit`. Returns its number.
     qint64 addRow(RankId rank, const seek::Spot& spot, const QString& value = {});
     void note(const QString& text) { m_notes << text; }
+    /// Words a negative answer of one rank.
+    [[nodiscard]] QString negative(RankId rank, const QString& claim);
+    /// The same for all ranks that were asked.
+    [[nodiscard]] QString negative(const QString& claim);
     /// Prints the notes, and hands the rows to the session.
     void finish();
 
@@ -64,7 +69,12 @@ class Question {
   private:
     Task<std::map<RankId, std::string>> askForData();
 
+    [[nodiscard]] replay::Coverage coverage() const;
+
     Context& m_context;
+    RankRanges m_ranges;
+    std::map<RankId, QString> m_errors;
+    bool m_hasWordedGaps = false;
     std::vector<replay::ScanApi::Job> m_jobs;
     bool m_hasAnswers = false;
     QStringList m_notes;

@@ -103,7 +103,7 @@ Task<> walkVerb(Context& c) {
     }
     const QString shown = rankText(c.session.ranks().shownRank());
     const RankRanges ranges = co_await rangesOf(c, line, shown);
-    Question question(c);
+    Question question(c, ranges);
     for (const auto& [rank, range] : ranges) {
         question.add(rank, seek::WalkRequest{range, function.toStdString(), match.captured(2).toULongLong()},
                      function.isEmpty() ? ScanApi::End::ShownPlace : ScanApi::End::Present);

@@ -10,7 +10,7 @@ using namespace replay;
 
 namespace {
 
-QString headlineOf(const QString& file, const seek::LineReasons& reasons) {
+QString headlineOf(Question& question, RankId rank, const QString& file, const seek::LineReasons& reasons) {
     const QString place = lineText({file, reasons.line, {}, {}});
     if (reasons.runs != 0) {
         const QString ran = u"%1 ran %2"_s.arg(place, timesText(reasons.runs));
@@ -19,7 +19,7 @@ QString headlineOf(const QString& file, const seek::LineReasons& reasons) {
     }
     QStringList names;
     std::ranges::transform(reasons.uncalled, std::back_inserter(names), QString::fromStdString);
-    QString text = u"%1 did not run"_s.arg(place);
+    QString text = question.negative(rank, u"%1 did not run"_s.arg(place));
     if (!names.isEmpty()) {
         text += u"; never called: "_s + names.join(u", ");
     }
@@ -32,7 +32,7 @@ QString headlineOf(const QString& file, const seek::LineReasons& reasons) {
 /// Returns the text, and adds the data.
 QStringList describeReasons(Context& c, Question& question, RankId rank, const QString& file,
                             const seek::LineReasons& reasons) {
-    QStringList lines{headlineOf(file, reasons)};
+    QStringList lines{headlineOf(question, rank, file, reasons)};
     QJsonArray branches;
     std::string place;
     for (const seek::BranchOutcome& one : reasons.outcomes) {
@@ -88,7 +88,7 @@ Task<> whyVerb(Context& c) {
         ranges = parting.ranges;
     }
     c.reply.set(u"file", file);
-    Question question(c);
+    Question question(c, ranges);
     for (const auto& [rank, range] : ranges) {
         question.add(rank, seek::WhyRequest{range, file.toStdString(), number});
     }

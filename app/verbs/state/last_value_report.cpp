@@ -83,7 +83,7 @@ Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks) {
 
 Task<OptimisedVariables> askAboutFrame(Context& c, RankId rank, FrameId frame) {
     const QVector<RankId> ranks{rank};
-    const OptimisedByRank found = co_await askRanksForLastValues(c, ranks, frame, {}, {});
+    const OptimisedByRank found = co_await askRanksForLastValues(c, ranks, frame, QString(), Waiter::Limit());
     if (found.empty()) {
         co_return failure(u"Last values can be found only while their rank is stopped."_s);
     }

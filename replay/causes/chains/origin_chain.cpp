@@ -2,9 +2,9 @@
 
 #include "replay/causes/chains/payload.h"
 #include "replay/causes/chains/python_operands.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/function_label.h"
+#include "replay/queries/seek_client.h"
 
 namespace stopline::replay {
 

@@ -47,7 +47,11 @@ class Comparison {
             const bool forced = m_due.empty();
             const Turn turn = forced ? hopelessTurn() : m_due.top();
             Rank& rank = rankOf(turn.second);
-            forced ? void(m_waiting.erase(turn)) : m_due.pop();
+            if (forced) {
+                m_waiting.erase(turn);
+            } else {
+                m_due.pop();
+            }
             if (forced || isReady(rank)) {
                 step(rank, rank.reader.take());
                 schedule(rank);
@@ -59,7 +63,14 @@ class Comparison {
         m_messages.finish();
         m_collectives.finish();
         addNotes();
-        return m_judge.finish();
+        Report report = m_judge.finish();
+        report.coverage = m_coverage;
+        for (const auto& rank : m_ranks) {
+            if (report.comparedAnything()) {
+                report.coverage.addRank(rank->id);
+            }
+        }
+        return report;
     }
 
   private:
@@ -93,7 +104,13 @@ class Comparison {
         m_progress(m_percent);
     }
 
-    void schedule(Rank& rank) { rank.reader.peek() != nullptr ? m_due.push(turnOf(rank)) : end(rank); }
+    void schedule(Rank& rank) {
+        if (rank.reader.peek() != nullptr) {
+            m_due.push(turnOf(rank));
+        } else {
+            end(rank);
+        }
+    }
 
     void wake(int number) {
         if (number >= 0 && number < std::ssize(m_ranks)) {
@@ -290,39 +307,49 @@ class Comparison {
     }
 
     void addNotes() {
+        using Limit = replay::Coverage::Limit;
         QStringList& notes = m_judge.report().notes;
-        const auto aboutRanks = [&notes](const QVector<int>& ranks, const QString& text) {
+        const auto leaveOut = [this, &notes](Limit limit, const QString& text) {
+            notes << text;
+            m_coverage.addGap(limit, text);
+        };
+        const auto aboutRanks = [&leaveOut](Limit limit, const QVector<int>& ranks, const QString& text) {
             if (!ranks.isEmpty()) {
-                notes << text.arg((ranks.size() == 1 ? u"rank "_s : u"ranks "_s) + rankSetText(ranks));
+                leaveOut(limit,
+                         text.arg((ranks.size() == 1 ? u"rank "_s : u"ranks "_s) + rankSetText(ranks)));
             }
         };
         if (m_bySite) {
             m_judge.report().sameRanks = false;
-            notes
-                << u"the good run has %1 and the bad run %2, so only the results of %3 over all ranks were compared"_s
-                       .arg(countText(quint64(m_good.rankCount()), u"rank"_s),
-                            QString::number(m_bad.rankCount()),
-                            m_bySite->comparesBroadcasts() ? u"reductions, gathers and broadcasts"_s
-                                                           : u"reductions and gathers"_s);
+            leaveOut(
+                Limit::Skipped,
+                u"the good run has %1 and the bad run %2, so only the results of %3 over all ranks were compared"_s
+                    .arg(countText(quint64(m_good.rankCount()), u"rank"_s),
+                         QString::number(m_bad.rankCount()),
+                         m_bySite->comparesBroadcasts() ? u"reductions, gathers and broadcasts"_s
+                                                        : u"reductions and gathers"_s));
             if (m_skippedMessages > 0) {
-                notes << u"not compared: %1"_s.arg(countText(m_skippedMessages, u"point-to-point message"_s));
+                leaveOut(Limit::Skipped, u"not compared: %1"_s.arg(
+                                             countText(m_skippedMessages, u"point-to-point message"_s)));
             }
             if (!m_skippedSites.empty()) {
-                notes << u"not compared: "_s + shortListText({m_skippedSites.begin(), m_skippedSites.end()});
+                leaveOut(Limit::Skipped,
+                         u"not compared: "_s + shortListText({m_skippedSites.begin(), m_skippedSites.end()}));
             }
             notes << m_bySite->notes();
         }
         if (const auto& resized = m_collectives.resized(); !resized.empty()) {
-            notes << u"not compared: %1, whose result has another size"_s.arg(
-                shortListText({resized.begin(), resized.end()}));
+            leaveOut(Limit::Skipped, u"not compared: %1, whose result has another size"_s.arg(
+                                         shortListText({resized.begin(), resized.end()})));
         }
-        aboutRanks(m_departed, u"the comparison of %1 ends at the first differing call"_s);
-        aboutRanks(m_threaded, u"the comparison of %1 ends at the first MPI call outside the main thread"_s);
-        aboutRanks(m_cutOff, u"the comparison of %1 ends where a recording is cut off"_s);
-        aboutRanks(m_unfinished, u"the good run goes on beyond the present place of %1"_s);
+        aboutRanks(Limit::Skipped, m_departed, u"the comparison of %1 ends at the first differing call"_s);
+        aboutRanks(Limit::Skipped, m_threaded,
+                   u"the comparison of %1 ends at the first MPI call outside the main thread"_s);
+        aboutRanks(Limit::LostEnd, m_cutOff, u"the comparison of %1 ends where a recording is cut off"_s);
+        aboutRanks(Limit::LostEnd, m_unfinished, u"the good run goes on beyond the present place of %1"_s);
         if (const std::uint64_t count = m_messages.unlogged() + m_unloggedResults; count > 0) {
-            notes << u"not compared: the data of %1, which a data log lacks"_s.arg(
-                countText(count, u"call"_s));
+            leaveOut(Limit::MissingData, u"not compared: the data of %1, which a data log lacks"_s.arg(
+                                             countText(count, u"call"_s)));
         }
         for (const QString& rule : m_options.ignored) {
             if (std::ranges::none_of(m_ranks, [&rule](const auto& rank) {
@@ -348,6 +375,7 @@ class Comparison {
     std::priority_queue<Turn, std::vector<Turn>, std::greater<>> m_due;
     std::set<Turn> m_waiting;
     // For the notes.
+    replay::Coverage m_coverage;
     QVector<int> m_departed;
     QVector<int> m_threaded;
     QVector<int> m_unfinished;
@@ -376,7 +404,9 @@ bool hasOnlyPassingDifferences(const Report& report, const RestartAlignment& ali
 Report compareAligned(RunSource& good, RunSource& bad, const Options& options, Noise& noise,
                       const Progress& progress) {
     const std::function<void()> tick = [&progress, steps = 0U]() mutable {
-        ++steps % 4096 == 0 ? progress(0) : void();
+        if (++steps % 4096 == 0) {
+            progress(0);
+        }
     };
     const auto alignment =
         alignRestart(good, bad, RestartRule::parse(options.restart).value_or(RestartRule()), tick);

@@ -323,11 +323,9 @@ QJsonObject Report::toJson() const {
                 {u"from"_s, received ? QJsonValue(one.firstReceived->call.rank.value()) : QJsonValue()}};
         }
     }
-    QJsonObject json{{u"differences"_s, list},
-                     {u"spread"_s, spread},
-                     {u"messages"_s, qint64(messages)},
-                     {u"collectives"_s, qint64(collectives)},
-                     {u"notes"_s, QJsonArray::fromStringList(notes)}};
+    QJsonObject json{{u"differences"_s, list},           {u"spread"_s, spread},
+                     {u"messages"_s, qint64(messages)},  {u"collectives"_s, qint64(collectives)},
+                     {u"coverage"_s, coverage.toJson()}, {u"notes"_s, QJsonArray::fromStringList(notes)}};
     if (restart) {
         json[u"restart"] = restart->toJson();
     }

@@ -4,6 +4,7 @@
 #include "replay/causes/chains/message_route.h"
 #include "replay/causes/compare/restart/restart.h"
 #include "replay/causes/compare/value_compare.h"
+#include "replay/history/coverage/coverage.h"
 
 #include <QJsonObject>
 
@@ -112,6 +113,7 @@ struct Report {
     std::uint64_t collectives = 0;
     bool sameRanks = true; ///< both runs have as many
     std::optional<Restart> restart;
+    replay::Coverage coverage;
     QStringList notes;    ///< what was ignored or could not be compared
     QStringList warnings; ///< what is missing from the recordings
 

@@ -1,6 +1,6 @@
 #include "replay/causes/differences/run_pair.h"
 
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/causes/chains/origin_chain.h"
-#include "replay/causes/explanation/coverage.h"
+#include "replay/causes/explanation/exclusion.h"
 #include "replay/causes/explanation/fact.h"
 #include "replay/checks/findings/finding.h"
 
@@ -93,7 +93,7 @@ struct Explanation {
     std::vector<std::pair<Symptom, QString>> otherSymptoms;
     std::vector<Fact> facts;
     std::vector<Verdict> verdicts; ///< the best one first
-    std::vector<Coverage> coverage;
+    std::vector<Exclusion> exclusions;
     std::vector<Dependence> dependences;
     QStringList notes;        ///< on what could not be searched
     QString interruption;     ///< why the search has ended early, or could not decide

@@ -104,9 +104,9 @@ QStringList bodyOf(const Fact& fact) {
     return lines;
 }
 
-QStringList coverageTexts(const Explanation& explanation, QString (Coverage::*text)() const) {
+QStringList coverageTexts(const Explanation& explanation, QString (Exclusion::*text)() const) {
     QStringList texts;
-    std::ranges::transform(explanation.coverage, std::back_inserter(texts), text);
+    std::ranges::transform(explanation.exclusions, std::back_inserter(texts), text);
     texts.removeAll(QString());
     texts.removeDuplicates();
     return texts;
@@ -173,10 +173,10 @@ void layOut(const Explanation& explanation, Part part, const Writer& out) {
     if (explanation.lead() == nullptr && explanation.hasSymptom()) {
         out.line(u"No cause found."_s, {});
     }
-    for (const QString& text : coverageTexts(explanation, &Coverage::ruledOutText)) {
+    for (const QString& text : coverageTexts(explanation, &Exclusion::ruledOutText)) {
         out.line(u"Ruled out:"_s, text);
     }
-    for (const QString& text : coverageTexts(explanation, &Coverage::gapText)) {
+    for (const QString& text : coverageTexts(explanation, &Exclusion::gapText)) {
         out.line(u"Not ruled out:"_s, text);
     }
     for (const QString& text : explanation.notes) {
@@ -351,8 +351,8 @@ QJsonObject toJson(const Explanation& explanation) {
             {u"facts"_s, facts},
             {u"verdicts"_s, verdicts},
             {u"dependences"_s, statements},
-            {u"ruledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Coverage::ruledOutText))},
-            {u"notRuledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Coverage::gapText))},
+            {u"ruledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Exclusion::ruledOutText))},
+            {u"notRuledOut"_s, QJsonArray::fromStringList(coverageTexts(explanation, &Exclusion::gapText))},
             {u"notes"_s, QJsonArray::fromStringList(explanation.notes)},
             {u"incomplete"_s, orNull(explanation.interruption)}};
 }

@@ -2,7 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
-#include "replay/causes/chains/rank_debug_build.h"
+#include "replay/queries/rank_debug_build.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
 #include "replay/session/core/core.h"

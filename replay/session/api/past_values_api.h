@@ -21,6 +21,16 @@ struct VisitQuery {
     std::map<RankId, seek::ScanRange> ranges = {}; ///< by default, the whole past
     bool summarises = false;                       ///< only the first visits and the notable ones are listed
 
+    [[nodiscard]] seek::ScanRange rangeOf(RankId rank) const {
+        return ranges.contains(rank) ? ranges.at(rank) : seek::ScanRange();
+    }
+    [[nodiscard]] std::map<RankId, seek::ScanRange> rangesOfRanks() const {
+        std::map<RankId, seek::ScanRange> all;
+        for (const RankId rank : ranks) {
+            all[rank] = rangeOf(rank);
+        }
+        return all;
+    }
     friend bool operator==(const VisitQuery&, const VisitQuery&) = default;
 };
 

@@ -2,8 +2,11 @@
 
 #include "gdbmi/agent/protocol/scan_range.h"
 #include "replay/causes/chains/origin_chain.h"
+#include "replay/history/coverage/coverage.h"
 #include "replay/job/task.h"
 #include "replay/session/api/interface.h"
+
+#include <map>
 
 namespace stopline::replay {
 
@@ -23,6 +26,8 @@ class ScanApi : public Interface {
 
     /// The whole past of one of the ranks that are scanned together.
     [[nodiscard]] virtual seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const = 0;
+    /// How much of these parts of the run a scan can reach.
+    [[nodiscard]] virtual Coverage coverage(const std::map<RankId, seek::ScanRange>& ranges) const = 0;
     /// One answer for each job, which can be an error.
     virtual Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) = 0;
     /// Finds an expression's value in the rank's selected frame.

@@ -1,6 +1,6 @@
 #include "replay/session/api/trust.h"
 
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/api/session_events.h"
 
 namespace stopline::replay {

@@ -1,10 +1,10 @@
 #include "replay/session/control/run_saver.h"
 
-#include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/recorder/live_save.h"
 #include "replay/job/recorder/recording_seal.h"
 #include "replay/job/stored/saved_ranks.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/control/verb_rules.h"
 #include "replay/session/core/core.h"
 #include "replay/session/jobs/job_files.h"

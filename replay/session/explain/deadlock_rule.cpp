@@ -4,7 +4,10 @@
 #include "replay/session/explain/omissions.h"
 #include "replay/session/explain/parted_values.h"
 #include "replay/session/explain/rules.h"
+#include "replay/session/explain/skipped_call.h"
 #include "replay/session/explain/suspicions.h"
+
+#include <array>
 #include <ranges>
 
 namespace stopline::replay {
@@ -13,6 +16,8 @@ using namespace Qt::StringLiterals;
 using explain::Step;
 
 namespace {
+
+constexpr std::size_t kMostOmissions = 6;
 
 /// The branches that have led away from the missing call, or with `ofOwnCall` those that have led to the
 /// other one.
@@ -231,7 +236,8 @@ Task<bool> testOmission(Inquest& inquest, const Omission& omission, bool ofOwnCa
 
 /// Turning one branch does not help if several conditions fail, or if the call needs data that the rank
 /// lacks.
-Task<> suspectOmission(Inquest& inquest, const Omission& omission) {
+Task<> suspectOmission(Inquest& inquest, const std::vector<Omission>& omissions) {
+    const Omission& omission = omissions.front();
     // All ranks run one program, so this one may have left the way to the waiter's own call.
     Omission mirrored = omission;
     mirrored.example = omission.waiter;
@@ -239,6 +245,18 @@ Task<> suspectOmission(Inquest& inquest, const Omission& omission) {
     std::vector<Guard> away = co_await suspectedGuards(inquest, mirrored, false);
     if (away.empty() && omission.kind != Omission::Kind::Collective) {
         away = co_await suspectedGuards(inquest, omission, false);
+    }
+    for (std::size_t i = 0; away.empty() && i < std::min(omissions.size(), kMostOmissions); ++i) {
+        // Either rank can have skipped the other's call.
+        const std::array pairs{std::pair(omissions[i].waiter, omissions[i].instead),
+                               std::pair(omissions[i].instead, omissions[i].waiter)};
+        for (const auto& pair : pairs) {
+            const Result<bool> isFound =
+                co_await attempt(addDecidingBranch(inquest, pair.first, pair.second));
+            if (isFound && isFound.value()) {
+                co_return Unit{};
+            }
+        }
     }
     const seek::ExecutedPlace place = co_await placeOfCall(inquest, omission.waiter);
     std::ranges::stable_sort(away, std::greater(), [&place](const Guard& one) { // the innermost first
@@ -285,7 +303,6 @@ void addUnreceivedMessage(Inquest& inquest, explain::Verdict& verdict) {
 } // namespace
 
 Task<> explainDeadlock(Inquest& inquest) {
-    constexpr std::size_t kMostOmissions = 6;
     const auto findingOf = [&inquest](FindingKind kind) {
         const auto found = std::ranges::find(inquest.findings, kind, &Finding::kind);
         return found != inquest.findings.end() ? &*found : nullptr;
@@ -344,7 +361,8 @@ Task<> explainDeadlock(Inquest& inquest) {
         (hasPair ? detailsOf(inquest.timeline(), omissions.front().waiter).function !=
                        detailsOf(inquest.timeline(), omissions.front().instead).function
                  : first == nullptr)) {
-        if (const Status added = co_await attempt(suspectOmission(inquest, omissions.front())); !added) {
+        const Status added = co_await attempt(suspectOmission(inquest, omissions));
+        if (!added) {
             inquest.note(added.error().text);
         }
     }

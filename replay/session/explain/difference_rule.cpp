@@ -203,7 +203,14 @@ class DifferenceRule {
 
     Task<> findSymptom() {
         m_symptom = co_await m_results->findDifference();
-        if (m_symptom && m_results->coverage().mayVary && m_results->isRepetition()) {
+        // If both runs have sent the same data and the replay has not, its results are those of neither run.
+        const QString departure = m_results->departureOfGoodReplay();
+        if (m_symptom && !departure.isEmpty() && m_report.sameRanks && m_report.differences.empty()) {
+            m_inquest.leaveUndecided(
+                u"The results of the good run are unknown, because in its replay %1"_s.arg(departure));
+            m_hasOpenDifference = true;
+            m_symptom.reset();
+        } else if (m_symptom && m_results->coverage().mayVary && m_results->isRepetition()) {
             m_inquest.leaveUndecided(
                 u"%1. The program and its input are those of the good run, and not all replays that vary clocks and seeds have finished"_s
                     .arg(m_symptom->text()));
@@ -211,6 +218,11 @@ class DifferenceRule {
             m_symptom.reset();
         } else if (m_symptom) {
             setSymptom(m_symptom->text());
+            if (!departure.isEmpty()) {
+                m_inquest.note(
+                    u"The good values come from a replay in which %1. Padding in a message can do that"_s.arg(
+                        departure));
+            }
         }
         co_return Unit{};
     }
@@ -355,13 +367,13 @@ class DifferenceRule {
         m_inquest.setSymptom(explain::Symptom::Difference,
                              u"The run differs from the good one: %1."_s.arg(text));
     }
-    void ruleOut(const QString& text) { m_inquest.result.coverage.push_back({text}); }
+    void ruleOut(const QString& text) { m_inquest.ruleOut(text, Coverage::whole()); }
 
     /// One sentence for all sites.
     void ruleOutAt(const QString& form, const QString& site) {
         QStringList& sites = m_harmlessSites[form];
-        std::erase_if(m_inquest.result.coverage,
-                      [text = form.arg(compare::shortListText(sites))](const explain::Coverage& one) {
+        std::erase_if(m_inquest.result.exclusions,
+                      [text = form.arg(compare::shortListText(sites))](const explain::Exclusion& one) {
                           return one.subject == text;
                       });
         sites << site;
@@ -397,9 +409,12 @@ class DifferenceRule {
             co_await compareMessages();
         }
         if (m_report.differences.empty() && m_report.comparedAnything() && !m_options.tolerance.exact()) {
-            ruleOut(m_report.sameRanks
-                        ? u"Other differences beyond the tolerance in messages and collectives"_s
-                        : u"Differences beyond the tolerance in the collectives that both runs make"_s);
+            if (m_report.sameRanks) {
+                m_inquest.ruleOut(u"Other differences beyond the tolerance in messages and collectives"_s,
+                                  m_report.coverage);
+            } else {
+                ruleOut(u"Differences beyond the tolerance in the collectives that both runs make"_s);
+            }
         }
         co_return Unit{};
     }
@@ -413,9 +428,9 @@ class DifferenceRule {
                 u"The data gathered at %1 differs. Its order can depend on the layout, so the files count instead"_s,
                 site);
             if (!m_symptom) {
-                m_inquest.result.coverage.push_back({u"wrong values in the data gathered at "_s + site,
-                                                     {},
-                                                     {{u"it differs, and not all results were compared"_s}}});
+                m_inquest.ruleOut(u"wrong values in the data gathered at "_s + site,
+                                  Coverage::none(Coverage::Limit::Skipped,
+                                                 u"it differs, and not all results were compared"_s));
             }
             m_options.ignored << site;
             m_skipsGather = true;

@@ -11,6 +11,7 @@
 #include "replay/session/explain/replay_judge.h"
 #include "replay/session/explain/rules.h"
 #include "replay/session/explain/step_names.h"
+#include "replay/session/search/history_coverage.h"
 
 namespace stopline::replay {
 
@@ -69,20 +70,15 @@ Task<> settleJob(Inquest& inquest) {
 
 /// No search reaches behind a rank's first checkpoint.
 Task<> noteLostHistory(Inquest& inquest) {
-    constexpr std::uint64_t kEndOfInit = 2;
     Future<> refreshed;
     inquest.session.checkpoints.refresh(refreshed.handler());
     co_await refreshed;
-    explain::Coverage coverage{u"a cause in the early part of the run"_s};
-    for (int rank = 0; rank < inquest.session.ranks.rankCount(); ++rank) {
-        const std::vector<EventIndex> events = inquest.session.checkpoints.checkpointEvents(RankId(rank));
-        if (!events.empty() && events.front().value() > kEndOfInit) {
-            coverage.addGap(RankId(rank),
-                            u"the start of the history is lost; a larger --log-size or --last keeps more"_s);
-        }
-    }
-    if (!coverage.gaps.empty()) {
-        inquest.result.coverage.push_back(coverage);
+    const Coverage history = coverageOfHistory(inquest.ranks, inquest.recording);
+    const auto lost = std::ranges::find(history.gaps(), Coverage::Limit::LostStart, &Coverage::Gap::limit);
+    if (lost != history.gaps().end()) {
+        Coverage early;
+        early.addGap(lost->limit, lost->reason, lost->ranks);
+        inquest.ruleOut(u"a cause in the early part of the run"_s, early);
     }
     co_return Unit{};
 }

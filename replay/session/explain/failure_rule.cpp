@@ -358,8 +358,9 @@ Task<> explainFailure(Inquest& inquest) {
         co_await attempt(explainMisuse(inquest));
     }
     if (hasGrowth(inquest) && (ending.signal == 0 || ending.signal == SIGABRT || ending.signal == SIGFPE)) {
-        inquest.result.coverage.push_back(
-            {u"a memory error"_s, {}, {{u"`check --memory` was not run after the blow-up"_s}}});
+        inquest.ruleOut(
+            u"a memory error"_s,
+            Coverage::none(Coverage::Limit::Skipped, u"`check --memory` was not run after the blow-up"_s));
     } else if (!inquest.hasConfirmed() && !isInScript) {
         co_await searchCorruption(inquest, ending.signal != 0);
         // An index that is computed from a huge value leaves its array.

@@ -187,8 +187,8 @@ class FolderComparison {
 /// The user chooses the folder's files, and it can hold inputs too.
 void noteUnpaired(Inquest& inquest, const QStringList& names, const QString& reason) {
     if (!names.isEmpty()) {
-        inquest.result.coverage.push_back(
-            {u"other results in "_s + compare::shortListText(names), {}, {{reason}}});
+        inquest.ruleOut(u"other results in "_s + compare::shortListText(names),
+                        Coverage::none(Coverage::Limit::MissingData, reason));
     }
 }
 
@@ -235,8 +235,8 @@ Task<> explainAgainstFolder(Inquest& inquest) {
     noteUnpaired(inquest, files.onlyWritten, u"not in the folder"_s);
     noteUnpaired(inquest, files.onlyKept, u"not written by this run"_s);
     if (found.tally.agreeing != 0) {
-        inquest.result.coverage.push_back(
-            {u"Other results in "_s + compare::countText(quint64(found.tally.agreeing), u"file"_s)});
+        inquest.ruleOut(u"Other results in "_s + compare::countText(quint64(found.tally.agreeing), u"file"_s),
+                        Coverage::whole());
     }
     if (rules.deadline.hasExpired() && !found.tally.gaps.empty()) {
         noteComparisonTimeout(inquest);

@@ -175,6 +175,9 @@ Task<> GoodResults::replay(RankId rank, unsigned number, QDeadlineTimer deadline
     }
     const Inquest::Condition isOver = [&] { return code || deadline.hasExpired(); };
     co_await Inquest::until(isOver);
+    if (number == 0 && run.mayDiffer() && m_departure.isEmpty()) {
+        m_departure = rankSentence(rank, run.difference().toStdString());
+    }
     const int status = m_file->ranks.at(std::size_t(rank.value())).waitStatus;
     co_return code == WEXITSTATUS(status)
         ? Status(Unit{})

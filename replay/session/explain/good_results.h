@@ -48,6 +48,8 @@ class GoodResults {
     /// Replays a loaded rank with its next variation of the readings.
     Task<> vary(RankId rank, QDeadlineTimer deadline);
     [[nodiscard]] const std::map<RankId, Rank>& ranks() const { return m_ranks; }
+    /// The first sign that an unchanged replay differs from the good run, as in "rank 0 sends other data".
+    [[nodiscard]] const QString& departure() const { return m_departure; }
     /// Among the loaded ranks, as for the next one.
     [[nodiscard]] std::map<QString, QVector<RankId>> writersByFile() const;
     [[nodiscard]] explain::GoodFile goodFile(const QString& name, const QVector<RankId>& writers) const;
@@ -59,6 +61,7 @@ class GoodResults {
     Task<> collect(RankId rank, unsigned number, bool isComplete);
 
     QString m_path;
+    QString m_departure;
     std::shared_ptr<const RecordingFile> m_file;
     std::shared_ptr<const StoredRank> m_unpacked; ///< the latest one
     QTemporaryDir m_root;

@@ -79,7 +79,8 @@ QVector<SourceLocation> Inquest::failedStack() const {
 }
 
 bool Inquest::hasConfirmed() const {
-    return result.isConfirmed() || std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
+    return hasTestedInput || result.isConfirmed() ||
+           std::ranges::any_of(verdicts, &explain::Verdict::isConfirmed);
 }
 
 explain::Explanation Inquest::conclude() {

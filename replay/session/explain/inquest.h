@@ -55,6 +55,7 @@ class Inquest : public ExplainAccess {
     bool hasFacts = false;
     bool hasSoughtNans = false;
     bool sawThreads = false;
+    bool hasTestedInput = false; ///< second jobs have shown that only a changed input brings the symptom
     bool keepsFirstLead = false; ///< it is an error by itself, which other unset values can only follow from
 
     /// The first one is explained. Those of other kinds are listed.
@@ -67,6 +68,10 @@ class Inquest : public ExplainAccess {
     /// effect.
     explain::Verdict& addFirstVerdict(const explain::Verdict& verdict) {
         return result.verdicts.emplace_back(verdict);
+    }
+    /// A search for `subject` has found nothing in this part of the run.
+    void ruleOut(const QString& subject, const Coverage& coverage) {
+        result.exclusions.push_back({subject, coverage});
     }
     void note(const QString& text);
     /// One note for all calls with this `form`, whose %1 lists their subjects.

@@ -251,15 +251,16 @@ class SuspectedNan {
     bool m_isRefuted;
 };
 
-explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch& found) {
-    explain::Coverage coverage{u"a NaN in the job's files so far"_s};
+Coverage coverageOfFiles(const FileFindings& journal, const explain::FileSearch& found) {
+    Coverage coverage = Coverage::whole();
     if (!journal.listsAll) {
-        coverage.gaps.push_back({u"the run has no complete list of its files"_s});
+        coverage.addGap(Coverage::Limit::MissingData, u"the run has no complete list of its files"_s);
     }
     const auto addGap = [&coverage](qsizetype count, const explain::FileGap& first) {
-        coverage.gaps.push_back({u"%1%2 was not searched in full: %3"_s.arg(
-            QFileInfo(first.file).fileName(), count > 1 ? u", one of %1 such files,"_s.arg(count) : QString(),
-            first.reason)});
+        coverage.addGap(Coverage::Limit::Unfinished,
+                        u"%1%2 was not searched in full: %3"_s.arg(
+                            QFileInfo(first.file).fileName(),
+                            count > 1 ? u", one of %1 such files,"_s.arg(count) : QString(), first.reason));
     };
     if (!found.gaps.empty()) {
         addGap(std::ssize(found.gaps), found.gaps.front());
@@ -271,13 +272,13 @@ explain::Coverage coverageOfFiles(const FileFindings& journal, const explain::Fi
     return coverage;
 }
 
-explain::Coverage coverageOfOutput(const Inquest& inquest) {
-    explain::Coverage coverage{u"a NaN or an infinity in standard output or error"_s};
+Coverage coverageOfOutput(const Inquest& inquest) {
+    Coverage coverage = Coverage::whole();
     if (const qint64 dropped = inquest.searches.output().droppedLines(); dropped != 0) {
-        coverage.gaps.push_back({u"the first %1 lines are no longer kept"_s.arg(dropped)});
+        coverage.addGap(Coverage::Limit::LostStart, u"the first %1 lines are no longer kept"_s.arg(dropped));
     }
     if (inquest.ranks.restored()) {
-        coverage.gaps.push_back({u"a restored run lacks its earlier output"_s});
+        coverage.addGap(Coverage::Limit::LostStart, u"a restored run lacks its earlier output"_s);
     }
     return coverage;
 }
@@ -310,7 +311,7 @@ Task<> explainWrittenNan(Inquest& inquest) {
     const FileFindings journal = co_await listWrittenFiles(inquest);
     explain::FileSearch found = co_await searchFiles(inquest, journal.outputs, false);
     if (!found.first) {
-        inquest.result.coverage.push_back(coverageOfFiles(journal, found));
+        inquest.ruleOut(u"a NaN in the job's files so far"_s, coverageOfFiles(journal, found));
     } else if (!found.first->isText()) {
         co_await explainBinaryNan(inquest, *found.first);
         if (inquest.result.kind == explain::Symptom::Nan || !inquest.verdicts.empty()) {
@@ -390,10 +391,11 @@ Task<> explainSentNan(Inquest& inquest, const Finding& sent) {
             inquest.result.facts.push_back(
                 {explain::Fact::Kind::Nan,
                  sent.text + u" That was before the time loop, and no result shows a NaN."_s});
-            inquest.result.coverage.push_back(
-                {u"a NaN in later messages"_s,
-                 {},
-                 {{u"only the first one is recorded; `first-nan all` lists the operations that make one"_s}}});
+            inquest.ruleOut(
+                u"a NaN in later messages"_s,
+                Coverage::none(
+                    Coverage::Limit::MissingData,
+                    u"only the first one is recorded; `first-nan all` lists the operations that make one"_s));
             co_return Unit{};
         }
     }
@@ -463,7 +465,7 @@ Task<> explainNan(Inquest& inquest) {
     const std::vector<PrintedNan> printed = printedNans(inquest, "nan", kMostLines);
     const std::vector<PrintedNan> infinities = printedNans(inquest, "inf", kMostLines);
     if (printed.empty() && infinities.empty()) {
-        inquest.result.coverage.push_back(coverageOfOutput(inquest));
+        inquest.ruleOut(u"a NaN or an infinity in standard output or error"_s, coverageOfOutput(inquest));
     }
     inquest.hasSoughtNans = true;
     co_await explainPrintedLines(inquest, printed);

@@ -4,6 +4,7 @@
 #include "replay/session/explain/growth/onset_search.h"
 #include "replay/session/explain/inputs/job_inputs.h"
 #include "replay/session/explain/omissions.h"
+#include "replay/session/search/history_coverage.h"
 #include "replay/session/search/nan_scan.h"
 
 #include <QDir>
@@ -155,12 +156,13 @@ Task<NanList> addFirstNanFact(Inquest& inquest) {
         inquest.result.facts.push_back(fact);
         co_return list;
     }
-    explain::Coverage coverage{
-        u"an earlier operation that made a NaN or an infinity, as far as the processor's flags tell"_s};
+    Coverage coverage = coverageOfHistory(inquest.ranks, inquest.recording);
     for (const QString& reason : list.notes) {
-        coverage.gaps.push_back({reason});
+        coverage.addGap(Coverage::Limit::Unfinished, reason);
     }
-    inquest.result.coverage.push_back(coverage);
+    inquest.ruleOut(
+        u"an earlier operation that made a NaN or an infinity, as far as the processor's flags tell"_s,
+        coverage);
     co_return list;
 }
 

@@ -207,8 +207,8 @@ Task<> NumberComparison::learnUpTo(std::size_t meeting) {
     while (meeting <= m_span.from || meeting > m_span.to) {
         const bool isFirst = m_length == 0;
         const Span span{isFirst ? 0 : meeting - std::min(meeting, m_length), meeting};
-        const std::size_t reached =
-            co_await summarise(span, isFirst && meeting > 1 ? kFewOperations : kManyOperations);
+        const auto most = isFirst && meeting > 1 ? kFewOperations : kManyOperations;
+        const std::size_t reached = co_await summarise(span, most);
         if (reached == meeting || span.from + 1 == meeting) {
             m_length *=
                 m_length != 0 && m_spans++ != 0 ? 4 : 1; // a stale value needs only one more short span

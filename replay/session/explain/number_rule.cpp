@@ -89,11 +89,12 @@ Task<> judgeDependences(Inquest& inquest) {
             co_return Unit{};
         }
     }
-    inquest.result.coverage.push_back(
-        {u"a stale ghost cell, unset memory or an integer overflow"_s,
-         {},
-         {{u"none shows in %1 statements that the number depends on, but only samples of the messages and of distant values were followed. A good run (`--reference`) lets the search choose among all"_s
-               .arg(graph->nodes().size())}}});
+    inquest.ruleOut(
+        u"a stale ghost cell, unset memory or an integer overflow"_s,
+        Coverage::none(
+            Coverage::Limit::Skipped,
+            u"none shows in %1 statements that the number depends on, but only samples of the messages and of distant values were followed. A good run (`--reference`) lets the search choose among all"_s
+                .arg(graph->nodes().size())));
     co_return Unit{};
 }
 

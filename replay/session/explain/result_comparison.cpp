@@ -91,7 +91,7 @@ explain::WrittenNumber DifferingResult::written() const {
     return {output.file,
             difference.number.isEmpty() ? explain::elementValueText(element.type, element.value)
                                         : difference.number,
-            element};
+            element, difference.kind == OutputDifference::Kind::Bytes ? 0 : difference.position + 1};
 }
 
 QString DifferingResult::text() const {

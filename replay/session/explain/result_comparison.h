@@ -58,6 +58,7 @@ class ResultComparison {
     [[nodiscard]] bool isRepetition() const {
         return m_hasSameProgram && m_inquest.hasEqualInput && hasSameLayout();
     }
+    [[nodiscard]] const QString& departureOfGoodReplay() const { return m_good.departure(); }
     [[nodiscard]] const Coverage& coverage() const { return m_coverage; }
 
   private:

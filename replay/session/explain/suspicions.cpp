@@ -5,6 +5,7 @@
 #include "replay/session/explain/dependence_graph.h"
 #include "replay/session/explain/heap_damage.h"
 #include "replay/session/explain/input_rules.h"
+#include "replay/session/search/history_coverage.h"
 
 #include <QDir>
 
@@ -59,24 +60,30 @@ bool damagesMemory(const Finding& finding) {
     return finding.kind >= FindingKind::HeapOverrun && finding.kind <= FindingKind::InvalidFree;
 }
 
-explain::Coverage coverageOf(const QString& subject, const std::vector<RankMemory>& ranks,
-                             const Status& status) {
-    explain::Coverage coverage{subject};
+Coverage coverageOfMemorySearch(const Inquest& inquest, const Status& status) {
+    using Limit = Coverage::Limit;
     if (!status) {
-        coverage.gaps.push_back({status.error().text});
-        return coverage;
+        return Coverage::none(Limit::Unfinished, status.error().text);
     }
-    for (const RankMemory& one : ranks) {
+    Coverage coverage;
+    const Coverage history = coverageOfHistory(inquest.ranks, inquest.recording);
+    for (const Coverage::Gap& gap : history.gaps()) {
+        if (gap.limit == Limit::AbsentRank || gap.limit == Limit::LostEnd) {
+            coverage.addGap(gap.limit, gap.reason, gap.ranks);
+        }
+    }
+    for (const RankMemory& one : inquest.session.memory.ranks()) {
         if (!one.summary) {
-            coverage.addGap(one.rank, u"the search has failed: the rank "_s + one.error);
-        } else if (one.summary->firstEvent != 0) {
-            coverage.addGap(one.rank, u"the start of the run was not searched"_s);
+            coverage.addGap(Limit::Unfinished, u"the search has failed: the rank "_s + one.error, {one.rank});
+            continue;
+        }
+        coverage.addRank(one.rank);
+        if (one.summary->firstEvent != 0) {
+            coverage.addGap(Limit::LostStart, u"the start of the run was not searched"_s, {one.rank});
         } else if (!one.summary->complete) {
-            coverage.addGap(one.rank, u"the end of the run was not searched"_s);
+            coverage.addGap(Limit::Unfinished, u"the end of the run was not searched"_s, {one.rank});
         } else if (!one.summary->gaps.empty()) {
-            coverage.addGap(one.rank, u"the search has gaps, which that command lists"_s);
-        } else {
-            coverage.complete << one.rank;
+            coverage.addGap(Limit::Skipped, u"the search has gaps, which that command lists"_s, {one.rank});
         }
     }
     return coverage;
@@ -143,11 +150,10 @@ Task<> searchSubject(Inquest& inquest, memory::Subject subject, bool hasCrashed)
             inquest.verdicts.splice(firstLead, inquest.verdicts, std::prev(inquest.verdicts.end()));
         }
     }
-    const std::vector<RankMemory>& ranks = inquest.session.memory.ranks();
     const QString command = races ? u"`check --threads`"_s : u"`check --memory`"_s;
     if (found.empty()) {
-        inquest.result.coverage.push_back(
-            coverageOf(u"the %1 that %2 finds"_s.arg(noun, command), ranks, status));
+        inquest.ruleOut(u"the %1 that %2 finds"_s.arg(noun, command),
+                        coverageOfMemorySearch(inquest, status));
     } else if (!status) {
         inquest.note(u"The search for %1 is incomplete: %2"_s.arg(noun, status.error().text));
     } else if (found.size() > kMostFindings) {

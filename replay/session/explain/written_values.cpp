@@ -1,7 +1,9 @@
 #include "replay/session/explain/written_values.h"
 
+#include "replay/job/rank_table.h"
 #include "replay/session/explain/result_comparison.h"
 #include "replay/session/jobs/job_files.h"
+#include "replay/session/search/written_lines.h"
 #include "tracelib/files/write_log.h"
 
 #include <QRegularExpression>
@@ -51,6 +53,28 @@ Task<parting::Both<OriginChoice>> locateSameWrite(Inquest& inquest, RankId rank,
     co_return writes;
 }
 
+/// Finds the statement as `goto-output` does, and then the number that it formats.
+Task<PrintedValue> locateInLine(Inquest& inquest, explain::WrittenNumber written) {
+    QVector<RankId> ranks;
+    for (const RankProcess* live : inquest.ranks.liveProcesses()) {
+        ranks << live->rank();
+    }
+    const LineOfFile line{.file = written.file, .text = written.number, .number = written.line};
+    co_await inquest.beginQueries();
+    const LineWriter writer =
+        co_await searchWriterOfLine(inquest.searches.operation(), inquest.ranks, ranks, line);
+    experiment::Request request = requestForWrite(written, lastCallEvent(inquest, writer.rank));
+    request.witness.moment = writer.spot.moment;
+    const seek::Query query = request;
+    const seek::Answer answer = co_await inquest.ask(writer.rank, query);
+    if (answer.computation.operands.empty() || answer.spot.place() != writer.spot.place()) {
+        co_return failure(u"the statement that writes the line does not format that number"_s);
+    }
+    inquest.noteDoubts(writer.rank, writer.doubts);
+    co_return PrintedValue::of(inquest, writer.rank, answer.computation.operands.front(), answer.spot,
+                               written.number);
+}
+
 } // namespace
 
 bool isCommonNumber(const explain::WrittenNumber& written) {
@@ -88,6 +112,12 @@ Task<PrintedValue> locateWritten(Inquest& inquest, explain::WrittenNumber writte
     }
     if (written.number.startsWith(u'*')) {
         co_return failure(u"the number is too wide for its field, so its value is unknown"_s);
+    }
+    if (written.isText() && written.line != 0 && isCommonNumber(written)) {
+        const Result<PrintedValue> exact = co_await attempt(locateInLine(inquest, written));
+        if (exact) {
+            co_return exact;
+        }
     }
     std::optional<PrintedValue> best;
     experiment::WriteFit bestFit;

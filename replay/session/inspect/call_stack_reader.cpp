@@ -1,7 +1,7 @@
 #include "replay/session/inspect/call_stack_reader.h"
 
 #include "gdbmi/agent/protocol/search_requests.h"
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 
 namespace stopline::replay {
 

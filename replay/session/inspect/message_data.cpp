@@ -1,9 +1,9 @@
 #include "replay/session/inspect/message_data.h"
 
 #include "gdbmi/agent/protocol/search_requests.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/countdown.h"
+#include "replay/queries/seek_client.h"
 
 namespace stopline::replay {
 

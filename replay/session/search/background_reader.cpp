@@ -3,9 +3,10 @@
 #include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/experiment_protocol.h"
 #include "gdbmi/source/kept_sources.h"
-#include "replay/causes/chains/rank_debug_build.h"
 #include "replay/causes/differences/run_pair.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/answer_doubts.h"
+#include "replay/queries/rank_debug_build.h"
 #include "replay/session/search/scans.h"
 #include "replay/session/steps/python_outline.h"
 
@@ -27,7 +28,7 @@ Result<Data> dataOfAnswer(const seek::Answer& answer) {
 
 QStringList doubtsOfAnswer(RankId rank, const seek::Answer& answer) {
     QStringList doubts;
-    for (const std::string& doubt : answer.doubts) {
+    for (const std::string& doubt : doubtsOf(answer).shown) {
         doubts << rankSentence(rank, doubt);
     }
     return doubts;

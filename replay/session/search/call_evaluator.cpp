@@ -2,8 +2,8 @@
 
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/gdb/effect_ban.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"

@@ -1,9 +1,9 @@
 #include "replay/session/search/chain_comparison.h"
 
 #include "gdbmi/agent/protocol/background_protocol.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/causes/differences/link_comparison.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/seek_client.h"
 #include "replay/recording/recording_reader.h"
 #include "replay/session/search/live_run.h"
 

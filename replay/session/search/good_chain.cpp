@@ -1,5 +1,5 @@
 #include "replay/session/search/good_chain.h"
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 
 namespace stopline::replay {
 

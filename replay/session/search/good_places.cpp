@@ -4,6 +4,7 @@
 #include "replay/causes/differences/path_comparison.h"
 #include "replay/job/frames/frame_id.h"
 #include "replay/job/rank_table.h"
+#include "replay/session/search/good_iteration.h"
 
 #include <QScopeGuard>
 
@@ -27,6 +28,10 @@ Result<seek::Mark> correspondingMoment(parting::RunPair& runs, RankId rank, cons
     const std::uint64_t call = own.event != 0 ? (own.event - 1) | 1 : 0;
     if (const auto other = runs.pairCalls(rank, {call, call})) {
         return failure(u"the runs make other MPI calls from event %1 on"_s.arg(other->bad));
+    }
+    if (const auto head = isPythonSpot(own) ? std::nullopt : loopOutOfStep(runs, rank, call)) {
+        return failure(u"after as many MPI calls, it is in another iteration of the loop at "_s +
+                       parting::placeText(*head));
     }
     if (own.pc == 0 || isPythonSpot(own)) { // the moment of a Python line counts the lines since the call
         return own.moment;

@@ -1,8 +1,8 @@
 #include "replay/session/search/live_run.h"
 
 #include "gdbmi/agent/protocol/search_requests.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/source_locator.h"
 

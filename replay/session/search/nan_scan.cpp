@@ -3,7 +3,9 @@
 #include "replay/history/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/stored/saved_ranks.h"
+#include "replay/queries/answer_doubts.h"
 #include "replay/session/record/current_recording.h"
+#include "replay/session/search/history_coverage.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
@@ -28,6 +30,7 @@ Task<qsizetype> NanScan::run(NanList::Request request) {
             m_unfinished[live->rank()] = {0, m_trustsFlags, !m_trustsFlags};
         }
     }
+    std::map<RankId, std::string> errors;
     std::vector<Task<>> scans;
     for (const auto& unfinished : m_unfinished) {
         const RankId rank = unfinished.first;
@@ -35,14 +38,14 @@ Task<qsizetype> NanScan::run(NanList::Request request) {
             return one.link.rank == rank && !one.visited;
         };
         if (std::ranges::none_of(m_list.operations, awaitsVisit)) {
-            scans.push_back(ask(rank));
+            scans.push_back(ask(rank, errors));
         }
     }
     co_await runAll(scans);
-    co_return conclude();
+    co_return conclude(errors);
 }
 
-Task<> NanScan::ask(RankId rank) {
+Task<> NanScan::ask(RankId rank, std::map<RankId, std::string>& errors) {
     seek::Query query = m_unfinished.at(rank);
     // A replay would run on beyond a stop between two calls.
     RankProcess* live = m_ranks.live(rank);
@@ -52,6 +55,9 @@ Task<> NanScan::ask(RankId rank) {
     }
     const seek::Answer answer = co_await m_search.ask(rank, query);
     add(rank, answer);
+    if (!answer.error.empty()) {
+        errors[rank] = answer.error;
+    }
     co_return Unit{};
 }
 
@@ -74,8 +80,7 @@ void NanScan::add(RankId rank, const seek::Answer& answer) {
     if (answer.nextSegment == 0) {
         m_unfinished.erase(rank);
     }
-    std::vector<std::string> doubts = answer.doubts;
-    std::erase(doubts, seek::kSeveralThreads);
+    std::vector<std::string> doubts = doubtsOf(answer).shown;
     if (!answer.error.empty()) {
         doubts.push_back(answer.error);
     }
@@ -99,7 +104,7 @@ quint64 NanScan::depthOf(RankId rank, EventIndex event) const {
     return depth;
 }
 
-Result<qsizetype> NanScan::conclude() {
+Result<qsizetype> NanScan::conclude(const std::map<RankId, std::string>& errors) {
     m_list.complete = m_unfinished.empty();
     m_list.notes.clear();
     if (const RestoredRanks* saved = RestoredRanks::of(m_recording.execution().spec)) {
@@ -121,12 +126,19 @@ Result<qsizetype> NanScan::conclude() {
     if (next != m_list.operations.end()) {
         return next - m_list.operations.begin();
     }
+    Coverage coverage = coverageOfHistory(m_ranks, m_recording);
+    for (const auto& [rank, error] : errors) {
+        coverage.dropRank(rank, Coverage::Limit::Unfinished, QObject::tr("the search has failed"));
+    }
+    if (coverage.extent() == Coverage::Extent::None && !errors.empty()) {
+        return Error{ErrorCode::Unavailable, rankSentence(errors.begin()->first, errors.begin()->second)};
+    }
     QString why =
         !m_list.operations.isEmpty()
-            ? QObject::tr("no further line has made a NaN or an infinity")
-            : QObject::tr(
-                  "no operation was found that made a NaN or an infinity. One that is a constant, was "
-                  "read from a file or arose in a reduction is found by `origin`");
+            ? negativeAnswer(QObject::tr("no further line has made a NaN or an infinity"), coverage)
+            : negativeAnswer(QObject::tr("no operation was found that made a NaN or an infinity"), coverage) +
+                  QObject::tr(". One that is a constant, was read from a file or arose in a reduction is "
+                              "found by `origin`");
     if (m_trustsFlags && m_list.operations.isEmpty()) {
         why += QObject::tr(". If the program clears its floating-point flags, use `first-nan all`");
     }

@@ -24,10 +24,11 @@ class NanScan {
     void markVisited(qsizetype operation);
 
   private:
-    Task<> ask(RankId rank);
+    /// `errors` gets the rank's, which completes "rank N ...".
+    Task<> ask(RankId rank, std::map<RankId, std::string>& errors);
     void add(RankId rank, const seek::Answer& answer);
     [[nodiscard]] quint64 depthOf(RankId rank, EventIndex event) const;
-    [[nodiscard]] Result<qsizetype> conclude();
+    [[nodiscard]] Result<qsizetype> conclude(const std::map<RankId, std::string>& errors);
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;

@@ -10,7 +10,7 @@ PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& s
                                  Scans::ReaderFactory readers)
     : m_signals(core.events), m_recording(record.recording), m_search(search),
       m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search),
-      m_scans(core, stops, search, std::move(readers)) {
+      m_scans(core, record.recording, stops, search, std::move(readers)) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_scan.cancel();
         m_values = {};
@@ -76,6 +76,7 @@ Task<> PastValueSearch::collect(VisitQuery query) {
                     ? rankSentence(RankId(ranks.first()), doubt)
                     : tr("each of the ranks %1 %2").arg(rankSetText(ranks), QString::fromStdString(doubt)));
     }
+    m_values.notes << notesOnGaps(m_scans.coverage(m_values.query.rangesOfRanks()));
     emit m_signals.pastValuesChanged();
     if (failed != m_values.ranks.end() && !hasResults) {
         co_return failure(failed->error);

@@ -1,6 +1,7 @@
 #include "replay/session/search/pointer_search.h"
 
 #include "gdbmi/agent/protocol/wire.h"
+#include "replay/queries/answer_doubts.h"
 #include "replay/session/search/ask_gdb.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -25,7 +26,7 @@ Task<PointerTarget> findPointerTarget(const SearchOperation& search, VariableIns
     target.facts = *facts;
     target.event = answer.spot.event;
     target.allocation = answer.stack;
-    for (const std::string& doubt : answer.doubts) {
+    for (const std::string& doubt : doubtsOf(answer).shown) {
         target.notes << QObject::tr("this may not be exact: %1").arg(rankSentence(rank, doubt));
     }
     co_return target;

@@ -16,6 +16,21 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 using trace::ValueType;
 
+namespace {
+
+/// Empty if the job's own data logs are compared. Those of restored ranks lack everything before their
+/// images.
+QString pathOfComparedFile(const RecordingOpener& opener, const RankTable& ranks) {
+    const auto hasDataLog = [](const RecordedRank& rank) { return rank.data.version != 0; };
+    const LoadedRecording* loaded = opener.file();
+    if (loaded != nullptr && ranks.restored() && std::ranges::all_of(loaded->file.ranks, hasDataLog)) {
+        return loaded->path;
+    }
+    return opener.openedPath();
+}
+
+} // namespace
+
 ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search,
                                          OriginCommands& origin, GoodChain::SessionFactory sessions)
     : m_signals(core.events), m_ranks(core.ranks), m_focus(core.focus), m_record(record), m_search(search),
@@ -68,14 +83,17 @@ Status ReferenceComparison::start() {
     m_percent = 0;
     m_error.clear();
     emit m_signals.comparisonChanged();
-    m_record.follower.refresh(
-        [this, calls = m_worker.calls()] { calls == m_worker.calls() ? launch() : void(); });
+    m_record.follower.refresh([this, calls = m_worker.calls()] {
+        if (calls == m_worker.calls()) {
+            launch();
+        }
+    });
     return Unit{};
 }
 
 void ReferenceComparison::launch() {
     const std::uint64_t events = eventCount();
-    const std::string path = QFile::encodeName(m_record.opener.openedPath()).toStdString();
+    const std::string path = QFile::encodeName(pathOfComparedFile(m_record.opener, m_ranks)).toStdString();
     std::shared_ptr<compare::RunSource> live;
     if (path.empty()) {
         live = std::make_shared<LiveRun>(m_worker.calls(), m_record.recording, m_record.sources, m_ranks);

@@ -2,7 +2,7 @@
 
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/stops/stop_system.h"

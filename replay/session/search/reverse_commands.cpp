@@ -102,7 +102,7 @@ Task<ReverseCommands::Found> ReverseCommands::search(RankProcess* process, Verb 
     if (site != hit.sites.end()) {
         why = site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint;
     }
-    co_return Found{m_search.targetOf(answer.spot, why), answer.doubts};
+    co_return Found{m_search.targetOf(answer.spot, why), doubtsOf(answer)};
 }
 
 Task<std::vector<seek::Site>> ReverseCommands::sitesOf(RankProcess* process) const {
@@ -144,6 +144,7 @@ Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
     Destinations found;
     QMap<RankId, QString> problems;
     std::map<std::string, QVector<RankId>> doubts;
+    QVector<RankId> threaded;
     for (std::size_t i = 0; i < results.size(); ++i) {
         const RankId rank = ranks[qsizetype(i)];
         if (!results[i]) {
@@ -151,16 +152,16 @@ Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
             continue;
         }
         found[rank] = results[i].value().target;
-        for (const std::string& doubt : results[i].value().doubts) {
+        if (results[i].value().doubts.hasThreads) {
+            threaded << rank;
+        }
+        for (const std::string& doubt : results[i].value().doubts.shown) {
             doubts[doubt] << rank;
         }
     }
-    // Threads alone are no evidence of a difference, and the rank is verified where it arrives.
-    const QVector<RankId> threaded = doubts[seek::kSeveralThreads];
-    doubts.erase(seek::kSeveralThreads);
     for (auto& [doubt, affected] : doubts) {
         std::ranges::sort(affected);
-        const bool mayRace = threaded.contains(affected.first()) && doubt.find(" --") == std::string::npos;
+        const bool mayRace = threaded.contains(affected.first());
         m_notices.say(Severity::Warning,
                       QObject::tr("The place of %1 may not be exact: %2.")
                           .arg(rankListText(affected), rankSentence(affected.first(), doubt)),
@@ -169,7 +170,8 @@ Result<Destinations> ReverseCommands::combine(const QVector<RankId>& ranks,
                           : QString());
     }
     if (found.empty()) {
-        return failure(problems.isEmpty() ? QObject::tr("no rank is stopped") : problems.first());
+        return problems.isEmpty() ? Error{ErrorCode::NotStopped, QObject::tr("no rank is stopped")}
+                                  : failure(problems.first());
     }
     if (!problems.isEmpty()) {
         m_notices.say(Severity::Warning,

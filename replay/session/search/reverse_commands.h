@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/queries/answer_doubts.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/search/search_operation.h"
 
@@ -23,7 +24,7 @@ class ReverseCommands {
   private:
     struct Found {
         Target target;
-        std::vector<std::string> doubts;
+        AnswerDoubts doubts;
     };
 
     Task<Destinations> searchAll(Verb verb);

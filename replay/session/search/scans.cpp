@@ -1,6 +1,7 @@
 #include "replay/session/search/scans.h"
 
 #include "replay/session/core/core.h"
+#include "replay/session/search/history_coverage.h"
 #include "replay/session/stops/stop_system.h"
 
 #include <QScopeGuard>
@@ -18,12 +19,17 @@ seek::ScanRange rangeOnHost(seek::ScanRange range, const RankTable& table, RankI
     return range;
 }
 
-Scans::Scans(Core& core, StopSystem& stops, const SearchOperation& search, ReaderFactory readers)
-    : m_events(core.events), m_ranks(core.ranks), m_targets(stops.targets), m_search(search),
-      m_locator(core.ranks, search, stops.inspector), m_readers(std::move(readers)) {}
+Scans::Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search,
+             ReaderFactory readers)
+    : m_events(core.events), m_ranks(core.ranks), m_recording(recording), m_targets(stops.targets),
+      m_search(search), m_locator(core.ranks, search, stops.inspector), m_readers(std::move(readers)) {}
 
 seek::ScanRange Scans::wholePast(RankId rank, const QVector<RankId>& ranks) const {
     return rangeOnHost({}, m_ranks, rank, ranks);
+}
+
+Coverage Scans::coverage(const std::map<RankId, seek::ScanRange>& ranges) const {
+    return coverageOfHistory(m_ranks, m_recording, ranges);
 }
 
 void Scans::setProgress(const QString& text) {

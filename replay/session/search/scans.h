@@ -6,13 +6,17 @@
 
 namespace stopline::replay {
 
+class CurrentRecording;
+
 class Scans final : public ScanApi {
   public:
     using ReaderFactory = std::function<std::shared_ptr<RunReader>()>;
 
-    Scans(Core& core, StopSystem& stops, const SearchOperation& search, ReaderFactory readers);
+    Scans(Core& core, const CurrentRecording& recording, StopSystem& stops, const SearchOperation& search,
+          ReaderFactory readers);
 
     [[nodiscard]] seek::ScanRange wholePast(RankId rank, const QVector<RankId>& ranks) const override;
+    [[nodiscard]] Coverage coverage(const std::map<RankId, seek::ScanRange>& ranges) const override;
     Task<std::vector<seek::Answer>> run(std::vector<Job> jobs) override;
     Task<OriginChoice> locate(RankId rank, QString expression) override;
     [[nodiscard]] QString progress() const override { return m_progress; }
@@ -28,6 +32,7 @@ class Scans final : public ScanApi {
 
     SessionEvents& m_events;
     const RankTable& m_ranks;
+    const CurrentRecording& m_recording;
     RankTargets& m_targets;
     const SearchOperation& m_search;
     ValueLocator m_locator;

@@ -1,8 +1,8 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
-#include "replay/causes/chains/seek_client.h"
 #include "replay/job/task_group.h"
+#include "replay/queries/seek_client.h"
 #endif
 
 namespace stopline::replay {

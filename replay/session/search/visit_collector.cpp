@@ -4,6 +4,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/gdb/effect_ban.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/answer_doubts.h"
 #include "replay/session/search/scans.h"
 
 namespace stopline::replay {
@@ -24,7 +25,7 @@ void addVisitAnswer(RankVisits& rank, const seek::Answer& answer) {
         rank.error = rankSentence(rank.rank, answer.error);
     } else {
         rank.summary = wire::decode<seek::VisitSummary>(answer.data);
-        rank.doubts = answer.doubts;
+        rank.doubts = doubtsOf(answer).shown;
     }
 }
 

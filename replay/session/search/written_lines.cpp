@@ -3,6 +3,7 @@
 #include "gdbmi/agent/protocol/experiment_protocol.h"
 #include "gdbmi/agent/protocol/written_line.h"
 #include "replay/history/describe/words.h"
+#include "replay/queries/answer_doubts.h"
 #include "replay/session/core/core.h"
 #include "replay/session/search/comparison_worker.h"
 
@@ -22,10 +23,16 @@ Result<experiment::WrittenLine> readLineOfFile(const LineOfFile& wanted, MainThr
     }
     const QByteArray text = wanted.text.toUtf8();
     int count = 0;
+    qsizetype number = 0;
     for (QByteArray line = file.readLine(); !line.isEmpty(); line = file.readLine()) {
         calls.throwIfCancelled();
-        if (line.contains(text) && ++count == wanted.nth) {
+        ++number;
+        if (line.contains(text) && (wanted.number != 0 ? number == wanted.number : ++count == wanted.nth)) {
             const qint64 begin = file.pos() - line.size();
+            if (wanted.number != 0) { // the search follows the last character
+                line.truncate(line.indexOf(text) + text.size());
+                file.seek(begin + line.size());
+            }
             const QByteArray after = file.read(kContext);
             file.seek(begin - std::min(begin, kContext));
             return experiment::WrittenLine{file.read(std::min(begin, kContext)).toStdString(),
@@ -53,8 +60,8 @@ Task<experiment::WrittenLine> readLineInBackground(LineOfFile wanted) {
 
 } // namespace
 
-Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
-                                    QVector<RankId> ranks, LineOfFile line) {
+Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& table, QVector<RankId> ranks,
+                                    LineOfFile line) {
     ranks.removeIf([&table](RankId one) { return table.live(one) == nullptr; });
     if (ranks.isEmpty()) {
         co_return failure(u"none of these ranks has a process; replay the whole job"_s);
@@ -95,12 +102,17 @@ Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, c
         chosen.doubts.push_back("writes such a line " + std::to_string(best.count) +
                                 " times, and this is the last time");
     }
-    std::erase(chosen.doubts, seek::kSeveralThreads);
-    for (const std::string& doubt : chosen.doubts) {
+    co_return LineWriter{.rank = writers.first(), .spot = chosen.spot, .doubts = doubtsOf(chosen).shown};
+}
+
+Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
+                                    QVector<RankId> ranks, LineOfFile line) {
+    const LineWriter writer = co_await searchWriterOfLine(search, table, ranks, line);
+    for (const std::string& doubt : writer.doubts) {
         notices.say(Severity::Warning,
-                    u"The place may not be exact: %1."_s.arg(rankSentence(writers.first(), doubt)));
+                    u"The place may not be exact: %1."_s.arg(rankSentence(writer.rank, doubt)));
     }
-    co_return Destinations{{writers.first(), search.targetOf(chosen.spot, StopWhy::Step)}};
+    co_return Destinations{{writer.rank, search.targetOf(writer.spot, StopWhy::Step)}};
 }
 
 } // namespace stopline::replay

@@ -11,8 +11,18 @@ struct LineOfFile {
     QString file; ///< relative to the job's directory
     QString text;
     int nth = 1; ///< among the lines that contain the text
+    qsizetype number =
+        0; ///< not 0: the line with this number is wanted, and the statement that writes the text
 };
 
+struct LineWriter {
+    RankId rank{0};
+    seek::Spot spot = {};
+    std::vector<std::string> doubts = {}; ///< each completes "rank N ..."
+};
+
+Task<LineWriter> searchWriterOfLine(SearchOperation& search, const RankTable& table, QVector<RankId> ranks,
+                                    LineOfFile line);
 Task<Destinations> findWriterOfLine(SearchOperation& search, Notices& notices, const RankTable& table,
                                     QVector<RankId> ranks, LineOfFile line);
 

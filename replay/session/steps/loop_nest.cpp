@@ -84,6 +84,7 @@ std::vector<std::size_t> LoopNest::loopsAround(const seek::SourceStack& stack) {
             if (isNew) {
                 m_loops.push_back(
                     {head.back(), loop.last, {frame.line, frame.line}, around.size(), loop.counts});
+                m_loops.back().number = known->second;
                 m_loops.back().opening.assign(stack.begin() + std::ssize(head) - 1, stack.end());
                 if (!around.empty() && m_loops[around.back()].calls == 0) {
                     seek::SourceStack& outer = m_loops[around.back()].opening;
@@ -142,6 +143,25 @@ void LoopNest::add(std::uint32_t call, const seek::SourceStack& stack, std::uint
     ++m_calls;
 }
 
+std::vector<NestedLoop> LoopNest::hiddenLoops() const {
+    std::vector<NestedLoop> hidden;
+    for (const NestedLoop& inner : m_loops) {
+        const NestedLoop& outer = m_loops[inner.parent];
+        if (inner.depth > 0 && inner.calls == outer.calls && inner.counts != SourceLoop::Counts::Steps &&
+            (outer.isScanned || outer.starts.size() == outer.entries.size())) {
+            hidden.push_back(outer);
+        }
+    }
+    return hidden;
+}
+
+void LoopNest::setStarts(const NestedLoop& hidden, std::vector<std::uint32_t> starts) {
+    NestedLoop& loop = m_loops.at(hidden.number);
+    loop.starts = std::move(starts);
+    loop.peers.resize(loop.starts.size());
+    loop.isScanned = true;
+}
+
 std::shared_ptr<const seek::SourceStack> LoopNest::stackBefore(std::uint32_t end) const {
     const auto next =
         std::ranges::partition_point(m_placesOfCalls, [end](const auto& one) { return one.first < end; });
@@ -156,7 +176,7 @@ std::vector<NestedLoop> LoopNest::loops(bool isOver) const {
         return inner.depth > 0 && inner.calls > m_loops[inner.parent].calls / 2;
     };
     for (const NestedLoop& inner : m_loops) {
-        if (fillsParent(inner) && inner.counts != SourceLoop::Counts::Steps) {
+        if (fillsParent(inner) && inner.counts != SourceLoop::Counts::Steps && !all[inner.parent].isScanned) {
             addHiddenIterations(all[inner.parent], inner);
         }
     }

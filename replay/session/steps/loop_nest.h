@@ -28,6 +28,8 @@ struct NestedLoop {
     std::uint32_t calls = 0;
     bool hasOwnCalls = false; ///< outside its inner loops
     bool hasInner = false;
+    bool isScanned = false;                ///< see LoopNest::setStarts()
+    std::size_t number = 0;                ///< in its nest
     std::size_t parent = 0;                ///< unless its depth is 0
     std::vector<std::size_t> entries = {}; ///< the iterations with which it was entered
     std::vector<std::uint64_t> peers = {}; ///< of each iteration's first call
@@ -48,6 +50,10 @@ class LoopNest {
     /// Those that hold a fair share of the calls. The likely time loop comes first. Unless the run
     /// `isOver`, that one may have only begun.
     [[nodiscard]] std::vector<NestedLoop> loops(bool isOver = true) const;
+    /// The loops whose calls all come from one inner loop, so that the stacks do not show their iterations.
+    [[nodiscard]] std::vector<NestedLoop> hiddenLoops() const;
+    /// Gives one of those its iterations, as a scan of its head has found them.
+    void setStarts(const NestedLoop& hidden, std::vector<std::uint32_t> starts);
     /// Of the last call before `end`. Null if there is none.
     [[nodiscard]] std::shared_ptr<const seek::SourceStack> stackBefore(std::uint32_t end) const;
 

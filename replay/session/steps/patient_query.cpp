@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query) {
+Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query, PartHandler onPart) {
     constexpr int kLookMs = 20;
     while (true) {
         while (searches.seekerIsBusy(rank)) {
@@ -19,7 +19,14 @@ Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query 
             co_return failure(QStringLiteral("the job has ended"));
         }
         Future<seek::Answer> answered;
-        searches.askSeeker(rank, seek::inBackground(query), answered.handler());
+        searches.askSeeker(rank, seek::inBackground(query),
+                           [onPart, done = answered.handler()](const seek::Answer& one) {
+                               if (!one.partial) {
+                                   done(one);
+                               } else if (onPart) {
+                                   onPart(one);
+                               }
+                           });
         seek::Answer answer = co_await answered;
         const bool isOvertaken =
             answer.dropped == seek::Answer::Dropped::GaveWay && searches.seekerIsBusy(rank);
@@ -27,6 +34,10 @@ Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query 
             co_return std::move(answer);
         }
     }
+}
+
+Task<seek::Answer> askAfterOthers(SearchApi& searches, RankId rank, seek::Query query) {
+    return askAfterOthers(searches, rank, std::move(query), PartHandler());
 }
 
 } // namespace stopline::replay

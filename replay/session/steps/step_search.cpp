@@ -6,6 +6,7 @@
 #include "gdbmi/source/source_file.h"
 #include "replay/job/task_group.h"
 #include "replay/session/api/saved_rank_api.h"
+#include "replay/session/steps/hidden_steps.h"
 #include "replay/session/steps/patient_query.h"
 #include "replay/session/steps/unsaved_steps.h"
 
@@ -180,7 +181,24 @@ Task<> StepSearch::readStacks() {
     }
     co_await completeBacklog();
     m_backlog = {end, end};
-    co_return co_await completeBacklog();
+    co_await completeBacklog();
+    co_await attempt(scanHiddenSteps()); // without them, the inner loop is offered
+    co_return Unit{};
+}
+
+Task<> StepSearch::scanHiddenSteps() {
+    if (replayedCalls().first != 0 || callsFromPython(m_session.recording(), m_rank)) {
+        co_return Unit{};
+    }
+    const std::vector<NestedLoop> hidden = m_nest.hiddenLoops();
+    for (const NestedLoop& loop : hidden) {
+        if (loop.counts == SourceLoop::Counts::Steps && loop.entries.size() == 1 && loop.opening.size() > 1) {
+            const std::vector<std::uint32_t> starts =
+                co_await scanStartsOfLoop(m_session.searches(), timeline(), m_rank, loop);
+            m_nest.setStarts(loop, starts);
+        }
+    }
+    co_return Unit{};
 }
 
 /// Each answer has the last few thousand calls before an event.

@@ -67,6 +67,7 @@ class StepSearch {
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
     Task<> readStacks();
     Task<> completeBacklog();
+    Task<> scanHiddenSteps();
     void addStacks(const seek::CallList& list);
     [[nodiscard]] std::vector<SourceLoop> loopsOfFile(const std::string& file) const;
     [[nodiscard]] std::vector<StepLoop> loopsOfSource() const;

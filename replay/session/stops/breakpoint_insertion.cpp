@@ -5,12 +5,12 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "gdbmi/gdb/user_expressions.h"
-#include "replay/causes/chains/seek_client.h"
 #include "replay/history/symbols/code_owner.h"
 #include "replay/job/countdown.h"
 #include "replay/job/frames/python_frames.h"
 #include "replay/job/frames/python_lines.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/queries/seek_client.h"
 #include "replay/session/language/language.h"
 
 #include <QPointer>

@@ -89,7 +89,9 @@ class Tests(Case):
     def test_added_log(self) -> None:
         recorded = self.record(RING, 20, 10, data="none")
         self.assertIn("has no data log", self.replay(1, code=1))
-        self.assertNotIn("stopline:", self.stopline("replay", "run.stopline", "--data=all", "-o", "full.stopline"))
+        output = self.stopline("replay", "run.stopline", "--data=all", "-o", "full.stopline")
+        self.assertEqual(output.count("stopline:"), 1, output)
+        self.assertRegex(output, r"stopline: The data of ranks \S+ was not compared")
         self.assertEqual(self.stopline("replay", "full.stopline", "--rank", 1), recorded[1])
 
     def test_departure(self) -> None:

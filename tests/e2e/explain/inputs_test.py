@@ -34,7 +34,7 @@ class Tests(ExplainCase):
             self.assertIn(part, str(self.reply[field]), self.reply)
 
     def expect_lines(self, result, *lines):
-        self.assertEqual((self.reply["result"], self.lines("cause").splitlines()), (result, list(lines)), self.reply)
+        self.assertEqual((self.reply["result"], self.lines("traced").splitlines()), (result, list(lines)), self.reply)
 
     def origins(self, text, names, options):
         """The input at which each variable's chain ends, without its comment."""
@@ -114,7 +114,7 @@ class Tests(ExplainCase):
 
     def test_changed_input_and_a_nan_in_a_binary_file(self):
         self.changed_shell("0.05")
-        self.expect_lines("confirmed", "  tilt = 0.05")
+        self.expect_lines("lead", "  tilt = 0.05")
         self.expect_text("symptom", "of shell.bin is -nan")
 
     def test_changes_ranked_by_a_binary_file(self):
@@ -145,7 +145,7 @@ class Tests(ExplainCase):
         self.stopline("record", "--data=all", "-o", "good.stopline", *job(program, "several_changes.good.nml"))
         before = self.files()
         self.explain(*REFERENCE, *job(program, "several_changes.nml"))
-        self.expect_lines("confirmed", "  relaxation = 1.09")
+        self.expect_lines("lead", "  relaxation = 1.09")
         self.expect_text("facts", "several_changes.nml:4: recharge = 0.035 (good run: recharge = 0.02)")
         self.assertEqual(self.files(), before)
 
@@ -154,7 +154,7 @@ class Tests(ExplainCase):
         self.record(program)
         (self.folder / "depths.in").write_bytes(b"depths.bin\r\n\t2.0\t! as before\r\n4\r\n\t0 ! none")
         self.explain(*REFERENCE, *job(program))
-        self.expect_lines("confirmed", "\t0 ! none")
+        self.expect_lines("lead", "\t0 ! none")
         self.assertEqual(str(self.reply["facts"]).count("(good run:"), 2, self.reply)
 
     def depths(self, text="depths.bin\n2.0\n4\n8\n", size=384):

@@ -96,7 +96,7 @@ class Tests(ExplainCase):
     def test_each_job_is_announced(self):
         self.prepare()
         output = self.answer(*REFERENCE, *job(self.program))
-        self.assertRegex(output, f"(?s){ANNOUNCEMENT} with 1 of 1 .*{ANNOUNCEMENT} with 0 of 1 .*Confirmed: ")
+        self.assertRegex(output, f"(?s){ANNOUNCEMENT} with 1 of 1 .*{ANNOUNCEMENT} with 0 of 1 .*Lead: The symptom ")
 
     def test_forbidden(self):
         self.prepare()

@@ -40,7 +40,7 @@ class Tests(ExplainCase):
         self.prepare()
         before = self.files()
         self.compare()
-        self.expect("confirmed", "level 9")
+        self.assertIn("private copies", self.expect_traced("level 9")["evidence"])
         self.assertEqual(self.files(), before)
 
     def test_unprotected_file(self):

@@ -5,6 +5,7 @@
 #include "gdbmi/base/diagnostics/debug_log.h"
 
 #include <array>
+#include <cerrno>
 #include <csignal>
 #include <filesystem>
 #include <spawn.h>
@@ -14,6 +15,23 @@
 #include <utility>
 
 namespace stopline::agent {
+
+namespace {
+
+/// Completes "rank N ...".
+const char* whySeekerIsGone(int startError) {
+    switch (startError) {
+    case ENOENT:
+        return "cannot be searched, because Stopline is installed without stopline-seeker on its host. "
+               "Stoplines, `rollback` and `undo` work without it";
+    case EAGAIN:
+        return "cannot be searched: no further process may be started (ulimit -u)";
+    default:
+        return "cannot be searched: stopline-seeker has died, or libdw is missing on the rank's host";
+    }
+}
+
+} // namespace
 
 SeekerProcess::~SeekerProcess() {
     if (m_pid > 0) {
@@ -65,10 +83,7 @@ std::vector<std::string> SeekerProcess::receive() {
     if (m_pid == 0) {
         for (const std::uint64_t number : std::exchange(m_unanswered, {})) {
             seek::Answer answer;
-            answer.error = m_startError == EAGAIN
-                               ? "cannot be searched: no further process may be started (ulimit -u)"
-                               : "cannot be searched: stopline-seeker has died, or it or libdw is missing on "
-                                 "the rank's host";
+            answer.error = whySeekerIsGone(m_startError);
             bodies.push_back(encodeData({DataHeader::Kind::Answer, number}, wire::encode(answer)));
         }
         m_queue.clear();

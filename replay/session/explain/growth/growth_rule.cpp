@@ -264,8 +264,8 @@ class GrowthRule {
     /// Unless the statement `isSettled`, the nearest update with a parameter takes its place.
     Task<> blameStatement(Trail statement, bool isSettled) {
         setSteps(statement);
-        std::vector<Parameter> parameters = co_await findParameters(
-            m_inquest, statement, isSettled ? ParameterScope::Nearest : ParameterScope::AlsoNearby);
+        const ParameterScope scope = isSettled ? ParameterScope::Nearest : ParameterScope::AlsoNearby;
+        std::vector<Parameter> parameters = co_await findParameters(m_inquest, statement, scope);
         if (isSettled) {
             std::ranges::stable_sort(parameters, {}, &Parameter::depth);
         } else if (!parameters.empty()) {

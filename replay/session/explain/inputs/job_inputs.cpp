@@ -5,6 +5,7 @@
 #include "replay/session/explain/guards.h"
 #include "replay/session/jobs/job_files.h"
 #include "replay/session/record/current_recording.h"
+#include "replay/session/record/recording_opener.h"
 #include "tracelib/files/store.h"
 
 namespace stopline::replay {
@@ -49,6 +50,16 @@ Task<const KeyCatalog*> JobInputs::keys(Inquest& inquest) {
 }
 
 QStringList commandOfRank(const Inquest& inquest) {
+    if (inquest.ranks.restored()) { // their processes were not started by that command
+        QStringList recorded;
+        if (const LoadedRecording* loaded = inquest.opener.file();
+            loaded != nullptr && !loaded->file.ranks.empty()) {
+            for (const std::string& word : loaded->file.ranks.front().command) {
+                recorded << fromNative(word);
+            }
+        }
+        return recorded;
+    }
     const RankProcess* rank = inquest.ranks.live(RankId(0));
     return rank != nullptr && rank->link() != nullptr
                ? fromNative(rank->link()->hello().command).split(QChar(0), Qt::SkipEmptyParts)

@@ -81,8 +81,9 @@ class ChangeSearch {
         }
     }
 
-    /// False if the input is not the cause.
-    Task<bool> explainSymptom() {
+    /// True if the input accounts for the difference of the runs. If this one also reads other files, as a
+    /// restart does, the change is only a fact.
+    Task<bool> explainSymptom(bool isOnlyDifference) {
         const Outcome* restored = co_await restoring(m_all);
         if (!restored->isHealthy) {
             m_inquest.note(u"A second job with all these input lines restored does not end well either"_s);
@@ -98,20 +99,24 @@ class ChangeSearch {
             co_return false;
         }
         const bool isOne = culprits.size() == 1;
-        explain::Verdict verdict =
-            verdictOn(culprits, isOne ? u"This change of the input causes the symptom."_s
-                                      : u"These changes of the input cause the symptom together."_s);
-        verdict.experiment =
+        const QString changes = isOne ? u"this change"_s : u"these changes"_s;
+        explain::Verdict verdict = verdictOn(
+            culprits,
+            u"The symptom appears only with %1 of the input. That is a condition of the failure, and the defect can lie elsewhere."_s
+                .arg(changes));
+        verdict.evidence =
             u"In jobs on private copies, the good input ends well. With only %1, the symptom appears."_s.arg(
-                isOne ? u"this change"_s : u"these changes"_s);
+                changes);
+        verdict.reachesSymptom = isOnlyDifference;
+        m_inquest.hasTestedInput = isOnlyDifference;
         explain::Verdict& added = m_inquest.addFirstVerdict(verdict);
         if (culprits != m_all) {
             const Outcome* others = co_await restoring(culprits);
-            added.experiment += others->isHealthy && !hasSymptom(*others)
-                                    ? u" With all other changes, the job ends well."_s
-                                    : u" With all other changes, the job does not end well either."_s;
+            added.evidence += others->isHealthy && !hasSymptom(*others)
+                                  ? u" With all other changes, the job ends well."_s
+                                  : u" With all other changes, the job does not end well either."_s;
         }
-        co_return true;
+        co_return isOnlyDifference;
     }
 
     /// Many changes alter a result, so they are ranked by their effect.
@@ -122,7 +127,7 @@ class ChangeSearch {
         const QString wanted = m_inquest.request.output;
         m_isWrittenNan = wanted.isEmpty() && bad->writesNan && !good->writesNan;
         if (m_isWrittenNan) {
-            co_return co_await explainSymptom();
+            co_return co_await explainSymptom(true);
         }
         Outcome other = *bad;
         if (wanted.isEmpty()) {
@@ -152,11 +157,9 @@ class ChangeSearch {
     }
 
     [[nodiscard]] explain::Verdict untestedLead() const {
-        explain::Verdict lead = verdictOn(
+        return verdictOn(
             m_all,
             u"The program is that of the good run, but these input lines differ. No second job has shown which of them matter."_s);
-        lead.blame = Blame::None;
-        return lead;
     }
 
   private:
@@ -243,7 +246,6 @@ class ChangeSearch {
             verdict.steps.last().text += u"; it gives "_s + effect.second;
         }
         verdict.steps.resize(std::min(verdict.steps.size(), kMostSteps));
-        verdict.blame = isComplete && m_effects.size() == 1 ? Blame::Cause : Blame::None;
         QString tried = u"some of the changes"_s;
         if (m_all.size() == 1) {
             tried = u"this change"_s;
@@ -268,7 +270,7 @@ class ChangeSearch {
     }
 
     [[nodiscard]] explain::Verdict verdictOn(const Selection& changes, const QString& claim) const {
-        explain::Verdict verdict{.claim = claim, .blame = Blame::Cause};
+        explain::Verdict verdict{.claim = claim};
         for (const std::size_t index : changes) {
             verdict.steps << m_changes.step(index);
         }
@@ -350,8 +352,12 @@ Task<bool> explainChangedInput(Inquest& inquest) {
     PrivateJobs jobs(
         inquest, *inputs, kShareOfBudget,
         std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::nanoseconds(good.took)));
+    const bool readsFurtherFile =
+        !changes.gaps().isEmpty() && std::ranges::any_of(inputs->files(), [&goodFiles](const InputFile& one) {
+            return std::ranges::count(goodFiles, one.name, &InputFile::name) == 0;
+        });
     ChangeSearch search(inquest, changes, jobs);
-    Task<bool> task = isEvident ? search.explainSymptom() : search.explainResults();
+    Task<bool> task = isEvident ? search.explainSymptom(!readsFurtherFile) : search.explainResults();
     const Result<bool> isCause = co_await attempt(std::move(task));
     if (!isCause) {
         inquest.note(u"The test of the changed input lines is incomplete: "_s + isCause.error().text);

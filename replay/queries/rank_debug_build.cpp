@@ -1,4 +1,4 @@
-#include "replay/causes/chains/rank_debug_build.h"
+#include "replay/queries/rank_debug_build.h"
 
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/search_requests.h"

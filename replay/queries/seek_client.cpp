@@ -1,14 +1,14 @@
-#include "replay/causes/chains/seek_client.h"
+#include "replay/queries/seek_client.h"
 
 #include "gdbmi/agent/protocol/question_protocol.h"
 #include "gdbmi/agent/protocol/search_requests.h"
 #include "gdbmi/agent/protocol/verify_protocol.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/gdb/gdb_libraries.h"
-#include "replay/causes/chains/rank_debug_build.h"
 #include "replay/history/describe/words.h"
 #include "replay/history/symbols/code_owner.h"
 #include "replay/job/frames/user_frames.h"
+#include "replay/queries/rank_debug_build.h"
 
 #include <QFile>
 #include <QTimer>

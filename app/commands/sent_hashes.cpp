@@ -1,0 +1,79 @@
+#include "app/commands/sent_hashes.h"
+
+#include "replay/job/rank_view.h"
+#include "replay/recording/recording_reader.h"
+#include "tracelib/format/logs/values.h"
+
+#include <map>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+trace::ValueReader readerOfValues(const std::string& values) {
+    return {reinterpret_cast<const std::byte*>(values.data()), values.size()};
+}
+
+/// By event. Empty if they are of another version, which a re-execution does not compute.
+std::map<std::uint64_t, std::int64_t> sentHashesOf(const std::string& values) {
+    std::map<std::uint64_t, std::int64_t> hashes;
+    bool isCurrent = false;
+    for (trace::ValueReader log = readerOfValues(values); log.kind() != trace::ValueKind::None; log.next()) {
+        if (log.kind() == trace::ValueKind::SentVersion) {
+            isCurrent = log.value() == trace::kSentVersion;
+        } else if (log.kind() == trace::ValueKind::Sent && isCurrent) {
+            hashes[log.event()] = log.value();
+        }
+    }
+    return hashes;
+}
+
+} // namespace
+
+std::string withoutSentHashes(const std::string& values) {
+    std::string kept;
+    trace::ValueWriter writer;
+    for (trace::ValueReader log = readerOfValues(values); log.kind() != trace::ValueKind::None; log.next()) {
+        if (log.kind() == trace::ValueKind::Sent) {
+            continue;
+        }
+        const bool hasBytes = trace::carriesBytes(log.kind()) && log.value() > 0;
+        const std::size_t used = kept.size();
+        kept.resize(used + trace::ValueWriter::kItemBytes + (hasBytes ? std::size_t(log.value()) : 0));
+        auto* const end = reinterpret_cast<std::byte*>(kept.data() + used);
+        kept.resize(used + writer.put(end, log.kind(), log.event(), log.value(), log.bytes()));
+    }
+    return kept;
+}
+
+QString compareSentHashes(const replay::RecordingFile& original, const replay::RecordingFile& copy) {
+    QVector<RankId> uncompared;
+    for (std::size_t rank = 0; rank < std::min(original.ranks.size(), copy.ranks.size()); ++rank) {
+        const auto recorded = sentHashesOf(original.ranks[rank].values);
+        const auto again = sentHashesOf(copy.ranks[rank].values);
+        std::uint64_t agreed = 0;
+        for (const auto& [event, hash] : again) {
+            const auto known = recorded.find(event);
+            if (known != recorded.end() && known->second != hash) {
+                return u"Rank %1 has sent other data than in the recorded run, between events %2 and %3."_s
+                    .arg(rank)
+                    .arg(agreed)
+                    .arg(event);
+            }
+            agreed = known != recorded.end() ? event : agreed;
+        }
+        if (again.empty() || agreed != again.rbegin()->first) {
+            uncompared << RankId(int(rank));
+        }
+    }
+    if (uncompared.isEmpty()) {
+        return {};
+    }
+    return u"The data of %1 was not compared with that of the recorded run, and can differ, for example with "
+           u"the order of threads. The comparison needs a complete recording with --check-data."_s.arg(
+               replay::rankListText(uncompared));
+}
+
+} // namespace stopline::app

@@ -1,0 +1,162 @@
+"""Negative answers, watchers that are full or out of time, re-executions, and comparisons."""
+import os
+import re
+import shutil
+import struct
+import unittest
+import zlib
+from unittest import mock
+
+from claims_case import BUILD, SOURCES, ClaimsCase, error, job, text, visits
+
+
+def with_version(recording, version):
+    """Rewrites the chunks that describe the job."""
+    header = struct.Struct("<IIiIIIQI")
+    data = recording.read_bytes()
+    at, parts = 16, [data[:16]]
+    while at < len(data):
+        magic, kind, rank, codec, _, stored, position, _ = header.unpack_from(data, at)
+        chunk = data[at:at + 40 + stored]
+        at += len(chunk)
+        if kind == 1:
+            fields = zlib.decompress(chunk[40:]) if codec else chunk[40:]
+            fields = re.sub(rb"(?m)^stopline .*", b"stopline " + version, fields)
+            head = header.pack(magic, kind, rank, 0, len(fields), len(fields), position, zlib.crc32(fields))
+            chunk = head + struct.pack("<I", zlib.crc32(head)) + fields
+        parts.append(chunk)
+    recording.write_bytes(b"".join(parts))
+
+
+class Tests(ClaimsCase):
+    def to_last(self):
+        return f"break {self.at('LAST')}; run; wait"
+
+    def test_code_before_init(self):
+        self.build("early_code.c")
+        self.stopline("record", "--last", "60s", "-o", "run.stopline", *job("./app", ranks=1), code=None)
+        place = self.at("SET")
+        got = self.ask(f"why {place}; counts read_options; -walk read_options; values blocks at {place}; -first-nan",
+                       "open", "run.stopline")
+        gap = "the history begins at MPI_Init"
+        self.assertRegex(text(got["why"]), rf"{place} did not run in events 2 to \d+ \({gap}\); never called")
+        for verb in "why", "counts", "values":
+            coverage = got[verb]["data"]["coverage"]
+            self.assertEqual((coverage["extent"], coverage["gaps"]),
+                             ("partial", [{"limit": "before-init", "reason": gap, "ranks": [0]}]))
+        for verb in "counts", "walk", "values":
+            self.assertIn(gap, text(got[verb]))
+        self.assertIn(gap, error(got["first-nan"]))
+
+    def test_opened_run(self):
+        self.build("sums.c")
+        self.record_good(1)
+        self.script("break finish; run; wait; save bad.stopline", *job("./app", 2))
+        got = self.ask("diff; diff-origin", "open", "bad.stopline", "--reference", "good.stopline")
+        self.assertEqual(text(got["diff"]), self.stopline("diff", "good.stopline", "bad.stopline", code=1).strip())
+        self.assertIn("iteration 4: MPI_Allreduce", text(got["diff-origin"]))
+
+    def test_nothing_to_compare(self):
+        self.build("sums.c")
+        self.record_good(1)
+        got = self.ask(f"break {self.at('MPI_Allreduce')}; run; wait; -diff-origin 2; continue; wait; diff; "
+                       "-diff-origin 2", "--reference", "good.stopline", *job("./app", 2))
+        self.assertRegex(self.output, "nothing was examined: the good run goes on beyond")
+        self.assertEqual(got["diff"]["data"]["coverage"]["extent"], "partial")
+        self.assertIn("does not differ from the good one in the examined part (the good run goes on",
+                      error(got["diff-origin"]))
+
+    def test_re_execution(self):
+        def again(label):
+            self.environment["LABEL"] = label
+            return self.stopline("replay", "run.stopline", "--data=all", "-o", "again.stopline")
+
+        self.build("sends_its_label.c")
+        self.environment["LABEL"] = "1"
+        self.stopline("record", "--check-data", "-o", "run.stopline", *job("./app", ranks=1))
+        self.assertEqual(again("1"), "")
+        self.assertIn("Rank 0 has sent other data than in the recorded run", again("2"))
+        self.stopline("record", "-o", "run.stopline", *job("./app", ranks=1))
+        self.assertIn("The data of rank 0 was not compared", again("1"))
+
+    def test_older_recording(self):
+        self.stopline("record", "--data=all", "-o", "run.stopline",
+                      *job(self.python(), "-c", "from mpi4py import MPI; print(1); MPI.COMM_WORLD.Barrier()", ranks=1))
+        with_version(self.folder / "run.stopline", b"0.5.0")
+        self.assertRegex(self.stopline("verify", "run.stopline"),
+                         "is verified in its calls and messages; .*Its output and files were not compared")
+
+    def test_forgotten_wait(self):
+        self.build("forgotten_wait.c")
+        got = self.replies(f"{self.to_last()}; values ghost[0] at {self.at('inflow +=')} rank 0")
+        if got["values"]["data"]["trust"]["state"] == "incomplete":  # a message has arrived between two calls
+            self.expect_doubt(got["values"], "incomplete", "has not waited for its previous receive", "POST")
+        else:
+            self.assertEqual(visits(got["values"]), list(range(1, 201)))
+
+    def test_forgotten_wait_for_a_large_buffer(self):
+        self.build("forgotten_wait.c", "-DN=1100000", "-DSTEPS=4")
+        got = self.replies(f"{self.to_last()}; values ghost[0] at {self.at('inflow +=')} rank 0")
+        self.expect_doubt(got["values"], "incomplete", "has not waited for its previous receive", "POST")
+
+    def test_early_window_read(self):
+        self.build("early_window_read.c")
+        got = self.replies(f"{self.to_last()}; values ghost[0] at {self.at('USE')} rank 0")
+        self.expect_doubt(got["values"], "incomplete", "reads a part of its window before the end of the epoch", "USE")
+
+    def test_window_read_after_the_fence(self):
+        self.build("early_window_read.c", "-DCORRECT")
+        for arguments in [], ["create"]:
+            got = self.replies(f"{self.to_last()}; values ghost[0] at {self.at('AFTER')} rank 0", *arguments)
+            self.assertEqual(visits(got["values"]), [1, 2, 3, 4, 5, 6])
+            self.assertEqual(got["values"]["data"]["trust"], {"state": "unchecked"})
+
+    def test_large_mapped_file(self):
+        self.source = SOURCES / "large_memmap.py"
+        verbs = f"{self.to_last()}; values peer at {self.at('USE')} rank 0"
+        trust = self.replies(verbs, self.source, "shared", program=self.python())["values"]["data"]["trust"]
+        self.assertEqual(trust["state"], "different")
+        self.assertIn("a large mapped file that another process has changed", trust["reason"])
+        self.expect_no_doubt(self.replies(verbs, self.source, "own", program=self.python())["values"])
+
+    def test_late_race(self):
+        self.build("late_race.c", "-fopenmp")
+        got = self.replies(f"{self.to_last()}; values sum at {self.at('KEEP')}", ranks=1)["values"]
+        self.assertRegex(text(got), r"rank 0 was not fully searched for data races after event \d+ \(`check-threads`")
+        self.assertEqual([one["rank"] for one in got["data"]["trust"]["unsearched"]], [0])
+        self.assertNotIn("several threads", text(got))
+
+    def test_other_iteration(self):
+        self.build("solver_iterations.c")
+        self.record_good(8, ranks=1)
+        verbs = f"break {self.at('REPORT')} if step == 6; run; wait; -good print step"
+        got = self.ask(f"{verbs}; values step at {self.at('REPORT')} steps 3", "--reference", "good.stopline",
+                       *job("./app", 24, ranks=1))
+        self.assertIn(f"it is in another iteration of the loop at {self.at('for (int step')}", error(got["good"]))
+        self.assertEqual(visits(got["values"]), [3])
+
+    def test_same_iteration(self):
+        self.build("solver_iterations.c")
+        self.record_good(8, ranks=1)
+        got = self.ask(f"break {self.at('REPORT')} if step == 6; run; wait; good print step",
+                       "--reference", "good.stopline", *job("./app", 7, ranks=1))
+        self.assertIn("step = 6", text(got["good"]))
+
+    def test_without_seeker(self):
+        self.build("sums.c")
+        programs = self.gates / "bin"
+        programs.mkdir()
+        for one in (BUILD / "bin").iterdir():
+            if one.name in ("stopline", "stopline-agent"):  # these look for their neighbours
+                shutil.copy(one, programs)
+            elif one.name != "stopline-seeker":
+                os.symlink(one, programs / one.name)
+        with mock.patch("checkpoint_case.STOPLINE", programs / "stopline"):
+            got = self.replies(f"break finish; run; wait; -values step at {self.at('MPI_Allreduce')}; -reverse-step; "
+                               "-first-nan; rollback; expect print step rank 0 = 5; undo", 1, ranks=1)
+        for verb in "values", "reverse-step", "first-nan":
+            self.assertRegex(error(got[verb]), "^rank 0 cannot be searched, because Stopline is installed without")
+
+
+if __name__ == "__main__":
+    unittest.main()
