@@ -3,9 +3,10 @@
 #include "gdbmi/agent/protocol/background_protocol.h"
 #include "gdbmi/agent/protocol/experiment_protocol.h"
 #include "gdbmi/source/kept_sources.h"
-#include "replay/causes/chains/rank_debug_build.h"
 #include "replay/causes/differences/run_pair.h"
 #include "replay/job/rank_table.h"
+#include "replay/queries/answer_doubts.h"
+#include "replay/queries/rank_debug_build.h"
 #include "replay/session/search/scans.h"
 #include "replay/session/steps/python_outline.h"
 
@@ -27,7 +28,7 @@ Result<Data> dataOfAnswer(const seek::Answer& answer) {
 
 QStringList doubtsOfAnswer(RankId rank, const seek::Answer& answer) {
     QStringList doubts;
-    for (const std::string& doubt : answer.doubts) {
+    for (const std::string& doubt : doubtsOf(answer).shown) {
         doubts << rankSentence(rank, doubt);
     }
     return doubts;
@@ -118,7 +119,7 @@ bool BackgroundReader::hasGoodRun() const {
     return QFileInfo(m_comparison.options().reference).isFile();
 }
 
-Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
+Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank, bool inBackground) {
     if (!hasGoodRun()) {
         co_return failure(QObject::tr("no recording of a good run has been chosen"));
     }
@@ -126,7 +127,9 @@ Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
     const std::tuple wanted(recording, QFileInfo(recording).lastModified(), rank);
     if (std::exchange(m_replayed, wanted) != wanted) {
         m_good.emplace(m_ranks, m_search, m_comparison, m_sessions);
-        m_good->paths().stayInBackground();
+        if (inBackground) {
+            m_good->paths().stayInBackground();
+        }
         m_good->chain().prepare(recording, rank);
     }
     co_await m_good->awaitReplay();
@@ -137,7 +140,7 @@ Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
 
 Task<CallNotes> BackgroundReader::compareCall() {
     const RankId rank = m_question.rank;
-    const seek::Spot place = co_await findGoodPlace(rank);
+    const seek::Spot place = co_await findGoodPlace(rank, true);
     const auto endWorker = qScopeGuard([this] { m_good->paths().cancel(); });
     const QString recording = m_comparison.options().reference;
     seek::Mark moment = place.moment;
@@ -193,7 +196,7 @@ Task<CallNotes> BackgroundReader::compareCall() {
 }
 
 Task<std::shared_ptr<const Implementations>> BackgroundReader::visitGoodRun(RankId rank) {
-    const seek::Spot place = co_await findGoodPlace(rank);
+    const seek::Spot place = co_await findGoodPlace(rank, false); // the user has asked for it
     m_good->chain().goTo(place);
     co_await m_good->awaitReplay();
     co_return m_good->session();
