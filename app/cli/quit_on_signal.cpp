@@ -26,6 +26,7 @@ std::array<int, 2> channel{-1, -1}; ///< a handler may only write; the event loo
 
 std::atomic<bool> hasHungUp{false};
 RunRescue* hangUpRescue = nullptr; ///< owned by the session's events
+bool rescuesOnTermination = false;
 
 void onSignal(int number) {
     if (number != SIGHUP) {
@@ -64,6 +65,10 @@ void rescueOnHangUp(replay::UsesAll session) {
     }
 }
 
+void rescueOnTermination() {
+    rescuesOnTermination = true;
+}
+
 void noteHangUp() {
     onSignal(SIGHUP);
 }
@@ -80,9 +85,11 @@ void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::Control
             return;
         }
         if (hangUpRescue != nullptr && number == SIGHUP) {
-            hangUpRescue->start([session] { endJobAndLeave(session, SIGHUP); });
+            hangUpRescue->start(RunRescue::Cause::HangUp, [session] { endJobAndLeave(session, SIGHUP); });
         } else if (hangUpRescue != nullptr && hangUpRescue->isActive()) {
             hangUpRescue->finish(QStringLiteral("another signal ended Stopline"));
+        } else if (hangUpRescue != nullptr && number == SIGTERM && rescuesOnTermination) {
+            hangUpRescue->start(RunRescue::Cause::Termination, [session] { endJobAndLeave(session, SIGTERM); });
         } else {
             endJobAndLeave(session, number);
         }

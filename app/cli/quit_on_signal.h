@@ -13,6 +13,9 @@ void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::Control
 /// For a session with a user: from now on SIGHUP saves the run before it ends the job. Call it before the first job.
 void rescueOnHangUp(replay::UsesAll session);
 
+/// After rescueOnHangUp(), SIGTERM saves the run too. For a served run, which a logout or a batch system ends that way.
+void rescueOnTermination();
+
 /// The terminal or the display has gone. It acts as SIGHUP, which may come later or never. Any thread may call it.
 void noteHangUp();
 

@@ -49,7 +49,7 @@ RunRescue::RunRescue(replay::UsesAll session, quint64 mostBytes)
     m_watch.callOnTimeout(this, &RunRescue::look);
 }
 
-void RunRescue::start(std::function<void()> done) {
+void RunRescue::start(Cause cause, std::function<void()> done) {
     replay::RankApi& ranks = m_session.ranks();
     // Lone ranks come from a recording, which still exists.
     if (ranks.isExternal() || ranks.alone() || ranks.rankCount() == 0 ||
@@ -57,6 +57,7 @@ void RunRescue::start(std::function<void()> done) {
         done();
         return;
     }
+    m_cause = cause;
     m_done = std::move(done);
     m_folder = createRescueFolder();
     if (const QStorageInfo disk(m_folder); disk.bytesTotal() > 0) {
@@ -149,9 +150,11 @@ void RunRescue::leaveNote(const QString& why) const {
     } else if (m_savedStage == Stage::ShownRank) {
         outcome = u"The run is saved with images of one rank: "_s + why;
     }
+    const QString event =
+        m_cause == Cause::HangUp ? u"The connection was lost"_s : u"Stopline was terminated"_s;
     noteRescuedRun(m_folder,
-                   {m_savedFile, u"The connection was lost on %1 while you debugged %2. %3."_s.arg(
-                                     QDateTime::currentDateTime().toString(u"yyyy-MM-dd 'at' HH:mm"),
+                   {m_savedFile, u"%1 on %2 while you debugged %3. %4."_s.arg(
+                                     event, QDateTime::currentDateTime().toString(u"yyyy-MM-dd 'at' HH:mm"),
                                      QFileInfo(programPath(m_session.job().launch())).fileName(), outcome)});
 }
 

@@ -10,17 +10,19 @@
 
 namespace stopline::app {
 
-/// Saves the run after the user's connection is lost. It writes ever larger recordings, and the last one that
-/// has fitted into the size and the time stays.
+/// Saves the run after the user's connection is lost, or before a served run is terminated. It writes ever
+/// larger recordings, and the last one that has fitted into the size and the time stays.
 class RunRescue : public QObject {
   public:
+    enum class Cause : std::uint8_t { HangUp, Termination };
+
     /// From STOPLINE_RESCUE_SIZE. It warns of a bad value.
     [[nodiscard]] static quint64 configuredBytes(replay::Uses<replay::NoticeApi> session);
 
     RunRescue(replay::UsesAll session, quint64 mostBytes);
 
     /// `done` is called once, possibly at once.
-    void start(std::function<void()> done);
+    void start(Cause cause, std::function<void()> done);
     [[nodiscard]] bool isActive() const { return static_cast<bool>(m_done); }
     /// Keeps what is saved so far. `why` says why there is no more.
     void finish(const QString& why);
@@ -37,6 +39,7 @@ class RunRescue : public QObject {
     replay::UsesAll m_session;
     quint64 m_mostBytes;
     std::function<void()> m_done;
+    Cause m_cause = Cause::HangUp;
     Stage m_stage = Stage::Pausing;
     Stage m_savedStage = Stage::Pausing;
     QString m_folder;

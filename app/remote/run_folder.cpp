@@ -21,13 +21,8 @@ Error folderError(const QString& problem) {
             problem + u". Set STOPLINE_RUNS to a short path of a private folder on a local disk."_s};
 }
 
-/// Neither XDG_RUNTIME_DIR, which goes at the last logout, nor TMPDIR, which differs between a user's shells.
-Result<QString> privateFolder() {
-    QString folder = qEnvironmentVariable("STOPLINE_RUNS");
-    if (folder.isEmpty()) {
-        folder = u"/tmp/stopline-runs-%1"_s.arg(::geteuid());
-    }
-    folder = QDir(folder).absolutePath();
+/// Creates it if it is missing.
+Result<QString> privateFolder(const QString& folder) {
     const QByteArray path = QFile::encodeName(folder);
     struct stat found {};
     if ((::mkdir(path.constData(), S_IRWXU) != 0 && errno != EEXIST) ||
@@ -39,6 +34,15 @@ Result<QString> privateFolder() {
         return folderError(u"%1 is not a folder that belongs to you and has mode 700"_s.arg(folder));
     }
     return folder;
+}
+
+/// Neither XDG_RUNTIME_DIR, which goes at the last logout, nor TMPDIR, which differs between a user's shells.
+Result<QString> privateFolder() {
+    QString folder = qEnvironmentVariable("STOPLINE_RUNS");
+    if (folder.isEmpty()) {
+        folder = u"/tmp/stopline-runs-%1"_s.arg(::geteuid());
+    }
+    return privateFolder(QDir(folder).absolutePath());
 }
 
 struct flock wholeFileLock() {
@@ -125,13 +129,41 @@ Result<std::shared_ptr<RunClaim>> RunClaim::take(const QString& name) {
         return folder.error();
     }
     auto claim = std::make_shared<RunClaim>(RunAddress{folder.value(), name});
+    if (const Status locked = claim->lock(); !locked) {
+        return locked.error();
+    }
     if (const Status listening = claim->listen(); !listening) {
         return listening.error();
     }
     return claim;
 }
 
-Status RunClaim::listen() {
+bool RunClaim::holdsLock() const {
+    struct stat named {};
+    struct stat held {};
+    return ::stat(QFile::encodeName(m_address.lock()).constData(), &named) == 0 &&
+           ::fstat(m_lock, &held) == 0 && named.st_dev == held.st_dev && named.st_ino == held.st_ino;
+}
+
+bool RunClaim::renew() {
+    const bool isLocked = holdsLock();
+    if (m_lock < 0 || (isLocked && QFileInfo::exists(m_address.socket())) ||
+        !privateFolder(m_address.folder)) {
+        return false;
+    }
+    // It closes the descriptors of a failed attempt, or else the old ones.
+    RunClaim next(m_address);
+    if ((!isLocked && !next.lock()) || !next.listen()) {
+        return false;
+    }
+    if (!isLocked) {
+        std::swap(m_lock, next.m_lock);
+    }
+    std::swap(m_listener, next.m_listener);
+    return true;
+}
+
+Status RunClaim::lock() {
     // The sticky bit protects the file from systemd-tmpfiles. It is never removed, since two servers could
     // then lock two files of one name.
     m_lock = ::open(QFile::encodeName(m_address.lock()).constData(), O_RDWR | O_CREAT | O_CLOEXEC,
@@ -145,6 +177,10 @@ Status RunClaim::listen() {
                      u"a run named `%1` is already served. Choose another name, or end "
                      u"it with `stopline do --name %1 quit`."_s.arg(m_address.name)};
     }
+    return Unit{};
+}
+
+Status RunClaim::listen() {
     const QByteArray path = QFile::encodeName(m_address.socket());
     sockaddr_un address{AF_UNIX, {}};
     if (path.size() >= std::ssize(address.sun_path)) {
@@ -162,8 +198,10 @@ Status RunClaim::listen() {
 }
 
 void RunClaim::release() {
-    if (m_lock >= 0) {
+    if (holdsLock()) { // otherwise the socket may be another run's
         QFile::remove(m_address.socket());
+    }
+    if (m_lock >= 0) {
         ::close(std::exchange(m_lock, -1));
     }
 }

@@ -37,11 +37,16 @@ class RunClaim {
 
     [[nodiscard]] const RunAddress& address() const { return m_address; }
     [[nodiscard]] int listener() const { return m_listener; }
+    /// Makes the folder, the lock and the socket again if somebody has deleted them, unless another run has
+    /// the name by now. True if listener() has changed.
+    [[nodiscard]] bool renew();
     /// Frees the name for another run.
     void release();
 
   private:
+    [[nodiscard]] Status lock();
     [[nodiscard]] Status listen();
+    [[nodiscard]] bool holdsLock() const;
 
     RunAddress m_address;
     int m_lock = -1;

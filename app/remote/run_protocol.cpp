@@ -26,15 +26,19 @@ QByteArray protocolLine(const QJsonObject& object) {
 }
 
 QJsonObject fieldsOf(const RunRequest& request) {
-    return {{u"kind"_s, requestKinds().at(qsizetype(request.kind))},
-            {u"verbs"_s, QJsonArray::fromStringList(request.verbs)},
-            {u"number"_s, request.number},
-            {u"seconds"_s, request.seconds},
-            {u"json"_s, request.json},
-            {u"echo"_s, request.echo},
-            {u"readOnly"_s, request.readOnly},
-            {u"attended"_s, request.attended},
-            {u"yes"_s, request.yes}};
+    QJsonObject fields{{u"kind"_s, requestKinds().at(qsizetype(request.kind))},
+                       {u"verbs"_s, QJsonArray::fromStringList(request.verbs)},
+                       {u"number"_s, request.number},
+                       {u"seconds"_s, request.seconds},
+                       {u"json"_s, request.json},
+                       {u"echo"_s, request.echo},
+                       {u"readOnly"_s, request.readOnly},
+                       {u"attended"_s, request.attended},
+                       {u"yes"_s, request.yes}};
+    if (request.pausesDeadlock) { // an older server refuses the field
+        fields.insert(u"pausesDeadlock", true);
+    }
+    return fields;
 }
 
 } // namespace
@@ -57,7 +61,8 @@ Result<RunRequest> RunRequest::decode(const QByteArray& line) {
                        .echo = given[u"echo"].toBool(),
                        .readOnly = given[u"readOnly"].toBool(),
                        .attended = given[u"attended"].toBool(),
-                       .yes = given[u"yes"].toBool()};
+                       .yes = given[u"yes"].toBool(),
+                       .pausesDeadlock = given[u"pausesDeadlock"].toBool()};
     // A field that a newer client adds may be a restriction, so none is ignored.
     const QJsonObject understood = fieldsOf(request);
     for (auto field = given.begin(); field != given.end(); ++field) {

@@ -28,8 +28,9 @@ struct RunRequest {
     bool json = false;
     bool echo = false; ///< "> verb" precedes each answer
     bool readOnly = false;
-    bool attended = false; ///< comes from a prompt, which watches the run and answers questions
-    bool yes = false;      ///< the answer to questions
+    bool attended = false;       ///< comes from a prompt, which watches the run and answers questions
+    bool yes = false;            ///< the answer to questions
+    bool pausesDeadlock = false; ///< after the verbs
 
     friend bool operator==(const RunRequest&, const RunRequest&) = default;
     [[nodiscard]] QByteArray encode() const;

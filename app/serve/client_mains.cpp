@@ -3,6 +3,7 @@
 #include "app/batch/exit_codes.h"
 #include "app/batch/json_lines.h"
 #include "app/batch/script_files.h"
+#include "app/cli/rescued_runs.h"
 #include "app/prompt/progress_line.h"
 #include "app/remote/answer_pager.h"
 
@@ -186,6 +187,11 @@ int listRuns(const CommandLine& line) {
     }
     if (runs.value().isEmpty()) {
         TextSink().write(stderr, u"No run is served on this host."_s);
+    }
+    for (const RescuedRun& run : takeRescuedRuns()) {
+        TextSink().write(stderr, run.file.isEmpty() ? run.text
+                                                    : u"%1 To serve it again: stopline serve '%2'"_s.arg(
+                                                          run.text, run.file));
     }
     int code = kScriptOk;
     for (const RunAddress& run : runs.value()) {

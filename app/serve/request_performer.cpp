@@ -4,6 +4,7 @@
 #include "app/batch/json_lines.h"
 #include "app/batch/next_step.h"
 #include "app/batch/undo_guard.h"
+#include "app/serve/kept_places.h"
 #include "app/serve/run_state.h"
 #include "app/serve/verb_rules.h"
 #include "gdbmi/gdb/effect_ban.h"
@@ -75,13 +76,34 @@ void RequestPerformer::showDisplays() {
 Task<> RequestPerformer::perform(Context& c, ServedRequest& request, Script script) {
     QJsonObject trust;
     int code = kScriptWrong;
-    if (script.errors.isEmpty()) {
+    if (script.errors.isEmpty() && request.asked.readOnly) {
+        code = co_await performInPlace(c, request, script, trust);
+    } else if (script.errors.isEmpty()) {
         code = co_await performLines(c, request, script, trust);
+    }
+    if (code == kScriptOk && request.asked.pausesDeadlock && !request.asked.readOnly &&
+        m_session.findings().deadlock() != nullptr && m_session.control().whyNot(Verb::Pause).isEmpty()) {
+        const Script pause{{m_dispatcher.line(u"pause"_s)}, {}};
+        code = co_await performLines(c, request, pause, trust);
     }
     reportInvalid(request, script);
     m_turns.removeOne(&request);
     request.add(closingEvent(m_dispatcher, RunEvent::Kind::Done, code, trust));
     co_return Unit{};
+}
+
+Task<int> RequestPerformer::performInPlace(Context& c, ServedRequest& request, const Script& script,
+                                           QJsonObject& trust) {
+    if (!script.lines.isEmpty()) {
+        co_await awaitTurn(c, request, script.lines.first());
+    }
+    const bool hasTurn = current() == &request;
+    const KeptPlaces places(m_session);
+    const int code = co_await performLines(c, request, script, trust);
+    if (hasTurn && current() == &request && !m_quitting) {
+        co_await places.restore(c);
+    }
+    co_return code;
 }
 
 Task<int> RequestPerformer::performLines(Context& c, ServedRequest& request, const Script& script,
@@ -108,7 +130,7 @@ Task<int> RequestPerformer::performLines(Context& c, ServedRequest& request, con
 
 Task<> RequestPerformer::awaitTurn(Context& c, ServedRequest& request, const ScriptLine& line) {
     const Turn turn = turnOf(line);
-    if (turn != Turn::Overtakes && current() != &request) {
+    if (turn != Turn::Overtakes && !m_turns.contains(&request)) {
         m_turns << &request;
         // An operation can outlast its verb, or come from the window.
         co_await c.until([&] {

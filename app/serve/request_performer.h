@@ -29,6 +29,8 @@ class RequestPerformer : public QObject {
 
   private:
     Task<> perform(Context& c, ServedRequest& request, Script script);
+    /// For a read-only request: the ranks end where they began.
+    Task<int> performInPlace(Context& c, ServedRequest& request, const Script& script, QJsonObject& trust);
     Task<int> performLines(Context& c, ServedRequest& request, const Script& script, QJsonObject& trust);
     Task<> awaitTurn(Context& c, ServedRequest& request, const ScriptLine& line);
     Task<Reply> performLine(Context& c, ServedRequest& request, const ScriptLine& line);

@@ -22,6 +22,13 @@ RunServer::RunServer(UsesAll session, const Registry& registry, DispatchOptions 
       m_watchers(m_dispatcher, [this] { m_performer.showDisplays(); }) {
     m_dispatcher.state<RecordingUse>();
     connect(&m_listener, &QSocketNotifier::activated, this, &RunServer::accept);
+    m_renewal.callOnTimeout(this, [this] {
+        if (m_claim->renew()) {
+            m_listener.setSocket(m_claim->listener());
+            m_listener.setEnabled(true);
+        }
+    });
+    m_renewal.start(std::chrono::seconds(1));
     connect(&m_performer, &RequestPerformer::acted, this, [this](const ScriptLine& line, const Reply& reply) {
         if (!reply.text.isEmpty()) {
             announce({RunEvent::Kind::Text, reply.text.join(u'\n')}, replyJsonLine(line, reply));

@@ -6,6 +6,7 @@
 #include "app/serve/run_watchers.h"
 
 #include <QSocketNotifier>
+#include <QTimer>
 
 #include <deque>
 
@@ -42,6 +43,7 @@ class RunServer : public QObject {
     replay::UsesAll m_session;
     std::shared_ptr<RunClaim> m_claim;
     QSocketNotifier m_listener;
+    QTimer m_renewal; ///< cleaners of /tmp delete sockets
     Dispatcher m_dispatcher;
     NoticePrinter m_notices{m_dispatcher};
     std::map<int, ServedRequest> m_requests;

@@ -120,6 +120,8 @@ int serveRun(UsesAll session, const Registry& registry, const CommandLine& line,
     session.job().setLaunch(line.launch);
     applySessionOptions(session, line);
     quitOnSignals(session);
+    rescueOnHangUp(session);
+    rescueOnTermination();
     RunServer server(session, registry, {.verbose = line.verbose}, claim);
     setUsersAsker(session, [&server](const Question& question, const NoticeApi::Answer& answer) {
         if (ServedRequest* request = server.performer().current()) {

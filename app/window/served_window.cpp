@@ -1,5 +1,6 @@
 #include "app/window/served_window.h"
 
+#include "app/cli/quit_on_signal.h"
 #include "app/serve/run_server.h"
 #include "app/window/main_window.h"
 #include "app/window/window_script.h"
@@ -53,6 +54,7 @@ Result<std::shared_ptr<WindowLink>> serveWindow(MainWindow& window, const Comman
         if (!claim) {
             return claim.error();
         }
+        rescueOnTermination();
         served = std::make_shared<ServedWindow>(window, line, claim.value());
     }
     return served;

@@ -64,8 +64,14 @@ QString EffectBan::whyRefused(const QString& expression) {
 QString EffectBan::whyRefusedInPython(const QString& expression) {
     static const QRegularExpression effect(
         uR"(\b(?:and|or|not|in|if|else)\b(*SKIP)(*FAIL)|[\w)\]}'"]\s*\(|(?<![g-ik-zG-IK-Z_])for\b|\blambda\b|__\w+__)"_s);
-    if (mayMatch(expression, effect)) {
-        return u"in Python, a read-only request cannot call a function, loop or use special attributes"_s;
+    // A method can have any of these names, so only a module may precede them.
+    static const QRegularExpression afterDot(uR"(\.\s+)"_s);
+    static const QRegularExpression pure(
+        uR"((?<![\w.])(?:(?:math|np|numpy)\.)?(?:len|abs|fabs|min|max|sum|any|all|sqrt|isnan|isinf|isfinite)\s*\()"_s);
+    if (mayMatch(QString(expression).replace(afterDot, u"."_s).replace(pure, u"("_s), effect)) {
+        return u"in Python, a read-only request cannot loop, use special attributes, or call a function "
+               u"other "
+               u"than len, abs, min, max, sum, any, all, sqrt, isnan, isinf and isfinite"_s;
     }
     return {};
 }

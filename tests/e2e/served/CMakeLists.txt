@@ -8,6 +8,6 @@ stopline_mpi_program(${here}/effects COMPILER ${STOPLINE_MPICXX} SOURCES program
 stopline_mpi_program(${here}/plate COMPILER ${STOPLINE_MPIFORT} SOURCES programs/plate.f90)
 add_custom_target(served_programs ALL DEPENDS ${here}/faults ${here}/effects ${here}/plate)
 
-stopline_case_tests(served shell openmpi ${MPIRUN_OPENMPI} . "hang|crash|wrong_number|two_clients|long_answer|names|bad_requests|another_user")
-stopline_case_tests(served mcp openmpi ${MPIRUN_OPENMPI} . "hang|crash|wrong_number|protocol|two_clients|read_only")
+stopline_case_tests(served shell openmpi ${MPIRUN_OPENMPI} . "hang|crash|wrong_number|two_clients|long_answer|names|bad_requests|another_user|terminated|deleted_socket")
+stopline_case_tests(served mcp openmpi ${MPIRUN_OPENMPI} . "hang|crash|wrong_number|protocol|two_clients|read_only|ranks_stay")
 stopline_case_tests(served array_files openmpi ${MPIRUN_OPENMPI} . "c")

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from served_case import BUILT, HERE, PATIENCE, SHEET, STOPLINE, Assistant, ServedCase, faults, job, line
+from served_case import BUILD, BUILT, HERE, PATIENCE, SHEET, STOPLINE, Assistant, ServedCase, faults, job, line
 
 VERSION = "io.modelcontextprotocol/protocolVersion"
 CAUSE = f"[0] {line('FAULT')}  -3  assigned to slot"
@@ -26,20 +26,25 @@ class Tests(ServedCase):
     def test_hang(self):
         tool = Assistant(self)
         self.assertIn(f"rank 1 waits in MPI_Recv ({line('HANG')}) for rank 0", tool("start", job=faults("hang")))
-        self.assertIn("does not pause the job", tool("origin", fails=True, expression="slot", rank=1))
-        tool("verbs", verbs=["pause"])
         self.assertIn(f"[1] main {line('HANG')}", tool("overview"))
         answer = tool("evaluate", expressions=["missing", "slot"], ranks="1")
         self.assertIn("[1] slot = -3\n", answer)
         self.assertRegex(answer, rf"Ranks of run `run`:\n\[0\] .*{line('END')} main\n\[1\] .*{line('HANG')} main\n"
                                  "Trust: verified")
+        self.assertIn("led there once, with slot = -3", tool("why", line=line("HANG"), ranks="1"))
+        self.assertRegex(tool("counts"), rf"{line('HANG').split(':')[1]} .*HANG")
+        self.assertIn("slot was written 6 times", tool("writes", expression="slot", ranks="1"))
+        self.assertIn("sum = 1, 1", tool("walk", rank=1))
+        tool("verbs", verbs=["continue", "wait running"])
+        self.assertIn("does not pause the job", tool("origin", fails=True, expression="slot", rank=1))
 
     def test_crash(self):
         tool = Assistant(self)
         self.assertIn(f"{line('CRASH')}: error: Rank 1", tool("start", job=faults("crash"), run="mine"))
         answer = tool("origin", rank=1, follow=True)
         self.assertIn(CAUSE, answer)
-        self.assertRegex(answer, "(?s)in the past.*\nTrust: (unchecked|verified)")
+        self.assertRegex(answer, rf"\n\[1\] .*SIGSEGV.*{line('CRASH')} main\nTrust: (unchecked|verified)")
+        self.assertNotIn("in the past", answer)
         self.assertIn(CAUSE, self.do("--name", "mine", "chain")[0])
 
     def test_wrong_number(self):
@@ -52,6 +57,26 @@ class Tests(ServedCase):
         operand = re.search(r"operand (\d): slot = -3", tool("origin", expression="sum", rank=1))[1]
         self.assertIn(CAUSE, tool("origin", operand=int(operand)))
         self.assertIn("[1] visit 3: -3\n", tool("values", expressions=["slot"], line=line("ADD")))
+
+    def test_ranks_stay(self):
+        tool = Assistant(self)
+        tool("start", job=faults("hang"))
+        before = self.do("ranks", "where")
+        self.assertIn("[1] faults.c:15  103  assigned", tool("origin", expression="grid[0][3]", rank=1))
+        self.assertIn("[1] faults.c:15  119  assigned", tool("origin", expression="grid[3][4]", rank=1))
+        self.assertIn("[1] faults.c:14  19  assigned to i", tool("origin", operand=2))
+        self.assertEqual(self.do("ranks", "where"), before)
+        self.assertIn("in the past", tool("go", link=2))
+
+        query = {"expressions": ["i", "2 * i"], "line": "faults.c:15", "ranks": "0"}
+        self.assertEqual(re.findall(r"visit \d+: (.*)", tool("values", condition="i > 17 && !isnan(1.0 * i)", **query)),
+                         ["i = 18, 2 * i = 36", "i = 19, 2 * i = 38"])
+
+    def test_summary(self):
+        tool = Assistant(self)
+        tool("start", job=job(BUILD / "demo/rows", 100))
+        answer = tool("values", expressions=["i"], line="rows.c:36", ranks="0")
+        self.assertRegex(answer, r"(?s)summary of 50 visits.*max 49")
 
     def test_explain(self):
         tool = Assistant(self)
@@ -66,7 +91,8 @@ class Tests(ServedCase):
         self.assertEqual(tool.ask("tools/list", _meta={VERSION: "1900-01-01"})["error"]["code"], -32022)
         tools = tool.ask("tools/list")["result"]["tools"]
         self.assertEqual([one["name"] for one in tools if one["annotations"]["readOnlyHint"]],
-                         ["overview", "evaluate", "array", "origin", "values", "output", "answer"])
+                         ["overview", "evaluate", "array", "origin", "values", "why", "writes", "counts", "walk",
+                          "output", "answer"])
         page = (HERE.parents[2] / "resources/docs/assistants.md").read_text()
         self.assertEqual([one["name"] for one in tools if f"`{one['name']}`" not in page], [])
         self.assertEqual(tool.ask("prompts/list")["error"]["code"], -32601)
@@ -141,6 +167,9 @@ class Tests(ServedCase):
             self.assertIn("read-only request cannot",
                           tool("values", fails=True, expressions=["force"], line=f"{place} if {expression}"))
         self.assertIn("\n[0] 14\n", tool("evaluate", expressions=["force and (force * u.shape[0])"]))
+        self.assertIn("\n[0] 3\n", tool("evaluate", expressions=["len(u) + (not np.isnan(u[0, 0]))"]))
+        for expression in ("u.sum(0)", "u. max(0)", "len(print(1))", "abs(len)(1)"):
+            self.assertIn("read-only request cannot", tool("evaluate", fails=True, expressions=[expression]))
         self.assertIn("visit 1: 5", tool("values", expressions=["u[1, 2]"], line=place))
         self.assertIn("6 values", tool("array", slice="u"))
         self.assertIn("sheet.py:4", tool("origin", expression="u[1, 2]"))
@@ -165,7 +194,7 @@ class Tests(ServedCase):
         for mode, revision in (("legacy", "2025-11-25"), ("auto", "2026-07-28")):
             seen = json.loads(subprocess.run(["node", script, mode, STOPLINE, *faults("crash")], env=self.environment,
                                              cwd=self.folder, stdout=subprocess.PIPE, timeout=PATIENCE).stdout)
-            self.assertEqual((seen["revision"], seen["tools"], seen["unknown"]), (revision, 12, -32602))
+            self.assertEqual((seen["revision"], seen["tools"], seen["unknown"]), (revision, 16, -32602))
             self.assertIn(CAUSE, seen["origin"])
             self.assertIn(CAUSE, self.do("chain", "quit")[0])  # the run has outlived the client and its server
 

@@ -52,6 +52,32 @@ class Tests(ServedCase):
     def server_pid(self):
         return int(re.search(r"pid (\d+)", self.call("runs")[0])[1])
 
+    def expect_rescue(self, number, cause):
+        self.environment.update(XDG_CONFIG_HOME=str(self.gates), XDG_STATE_HOME=str(self.gates))
+        self.call("serve", *faults("hang"))
+        self.do("run", "findings wait")
+        os.kill(self.server_pid(), number)
+        self.wait_until(lambda: not self.processes())
+        note = self.call("runs")[1]
+        self.assertRegex(note, rf"{cause} on .* while you debugged faults\. The run is saved\. ")
+        self.call("serve", re.search(r"stopline serve '(.*)'", note)[1])
+        self.assertIn("[1] slot = -3", self.do("print slot rank 1")[0])
+
+    def test_terminated(self):
+        self.expect_rescue(signal.SIGTERM, "Stopline was terminated")
+
+    def test_hung_up(self):
+        self.expect_rescue(signal.SIGHUP, "The connection was lost")
+
+    def test_deleted_socket(self):
+        self.call("serve", *faults())
+        self.do("break main")
+        for delete in ((self.runs / "faults.socket").unlink, lambda: shutil.rmtree(self.runs)):
+            delete()
+            self.wait_until(lambda: "faults: pid" in self.call("runs", code=None)[0])
+            self.assertIn("main", self.do("breakpoints")[0])
+        self.assertIn("already served", self.call("serve", "--name", "faults", *faults(), code=2)[1])
+
     def test_hang(self):
         self.assertIn("no live job and no client for 3600 s", self.call("serve", *faults("hang"))[0])
         answer = "".join(self.do("run", "findings wait"))
