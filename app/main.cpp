@@ -6,6 +6,7 @@
 #include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
 #include "app/commands/chosen_job.h"
+#include "app/commands/demo_main.h"
 #include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
 #include "app/commands/each_job_main.h"
@@ -171,6 +172,9 @@ int runWithoutWindow(const app::CommandLine& line, const QStringList& arguments,
         return app::listRuns(line);
     case app::RunMode::Mcp:
         return app::runMcpServer();
+    case app::RunMode::Demo:
+    case app::RunMode::BuildDemo:
+        return app::runDemo(line, STOPLINE_GUI != 0);
     default:
         return runBatch(line);
     }
@@ -222,6 +226,8 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Join:
     case app::RunMode::Runs:
     case app::RunMode::Mcp:
+    case app::RunMode::Demo:
+    case app::RunMode::BuildDemo:
         return runWithoutWindow(line, arguments, argv);
     case app::RunMode::Serve:
         return runServe(line, argv);

@@ -41,6 +41,8 @@ enum class RunMode {
     Print,   ///< `text` is all there is to do: help, version
     ScriptHelp, ///< --batch --help: list the verbs
     Invalid, ///< `text` says what is wrong and the remedy
+    Demo,      ///< demo: build the demo that `text` names, and open it
+    BuildDemo, ///< demo --build-only
 };
 
 enum class ColourStyle { System, Light, Dark };

@@ -7,6 +7,7 @@
 #include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
+#include "app/cli/guide_commands.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "app/cli/serve_command_line.h"
@@ -375,17 +376,6 @@ Subcommand dapEntry() {
         .groups = {generalGroup({debugLogOption()})}};
 }
 
-Subcommand helpEntry() {
-    return {.name = u"help"_s,
-            .task = u"Setup and help"_s,
-            .operands = u"[SUBCOMMAND]"_s,
-            .summary = u"show the options of a subcommand"_s,
-            .paragraphs = {u"Shows the help of Stopline or of a subcommand. `stopline help verbs` lists the "
-                           u"verbs of the prompt and of scripts."_s},
-            .examples = {u"record"_s, u"--man | man -l -"_s},
-            .groups = {generalGroup({{u"man"_s, u"Print the man page in roff format."_s}})}};
-}
-
 } // namespace
 
 QString Subcommand::command() const {
@@ -427,7 +417,7 @@ const QList<Subcommand>& subcommandTable() {
                                          openEntry(),    replayEntry(), verifyEntry(), infoEntry(),
                                          exportEntry(),  attachEntry(), coresEntry(),  serveEntry(),
                                          doEntry(),      joinEntry(),   runsEntry(),   mcpEntry(),
-                                         doctorEntry(),  dapEntry(),    helpEntry()};
+                                         demoEntry(),    doctorEntry(), dapEntry(),    helpEntry()};
     return table;
 }
 

@@ -6,9 +6,9 @@
 #include "app/cli/each_job_options.h"
 #include "app/cli/explain_options.h"
 #include "app/cli/flight_options.h"
+#include "app/cli/guide_commands.h"
 #include "app/cli/help_text.h"
 #include "app/cli/launch_options.h"
-#include "app/cli/man_page.h"
 #include "app/cli/rewind_options.h"
 #include "app/cli/serve_command_line.h"
 #include "app/cli/usage_errors.h"
@@ -258,18 +258,6 @@ CommandLine readExport(const QCommandLineParser& parser) {
     return result;
 }
 
-CommandLine readHelp(const QCommandLineParser& parser) {
-    const QString topic = parser.positionalArguments().value(0);
-    if (parser.isSet(u"man"_s)) {
-        return only(RunMode::Print, manPage());
-    }
-    if (topic == u"verbs") {
-        return only(RunMode::ScriptHelp, {});
-    }
-    const Subcommand* command = topic.isEmpty() ? &debuggerCommand() : findSubcommand(topic);
-    return command != nullptr ? only(RunMode::Print, helpText(*command)) : only(RunMode::Invalid, unknownTopicText(topic));
-}
-
 } // namespace
 
 std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
@@ -277,7 +265,7 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
         {u"record"_s, readRecord}, {u"replay"_s, readReplay}, {u"verify"_s, readVerify},   {u"check"_s, readCheck},
         {u"dap"_s, readDap},       {u"doctor"_s, readDoctor}, {u"explain"_s, readExplain}, {u"info"_s, readInfo},
         {u"diff"_s, readDiff},     {u"export"_s, readExport}, {u"help"_s, readHelp},       {u"do"_s, readDo},
-        {u"join"_s, readJoin},     {u"runs"_s, readRuns},     {u"mcp"_s, readMcp}};
+        {u"join"_s, readJoin},     {u"runs"_s, readRuns},     {u"mcp"_s, readMcp},         {u"demo"_s, readDemo}};
     const QString name = arguments.value(0);
     if (const auto read = readers.value(name)) {
         const Subcommand& command = *findSubcommand(name);

@@ -2,6 +2,7 @@
 
 #include "app/cli/help_text.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/verbs/verbs.h"
 
 #include <QDir>
 #include <QStandardPaths>
@@ -65,11 +66,13 @@ QString foreignOptionText(const QCommandLineParser& parser, const Subcommand& co
 }
 
 QString unknownTopicText(const QString& topic) {
-    const QString meant = closestSubcommand(topic);
-    return u"`%1` is not a subcommand. "_s.arg(topic) +
-           (meant.isEmpty()
-                ? u"`stopline help` lists them, and `stopline help verbs` lists the verbs of the prompt."_s
-                : u"Did you mean `%1`?"_s.arg(meant));
+    if (const QString meant = closestSubcommand(topic); !meant.isEmpty()) {
+        return u"`%1` is not a subcommand. Did you mean `%2`?"_s.arg(topic, meant);
+    }
+    const QString verb = closestWord(topic, standardCommands().names());
+    return u"`%1` is neither a subcommand nor a verb. "_s.arg(topic) +
+           (verb.isEmpty() ? u"`stopline help` and `stopline help verbs` list them."_s
+                           : u"Did you mean `%1`?"_s.arg(verb));
 }
 
 QString mistakenSubcommandText(const replay::LaunchSpec& launch, bool ranksGiven) {

@@ -1,6 +1,7 @@
 // Verbs about the script itself.
 #include "app/dispatch/context.h"
 #include "app/dispatch/line_spelling.h"
+#include "app/verbs/verb_overview.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {
@@ -28,11 +29,12 @@ Task<> echoVerb(Context& c) {
 Task<> helpVerb(Context& c) {
     constexpr qsizetype kPerLine = 6;
     const Registry& registry = c.dispatcher.registry();
-    if (!c.line.rest.isEmpty()) {
+    const bool listsAll = c.line.rest == u"all";
+    if (!c.line.rest.isEmpty() && !listsAll) {
         const Registry::Entry command =
             registry.find(normalizeLine(registry, c.line.rest).section(u' ', 0, 0));
         if (!command) {
-            co_return failure(u"there is no such verb; `help` lists them"_s);
+            co_return failure(u"there is no such verb; `help all` lists them"_s);
         }
         if (command->name() == u"console" && c.line.rest != u"console") {
             c.print(u"`%1` is gdb's command, which `console help %1` explains. It runs through:"_s.arg(
@@ -45,12 +47,17 @@ Task<> helpVerb(Context& c) {
         co_return Unit{};
     }
     const QStringList names = registry.names();
-    for (qsizetype first = 0; first < names.size(); first += kPerLine) {
-        QString line;
-        for (const QString& name : names.mid(first, kPerLine)) {
-            line += name.leftJustified(12) + u' ';
+    if (listsAll) {
+        for (qsizetype first = 0; first < names.size(); first += kPerLine) {
+            QString line;
+            for (const QString& name : names.mid(first, kPerLine)) {
+                line += name.leftJustified(12) + u' ';
+            }
+            c.print(line.trimmed());
         }
-        c.print(line.trimmed());
+    } else {
+        c.reply.text << verbOverview();
+        c.print(u"`help all` lists all %1 verbs."_s.arg(names.size()));
     }
     c.print(u"`help VERB` explains a verb. gdb's b, c, n, s, finish, p, bt, info, x and q work too."_s);
     c.reply.set(u"verbs", QJsonArray::fromStringList(names));
@@ -76,8 +83,8 @@ void addScriptVerbs(Registry& registry) {
                   .arguments = {arg::anyWords(arg::Word)},
                   .spelling = Spelling::FreeText,
                   .handler = echoVerb});
-    registry.add({.usage = u"help [VERB]",
-                  .help = u"list the verbs, or explain one",
+    registry.add({.usage = u"help [VERB|all]",
+                  .help = u"list the main verbs or all of them, or explain one",
                   .example = u"help break",
                   .aliases = {{u"h"}},
                   .arguments = {arg::optional(arg::Verb)},

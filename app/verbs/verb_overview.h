@@ -1,0 +1,10 @@
+#pragma once
+
+#include <QStringList>
+
+namespace stopline::app {
+
+/// The lines of `help`: the verbs that most sessions need, grouped by task.
+[[nodiscard]] QStringList verbOverview();
+
+} // namespace stopline::app
