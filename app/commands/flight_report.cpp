@@ -16,6 +16,11 @@
 #include "replay/job/stored/saved_stack.h"
 
 #include <QCoreApplication>
+#include <QDateTime>
+#include <QFileInfo>
+#include <QJsonArray>
+#include <QJsonDocument>
+#include <QJsonObject>
 #include <QProcess>
 
 namespace stopline::app {
@@ -24,24 +29,51 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
+struct RestoredRank {
+    QString variables; ///< with its place and stack, or the reason why they are missing
+    int timeStep = 0;  ///< 0 if it is not known
+};
+
 /// Has another Stopline restore the rank, so that a failure there cannot change the job's exit code.
-QString variablesOfSavedRank(const QString& recording, RankId rank) {
+RestoredRank inspectSavedRank(const QString& recording, RankId rank) {
     constexpr int kReportPatienceMs = 120'000;
     const QString number = QString::number(rank.value());
     QProcess debugger;
-    debugger.setProcessChannelMode(QProcess::MergedChannels);
-    debugger.start(
-        QCoreApplication::applicationFilePath(),
-        {u"--batch"_s, u"-"_s, u"--rank"_s, number, u"open"_s, QFileInfo(recording).absoluteFilePath()});
-    debugger.write(u"focus %1\nwhere\nstack\nlocals\n"_s.arg(number).toUtf8());
+    debugger.start(QCoreApplication::applicationFilePath(),
+                   {u"--batch"_s, u"-"_s, u"--json"_s, u"--rank"_s, number, u"open"_s,
+                    QFileInfo(recording).absoluteFilePath()});
+    debugger.write(u"focus %1\nwhere\nstack\nlocals\n-time-steps within 20\n"_s.arg(number).toUtf8());
     debugger.closeWriteChannel();
     const bool finished = debugger.waitForFinished(kReportPatienceMs);
-    const QString text = QString::fromUtf8(debugger.readAll());
+    RestoredRank restored;
+    QStringList lines;
+    for (const QByteArray& line : debugger.readAllStandardOutput().split('\n')) {
+        const QJsonObject reply = QJsonDocument::fromJson(line).object();
+        if (reply[u"verb"] == u"time-steps"_s) {
+            restored.timeStep = reply[u"data"][u"guessed"].toBool() ? 0 : reply[u"data"][u"step"].toInt();
+        } else if (reply[u"verb"] != u"focus"_s) {
+            lines << reply[u"text"].toVariant().toStringList() << reply[u"error"][u"message"].toString();
+        }
+    }
+    lines << QString::fromUtf8(debugger.readAllStandardError()).trimmed();
     if (!finished) {
+        lines << u"Rank %1 was not restored: %2."_s.arg(number, debugger.errorString());
         debugger.kill();
         debugger.waitForFinished();
     }
-    return finished ? text : text + u"Rank %1 was not restored: %2.\n"_s.arg(number, debugger.errorString());
+    lines.removeAll(QString());
+    restored.variables = lines.join(u'\n');
+    return restored;
+}
+
+QString startAndDurationText(const replay::RecordingFile& file) {
+    constexpr std::int64_t kNanosecondsPerMillisecond = 1'000'000;
+    const QDateTime start = QDateTime::fromMSecsSinceEpoch(file.started / kNanosecondsPerMillisecond);
+    QString text = u"The job started on "_s + start.toString(u"yyyy-MM-dd 'at' HH:mm:ss t");
+    if (file.took > 0) {
+        text += u" and ran for %1 s"_s.arg(double(file.took) / 1e9, 0, 'f', 1);
+    }
+    return text + u'.';
 }
 
 /// The place and the stack of each saved rank that was outside MPI.
@@ -77,9 +109,9 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
     SampledStacks samples;
     for (const replay::SavedRank& rank : saved) {
         const RankId number = rank.events.rank;
-        const auto stack =
-            replay::savedStackOf(loaded.file.ranks.at(std::size_t(number.value())), rank.events.last);
-        for (const peek::Frame& frame : stack ? stack->frames : std::vector<peek::Frame>()) {
+        const auto stack = replay::savedStackOf(loaded.file.ranks.at(std::size_t(number.value())));
+        const bool isLast = stack && stack->event == rank.events.last.value();
+        for (const peek::Frame& frame : isLast ? stack->frames : std::vector<peek::Frame>()) {
             // Inlined calls share an address, and the first one may be no return address.
             const CodeAddress address(frame.address + (frame.address == stack->instruction ? 1 : 0));
             if (std::vector<CodeAddress>& sample = samples[number];
@@ -89,6 +121,16 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
         }
     }
     report.stacks = lastStacks(loaded, samples);
+    for (const replay::Finding& finding : std::as_const(report.findings)) {
+        if (finding.kind != replay::FindingKind::Crash || finding.sides.empty()) {
+            continue;
+        }
+        const replay::FindingSide& side = finding.sides.front();
+        if (const auto rank = std::size_t(side.ranks.value(0).value());
+            !side.stack.empty() && !side.ranks.isEmpty() && rank < report.stacks.size()) {
+            report.stacks[rank].assign(side.stack.rbegin(), side.stack.rend());
+        }
+    }
     if (const auto output = loaded.file.outputs.find(-1); output != loaded.file.outputs.end()) {
         report.output = QString::fromStdString(output->second);
     }
@@ -96,9 +138,17 @@ void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loade
     if (kept) {
         kept->showSources();
     }
-    report.savedRanks =
-        savedRankLines(loaded.file).mid(2).join(u'\n') + u"\n\n"_s +
-        (saved.empty() ? QString() : variablesOfSavedRank(loaded.path, saved.front().events.rank));
+    report.savedRanks = savedRankLines(loaded.file).mid(2).join(u'\n') + u'\n';
+    report.circumstances = startAndDurationText(loaded.file);
+    if (!saved.empty()) {
+        const RankId first = saved.front().events.rank;
+        const RestoredRank restored = inspectSavedRank(loaded.path, first);
+        report.variables = restored.variables;
+        if (restored.timeStep != 0) {
+            report.circumstances +=
+                u" Rank %1 was in time step %2."_s.arg(rankText(first)).arg(restored.timeStep);
+        }
+    }
     // The values of variables are as private as the images.
     const Status written =
         replay::writeOutput(html, replay::htmlReport(report), replay::OutputAccess::OwnerOnly);

@@ -133,6 +133,9 @@ QByteArray htmlReport(const CheckReport& report) {
         (report.savedRanks.isEmpty() ? u"Stopline check: "_s : u"Stopline flight recorder: "_s) +
         findingTotals(report.findings, report.suppressed);
     QString html = htmlHead(title, report.command);
+    if (!report.circumstances.isEmpty()) {
+        html += u"<p>%1</p>"_s.arg(htmlText(report.circumstances));
+    }
     if (!report.recording.isEmpty()) {
         html +=
             u"<p>To go back to the moment before a finding, open <code>%1</code> with <code>stopline open</code>.</p>"_s
@@ -150,6 +153,11 @@ QByteArray htmlReport(const CheckReport& report) {
                 finding.extentText());
     }
     html += (number > 1 ? u"<table>%1</table>\n"_s.arg(index) : QString()) + sections;
+    if (!report.variables.isEmpty()) {
+        html +=
+            u"<section><h2>Variables <small>when the job ended</small></h2><pre>%1</pre></section>\n"_s.arg(
+                htmlText(report.variables));
+    }
     if (!report.unchecked.isEmpty()) {
         html += u"<section><h2>Not checked</h2><ul>"_s;
         for (const QString& feature : report.unchecked) {

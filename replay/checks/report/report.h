@@ -16,7 +16,9 @@ struct CheckReport {
     QString output;        ///< of the program, both streams
     /// By rank, outermost frame first. Empty unless the job ended early.
     std::vector<std::vector<FindingSource>> stacks;
-    QString savedRanks; ///< their restored stacks and variables; empty in a check
+    QString savedRanks;    ///< their restored stacks and variables; empty in a check
+    QString circumstances; ///< the date, the run time and the time step; empty in a check
+    QString variables;     ///< of the most important saved rank
 };
 
 /// A page that needs no other file and no script.
