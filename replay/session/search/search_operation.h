@@ -60,6 +60,8 @@ class SearchOperation : public QObject {
     Task<Mark> currentMark(RankId rank) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
     [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why) const;
+    /// The stop of the rank's live process, if it is at this line. No search finds that visit.
+    [[nodiscard]] std::optional<Target> liveStopAt(RankId rank, const QString& file, int line) const;
     Future<seek::Answer> ask(RankId rank, const seek::Query& query) const;
     /// `partial` gets the answers before the last one, for as long as that is awaited.
     Future<seek::Answer> ask(RankId rank, const seek::Query& query, const SeekClient::Handler& partial) const;
