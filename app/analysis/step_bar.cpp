@@ -1,13 +1,17 @@
 #include "app/analysis/step_bar.h"
 
 #include "app/widgets/steady_width.h"
+#include "replay/history/describe/words.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/steps/time_steps.h"
 
 #include <QAction>
 #include <QHBoxLayout>
 #include <QLabel>
 #include <QMenu>
+#include <QMouseEvent>
 #include <QSizePolicy>
+#include <QStyle>
 
 #include <algorithm>
 #include <utility>
@@ -25,8 +29,8 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     m_slider->setToolTip(tr("Take all ranks to a time step"));
     m_slider->setTracking(false);
     m_slider->setFocusPolicy(Qt::TabFocus);
+    m_slider->installEventFilter(this);
     m_number->setKeyboardTracking(false);
-    m_number->setSpecialValueText(u"–"_s);
     m_number->setAlignment(Qt::AlignRight);
     m_number->setFocusPolicy(Qt::ClickFocus);
     m_number->setFixedWidth(fontMetrics().horizontalAdvance(u"000000000"_s));
@@ -35,7 +39,7 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     m_loops->setFocusPolicy(Qt::NoFocus);
     m_loops->setMenu(new QMenu(this));
     m_loops->setPopupMode(QToolButton::InstantPopup);
-    fixWidthFor(*m_loops, {tr("of 000,000?")});
+    fixWidthFor(*m_loops, {tr("of 00,000 (guess)")});
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(14, 0, 4, 0);
     row->addWidget(new QLabel(tr("Time step"), this));
@@ -73,6 +77,44 @@ StepBar::StepBar(Access session, Look* look, QWidget* parent)
     refresh();
 }
 
+/// The handle jumps to a press, and the slider then treats that as the start of a drag.
+bool StepBar::eventFilter(QObject* /*watched*/, QEvent* event) {
+    if (event->type() == QEvent::MouseButtonPress && m_slider->isEnabled()) {
+        const auto* press = static_cast<QMouseEvent*>(event);
+        const int handle = m_slider->style()->pixelMetric(QStyle::PM_SliderLength, nullptr, m_slider);
+        if (press->button() == Qt::LeftButton) {
+            m_slider->setSliderPosition(
+                QStyle::sliderValueFromPosition(m_slider->minimum(), m_slider->maximum(),
+                                                press->pos().x() - handle / 2, m_slider->width() - handle));
+        }
+    } else if (event->type() == QEvent::MouseButtonRelease && !m_slider->isSliderDown()) {
+        m_slider->setValue(m_slider->sliderPosition());
+    }
+    return false;
+}
+
+std::pair<int, int> StepBar::reachableSteps(int count) const {
+    const RankId rank = m_look->rank();
+    const TimeSteps& steps = TimeSteps::of(m_session);
+    const SavedRankApi* ranks = SavedRankApi::of(*m_session.events());
+    const std::optional<LoneRank> saved = ranks != nullptr ? ranks->savedEvents(rank) : std::nullopt;
+    const StepLoop* loop = steps.chosen(rank);
+    if (!saved || loop == nullptr || count == 0) {
+        return {1, std::max(1, count)};
+    }
+    const Timeline& timeline = m_session.recording().timeline();
+    const int last =
+        std::clamp(int(steps.stepAt(rank, std::min(saved->last, timeline.lastEvent(rank)))), 1, count);
+    int first = std::clamp(int(steps.stepAt(rank, saved->first)), 1, last);
+    if (timeline
+            .call({rank,
+                   CallIndex{loop->steps->calls(std::min<std::uint32_t>(first, loop->steps->count())).first}})
+            .begin < saved->first) {
+        first = std::min(first + 1, last);
+    }
+    return {first, std::cmp_less(last, loop->steps->count()) ? last : count};
+}
+
 void StepBar::moveTo(int number) {
     m_wanted = number;
     m_due.start(0);
@@ -84,10 +126,21 @@ void StepBar::refresh() {
     }
     if (const int number = std::exchange(m_wanted, 0); number > 0) {
         const StepLoop* loop = TimeSteps::of(m_session).chosen(m_look->rank());
-        if (loop != nullptr && std::cmp_greater(number, loop->steps->count())) { // it has made no call yet
+        const auto [first, last] = reachableSteps(m_number->maximum());
+        if (loop != nullptr && (number < first || number > last)) {
+            emit m_session.events()->message(
+                Severity::Warning,
+                tr("The recording has saved only the time steps %1 to %2 of rank %3.")
+                    .arg(first)
+                    .arg(last)
+                    .arg(rankText(m_look->rank())),
+                tr("Record with a larger --last to keep more."));
+            present();
+        } else if (loop != nullptr &&
+                   std::cmp_greater(number, loop->steps->count())) { // it has made no call yet
             emit m_look->commandWanted(u"present"_s, {});
         } else {
-            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number)});
+            emit m_look->commandWanted(u"goto-time-step"_s, {QString::number(number), u"same-line"_s});
         }
         return;
     }
@@ -133,12 +186,16 @@ void StepBar::present() {
     setEnabled(!steps.loops(m_look->rank()).empty());
     m_slider->setEnabled(loop != nullptr);
     m_number->setEnabled(loop != nullptr);
+    if (const QString outside = loop != nullptr ? tr("choose") : u"–"_s;
+        m_number->specialValueText() != outside) {
+        m_number->setSpecialValueText(outside);
+    }
     const bool counts =
         steps.busy(m_look->rank()) && m_session.ranks().rank(m_look->rank()).phase != RankPhase::Running;
-    QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("none");
+    QString total = loop != nullptr ? tr("of %L1").arg(count) : tr("no loop");
     QString tip = loop != nullptr ? u"<p>%1</p>"_s.arg(loop->text().toHtmlEscaped()) : QString();
     if (steps.isGuess(m_look->rank())) {
-        total += u'?';
+        total += tr(" (guess)");
         tip += tr("<p>These time steps are a guess from repeating MPI calls. Click to find the loop in the "
                   "source.</p>");
     }
@@ -151,8 +208,9 @@ void StepBar::present() {
         m_number->setMaximum(count);
         m_number->setValue(shown);
     }
-    m_slider->setRange(1, std::max(1, count));
-    m_slider->setPageStep(std::max(1, count / 10));
+    const auto [first, last] = reachableSteps(count);
+    m_slider->setRange(first, last);
+    m_slider->setPageStep(std::max(1, (last - first + 1) / 10));
     m_slider->setValue(step);
 }
 

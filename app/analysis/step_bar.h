@@ -18,7 +18,12 @@ class StepBar : public QWidget {
 
     StepBar(Access session, Look* look, QWidget* parent);
 
+  protected:
+    bool eventFilter(QObject* watched, QEvent* event) override;
+
   private:
+    /// The first and last of `count` steps that the shown rank can go to. A flight recording has only some.
+    [[nodiscard]] std::pair<int, int> reachableSteps(int count) const;
     void refresh();
     void present();
     void announceLoop();

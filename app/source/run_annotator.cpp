@@ -2,12 +2,18 @@
 
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
+#include "replay/history/describe/words.h"
 #include "replay/session/api/past_values_api.h"
+#include "replay/session/api/saved_rank_api.h"
 #include "replay/session/api/scan_api.h"
+#include "replay/session/steps/source_loops.h"
 
 #include <QLabel>
+#include <QRegularExpression>
 #include <QSettings>
 #include <QTextDocument>
+
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -19,6 +25,25 @@ namespace {
 constexpr std::chrono::milliseconds kRestAfterStop(80); // a held key starts no scan
 constexpr std::chrono::seconds kTimeForCall(10);
 constexpr std::chrono::seconds kTimeForRun(60);
+
+/// The head of an endless loop has no code of its own, but compilers give it stray jumps that only some ranks
+/// take.
+void dropIdleLoopHeads(FileVisits& visits, const QString& path, const QString& source) {
+    for (const SourceLoop& loop : sourceLoops(path.toStdString(), source.toStdString())) {
+        const auto head = visits.lines.find(loop.first);
+        if (head == visits.lines.end() || loop.last <= loop.first) {
+            continue;
+        }
+        const auto ranOnlyBody = [&](const auto& ofRank) {
+            return ofRank.second == 0 &&
+                   std::any_of(std::next(head), visits.lines.upper_bound(loop.last),
+                               [&](const auto& line) { return line.second.counts.at(ofRank.first) != 0; });
+        };
+        if (std::ranges::any_of(head->second.counts, ranOnlyBody)) {
+            visits.lines.erase(head);
+        }
+    }
+}
 
 } // namespace
 
@@ -42,6 +67,9 @@ RunAnnotator::RunAnnotator(Access session, Look* look, CommandLauncher* commands
     m_budget.setSingleShot(true);
     m_budget.callOnTimeout(this, [this] {
         m_tasks.cancel();
+        if (*m_missing.begin() == Part::Recent) {
+            m_slowFunctions.insert(m_look->frames().value(m_look->frame()).function);
+        }
         finish(*m_missing.begin(),
                failure(tr("the replay takes more than %1 s; the verbs `walk` and `counts` have no such limit")
                            .arg(m_budget.interval() / 1000)));
@@ -67,6 +95,7 @@ void RunAnnotator::connectSession() {
     connect(m_view, &SourceView::frontChanged, this, &RunAnnotator::restart);
     const auto renew = [this] { // it ends the replay of the good run
         restart();
+        m_slowFunctions.clear();
         m_reader = m_session.pastValues().scans().newReader();
     };
     connect(events, &SessionEvents::timelineReplaced, this, renew);
@@ -80,6 +109,12 @@ void RunAnnotator::connectSession() {
             }
         });
     }
+    connect(events, &SessionEvents::operationFinished, this, [this](bool ok) {
+        if (const QString followed = std::exchange(m_followed, {}); ok && !followed.isEmpty()) {
+            QTimer::singleShot(0, m_look,
+                               [this, followed] { emit m_look->viewWanted(u"origin"_s, followed); });
+        }
+    });
     connect(m_commands, &CommandLauncher::replied, this, [this](const QString& verb, const Reply& reply) {
         if (verb == u"set" || verb == u"call") {
             restart();
@@ -98,6 +133,7 @@ void RunAnnotator::keepSettings() {
 }
 
 void RunAnnotator::restart() {
+    m_search.cancel();
     if (m_editor) {
         RunOverlay::of(*m_editor).setNotes({});
         RunOverlay::of(*m_editor).setVisits({}, m_look->rank());
@@ -117,6 +153,7 @@ void RunAnnotator::restart() {
         connect(&overlay, &RunOverlay::iterationChosen, this, &RunAnnotator::chooseIteration,
                 Qt::UniqueConnection);
         connect(&overlay, &RunOverlay::countClicked, this, &RunAnnotator::openCount, Qt::UniqueConnection);
+        connect(&overlay, &RunOverlay::placeChosen, this, &RunAnnotator::goToPlace, Qt::UniqueConnection);
         if (m_enabled->isChecked()) {
             m_missing = {Part::Recent, Part::Call, Part::Counts, Part::GoodRun};
         }
@@ -145,7 +182,7 @@ bool RunAnnotator::showsFrame() const {
 }
 
 void RunAnnotator::advance() {
-    if (!m_missing.empty() && canRead()) {
+    if (!m_missing.empty() && canRead() && !m_search.active()) {
         const Part part = *m_missing.begin();
         m_budget.start(part <= Part::Call ? kTimeForCall : kTimeForRun);
         m_tasks.start(read(part), [this, part](const Status& status) { finish(part, status); });
@@ -153,10 +190,45 @@ void RunAnnotator::advance() {
     }
 }
 
+CallQuestion RunAnnotator::callQuestion(bool onlyRecent) const {
+    return {m_look->rank(), m_look->frames().first(m_look->frame() + 1), m_editor->text(), m_iterations,
+            onlyRecent};
+}
+
+Task<> RunAnnotator::updateCounters(CallNotes& notes) {
+    const mi::Frame frame = m_look->frames().at(m_look->frame());
+    const auto head = notes.lines.find(frame.line);
+    if (head == notes.lines.end() || head->second.iterations == 0 || !head->second.moment.isEmpty()) {
+        co_return Unit{};
+    }
+    static const QRegularExpression variable(uR"(^\w+$)"_s); // anything else could call a function
+    QVector<NotedValue> current;
+    for (const NotedValue& value : std::as_const(head->second.values)) {
+        if (value.role != NotedValue::Role::Assigned || frame.interpreted) {
+            current << value;
+        } else if (value.name.contains(variable)) {
+            Future<Result<QString>> answer;
+            m_session.inspector().evaluate(m_look->rank(), frame, value.name, answer.handler());
+            const Result<QString> now = co_await answer;
+            if (now && now.value() == value.text) {
+                current << value;
+            } else if (now) {
+                current << NotedValue{value.name, now.value(), NotedValue::Role::Operand};
+            }
+        }
+    }
+    head->second.values = current;
+    co_return Unit{};
+}
+
 Task<> RunAnnotator::readCall(bool onlyRecent) {
-    const CallQuestion question{m_look->rank(), m_look->frames().first(m_look->frame() + 1), m_editor->text(),
-                                m_iterations, onlyRecent};
-    const CallNotes notes = co_await m_reader->readCall(question);
+    const CallQuestion question = callQuestion(onlyRecent);
+    if (m_slowFunctions.contains(question.frames.last().function)) {
+        co_return failure(
+            tr("the replay of this function has taken too long; turn the view off and on to try again"));
+    }
+    CallNotes notes = co_await m_reader->readCall(question);
+    co_await updateCounters(notes);
     RunOverlay::of(*m_editor).setNotes(notes);
     m_hasCall = !notes.isPartial;
     Remark& remark = m_remarks[Part::Recent] = {tr("Note on the values"), notes.doubts};
@@ -177,7 +249,8 @@ Task<> RunAnnotator::read(Part part) {
     } else if (part == Part::Counts && m_counts->isChecked()) {
         co_await readCounts();
     } else if (part == Part::GoodRun && m_hasCall && m_reader->hasGoodRun()) {
-        const CallNotes notes = co_await m_reader->compareCall();
+        CallNotes notes = co_await m_reader->compareCall();
+        co_await updateCounters(notes);
         RunOverlay::of(*m_editor).setNotes(notes);
         m_remarks[part] = {tr("Compared with the good run"),
                            {tr("a value that differs in the good run is followed by the good one")}};
@@ -188,17 +261,26 @@ Task<> RunAnnotator::read(Part part) {
 Task<> RunAnnotator::readCounts() {
     constexpr int kMostRanks = 16;
     const int all = m_session.ranks().rankCount();
+    // The restored ranks of a recording each have their own part of the run.
+    const SavedRankApi* saved = SavedRankApi::of(*m_session.events());
+    const bool isPartial = saved != nullptr && saved->savedEvents(m_look->rank()).has_value();
     QVector<RankId> ranks;
-    for (int i = 0; i < std::min(all, kMostRanks); ++i) {
+    for (int i = 0; i < (isPartial ? 1 : std::min(all, kMostRanks)); ++i) {
         ranks << RankId((m_look->rank().value() + i) % all);
     }
     Task<FileVisits> counting = m_reader->countLines(m_editor->debugPath(), m_editor->text(), ranks);
     FileVisits visits = co_await counting;
-    if (all > kMostRanks) {
+    dropIdleLoopHeads(visits, m_editor->debugPath(), m_editor->text());
+    if (all > kMostRanks && !isPartial) {
         visits.doubts << tr("only %1 ranks are compared; the verb `counts` takes all").arg(kMostRanks);
     }
     m_remarks[Part::Counts] = {tr("Note on the counts"), visits.doubts};
-    RunOverlay::of(*m_editor).setVisits(std::move(visits), ranks.first());
+    if (isPartial) {
+        m_remarks[Part::Counts].headline =
+            tr("Counts of the saved time of rank %1").arg(rankText(ranks.first()));
+        m_remarks[Part::Counts].details << tr("the ranks are not compared, because their saved times differ");
+    }
+    RunOverlay::of(*m_editor).setVisits(std::move(visits), ranks.first(), isPartial);
     co_return Unit{};
 }
 
@@ -222,13 +304,17 @@ void RunAnnotator::finish(Part part, const Status& status) {
 void RunAnnotator::showRemarks() {
     QStringList headlines;
     QStringList details;
+    if (m_editor && RunOverlay::of(*m_editor).showsEarlierIteration()) {
+        headlines << tr("Earlier iteration; Variables show the stop");
+        details << tr("click a value to take the rank to its assignment");
+    }
     for (const auto& [part, remark] : m_remarks) {
         if (!remark.details.isEmpty()) {
             headlines << remark.headline;
             details << remark.details;
         }
     }
-    m_status->setText(m_budget.isActive() ? tr("Replaying…") : headlines.join(u" · "));
+    m_status->setText(m_budget.isActive() || m_search.active() ? tr("Replaying…") : headlines.join(u" · "));
     m_status->setToolTip(
         details.isEmpty() ? QString() : Qt::convertFromPlainText(details.join(u'\n'), Qt::WhiteSpaceNormal));
 }
@@ -243,6 +329,39 @@ void RunAnnotator::chooseIteration(int line, quint64 iteration) {
     m_remarks.erase(Part::GoodRun);
     m_hasCall = false;
     interrupt();
+}
+
+void RunAnnotator::goToPlace(const seek::WantedPlace& place, const QString& followed) {
+    if (!canRead() || !showsFrame()) {
+        return;
+    }
+    m_search.cancel();
+    interrupt();
+    CallQuestion question = callQuestion(!m_hasCall);
+    question.wanted = place;
+    m_search.start(
+        m_reader->readCall(question), [this, followed, rank = question.rank](const Result<CallNotes>& notes) {
+            // A move restarts the reading, which must not happen within this task.
+            QTimer::singleShot(0, this, [this, followed, rank, notes] {
+                interrupt();
+                Status begun = Unit{};
+                if (!notes) {
+                    begun = notes.error();
+                } else if (!notes.value().place) {
+                    begun = failure(tr("the line has not run in the shown iteration"));
+                } else if (notes.value().place->line == 0) {
+                    emit m_look->viewWanted(u"origin"_s, followed);
+                } else {
+                    begun = m_session.searches().goToSpot(rank, *notes.value().place);
+                    m_followed = begun ? followed : QString();
+                }
+                if (!begun && begun.error().code != ErrorCode::Cancelled) {
+                    m_session.notices().say(Severity::Warning,
+                                            tr("The rank cannot go there: %1.").arg(begun.error().text));
+                }
+            });
+        });
+    showRemarks();
 }
 
 void RunAnnotator::openCount(int line, bool hasRun) {

@@ -17,15 +17,15 @@ class CommandLauncher;
 class RunAnnotator : public QObject {
     Q_OBJECT
   public:
-    using Access =
-        replay::Uses<replay::RankApi, replay::ControlApi, replay::SearchApi, replay::PastValuesApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::SearchApi, replay::PastValuesApi,
+                                replay::InspectorApi, replay::NoticeApi>;
 
     RunAnnotator(Access session, Look* look, CommandLauncher* commands, SourceView* view);
     /// The switch for all of it, and that of the counts.
     [[nodiscard]] QList<QAction*> actions() const { return {m_enabled, m_counts}; }
     /// Restores the switches, and saves their changes.
     void keepSettings();
-    [[nodiscard]] bool busy() const { return m_due.isActive() || m_tasks.active(); }
+    [[nodiscard]] bool busy() const { return m_due.isActive() || m_tasks.active() || m_search.active(); }
 
   private:
     /// In the order of the work.
@@ -44,12 +44,16 @@ class RunAnnotator : public QObject {
     [[nodiscard]] bool canRead() const;
     [[nodiscard]] bool showsFrame() const;
     Task<> read(Part part);
+    [[nodiscard]] replay::CallQuestion callQuestion(bool onlyRecent) const;
     Task<> readCall(bool onlyRecent);
+    /// At the head of a loop, the counter may already have the value for the next iteration.
+    Task<> updateCounters(replay::CallNotes& notes);
     Task<> readCounts();
     void finish(Part part, const Status& status);
     void showRemarks();
     void chooseIteration(int line, quint64 iteration);
     void openCount(int line, bool hasRun);
+    void goToPlace(const seek::WantedPlace& place, const QString& followed);
 
     Access m_session;
     Look* m_look;
@@ -62,12 +66,15 @@ class RunAnnotator : public QObject {
     std::map<int, quint64> m_iterations;
     std::set<Part> m_missing;
     std::map<Part, Remark> m_remarks;
-    bool m_hasCall = false; ///< from its start
-    int m_whyLine = 0;      ///< whose reasons are shown or awaited
+    bool m_hasCall = false;            ///< from its start
+    int m_whyLine = 0;                 ///< whose reasons are shown or awaited
+    QString m_followed;                ///< whose origin is wanted after the move under way
+    std::set<QString> m_slowFunctions; ///< even their latest values have taken too long
     QTimer m_due;
     QTimer m_budget;
     std::shared_ptr<replay::RunReader> m_reader;
     TaskGroup m_tasks;
+    TaskGroup m_search; ///< for the place of a value
 };
 
 } // namespace stopline::app

@@ -6,12 +6,16 @@
 #include "replay/history/describe/words.h"
 
 #include <QBoxLayout>
+#include <QContextMenuEvent>
+#include <QMenu>
 #include <QMouseEvent>
 #include <QPainter>
 #include <QSlider>
 #include <QSpinBox>
 #include <QTextDocument>
 #include <QToolTip>
+
+#include <algorithm>
 
 namespace stopline::app {
 
@@ -30,13 +34,23 @@ std::map<quint64, QVector<int>> ranksByCount(const FileVisits::Line& line) {
     return groups;
 }
 
+/// The optimiser merges and moves lines, so their counts can differ between ranks that ran the same.
+bool ranksDiffer(const FileVisits::Line& line) {
+    return !line.isBlurred && ranksByCount(line).size() > 1;
+}
+
+bool isAssignmentTo(const NotedValue& value, const QString& name) {
+    return value.role == NotedValue::Role::Assigned &&
+           QString(value.name).remove(u' ') == QString(name).remove(u' ');
+}
+
 QString marginText(const FileVisits::Line& line, RankId rank) {
     quint64 count = line.counts.at(rank);
     qsizetype thousands = 0;
     for (; count >= 10'000; count /= 1000) {
         ++thousands;
     }
-    return (ranksByCount(line).size() > 1 ? u"◆"_s : QString()) + (line.isBlurred ? u"~"_s : QString()) +
+    return (ranksDiffer(line) ? u"◆"_s : QString()) + (line.isBlurred ? u"~"_s : QString()) +
            QString::number(count) + u" kMGTPE"_s.mid(thousands, 1).trimmed();
 }
 
@@ -71,13 +85,15 @@ QVector<RunOverlay::Piece> piecesOfNote(const LineNote& note) {
             return cut(needsAllDigits ? text : withShortNumbers(text));
         };
         if (value.role == NotedValue::Role::Operand) {
-            pieces.append({PieceKind::Operand, value.name + u": "_s + shown(value.text)});
+            pieces.append({PieceKind::Operand, value.name + u": "_s + shown(value.text), {}, value});
         } else {
             // The line itself names its only target.
             const bool isNamed = value.name.size() <= kLongestName || note.values.size() > 1 ||
                                  value.role == NotedValue::Role::Argument;
-            pieces.append(
-                {PieceKind::Value, (isNamed ? value.name + u" = "_s : u"→ "_s) + shown(value.text)});
+            pieces.append({PieceKind::Value,
+                           (isNamed ? value.name + u" = "_s : u"→ "_s) + shown(value.text),
+                           {},
+                           value});
         }
         if (!value.good.isEmpty()) {
             pieces.append({PieceKind::Good, RunOverlay::tr("good: %1").arg(shown(value.good))});
@@ -108,7 +124,8 @@ void RunOverlay::setNotes(CallNotes notes) {
     update();
 }
 
-void RunOverlay::setVisits(FileVisits visits, RankId shown) {
+void RunOverlay::setVisits(FileVisits visits, RankId shown, bool isPartial) {
+    m_isPartial = isPartial;
     m_visits = std::move(visits);
     m_rank = shown;
     update();
@@ -123,8 +140,81 @@ bool RunOverlay::isDimmed(int line) const {
         return note->second.isSkipped;
     }
     const auto visits = m_visits.lines.find(line);
-    return visits != m_visits.lines.end() && !visits->second.isBlurred &&
+    return visits != m_visits.lines.end() && !visits->second.isBlurred && !m_isPartial &&
            visits->second.counts.at(m_rank) == 0;
+}
+
+QString RunOverlay::momentOf(int line) const {
+    const auto note = m_notes.lines.find(line);
+    return note != m_notes.lines.end() ? note->second.moment : QString();
+}
+
+bool RunOverlay::showsEarlierIteration() const {
+    return std::ranges::any_of(m_notes.lines, [](const auto& one) { return !one.second.moment.isEmpty(); });
+}
+
+std::optional<RunOverlay::Assignment> RunOverlay::assignmentBefore(int line, const QString& name) const {
+    const int first = momentOf(line).isEmpty() ? line + 1 : m_notes.lines.at(line).momentFrom;
+    for (int number = line; number >= first; --number) {
+        for (const NotedValue& value : m_notes.lines.at(number).values) {
+            if (isAssignmentTo(value, name)) {
+                return Assignment{number, value};
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+seek::WantedPlace RunOverlay::placeOf(int line, const QString& name) const {
+    const auto note = m_notes.lines.find(line);
+    if (note == m_notes.lines.end()) {
+        return {.line = line};
+    }
+    if (note->second.bodyLine != 0) { // the head of a loop also runs between its iterations
+        return {.line = note->second.bodyLine};
+    }
+    for (const NotedValue& value : note->second.values) {
+        if (isAssignmentTo(value, name)) {
+            return {.line = line, .target = value.name.toStdString()};
+        }
+    }
+    return {.line = line};
+}
+
+void RunOverlay::visit(int line, const QString& name) {
+    emit placeChosen(placeOf(line, name), {});
+}
+
+void RunOverlay::follow(int line, const QString& name) {
+    seek::WantedPlace place = placeOf(line, name);
+    place.isAfter = !place.target.empty();
+    emit placeChosen(place, name);
+}
+
+void RunOverlay::addIterationActions(QMenu& menu, int line, const QString& expression) {
+    menu.addSection(tr("In %1").arg(momentOf(line)));
+    menu.addAction(tr("Go to this iteration"), this, [this, line] { visit(line, {}); });
+    if (!expression.isEmpty()) {
+        menu.addAction(tr("Where did this value come from?"), this,
+                       [this, line, expression] { follow(line, expression); });
+    }
+}
+
+bool RunOverlay::openMenu(int line, const Piece& piece, const QPoint& point) {
+    const QString name = piece.value.name;
+    if (piece.kind == PieceKind::Operand) {
+        m_editor.showMenu(point, name);
+        return true;
+    }
+    if (piece.kind != PieceKind::Value || piece.value.role != NotedValue::Role::Assigned) {
+        return false;
+    }
+    auto* menu = new QMenu(&m_editor);
+    menu->setAttribute(Qt::WA_DeleteOnClose);
+    menu->addAction(tr("Go to its assignment"), this, [this, line, name] { visit(line, name); });
+    menu->addAction(tr("Where did this value come from?"), this, [this, line, name] { follow(line, name); });
+    menu->popup(mapToGlobal(point));
+    return true;
 }
 
 QVector<RunOverlay::Piece> RunOverlay::piecesOf(int line) const {
@@ -150,8 +240,8 @@ void RunOverlay::paintPiece(QPainter& painter, int line, const Piece& piece) con
     const QPalette& colours = m_editor.palette();
     const bool dark = isDark(colours);
     if (piece.kind == PieceKind::Count) {
-        const auto groups = ranksByCount(m_visits.lines.at(line));
-        const bool isOnSomeRanks = groups.size() > 1 && groups.contains(0);
+        const FileVisits::Line& visits = m_visits.lines.at(line);
+        const bool isOnSomeRanks = ranksDiffer(visits) && ranksByCount(visits).contains(0);
         painter.setPen(accent(isOnSomeRanks ? Accent::Orange : Accent::Blue, dark));
         painter.drawText(piece.area.adjusted(0, 0, -4, 0), Qt::AlignRight | Qt::AlignVCenter, piece.text);
         return;
@@ -215,6 +305,9 @@ QString RunOverlay::tipOf(int line, Piece::Kind kind) const {
         rows << value.name + u" = "_s + value.text +
                     (value.good.isEmpty() ? QString() : tr(" (good run: %1)").arg(value.good));
     }
+    if (kind == PieceKind::Value && !momentOf(line).isEmpty()) {
+        rows << tr("In %1").arg(momentOf(line));
+    }
     return rows.join(u'\n');
 }
 
@@ -265,6 +358,9 @@ bool RunOverlay::click(int line, const Piece& piece) {
         choose(line, m_notes.lines.at(line).iteration + 1);
     } else if (piece.kind == PieceKind::Iteration) {
         openChooser(line, mapToGlobal(piece.area.topLeft()));
+    } else if (piece.kind == PieceKind::Value && piece.value.role == NotedValue::Role::Assigned) {
+        visit(line, piece.value.name);
+        return true;
     }
     return piece.kind <= PieceKind::Later;
 }
@@ -277,6 +373,10 @@ bool RunOverlay::eventFilter(QObject* /*watched*/, QEvent* event) {
         const auto piece = pieceAt(press->pos());
         return piece && press->button() == Qt::LeftButton &&
                click(m_editor.lineAtHeight(press->pos().y()), *piece);
+    } else if (event->type() == QEvent::ContextMenu) {
+        const QPoint point = static_cast<QContextMenuEvent*>(event)->pos();
+        const auto piece = pieceAt(point);
+        return piece && openMenu(m_editor.lineAtHeight(point.y()), *piece, point);
     } else if (event->type() == QEvent::ToolTip) {
         const auto* help = static_cast<QHelpEvent*>(event);
         if (const auto piece = pieceAt(help->pos())) {

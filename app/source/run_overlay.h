@@ -6,6 +6,8 @@
 
 #include <QWidget>
 
+class QMenu;
+
 namespace stopline::app {
 
 class SourceEditor;
@@ -19,21 +21,40 @@ class RunOverlay : public QWidget {
         Kind kind;
         QString text;
         QRect area = {};
+        replay::NotedValue value = {}; ///< of a value or an operand
+    };
+    struct Assignment {
+        int line = 0;
+        replay::NotedValue value;
     };
 
     /// The editor owns it.
     static RunOverlay& of(SourceEditor& editor);
 
     void setNotes(replay::CallNotes notes);
-    void setVisits(replay::FileVisits visits, RankId shown);
+    /// `isPartial`: they cover only a part of the run, so a line without visits may have run.
+    void setVisits(replay::FileVisits visits, RankId shown, bool isPartial = false);
     void showMargin(bool on);
 
     [[nodiscard]] QVector<Piece> piecesOf(int line) const;
     [[nodiscard]] bool isDimmed(int line) const;
+    /// "iteration 2 of 5" if the line shows an earlier iteration than the latest; else empty.
+    [[nodiscard]] QString momentOf(int line) const;
+    [[nodiscard]] bool showsEarlierIteration() const;
+    /// The last assignment to `name` in that earlier iteration, up to and including the line.
+    [[nodiscard]] std::optional<Assignment> assignmentBefore(int line, const QString& name) const;
+
+    /// These two ask for a move. `name` is empty, or what the line assigns or uses.
+    void visit(int line, const QString& name);
+    void follow(int line, const QString& name);
+    /// For the context menu of a line in an earlier iteration.
+    void addIterationActions(QMenu& menu, int line, const QString& expression);
 
   signals:
     void iterationChosen(int line, quint64 iteration);
     void countClicked(int line, bool hasRun);
+    /// The rank is to go there. Unless `followed` is empty, its origin is wanted then.
+    void placeChosen(const stopline::seek::WantedPlace& place, const QString& followed);
 
   protected:
     void paintEvent(QPaintEvent* event) override;
@@ -46,12 +67,16 @@ class RunOverlay : public QWidget {
     [[nodiscard]] QString tipOf(int line, Piece::Kind kind) const;
     /// False if the piece is no control.
     bool click(int line, const Piece& piece);
+    [[nodiscard]] seek::WantedPlace placeOf(int line, const QString& name) const;
+    /// False if the piece has no menu.
+    bool openMenu(int line, const Piece& piece, const QPoint& point);
     void choose(int line, quint64 iteration);
     void openChooser(int line, const QPoint& corner);
 
     SourceEditor& m_editor;
     replay::CallNotes m_notes;
     replay::FileVisits m_visits;
+    bool m_isPartial = false;
     RankId m_rank{0};
 };
 

@@ -3,11 +3,12 @@
 #include "app/source/build_sources.h"
 #include "app/source/external_tools.h"
 #include "app/source/find_bar.h"
+#include "app/source/print_line.h"
+#include "app/source/run_overlay.h"
 #include "app/source/source_watch.h"
 #include "app/source/value_hover.h"
 #include "app/widgets/breakpoint_dialog.h"
 #include "app/widgets/look.h"
-#include "app/widgets/panel_group.h"
 #include "app/widgets/value_actions.h"
 #include "replay/history/symbols/function_label.h"
 
@@ -150,38 +151,12 @@ void SourceView::closeTab(int index) {
         }
         m_tabs->removeTab(index); // those who follow the front must still find a whole editor
         delete editor;
-    } else {
-        m_tabs->removeTab(index);
     }
     m_stack->setCurrentWidget(m_tabs->count() > 0 ? static_cast<QWidget*>(m_tabs) : m_notice);
 }
 
-void SourceView::addPage(QDockWidget* page) {
-    page->setParent(this);
-    page->setFeatures(QDockWidget::NoDockWidgetFeatures);
-    setTitleBarHidden(page, true);
-    page->hide();
-}
-
-void SourceView::showPage(QDockWidget* page) {
-    if (m_tabs->indexOf(page) < 0) {
-        m_tabs->addTab(page, page->windowTitle());
-    }
-    m_tabs->setCurrentWidget(page);
-    m_stack->setCurrentWidget(m_tabs);
-    emit pageShown();
-}
-
 void SourceView::setCorner(QWidget* widget) {
     m_tabs->setCornerWidget(widget);
-}
-
-void SourceView::closePages() {
-    for (int index = m_tabs->count() - 1; index >= 0; --index) {
-        if (qobject_cast<QDockWidget*>(m_tabs->widget(index)) != nullptr) {
-            closeTab(index);
-        }
-    }
 }
 
 void SourceView::editCurrentFile() {
@@ -293,15 +268,21 @@ void SourceView::connectEditor(SourceEditor* editor) {
         });
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
+        const int printLine = lineForPrint(editor->text().split(u'\n'), line, expression);
+        const QString print = expression + QStringLiteral(" at ") + lineText({editor->debugPath(), printLine, {}, {}});
         menu->addAction(tr("Add a print for the past…"), this,
-                        [this, place, expression] { emit m_look->viewWanted(QStringLiteral("print"), expression + QStringLiteral(" at ") + place); });
+                        [this, print] { emit m_look->viewWanted(QStringLiteral("print"), print); });
         menu->addAction(tr("Open in editor"), this,
                         [this, editor, line] { openInEditor(editor->file(), line, this); });
         menu->addAction(tr("Use this loop for time steps"), this,
                         [this, place] { emit m_look->commandWanted(QStringLiteral("time-steps"), {place}); });
-        addValueActions(*menu, m_session, *m_look, expression);
+        if (RunOverlay& overlay = RunOverlay::of(*editor); overlay.momentOf(line).isEmpty()) {
+            addValueActions(*menu, m_session, *m_look, expression);
+        } else {
+            overlay.addIterationActions(*menu, line, expression);
+        }
         menu->addAction(expression.isEmpty() ? tr("Past values at this line…") : tr("Plot its past values at this line"), this,
-                        [this, place, expression] { emit m_look->viewWanted(QStringLiteral("values"), expression + QStringLiteral(" at ") + place); });
+                        [this, print] { emit m_look->viewWanted(QStringLiteral("values"), print); });
     });
     connect(editor, &SourceEditor::breakpointToggled, this,
             [this, editor](int line) { toggleBreakpoint(editor, line); });
@@ -316,18 +297,12 @@ void SourceView::connectEditor(SourceEditor* editor) {
 
 void SourceView::showLocation(const SourceLocation& location, SourceEditor::LineKind kind, bool moduleKnown) {
     SourceEditor* editor = editorFor(location.file, true);
-    const bool keepsPage = kind != SourceEditor::LineKind::Call &&
-                           qobject_cast<QDockWidget*>(m_tabs->currentWidget()) != nullptr;
     if (editor == nullptr) {
-        if (!keepsPage) {
-            showMissing(location);
-        }
+        showMissing(location);
         return;
     }
     m_stack->setCurrentWidget(m_tabs);
-    if (!keepsPage) {
-        m_tabs->setCurrentWidget(editor);
-    }
+    m_tabs->setCurrentWidget(editor);
     editor->showLine(location.line, kind);
     if (moduleKnown) {
         sayIfOutdated(editor);

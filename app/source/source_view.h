@@ -5,7 +5,6 @@
 #include "app/source/source_editor.h"
 #include "app/script/source_finder.h"
 
-#include <QDockWidget>
 #include <QHash>
 #include <QPointer>
 #include <QWidget>
@@ -44,10 +43,6 @@ class SourceView : public QWidget {
     /// The file that is run, whose age tells whether the lines of a source are still the program's.
     void setProgram(const QString& path);
     void setNotice(const QString& html); ///< shown while no file is open
-    /// Takes a panel that opens as a tab beside the files. While it is in front, a stop does not cover it.
-    void addPage(QDockWidget* page);
-    void showPage(QDockWidget* page);
-    void closePages();
     void setCorner(QWidget* widget); ///< beside the tabs
     void editCurrentFile();
 
@@ -64,7 +59,6 @@ class SourceView : public QWidget {
   signals:
     void problem(const QString& text, const QString& remedy);
     void problemGone(const QString& text);
-    void pageShown();
     void frontChanged(); ///< currentEditor(), or its text
     /// The start of a breakpoint command, for the user to complete.
     void breakpointDrafted(const QString& command);

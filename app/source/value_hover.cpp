@@ -1,6 +1,7 @@
 #include "app/source/value_hover.h"
 
 #include "app/script/source_finder.h"
+#include "app/source/run_overlay.h"
 #include "gdbmi/gdb/effect_ban.h"
 
 #include <QContextMenuEvent>
@@ -25,7 +26,12 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
     }
     if (event->type() == QEvent::ToolTip && showsSelectedFrame()) {
         const auto* help = static_cast<QHelpEvent*>(event);
-        showValue({elementAt(help->pos()), m_editor->variableAt(help->pos())}, help->globalPos());
+        const int line = m_editor->lineAtHeight(help->y());
+        const QString element = elementAt(help->pos());
+        const QString variable = m_editor->variableAt(help->pos());
+        if (!showEarlierValue(line, element.isEmpty() ? variable : element, help->globalPos())) {
+            showValue({element, variable}, RunOverlay::of(*m_editor).momentOf(line), help->globalPos());
+        }
         return true;
     }
     if (event->type() == QEvent::ContextMenu && showsSelectedFrame() && !m_editor->hasSelectedText()) {
@@ -49,7 +55,8 @@ QString ValueHover::elementAt(const QPoint& point) const {
     const QString element = variable + m_editor->subscriptsAt(point);
     const bool inPython = FrameId(m_look->frames().at(m_look->frame())).interpreted();
     const bool hasEffects = !mi::EffectBan::whyRefused(element).isEmpty() ||
-                            (inPython && !mi::EffectBan::whyRefusedInPython(element).isEmpty());
+                            (inPython && (element.startsWith(variable + u'(') ||
+                                          !mi::EffectBan::whyRefusedInPython(element).isEmpty()));
     return variable.isEmpty() || element == variable || hasEffects ? QString() : element;
 }
 
@@ -64,7 +71,41 @@ void ValueHover::read(const QString& expression, const ResultHandler<QString>& h
                                    });
 }
 
-void ValueHover::showValue(QStringList expressions, const QPoint& globalPoint) {
+bool ValueHover::showEarlierValue(int line, const QString& expression, const QPoint& globalPoint) {
+    RunOverlay& overlay = RunOverlay::of(*m_editor);
+    const auto assignment = overlay.assignmentBefore(line, expression);
+    if (!assignment) {
+        return false;
+    }
+    const QPointer source(&overlay);
+    const ValuePopup::Moment moment{
+        .text = tr("From line %1, in %2").arg(assignment->line).arg(overlay.momentOf(line)),
+        .visit =
+            [source, assignment] {
+                if (source) {
+                    source->visit(assignment->line, assignment->value.name);
+                }
+            },
+        .follow =
+            [source, assignment] {
+                if (source) {
+                    source->follow(assignment->line, assignment->value.name);
+                }
+            }};
+    openPopup(expression, assignment->value.text, moment, globalPoint);
+    return true;
+}
+
+void ValueHover::openPopup(const QString& expression, const QString& value, const ValuePopup::Moment& moment,
+                           const QPoint& globalPoint) {
+    if (m_popup) {
+        m_popup->dismiss();
+    }
+    m_popup = new ValuePopup(m_session, m_look, expression, value, moment, m_editor->window());
+    m_popup->showAt(globalPoint);
+}
+
+void ValueHover::showValue(QStringList expressions, const QString& moment, const QPoint& globalPoint) {
     expressions.removeAll(QString());
     if (expressions.isEmpty() || !showsSelectedFrame()) {
         return;
@@ -75,14 +116,14 @@ void ValueHover::showValue(QStringList expressions, const QPoint& globalPoint) {
             return;
         }
         if (!value) {
-            showValue(expressions, globalPoint);
+            showValue(expressions, moment, globalPoint);
             return;
         }
-        if (m_popup) {
-            m_popup->dismiss();
+        ValuePopup::Moment atStop;
+        if (!moment.isEmpty()) {
+            atStop.text = tr("At the stop, not in %1").arg(moment);
         }
-        m_popup = new ValuePopup(m_session, m_look, expression, value.value(), m_editor->window());
-        m_popup->showAt(globalPoint);
+        openPopup(expression, value.value(), atStop, globalPoint);
     });
 }
 

@@ -5,6 +5,7 @@
 #include <QApplication>
 #include <QBoxLayout>
 #include <QClipboard>
+#include <QLabel>
 #include <QMouseEvent>
 #include <QPointer>
 #include <QRegularExpression>
@@ -39,7 +40,7 @@ void offerParts(QTreeWidgetItem& item, const mi::ValueTree& value) {
 } // namespace
 
 ValuePopup::ValuePopup(Access session, Look* look, const QString& expression, const QString& value,
-                       QWidget* parent)
+                       const Moment& moment, QWidget* parent)
     : QFrame(parent), m_session(session), m_look(look), m_rank(look->rank()) {
     setObjectName(u"valuePopup"_s);
     setFrameShape(QFrame::Box);
@@ -55,15 +56,22 @@ ValuePopup::ValuePopup(Access session, Look* look, const QString& expression, co
     column->setContentsMargins({});
     column->setSpacing(0);
     column->addWidget(m_tree);
-    addButtons(expression);
+    if (!moment.text.isEmpty()) {
+        auto* label = new QLabel(moment.text, this);
+        label->setContentsMargins(6, 2, 6, 0);
+        column->addWidget(label);
+    }
+    addButtons(expression, moment);
     connect(m_tree, &QTreeWidget::itemExpanded, this, &ValuePopup::listParts);
     connect(look, &Look::frameChanged, this, &ValuePopup::dismiss);
     connect(look, &Look::valueEdited, this, &ValuePopup::dismiss);
     qApp->installEventFilter(this);
-    open(expression);
+    if (!moment.visit) {
+        open(expression);
+    }
 }
 
-void ValuePopup::addButtons(const QString& expression) {
+void ValuePopup::addButtons(const QString& expression, const Moment& moment) {
     auto* row = new QHBoxLayout;
     const auto add = [this, row](const QString& text, const std::function<void()>& action) {
         auto* button = new QToolButton(this);
@@ -80,10 +88,17 @@ void ValuePopup::addButtons(const QString& expression) {
     const QString value = m_tree->topLevelItem(0)->data(0, kExactValueRole).toString();
     static const QRegularExpression kSubscripts(uR"((\((?:[^()]|(?1))*\)|\[(?:[^\[\]]|(?1))*\])+$)"_s);
     const QString array = QString(expression).remove(kSubscripts);
-    add(tr("Watch"), [this, expression] { emit m_look->watchWanted(expression); });
-    add(tr("Copy"), [value] { QApplication::clipboard()->setText(value); });
-    add(tr("Origin"), [this, expression] { emit m_look->viewWanted(u"origin"_s, expression); });
-    add(tr("Picture"), [this, array] { emit m_look->viewWanted(u"picture"_s, array); });
+    const auto copy = [value] { QApplication::clipboard()->setText(value); };
+    if (moment.visit) {
+        add(tr("Go there"), moment.visit);
+        add(tr("Copy"), copy);
+        add(tr("Origin"), moment.follow);
+    } else {
+        add(tr("Watch"), [this, expression] { emit m_look->watchWanted(expression); });
+        add(tr("Copy"), copy);
+        add(tr("Origin"), [this, expression] { emit m_look->viewWanted(u"origin"_s, expression); });
+        add(tr("Picture"), [this, array] { emit m_look->viewWanted(u"picture"_s, array); });
+    }
     row->addStretch();
     qobject_cast<QBoxLayout*>(layout())->addLayout(row);
 }

@@ -6,6 +6,8 @@
 #include <QFrame>
 #include <QTreeWidget>
 
+#include <functional>
+
 namespace stopline::app {
 
 /// The value under the pointer, as a tree with buttons. It deletes itself when the pointer goes elsewhere, a
@@ -14,8 +16,17 @@ class ValuePopup : public QFrame {
   public:
     using Access = replay::Uses<replay::InspectorApi>;
 
+    /// For a line that shows another moment than the rank's place.
+    struct Moment {
+        QString text;
+        /// Both are set if the value is of that moment, and not of the rank's place.
+        std::function<void()> visit;
+        std::function<void()> follow;
+    };
+
     /// The expression belongs to the selected frame, and is known to call no function.
-    ValuePopup(Access session, Look* look, const QString& expression, const QString& value, QWidget* parent);
+    ValuePopup(Access session, Look* look, const QString& expression, const QString& value,
+               const Moment& moment, QWidget* parent);
 
     void showAt(const QPoint& globalPoint);
     void dismiss();
@@ -24,7 +35,7 @@ class ValuePopup : public QFrame {
     bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
-    void addButtons(const QString& expression);
+    void addButtons(const QString& expression, const Moment& moment);
     void open(const QString& expression);
     void listParts(QTreeWidgetItem* item);
     void fitContents();

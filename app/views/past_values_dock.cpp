@@ -6,11 +6,12 @@
 #include "replay/session/api/scan_api.h"
 #include "replay/session/inspect/stack_tree.h"
 #include "replay/session/inspect/visit_values.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
 #include <QStackedWidget>
-#include <QTableView>
+#include <QTimer>
 
 namespace stopline::app {
 
@@ -19,7 +20,8 @@ using namespace replay;
 
 PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     : QDockWidget(tr("Past values"), parent), m_session(session),
-      m_plot(new VisitPlot(session.pastValues().values(), this)), m_table(session.pastValues().values()) {
+      m_plot(new VisitPlot(session.pastValues().values(), this)),
+      m_table(session.pastValues().values(), TimeSteps::of(session)) {
     setObjectName(u"values"_s);
     m_expression->setObjectName(u"valuesExpression"_s);
     m_expression->setPlaceholderText(tr("Expressions, or a condition"));
@@ -68,11 +70,18 @@ PastValuesDock::PastValuesDock(Access session, QWidget* parent)
     connect(m_session.events(), &SessionEvents::pastValuesChanged, this, &PastValuesDock::reload);
     connect(m_session.events(), &SessionEvents::operationChanged, this, &PastValuesDock::updateButtons,
             Qt::QueuedConnection);
+    connect(&TimeSteps::of(session), &TimeSteps::changed, this, [this] {
+        const int chosen = m_rows->currentIndex().row();
+        m_table.reload();
+        if (chosen >= 0 && !m_rows->currentIndex().isValid()) {
+            m_rows->selectRow(chosen);
+        }
+    });
     reload();
 }
 
 QWidget* PastValuesDock::buildPages() {
-    auto* table = new QTableView(this);
+    QTableView* table = m_rows;
     table->setModel(&m_table);
     table->setSelectionBehavior(QAbstractItemView::SelectRows);
     table->verticalHeader()->hide();
@@ -174,7 +183,10 @@ void PastValuesDock::reload() {
         const QString target = m_page->currentIndex() == Plot ? tr("point") : tr("row");
         lines << (values.query.untilTrue
                       ? tr("The first visit of each rank at which it held. Click one to go there.")
-                      : tr("Visits: %1. Click a %2 to go there.").arg(count).arg(target));
+                      : tr("Visits: %1, with the values just before line %2. Click a %3 to go there.")
+                            .arg(count)
+                            .arg(values.query.line)
+                            .arg(target));
     } else if (!values.ranks.empty() &&
                std::ranges::all_of(values.ranks, [](const auto& rank) { return bool(rank.summary); })) {
         lines << (values.query.untilTrue ? tr("The condition held at no visit.")
@@ -190,8 +202,24 @@ void PastValuesDock::reload() {
     updateButtons();
 }
 
+void PastValuesDock::showResult() {
+    constexpr std::size_t kMostRanks = 16;
+    const RankView shown = m_session.ranks().rank(m_session.ranks().shownRank());
+    if (const int row = m_table.rowNear(shown.rank, shown.place.event); row >= 0) {
+        m_rows->selectRow(row);
+    }
+    const std::vector<RankVisits>& ranks = m_session.pastValues().values().ranks;
+    if (ranks.size() <= kMostRanks && m_page->currentIndex() == Table) {
+        for (const RankVisits& one : ranks) {
+            TimeSteps::of(m_session).update(one.rank);
+        }
+    }
+}
+
 void PastValuesDock::updateButtons() {
-    m_searching = m_session.pastValues().searching();
+    if (std::exchange(m_searching, m_session.pastValues().searching()) && !m_searching) {
+        QTimer::singleShot(0, this, &PastValuesDock::showResult);
+    }
     const QString verb = m_page->currentIndex() == Plot ? tr("Plot") : tr("List");
     m_start->setText(m_searching ? tr("Cancel") : verb);
     m_when->setEnabled(!m_searching);

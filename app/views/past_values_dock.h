@@ -10,6 +10,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QPushButton>
+#include <QTableView>
 
 namespace stopline::app {
 
@@ -17,7 +18,7 @@ namespace stopline::app {
 class PastValuesDock : public QDockWidget {
   public:
     using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::SearchApi,
-                                replay::PastValuesApi>;
+                                replay::PastValuesApi, replay::RecordingApi, replay::CheckpointApi>;
 
     PastValuesDock(Access session, QWidget* parent);
     /// `text` is "EXPRESSION at FILE:LINE". Without an expression, it only fills in the line.
@@ -35,6 +36,8 @@ class PastValuesDock : public QDockWidget {
     void start(bool untilTrue);
     void report(const Status& begun);
     void reload();
+    /// Once a search has ended, it selects the visit nearest to the shown place, and asks for the time steps.
+    void showResult();
     void updateButtons();
     void exportCsv();
 
@@ -50,6 +53,7 @@ class PastValuesDock : public QDockWidget {
     QComboBox* m_page = new QComboBox(this);
     VisitPlot* m_plot;
     VisitTable m_table;
+    QTableView* m_rows = new QTableView(this);
     QLabel* m_status = new QLabel(this);
 };
 

@@ -3,15 +3,22 @@
 #include "app/widgets/short_numbers.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/inspect/visit_values.h"
+#include "replay/session/steps/time_steps.h"
 
 #include <QTextDocument>
+
+#include <algorithm>
 
 namespace stopline::app {
 
 using namespace replay;
 
 void VisitTable::reload() {
-    QStringList titles{tr("Rank"), tr("Visit"), tr("After event")};
+    m_hasSteps =
+        !m_values.ranks.empty() && std::ranges::all_of(m_values.ranks, [this](const RankVisits& one) {
+            return m_steps.chosen(one.rank) != nullptr && !m_steps.isGuess(one.rank);
+        });
+    QStringList titles{tr("Rank"), tr("Visit"), m_hasSteps ? tr("Time step") : tr("After event")};
     if (m_values.query.expression != kNoExpression) {
         titles << m_values.query.expression << m_values.query.further;
     }
@@ -40,14 +47,32 @@ std::pair<const RankVisits*, std::size_t> VisitTable::visitAt(int row) const {
     return {};
 }
 
+int VisitTable::rowNear(RankId rank, EventIndex event) const {
+    std::ptrdiff_t row = 0;
+    for (const RankVisits& one : m_values.ranks) {
+        if (one.rank == rank && !one.visits.empty()) {
+            const auto passed = std::ranges::count_if(
+                one.visits, [event](const seek::Visit& visit) { return visit.event <= event.value(); });
+            return int(row + std::max<std::ptrdiff_t>(passed - 1, 0));
+        }
+        row += std::ssize(one.visits);
+    }
+    return -1;
+}
+
 QVariant VisitTable::data(const QModelIndex& index, int role) const {
     const auto [rank, number] = visitAt(index.row());
     if (rank == nullptr || (role != Qt::DisplayRole && role != Qt::ToolTipRole)) {
         return {};
     }
     const seek::Visit& visit = rank->visits[number];
-    QStringList cells{rankText(rank->rank), QString::number(visit.number), QString::number(visit.event),
-                      visitValueText(visit.value)};
+    QString time = QString::number(visit.event);
+    if (m_hasSteps) {
+        // A visit precedes its line, which can hold an MPI call.
+        const SourceLocation before{m_values.query.file, m_values.query.line - 1, {}, {}};
+        time = m_steps.numberText(rank->rank, EventIndex(visit.event), before);
+    }
+    QStringList cells{rankText(rank->rank), QString::number(visit.number), time, visitValueText(visit.value)};
     std::ranges::transform(visit.further, std::back_inserter(cells), visitValueText);
     const QString text = cells.value(index.column());
     return role == Qt::DisplayRole ? withShortNumbers(text) : Qt::convertFromPlainText(text);

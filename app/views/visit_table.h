@@ -4,6 +4,10 @@
 
 #include <QAbstractTableModel>
 
+namespace stopline::replay {
+class TimeSteps;
+}
+
 namespace stopline::app {
 
 /// The visits of a line, rank after rank, with a column for each expression.
@@ -12,11 +16,14 @@ class VisitTable : public QAbstractTableModel {
     /// The expression of a query that only lists the visits. It gets no column.
     static constexpr QStringView kNoExpression = u"(0)";
 
-    /// It keeps the reference. Call reload() when the values change.
-    explicit VisitTable(const replay::PastValues& values) : m_values(values) {}
+    /// It keeps the references. Call reload() when either changes.
+    VisitTable(const replay::PastValues& values, const replay::TimeSteps& steps)
+        : m_values(values), m_steps(steps) {}
     void reload();
     /// The rank is null if the values have lost the row.
     [[nodiscard]] std::pair<const replay::RankVisits*, std::size_t> visitAt(int row) const;
+    /// The row of the rank's last visit up to an event, or of its first one. It is -1 without a visit.
+    [[nodiscard]] int rowNear(RankId rank, EventIndex event) const;
 
     [[nodiscard]] int rowCount(const QModelIndex& /*parent*/) const override { return m_rows; }
     [[nodiscard]] int columnCount(const QModelIndex& /*parent*/) const override {
@@ -27,6 +34,8 @@ class VisitTable : public QAbstractTableModel {
 
   private:
     const replay::PastValues& m_values;
+    const replay::TimeSteps& m_steps;
+    bool m_hasSteps = false; ///< they take the place of the event numbers
     int m_rows = 0;
     QStringList m_titles;
 };

@@ -69,16 +69,16 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     undo = add(tr("&Undo"), QStringLiteral("undo"), key("Ctrl+Z"),
                tr("Return all ranks to their places before the last command"));
     redo = add(tr("Re&do"), QStringLiteral("redo"), key("Ctrl+Shift+Z"), tr("Repeat the command that was undone"));
-    rollback = add(tr("Roll &back one call"), QStringLiteral("rollback"), key("Alt+Left"),
+    rollback = add(tr("Message &back"), QStringLiteral("rollback"), key("Alt+Left"),
                    tr("Move the shown rank back one MPI call. Other ranks move only if they depend on it"));
-    forward = add(tr("&Forward one call"), QStringLiteral("forward"), key("Alt+Right"),
+    forward = add(tr("Message &forward"), QStringLiteral("forward"), key("Alt+Right"),
                   tr("Move the shown rank forward one recorded MPI call"));
     present = add(tr("&Return to the present"), QStringLiteral("present"), key("Alt+End"),
                   tr("Leave the past and show the live job where it waits"));
     stepBack = add(tr("One time step back"), QStringLiteral("time-step-back"), key("Alt+PgUp"),
-                   tr("Take all ranks to the previous time step, and show the frame of the time loop"));
+                   tr("Take all ranks to the same line in the previous time step"));
     stepForward = add(tr("One time step forward"), {}, key("Alt+PgDown"),
-                      tr("Take all ranks to the next recorded time step"));
+                      tr("Take all ranks to the same line in the next recorded time step"));
     keepGood = add(tr("Keep as the good run"), {}, {},
                    tr("Save this run with its program, to compare with it after an edit"));
     compareWithGood = add(tr("Compare with the good run"), {}, {},
@@ -185,13 +185,10 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     goToIteration = add(tr("Go to &iteration"), {}, key("Ctrl+I"), tr("Zoom to an iteration of the shown rank"));
     firstDifference = add(tr("First &differing iteration"), {}, key("Ctrl+Shift+I"),
                           tr("Find the first iteration that differs from the usual one, on any rank"));
-    exportPicture = add(tr("E&xport the diagram…"), {}, {}, tr("Save the view as SVG, PNG or PDF"));
-    exportPicture->setIconText(tr("Export"));
+    exportPicture = add(tr("E&xport diagram…"), {}, {}, tr("Save the view as SVG, PNG or PDF"));
     rangeViews = {add(tr("&Event table"), {}, {}, tr("List the calls of the selected range")),
                   add(tr("Message &matrix"), {}, {}, tr("Count the messages of the selected range by sender and receiver")),
                   add(tr("Call &sites"), {}, {}, tr("Sum the time in MPI of the selected range by call site"))};
-    rangeViews[0]->setIconText(tr("Table"));
-    rangeViews[1]->setIconText(tr("Matrix"));
     auto* axis = new QActionGroup(this);
     for (QAction* action : {axisTime, axisEvents, axisLogical}) {
         action->setCheckable(true);
@@ -237,14 +234,14 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(replay, "replay", Verb::Replay);
     bind(undo, "undo", Verb::Undo);
     bind(redo, "redo", Verb::Redo);
-    bind(rollback, "rollback", Verb::Rollback);
-    bind(forward, "forward", Verb::Forward);
+    bind(rollback, "rollback source", Verb::Rollback);
+    bind(forward, "forward source", Verb::Forward);
     bind(go, "go", Verb::Go);
     bind(goAlone, "go alone", Verb::Go);
     bind(align, "align", Verb::Go);
     bind(present, "present", Verb::Present);
-    bind(stepBack, "goto-time-step back", Verb::Values);
-    bind(stepForward, "goto-time-step next", Verb::Values);
+    bind(stepBack, "goto-time-step back same-line", Verb::Values);
+    bind(stepForward, "goto-time-step next same-line", Verb::Values);
     bind(keepGood, "keep-good", Verb::Values);
     bind(firstNan, "first-nan", Verb::FirstNan);
     bind(crashOrigin, "origin", Verb::Origin);
@@ -285,7 +282,7 @@ QAction* Actions::add(const QString& text, const QString& iconName, const QKeySe
 }
 
 void Actions::addReverse(Verb verb, const char* name, const char* key, const QString& help) {
-    QAction* action = add(verbName(verb), QString::fromLatin1(name), QKeySequence(QString::fromLatin1(key)), help);
+    QAction* action = add(actionName(verb), QString::fromLatin1(name), QKeySequence(QString::fromLatin1(key)), help);
     action->setObjectName(QString::fromLatin1(name));
     bind(action, name, verb);
     reverse << action;
@@ -480,14 +477,14 @@ void Actions::update() {
             break;
         }
         case Verb::Rollback:
-            text = tr("Roll &back rank %1 one call").arg(rankText(m_session.ranks().shownRank()));
+            text = tr("Message &back, rank %1").arg(rankText(m_session.ranks().shownRank()));
             break;
         case Verb::Forward:
-            text = tr("&Forward rank %1 one call").arg(rankText(m_session.ranks().shownRank()));
+            text = tr("Message &forward, rank %1").arg(rankText(m_session.ranks().shownRank()));
             break;
         default:
             if (reverse.contains(action)) {
-                text = tr("%1, %2").arg(verbName(verb), who);
+                text = tr("%1, %2").arg(actionName(verb), who);
             }
             break;
         }

@@ -1,6 +1,7 @@
 #include "app/window/command_palette.h"
 
 #include "app/panels/status/message_bar.h"
+#include "app/widgets/actions.h"
 #include "app/widgets/theme.h"
 #include "app/window/main_window.h"
 
@@ -54,6 +55,8 @@ CommandPalette::CommandPalette(MainWindow* window)
     connect(m_entry, &QLineEdit::textChanged, this, &CommandPalette::search);
     connect(m_entry, &QLineEdit::returnPressed, this, &CommandPalette::choose);
     connect(m_list, &QTreeView::clicked, this, &CommandPalette::choose);
+    // Buttons take no keyboard focus.
+    connect(window->actions(), &Actions::commandGiven, this, &CommandPalette::dismiss);
     connect(qApp, &QApplication::focusChanged, this, [this](const QWidget*, const QWidget* now) {
         if (now != nullptr && now->window() == m_window && !isAncestorOf(now)) {
             hide();
@@ -83,7 +86,8 @@ void CommandPalette::dismiss() {
 }
 
 void CommandPalette::search() {
-    m_entries = paletteEntries(m_entry->text(), m_window->menuBar()->actions(), m_dispatcher);
+    m_entries = paletteEntries(m_entry->text(), m_window->menuBar()->actions(), m_window->actions()->all(),
+                               m_dispatcher);
     m_rows->setRowCount(0);
     for (const PaletteEntry& entry : std::as_const(m_entries)) {
         const QList row{new QStandardItem(entry.name), new QStandardItem(entry.help),

@@ -6,7 +6,6 @@
 #include "app/analysis/profile_docks.h"
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/panels/status/message_bar.h"
-#include "app/source/source_view.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/panel_group.h"
 #include "app/window/inspection_panels.h"
@@ -33,9 +32,8 @@ DiagramTools::DiagramTools(MainWindow* window, PanelLayout* layout)
     auto* sites = new CallSitesDock(window->session(), window->look(), m_diagram, window);
     auto* matrix = new MatrixDock(window->session(), window->look(), m_diagram, window);
     m_docks = {events, sites, matrix};
-    layout->addTab(new PanelGroup(tr("Statistics"), u"statistics"_s, {events, sites}, window),
+    layout->addTab(new PanelGroup(tr("Statistics"), u"statistics"_s, {events, sites, matrix}, window),
                    PanelLayout::Tab::Hidden);
-    window->sourceView()->addPage(matrix);
     buildBar();
 }
 

@@ -1,6 +1,5 @@
 #include "app/window/inspection_panels.h"
 
-#include "app/source/source_view.h"
 #include "app/views/across_dock.h"
 #include "app/views/array_dock.h"
 #include "app/views/block_dialog.h"
@@ -13,6 +12,7 @@
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
 #include "app/widgets/panel_group.h"
+#include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
 
 #include <QDockWidget>
@@ -22,8 +22,8 @@ namespace stopline::app {
 using namespace replay;
 
 InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window,
-                                   PanelLayout* layout, SourceView* source)
-    : QObject(window), m_window(window), m_source(source), m_stacks(new StacksDock(session, look, window)),
+                                   PanelLayout* layout, PageArea* pages)
+    : QObject(window), m_window(window), m_pages(pages), m_stacks(new StacksDock(session, look, window)),
       m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
       m_groups(new GroupsMenu(session, look, window)) {
     auto* origin = new OriginDock(session, look, window);
@@ -42,9 +42,9 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
     layout->addTab(new PanelGroup(tr("Ranks"), QStringLiteral("ranks"),
                                   {m_stacks, m_across, new ThreadsDock(session, look, window)}, window),
                    PanelLayout::Tab::Shown);
-    source->addPage(m_array);
+    pages->addPage(m_array);
     auto* values = new PastValuesDock(session, window);
-    source->addPage(values);
+    pages->addPage(values);
     connect(look, &Look::elementOriginWanted, this,
             [this, origin](const QString& memory, const QString& name) {
                 origin->trace(memory, name);
@@ -92,8 +92,8 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
 }
 
 void InspectionPanels::bringToFront(QDockWidget* dock) {
-    if (m_source->isAncestorOf(dock)) {
-        m_source->showPage(dock);
+    if (m_pages->isAncestorOf(dock)) {
+        m_pages->showPage(dock);
         return;
     }
     if (PanelGroup* group = PanelGroup::of(dock)) {

@@ -13,16 +13,15 @@ class AcrossDock;
 class ArrayDock;
 class GroupsMenu;
 class Look;
+class PageArea;
 class PanelLayout;
 class StacksDock;
-
-class SourceView;
 
 /// Makes the panels for causes, ranks and arrays, and opens any panel by its name.
 class InspectionPanels : public QObject {
   public:
     InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window, PanelLayout* layout,
-                     SourceView* source);
+                     PageArea* pages);
     /// Brings a panel to the front. A null `text` keeps its expression or option. With a text, the
     /// keyboard stays where it is.
     void open(const QString& name, const QString& text = {}, const QVector<RankId>& ranks = {});
@@ -33,7 +32,7 @@ class InspectionPanels : public QObject {
 
   private:
     QMainWindow* m_window;
-    SourceView* m_source;
+    PageArea* m_pages;
     StacksDock* m_stacks;
     AcrossDock* m_across;
     ArrayDock* m_array;

@@ -73,7 +73,9 @@ QString JourneyWords::where(int rank, const Stand& before) const {
         return before.phase == view.phase ? QString() : stateText(view);
     }
     if (view.place != before.place || before.phase == RankPhase::NotStarted) {
-        return placeText(m_session.recording().timeline(), view);
+        const QString place = placeText(m_session.recording().timeline(), view)
+                                  .replace(QStringLiteral(" %1 ").arg(view.place.event.value()), QStringLiteral(" "));
+        return view.location.known() && view.place.event.value() != 0 ? tr("%1 at %2").arg(place, locationText(view.location)) : place;
     }
     const bool moved =
         view.location.known() && (view.location.line != before.line || view.location.file != before.file);

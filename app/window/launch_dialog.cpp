@@ -1,6 +1,7 @@
 #include "app/window/launch_dialog.h"
 
 #include "app/cli/command_line.h"
+#include "app/demos/demo_build.h"
 #include "app/window/launch_memory.h"
 #include "app/widgets/theme.h"
 
@@ -14,6 +15,7 @@
 #include <QHBoxLayout>
 #include <QLabel>
 #include <QLineEdit>
+#include <QMenu>
 #include <QPlainTextEdit>
 #include <QPushButton>
 #include <QSpinBox>
@@ -50,6 +52,7 @@ LaunchDialog::LaunchDialog(QWidget* parent)
     m_preview->setTextInteractionFlags(Qt::TextSelectableByMouse);
     m_buttons->button(QDialogButtonBox::Ok)->setDefault(true);
     m_keep->setToolTip(tr("Keep these settings for the next Run"));
+    addOtherStarts();
     setJobExists(false);
 
     const auto withBrowse = [this](QLineEdit* edit, bool directory) {
@@ -112,6 +115,42 @@ LaunchDialog::LaunchDialog(QWidget* parent)
     update();
 }
 
+void LaunchDialog::addOtherStarts() {
+    m_demos = m_buttons->addButton(tr("&Demo"), QDialogButtonBox::ResetRole);
+    m_demos->setToolTip(tr("Build a small faulty program in a new folder, and open it"));
+    m_demos->setMenu(new QMenu(m_demos));
+    for (const Demo& demo : allDemos()) {
+        m_demos->menu()->addAction(tr("%1: %2").arg(demo.name, demo.summary), this, [this, demo] { openDemo(demo); });
+    }
+    m_recording = m_buttons->addButton(tr("Open recording…"), QDialogButtonBox::ResetRole);
+    connect(m_recording, &QPushButton::clicked, this, [this] {
+        emit recordingWanted();
+        reject();
+    });
+}
+
+void LaunchDialog::openDemo(const Demo& demo) {
+    m_demos->setEnabled(false);
+    m_preview->setText(tr("Building %1…").arg(demo.name));
+    const QString directory = QFileInfo(QDir::currentPath()).isWritable() ? QDir::currentPath() : QDir::homePath();
+    new DemoBuild(demo, directory, this, [this, demo](const Result<QString>& folder) {
+        m_demos->setEnabled(true);
+        if (!folder) {
+            m_preview->setText(folder.error().text);
+            return;
+        }
+        LaunchSpec launch;
+        launch.program = demo.command().first();
+        launch.arguments = demo.command().mid(1);
+        launch.ranks = demo.ranks;
+        launch.workingDirectory = folder.value();
+        launch.launcher = m_launcher->currentText().trimmed();
+        launch.environment = demoEnvironment();
+        setSpec(launch);
+        accept();
+    });
+}
+
 void LaunchDialog::setSpec(const LaunchSpec& spec) {
     m_given = spec;
     m_program->setText(spec.command.isEmpty() ? spec.program : joinWords(spec.command));
@@ -166,6 +205,7 @@ void LaunchDialog::setStopAtStart(bool on) {
 
 void LaunchDialog::setJobExists(bool exists) {
     m_buttons->button(QDialogButtonBox::Ok)->setText(exists ? tr("&Restart") : tr("&Run"));
+    m_recording->setEnabled(!exists);
 }
 
 QString LaunchDialog::problem() const {

@@ -16,6 +16,8 @@ class QSpinBox;
 
 namespace stopline::app {
 
+struct Demo;
+
 /// Fills itself with the last launch. accept() remembers the new one. A launcher's own command line (`mpirun
 /// -n 2 ./a : -n 2 ./b`) can be typed into the program field as it is.
 class LaunchDialog : public QDialog {
@@ -36,7 +38,14 @@ class LaunchDialog : public QDialog {
 
     void accept() override;
 
+  signals:
+    /// The dialog has closed, because the user wants to open a recording instead.
+    void recordingWanted();
+
   private:
+    void addOtherStarts();
+    /// Builds it in a new folder, and then accepts its launch.
+    void openDemo(const Demo& demo);
     void update();
     void browse(QLineEdit* target, bool directory);
 
@@ -53,6 +62,8 @@ class LaunchDialog : public QDialog {
     QLabel* m_preview;
     QDialogButtonBox* m_buttons;
     QPushButton* m_keep;
+    QPushButton* m_demos = nullptr;
+    QPushButton* m_recording = nullptr;
     bool m_runWanted = false;
     QVector<replay::LaunchSpec> m_recentSpecs;
     replay::LaunchSpec m_given; ///< has the options that the form lacks

@@ -46,6 +46,7 @@
 #include "app/script/rank_icon.h"
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
 #include "replay/history/describe/words.h"
 #include "replay/session/api/comparison_api.h"
@@ -117,9 +118,9 @@ void MainWindow::buildCentre() {
     m_splitter = new QSplitter(Qt::Vertical, centre);
     m_splitter->setObjectName(QStringLiteral("centre"));
     m_source = new SourceView(m_session, m_look, m_splitter);
-    m_diagram = new DiagramPane(m_session, m_look, m_actions, m_splitter);
+    m_diagram = new DiagramPane(m_session, m_look, m_actions);
     m_splitter->addWidget(m_source);
-    m_splitter->addWidget(m_diagram);
+    m_pages = new PageArea(m_diagram, m_splitter);
     splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
@@ -157,7 +158,7 @@ void MainWindow::buildDocks() {
     m_executionsDock = new ExecutionsDock(m_session, m_look, this);
     using Tab = PanelLayout::Tab;
     m_panels = new PanelLayout(this, {m_variablesDock, m_stackDock, m_outputDock});
-    m_inspection = new InspectionPanels(m_session, m_look, this, m_panels, m_source);
+    m_inspection = new InspectionPanels(m_session, m_look, this, m_panels, m_pages);
     m_panels->addTab(m_callDock, Tab::Shown);
     m_panels->addTab(new PanelGroup(tr("Messages"), QStringLiteral("messages"),
                                     {m_openMessagesDock, m_racesDock, m_executionsDock}, this),
@@ -177,7 +178,10 @@ void MainWindow::buildDocks() {
     connect(m_breakpointsDock, &BreakpointsDock::sourceWanted, this, [this](const SourceLocation& location) {
         m_source->showLocation(location, SourceEditor::LineKind::Call);
     });
-    const auto toDiagram = [this] { m_diagram->diagram()->setFocus(Qt::OtherFocusReason); };
+    const auto toDiagram = [this] {
+        m_pages->setCurrentWidget(m_diagram);
+        m_diagram->diagram()->setFocus(Qt::OtherFocusReason);
+    };
     connect(m_openMessagesDock, &OpenMessagesDock::callShown, this, toDiagram);
     connect(m_callDock, &CallDock::callShown, this, toDiagram);
     connect(m_executionsDock, &ExecutionsDock::callShown, this, toDiagram);
@@ -191,8 +195,8 @@ void MainWindow::connectSession() {
     }
     connect(m_session.events(), &SessionEvents::rankChanged, this, &MainWindow::scheduleStrip);
     connect(m_session.events(), &SessionEvents::ranksChanged, this, [this] {
-        if (const bool external = m_session.ranks().isExternal(); external != m_diagram->isHidden()) {
-            m_diagram->setHidden(external); // there is no history to draw
+        if (const bool external = m_session.ranks().isExternal(); external == m_pages->hasDiagram()) {
+            m_pages->setHasDiagram(!external);
             if (external) {
                 m_inspection->open(QStringLiteral("stacks"));
             }
@@ -204,6 +208,11 @@ void MainWindow::connectSession() {
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
     connect(m_session.events(), &SessionEvents::message, this, &MainWindow::showMessage);
     connect(m_session.events(), &SessionEvents::messageGone, m_bar, &MessageBar::withdraw);
+    connect(m_look, &Look::commandWanted, this, [this](const QString& verb) {
+        if (verb == u"goto-time-step" || verb == u"present") {
+            m_bar->clear(); // the refusal of another step
+        }
+    });
     connect(m_look, &Look::commandWanted, m_actions->commands(),
             qOverload<const QString&, const QStringList&>(&CommandLauncher::start));
     // What was said of the last command is in the log; the next one begins without it.
@@ -302,6 +311,10 @@ QString MainWindow::emptyNotice() const {
                   "stopline -n 4 ./my_app")
             .arg(keyNote(QStringLiteral("launch")));
     }
+    if (spec.command.isEmpty() && spec.program.contains(u'/') && !QDir(spec.workingDirectory).exists(spec.program)) {
+        return tr("%1 does not exist on this host.\nBuild it before Run%2, or choose another with Session > New launch.")
+            .arg(spec.program, keyNote(QStringLiteral("runOrContinue")));
+    }
     return tr("Ready: %1\nRun%2 starts it.").arg(launchText(spec), keyNote(QStringLiteral("runOrContinue")));
 }
 
@@ -388,7 +401,7 @@ void MainWindow::updateStrip() {
     m_source->setNotice(
         !m_session.recording().openedRecording().isEmpty()
             ? tr("<p><b>Select a call in the diagram to see its source line.</b></p><p>%1 is a recording. Replay run%2 "
-                 "runs it again to its end. Go to stopline and Roll back run it to an earlier place.</p>")
+                 "runs it again to its end. Go to stopline and Message back run it to an earlier place.</p>")
                   .arg(QFileInfo(m_session.recording().openedRecording()).fileName().toHtmlEscaped(),
                        keyNote(QStringLiteral("replay")))
         : m_session.ranks().jobExists()
@@ -414,7 +427,8 @@ void MainWindow::updateTitle() {
     const QString program = !opened.isEmpty()        ? opened
                             : spec.command.isEmpty() ? spec.program
                                                      : programOfCommand(spec.command, spec.workingDirectory);
-    const QString name = QFileInfo(program).fileName();
+    const QString script = opened.isEmpty() ? programPath(spec) : QString();
+    const QString name = QFileInfo(script.endsWith(u".py") ? script : program).fileName();
     setWindowTitle(name.isEmpty() ? tr("Stopline") : tr("%1 — Stopline").arg(name));
 }
 
@@ -427,6 +441,7 @@ void MainWindow::showLaunchDialog() {
     }
     dialog->setStopAtStart(m_actions->stopAtStart->isChecked());
     dialog->setJobExists(m_session.ranks().jobExists());
+    connect(dialog, &LaunchDialog::recordingWanted, m_actions->openRecording, &QAction::trigger, Qt::QueuedConnection);
     connect(dialog, &QDialog::accepted, this, [this, dialog] {
         m_actions->stopAtStart->setChecked(dialog->stopAtStart());
         setLaunch(dialog->spec());

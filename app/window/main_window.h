@@ -31,6 +31,7 @@ class Look;
 class MessageBar;
 class OpenMessagesDock;
 class OutputDock;
+class PageArea;
 class PanelLayout;
 class ProgramMemory;
 class ProgramSource;
@@ -123,6 +124,7 @@ class MainWindow : public QMainWindow {
     BannerStack* m_banners;
     SourceView* m_source;
     DiagramPane* m_diagram;
+    PageArea* m_pages;
     DiagramTools* m_diagramTools;
     QSplitter* m_splitter;
     QByteArray m_debugSplit; ///< of the splitter before it was set for a recording or a program without source; empty otherwise

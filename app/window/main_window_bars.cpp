@@ -56,9 +56,9 @@ void MainWindow::buildToolBars() {
         run->addAction(action);
     };
     add(m_actions->pause, tr("Pause"));
-    add(m_actions->stepOver, tr("Over"));
-    add(m_actions->stepInto, tr("Into"));
-    add(m_actions->stepOut, tr("Out"));
+    add(m_actions->stepOver, tr("Step over"));
+    add(m_actions->stepInto, tr("Step into"));
+    add(m_actions->stepOut, tr("Step out"));
     add(m_actions->restart, tr("Restart"));
     run->addWidget(new GoBackGroup(*m_actions, m_diagram, run));
     run->addWidget(new StepBar(m_session, m_look, run));
@@ -68,8 +68,8 @@ void MainWindow::buildToolBars() {
     again->setMenu(new QMenu(again));
     again->menu()->addActions({m_actions->build, m_actions->replay, m_actions->kill});
     again->setPopupMode(QToolButton::MenuButtonPopup);
-    m_actions->replay->setIconText(tr("Replay"));
-    fixWidthFor(*again, {tr("Restart"), tr("Replay"), tr("Detach")});
+    m_actions->replay->setIconText(tr("Replay run"));
+    fixWidthFor(*again, {tr("Restart"), tr("Replay run"), tr("Detach")});
     connect(m_session.events(), &SessionEvents::verbsChanged, this, [this, again] {
         again->setDefaultAction(m_session.ranks().isExternal()                      ? m_actions->kill
                                 : m_session.recording().openedRecording().isEmpty() ? m_actions->restart
@@ -151,24 +151,18 @@ void MainWindow::buildMenus() {
         return menu;
     };
     Actions& a = *m_actions;
-    fill(
-        tr("&Session"),
-        {a.launch, a.openRecording, a.attach,   a.openCores,    a.openSource, a.quickOpen,
-         a.files,  nullptr,         a.keepGood, a.openInEditor, a.build,      a.compareWithGood,
-         nullptr,  a.stopAtStart,   a.restart,  a.replay,       a.kill,       a.commands()->guard()->toggle(),
-         nullptr,  a.quit});
-    new SharingActions(m_session, a.commands(), this, a.stopAtStart);
-    fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
-                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.explain, a.firstNan, a.crashOrigin, a.checkMemory, a.checkThreads});
+    // Actions that are in no menu are in Commands, and in the tool bars or context menus.
+    QMenu* session = fill(tr("&Session"), {a.launch, a.openRecording, a.attach, a.openCores, a.quickOpen, nullptr, a.keepGood, a.build,
+                          nullptr, a.restart, a.replay, a.kill, a.commands()->guard()->toggle(), nullptr, a.quit});
+    new SharingActions(m_session, a.commands(), session, this, a.restart);
+    fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, nullptr,
+                      a.toggleBreakpoint, nullptr, a.explain, a.firstNan, a.checkMemory, a.checkThreads});
     for (QAction* check : {a.checkMemory, a.checkThreads}) {
         connect(check, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     }
-    fill(tr("Re&play"),
-         {a.undo,         a.redo,           nullptr,      a.stepBack,    a.stepForward,  a.rollback,
-          a.forward,      a.present,        a.debugBuild, nullptr,       a.pointBefore,  a.pointAfter,
-          a.pastFrontier, a.futureFrontier, a.nearestCut, nullptr,       a.stoplineHere, a.go,
-          a.goAlone,      nullptr,          a.nextRace,   a.takeInstead, nullptr,        a.cancel});
-    QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank, a.align});
+    fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.reverse.at(1), a.reverse.at(0), a.rollback, a.forward, a.stepBack,
+                         a.stepForward, nullptr, a.go, a.present, nullptr, a.debugBuild, a.nextRace});
+    QMenu* ranks = fill(tr("R&anks"), {a.chooseRank, a.align});
     ranks->addMenu(m_inspection->groupsMenu());
     ranks->addSeparator();
     for (QAction* action : std::as_const(a.views)) {
@@ -176,8 +170,8 @@ void MainWindow::buildMenus() {
         connect(action, &QAction::triggered, this, [this, action] { m_inspection->open(action->objectName()); });
     }
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
-    QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, a.goToLine, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
-                                     a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
+    QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.goToLine, nullptr, a.cycleSplitter, nullptr,
+                                     a.axisTime, a.axisLogical, a.fitAll, nullptr});
     auto* annotator = new RunAnnotator(m_session, m_look, a.commands(), m_source);
     if (m_memory == Memory::Keep) {
         annotator->keepSettings();
@@ -209,7 +203,7 @@ void MainWindow::buildMenus() {
         dialog->open();
     });
     view->addAction(tr("&Reset layout"), this, &MainWindow::resetLayout);
-    fill(tr("A&nalyse"), QList<QAction*>{a.analysisBar, a.goToIteration, a.firstDifference, nullptr} + a.rangeViews +
+    fill(tr("A&nalyse"), QList<QAction*>{a.analysisBar, a.firstDifference, nullptr} + a.rangeViews +
                              QList<QAction*>{nullptr, a.exportPicture});
     buildHelpMenu();
 

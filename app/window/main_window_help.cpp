@@ -5,6 +5,7 @@
 #include "viewer/widget/help_overlay.h"
 #include "app/panels/diagram/diagram_pane.h"
 #include "app/window/guide.h"
+#include "app/window/page_area.h"
 #include "app/widgets/icons.h"
 
 #include <QMenuBar>
@@ -26,6 +27,7 @@ void MainWindow::buildHelpMenu() {
         if (m_splitter->sizes().value(1) == 0) {
             m_splitter->setSizes({500, 500}); // the source had all the room
         }
+        m_pages->setCurrentWidget(m_diagram);
         if (panel->isVisible()) {
             panel->hide();
         }

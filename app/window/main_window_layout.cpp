@@ -10,9 +10,11 @@
 #include "app/widgets/look.h"
 #include "app/widgets/theme.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/page_area.h"
 #include "app/window/panel_layout.h"
 
 #include <QActionGroup>
+#include <QDockWidget>
 #include <QSettings>
 #include <QSplitter>
 #include <QTimer>
@@ -84,13 +86,11 @@ void MainWindow::followPanelContents() {
             m_callDock->raise();
         }
     });
-    connect(m_source, &SourceView::pageShown, this, [this] {
-        if (m_splitter->sizes().value(0) < m_splitter->height() / 4) {
-            splitAsDefault();
-        }
+    connect(m_pages, &QTabWidget::currentChanged, this, [this] {
+        QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
     });
     connect(m_session.events(), &replay::SessionEvents::timelineReplaced, this, [this] {
-        m_source->closePages();
+        m_pages->closePages();
         if (m_session.executions().executions().size() < 2) {
             m_outputDock->raise();
         }

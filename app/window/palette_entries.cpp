@@ -17,16 +17,20 @@ QString withoutMnemonic(const QAction* action) {
     return action->text().remove(u'&');
 }
 
+PaletteEntry actionEntry(QAction* action, const QString& prefix) {
+    return {.name = prefix + withoutMnemonic(action),
+            .help = action->statusTip(),
+            .key = action->shortcut().toString(QKeySequence::NativeText),
+            .available = action->isEnabled(),
+            .action = action};
+}
+
 void addMenuEntries(const QMenu* menu, const QString& prefix, QList<PaletteEntry>& entries) {
     for (QAction* action : menu->actions()) {
         if (action->menu() != nullptr) {
             addMenuEntries(action->menu(), withoutMnemonic(action) + u": "_s, entries);
         } else if (!action->isSeparator() && action->isVisible()) {
-            entries.append({.name = prefix + withoutMnemonic(action),
-                            .help = action->statusTip(),
-                            .key = action->shortcut().toString(QKeySequence::NativeText),
-                            .available = action->isEnabled(),
-                            .action = action});
+            entries << actionEntry(action, prefix);
         }
     }
 }
@@ -69,11 +73,16 @@ PaletteMatch matchOf(const PaletteEntry& entry, const QString& text) {
 } // namespace
 
 QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus,
-                                   Dispatcher& dispatcher) {
+                                   const QList<QAction*>& actions, Dispatcher& dispatcher) {
     const QString wanted = text.trimmed();
     QList<PaletteEntry> all;
     for (const QAction* menu : menus) {
         addMenuEntries(menu->menu(), {}, all);
+    }
+    for (QAction* action : actions) {
+        if (std::ranges::none_of(all, [action](const PaletteEntry& one) { return one.action == action; })) {
+            all << actionEntry(action, {});
+        }
     }
     for (const Registry::Entry& command : dispatcher.registry().commands()) {
         all << verbEntry(*command);

@@ -19,8 +19,8 @@ struct PaletteEntry {
     bool incomplete = false; ///< `line` needs arguments
 };
 
-/// The entries that match `text`, best first. An empty text matches all.
+/// The entries that match `text`, best first. An empty text matches all. `actions` may be in no menu.
 [[nodiscard]] QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus,
-                                                 Dispatcher& dispatcher);
+                                                 const QList<QAction*>& actions, Dispatcher& dispatcher);
 
 } // namespace stopline::app

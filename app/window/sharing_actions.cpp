@@ -25,7 +25,7 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-SharingActions::SharingActions(Access session, CommandLauncher* commands, QMainWindow* window,
+SharingActions::SharingActions(Access session, CommandLauncher* commands, QMenu* menu, QMainWindow* window,
                                QAction* before)
     : QObject(window), m_session(session), m_commands(commands), m_window(window),
       m_bookmarks(new QMenu(tr("&Bookmarks"), window)),
@@ -73,13 +73,9 @@ SharingActions::SharingActions(Access session, CommandLauncher* commands, QMainW
                        u"explanation.html"_s);
         }));
     connect(commands->guard(), &DiscardGuard::saveWanted, save, &QAction::trigger);
-    for (QObject* owner : before->associatedObjects()) {
-        if (auto* menu = qobject_cast<QMenu*>(owner)) {
-            menu->insertActions(before, {save, m_bookmarks->menuAction(), share->menuAction()});
-            menu->insertSeparator(before);
-            connect(menu, &QMenu::aboutToShow, this, &SharingActions::update);
-        }
-    }
+    menu->insertActions(before, {save, m_bookmarks->menuAction(), share->menuAction()});
+    menu->insertSeparator(before);
+    connect(menu, &QMenu::aboutToShow, this, &SharingActions::update);
     share->setToolTipsVisible(true);
     m_bookmarks->setToolTipsVisible(true);
     m_bookmarks->addAction(m_addBookmark);

@@ -17,8 +17,9 @@ class SharingActions : public QObject {
     using Access = replay::Uses<replay::SavingApi, replay::FindingApi, replay::OriginApi, replay::NoticeApi,
                                 replay::ExplainApi>;
 
-    /// Inserts its entries into the menu that has `before`.
-    SharingActions(Access session, CommandLauncher* commands, QMainWindow* window, QAction* before);
+    /// Inserts its entries into the menu, above `before`.
+    SharingActions(Access session, CommandLauncher* commands, QMenu* menu, QMainWindow* window,
+                   QAction* before);
 
   private:
     struct Entry {

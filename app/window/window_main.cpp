@@ -1,5 +1,6 @@
 #include "app/window/window_main.h"
 
+#include "app/window/automatic_view.h"
 #include "app/window/lost_connection.h"
 #include "app/window/question_dialog.h"
 #include "app/window/served_window.h"
@@ -129,6 +130,9 @@ int runWindow(char* programName, const CommandLine& line) {
     if (!unattended) {
         askInDialogs(session, &window);
         window.fitInto(window.screen()->availableGeometry());
+    }
+    if (!unattended && line.serve.name.isEmpty()) {
+        new AutomaticView(&window);
     }
     if (line.hasProgram()) {
         window.setLaunch(line.launch);

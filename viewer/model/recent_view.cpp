@@ -1,5 +1,7 @@
 #include "viewer/model/recent_view.h"
 
+#include <algorithm>
+
 namespace stopline::viewer {
 
 std::optional<AxisView> recentView(const DiagramModel& model, std::span<const RowState> rows,
@@ -57,6 +59,45 @@ AxisView withPlaceOf(RankId rank, AxisView view, const DiagramModel& model, std:
         view.begin = place - (view.end - place) / kMarginsInView;
     }
     return view;
+}
+
+AxisView withCut(const replay::Cut& cut, AxisView view, const DiagramModel& model, Axis axis) {
+    constexpr int kMarginsInView = 30;
+    const AxisView given = view;
+    const std::int64_t reach = 2 * given.span();
+    const std::int64_t margin = given.span() / kMarginsInView;
+    for (int rank = 0; rank < model.ranks() && std::size_t(rank) < cut.size(); ++rank) {
+        const std::int64_t place = model.position(rank, cut[std::size_t(rank)], axis);
+        if (place < given.begin && place >= given.begin - reach) {
+            view.begin = std::min(view.begin, place - margin);
+        } else if (place > given.end && place <= given.end + reach) {
+            view.end = std::max(view.end, place + margin);
+        }
+    }
+    return view;
+}
+
+bool timeHidesCalls(const DiagramModel& model, const AxisView& view) {
+    constexpr std::size_t kMostCallsOfRun = 1'000'000; // logical time is computed for all of them
+    constexpr int kMostRanks = 64;
+    constexpr int kClickablePixels = 6;
+    if (model.callCount() > kMostCallsOfRun || model.ranks() > kMostRanks) {
+        return false;
+    }
+    bool hides = false;
+    for (int rank = 0; rank < model.ranks(); ++rank) {
+        const std::size_t first = model.lowerCall(rank, view.begin, Axis::Time);
+        const std::size_t end = model.lowerCall(rank, view.end, Axis::Time);
+        if (end - first > std::size_t(view.width / kClickablePixels)) {
+            return false;
+        }
+        for (const TrackCall& call : model.calls(rank).read(first, end)) {
+            const double width =
+                view.toPixel(model.end(rank, call, Axis::Time)) - view.toPixel(call.begin(Axis::Time));
+            hides = hides || width < kClickablePixels;
+        }
+    }
+    return hides;
 }
 
 } // namespace stopline::viewer

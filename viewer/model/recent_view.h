@@ -13,4 +13,12 @@ namespace stopline::viewer {
 [[nodiscard]] AxisView withPlaceOf(RankId rank, AxisView view, const DiagramModel& model,
                                    std::span<const RowState> rows, Axis axis);
 
+/// Widens a view to the places of a cut. It leaves out those so far away that the calls would become too
+/// small.
+[[nodiscard]] AxisView withCut(const replay::Cut& cut, AxisView view, const DiagramModel& model, Axis axis);
+
+/// Whether a view of the time axis has calls that are too close to click, and few enough for the logical
+/// axis.
+[[nodiscard]] bool timeHidesCalls(const DiagramModel& model, const AxisView& view);
+
 } // namespace stopline::viewer

@@ -83,6 +83,9 @@ void DiagramWidget::Impl::applyFit() {
     if (fitTo == FitTo::Recent && !recent && focus) {
         view = withPlaceOf(*focus, view, model, rows, axis);
     }
+    if (fitsStopline && stopline) {
+        view = withCut(stopline->cut, view, model, axis);
+    }
 }
 
 void DiagramWidget::Impl::rememberView() {

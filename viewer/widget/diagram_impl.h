@@ -75,6 +75,7 @@ struct DiagramWidget::Impl {
     RowLayout layout;
     bool fit = true;      ///< keep showing everything as it grows
     FitTo fitTo = FitTo::Work;
+    bool fitsStopline = false; ///< the fit includes it
     bool autoRows = true; ///< rows share the height
     FrameLayout frame;
     std::vector<ViewState> undoViews;

@@ -2,6 +2,7 @@
 
 #include "replay/history/describe/words.h"
 #include "viewer/model/call_text.h"
+#include "viewer/model/recent_view.h"
 #include "viewer/widget/diagram_impl.h"
 
 #include <QEvent>
@@ -235,6 +236,7 @@ void DiagramWidget::setChosenFrontier(bool future) {
 
 void DiagramWidget::setStopline(std::optional<replay::Line> line) {
     m_impl->stopline = std::move(line);
+    m_impl->fitsStopline = m_impl->fitsStopline && m_impl->stopline;
     m_impl->invalidate();
 }
 
@@ -362,6 +364,21 @@ void DiagramWidget::fitRecent() {
     d.fitTo = FitTo::Recent;
     d.applyFit();
     d.invalidate();
+}
+
+void DiagramWidget::fitStopline() {
+    Impl& d = *m_impl;
+    d.relayout();
+    d.fitsStopline = true;
+    if (d.fit) {
+        d.applyFit();
+        d.invalidate();
+    }
+}
+
+bool DiagramWidget::hidesCalls() const {
+    m_impl->relayout();
+    return m_impl->axis == Axis::Time && timeHidesCalls(m_impl->model, m_impl->view);
 }
 
 bool DiagramWidget::viewChosen() const {

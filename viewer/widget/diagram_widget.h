@@ -95,6 +95,10 @@ class DiagramWidget : public QWidget {
     void fitWork(); ///< as a run looks at first: all of it, without MPI_Init, and what comes
     /// Shows the last few dozen calls before the ranks' places, now and as they move.
     void fitRecent();
+    /// Widens a view that the user has not chosen, so that it shows the stopline.
+    void fitStopline();
+    /// The logical axis would show calls that are too narrow to click now.
+    [[nodiscard]] bool hidesCalls() const;
     /// The user has zoomed, moved or fitted the view since the last fitWork() or fitRecent().
     [[nodiscard]] bool viewChosen() const;
     /// Summaries or details of the picture are still being computed.

@@ -12,7 +12,6 @@
 
 #include <QAction>
 #include <QEvent>
-#include <QLabel>
 #include <QMenu>
 #include <QSizePolicy>
 #include <QTimer>
@@ -150,12 +149,9 @@ void DiagramPane::buildToolBar() {
         m_bar->addAction(action);
         action->setIconText(shortText);
     };
-    auto* label = new QLabel(tr("Stopline:"), this);
-    label->setContentsMargins(6, 0, 4, 0);
-    m_bar->addWidget(label);
-    add(m_actions->pastFrontier, tr("Past"));
-    add(m_actions->futureFrontier, tr("Future"));
-    add(m_actions->go, tr("Go there"));
+    add(m_actions->pastFrontier, tr("Past frontier"));
+    add(m_actions->futureFrontier, tr("Future frontier"));
+    add(m_actions->go, tr("Go to stopline"));
     auto* gap = new QWidget(this);
     gap->setSizePolicy(QSizePolicy::Expanding, QSizePolicy::Preferred);
     m_bar->addWidget(gap);

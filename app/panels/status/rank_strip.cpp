@@ -307,6 +307,9 @@ void RankStrip::paintTile(QPainter& painter, int rank) const {
     for (int digits = 3; digits > 0 && fontMetrics().horizontalAdvance(count) > middle.width(); --digits) {
         count = shortCountText(view.place.event.value(), digits);
     }
+    if (const QString named = tr("event %1").arg(count); fontMetrics().horizontalAdvance(named) <= middle.width()) {
+        count = named;
+    }
     // The count shows that a rank gets on.
     if (view.phase == RankPhase::Running && view.place.event.value() > 0 &&
         fontMetrics().horizontalAdvance(count) <= middle.width()) {

@@ -1,8 +1,10 @@
 // Choosing the time loop, and moving by its steps.
 #include "app/verbs/verbs.h"
 
+#include "app/script/selected_frame.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/past/same_line_move.h"
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/trace/analysis_scope.h"
 #include "replay/history/describe/words.h"
@@ -144,12 +146,28 @@ Task<> gotoTimeStepVerb(Context& c) {
     std::vector<std::optional<Place>> places(line.cut.begin(), line.cut.end());
     keepToSavedTime(c, rank, places);
     c.reply.set(u"step", qint64(number));
-    co_await performMove(c, [&] { c.session.travel().bring(places); });
+    const bool wantsSameLine = c.line.words.size() > 1;
+    const QString function = selectedFunction(c.session);
+    bool keptLine = false;
+    if (wantsSameLine) {
+        keptLine = co_await moveToSameLines(c, number, places);
+    }
+    if (!keptLine) {
+        co_await performMove(c, [&] { c.session.travel().bring(places); });
+    }
     const QVector<mi::Frame> frames = co_await framesIfStopped(c, rank);
     const auto frame = std::find_if(frames.rbegin(), frames.rend(), [&loop](const mi::Frame& one) {
         return one.line > 0 && loop.holds(one.file, one.line);
     });
-    if (frame != frames.rend()) {
+    const bool isAtCall =
+        c.session.recording().timeline().isBegin(rank, c.session.ranks().rank(rank).place.event);
+    if (keptLine && !isAtCall) {
+        if (!function.isEmpty()) {
+            co_await selectFunction(c, function);
+        }
+    } else if (frame != frames.rend() && wantsSameLine) {
+        co_await selectFunction(c, frame->function);
+    } else if (frame != frames.rend()) {
         c.session.inspector().selectFrame(rank, *frame);
     }
     c.print(rank, u"in "_s + steps->text(rank, number));
@@ -169,10 +187,11 @@ void addTimeStepVerbs(Registry& registry) {
                   .whyNot = whyNoHistory,
                   .handler = timeStepsVerb});
     registry.add(
-        {.usage = u"goto-time-step N|back|next",
-         .help = u"bring all ranks to the first call of a time step, and select the loop's frame; waits",
+        {.usage = u"goto-time-step N|back|next [same-line]",
+         .help = u"bring all ranks to the first call of a time step and select the loop's frame, or to their "
+                 u"present lines in that step; waits",
          .example = u"goto-time-step back",
-         .arguments = {arg::required(arg::Word, u"back|next")},
+         .arguments = {arg::required(arg::Word, u"back|next"), arg::optional(arg::Keyword, u"same-line")},
          .spelling = Spelling::Keywords,
          .waits = true,
          .repeatable = alwaysRepeatable,

@@ -1,6 +1,7 @@
 // Taking the ranks to recorded places.
 #include "app/verbs/operations.h"
 #include "app/verbs/past/alignment_verbs.h"
+#include "app/verbs/past/source_call_move.h"
 #include "app/verbs/verbs.h"
 
 namespace stopline::app {
@@ -57,6 +58,18 @@ Task<> moveVerb(Context& c) {
     return performMove(c, [&c] { (c.session.travel().*kRequest)(); });
 }
 
+template <Verb kVerb, void (TravelApi::*kRequest)()>
+Task<> callMoveVerb(Context& c) {
+    bool moved = false;
+    if (!c.line.words.isEmpty()) {
+        moved = co_await moveBySourceCall(c, kVerb);
+    }
+    if (!moved) {
+        co_await moveVerb<kRequest>(c);
+    }
+    co_return Unit{};
+}
+
 } // namespace
 
 void addTravelVerbs(Registry& registry) {
@@ -82,18 +95,22 @@ void addTravelVerbs(Registry& registry) {
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Redo>,
                   .handler = moveVerb<&TravelApi::redo>});
-    registry.add({.usage = u"rollback",
-                  .help = u"move the shown rank back one call; waits",
+    registry.add({.usage = u"rollback [source]",
+                  .help = u"move the shown rank back one call; `source` takes the calls of one Python line "
+                          u"together; waits",
                   .example = u"show 2\nrollback",
+                  .arguments = {arg::optional(arg::Keyword, u"source")},
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Rollback>,
-                  .handler = moveVerb<&TravelApi::rollback>});
-    registry.add({.usage = u"forward",
-                  .help = u"move the shown rank forward one call; waits",
+                  .handler = callMoveVerb<Verb::Rollback, &TravelApi::rollback>});
+    registry.add({.usage = u"forward [source]",
+                  .help = u"move the shown rank forward one call; `source` takes the calls of one Python "
+                          u"line together; waits",
                   .example = u"show 2\nforward",
+                  .arguments = {arg::optional(arg::Keyword, u"source")},
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Forward>,
-                  .handler = moveVerb<&TravelApi::forward>});
+                  .handler = callMoveVerb<Verb::Forward, &TravelApi::forward>});
 }
 
 } // namespace stopline::app

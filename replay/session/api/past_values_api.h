@@ -40,6 +40,14 @@ struct PastValues {
     std::optional<std::pair<RankId, std::size_t>> current = {};
 };
 
+/// Where one rank is to go: to the first visit of a line in the first of the ranges that has one.
+struct LineDestination {
+    QString file;
+    int line = 0;
+    std::vector<seek::ScanRange> ranges = {}; ///< the last one is the widest
+    Place otherwise = {};
+};
+
 /// Evaluates an expression at the past visits of a line. The commands begin a search, as those of SearchApi
 /// do. SessionEvents::pastValuesChanged() announces new results.
 class PastValuesApi : public Interface {
@@ -60,6 +68,8 @@ class PastValuesApi : public Interface {
     [[nodiscard]] virtual bool searching() const = 0;
     /// For variables that are optimised out.
     [[nodiscard]] virtual LastValueApi& lastValues() = 0;
+    /// Moves several ranks in one command. It keeps values().
+    virtual Status goToLines(const std::map<RankId, LineDestination>& destinations) = 0;
 };
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/agent/protocol/reading_protocol.h"
 #include "replay/job/task.h"
 #include "replay/session/api/session_types.h"
 
@@ -16,6 +17,7 @@ struct CallQuestion {
     QString source;                         ///< the text of its file
     std::map<int, quint64> iterations = {}; ///< by the first line of a loop; by default the latest one
     bool onlyRecent = false;                ///< a long call may be read only since the last few MPI calls
+    seek::WantedPlace wanted = {};
 };
 
 struct NotedValue {
@@ -31,13 +33,17 @@ struct LineNote {
     bool isSkipped = false;
     quint64 iteration = 0; ///< of the loop that begins here, from 1
     quint64 iterations = 0;
+    int bodyLine = 0;    ///< the first one that has run in that iteration
+    QString moment = {}; ///< "iteration 2 of 5", if a loop around it shows an earlier one than its latest
+    int momentFrom = 0;  ///< the first line of the outermost such loop
 };
 
 struct CallNotes {
     std::map<int, LineNote> lines;
     QStringList doubts;
-    bool isBlurred = false; ///< by optimisation
-    bool isPartial = false; ///< only recent lines were read
+    bool isBlurred = false;          ///< by optimisation
+    bool isPartial = false;          ///< only recent lines were read
+    std::optional<seek::Spot> place; ///< the wanted one; without a line, the rank stands there
 };
 
 struct FileVisits {

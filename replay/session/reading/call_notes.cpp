@@ -71,6 +71,25 @@ bool showsEarlierIteration(const seek::CallReading& reading, int line) {
     });
 }
 
+void noteLoop(CallNotes& notes, const seek::CallReading& reading, const seek::ReadLoop& loop) {
+    LineNote& head = notes.lines[loop.head];
+    head.iteration = loop.shown;
+    head.iterations = loop.count;
+    const auto first = std::ranges::find_if(reading.lines, [&loop](const seek::ReadLine& one) {
+        return one.hasRun && one.line >= loop.body && one.line <= loop.last;
+    });
+    head.bodyLine = first != reading.lines.end() ? first->line : 0;
+    for (int line = loop.head; line <= loop.last && loop.shown < loop.count; ++line) {
+        LineNote& note = notes.lines[line];
+        if (note.moment.isEmpty()) {
+            note.momentFrom = loop.head;
+        } else {
+            note.moment += u", "_s;
+        }
+        note.moment += u"iteration %1 of %2"_s.arg(loop.shown).arg(loop.count);
+    }
+}
+
 } // namespace
 
 seek::ReadingRequest requestFor(const CallQuestion& question) {
@@ -104,6 +123,7 @@ seek::ReadingRequest requestFor(const CallQuestion& question) {
         loop.shown = question.iterations.contains(loop.head) ? question.iterations.at(loop.head) : 0;
     }
     request.onlyRecent = question.onlyRecent;
+    request.wanted = question.wanted;
     return request;
 }
 
@@ -131,9 +151,11 @@ CallNotes notesOf(const CallQuestion& question, seek::CallReading reading) {
     }
     for (const seek::ReadLoop& loop : reading.loops) {
         if (loop.count != 0) {
-            notes.lines[loop.head].iteration = loop.shown;
-            notes.lines[loop.head].iterations = loop.count;
+            noteLoop(notes, reading, loop);
         }
+    }
+    if (!reading.place.empty()) {
+        notes.place = reading.place.front();
     }
     return notes;
 }

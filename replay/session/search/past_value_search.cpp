@@ -141,4 +141,50 @@ Task<Destinations> PastValueSearch::chooseVisit(RankId rank, std::size_t index) 
         {rank, m_search.targetOf({visit.moment, visit.event, visit.pc, {}, line}, StopWhy::Step)}};
 }
 
+Status PastValueSearch::goToLines(const std::map<RankId, LineDestination>& destinations) {
+    if (const QString why = m_search.whyNot(); !why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    return m_search.begin(Verb::Go, findLines(destinations));
+}
+
+Task<Destinations> PastValueSearch::findLines(std::map<RankId, LineDestination> destinations) {
+    Destinations targets;
+    std::vector<Task<>> searches;
+    searches.reserve(destinations.size());
+    for (const auto& [rank, destination] : destinations) {
+        searches.push_back(findLine(rank, destination, targets[rank]));
+    }
+    co_await runAll(searches);
+    co_return targets;
+}
+
+Task<> PastValueSearch::findLine(RankId rank, LineDestination destination, Target& target) {
+    target = Target{destination.otherwise, {}};
+    for (const seek::ScanRange& range : destination.ranges) {
+        VisitQuery query{.expression = QStringLiteral("1"),
+                         .file = destination.file,
+                         .line = destination.line,
+                         .ranks = {rank},
+                         .untilTrue = true};
+        query.ranges[rank] = range;
+        const PastValues found = co_await m_collector.collect(query);
+        if (const std::vector<seek::Visit>& visits = found.ranks.front().visits; !visits.empty()) {
+            const seek::Visit& visit = visits.front();
+            target =
+                m_search.targetOf({visit.moment, visit.event, visit.pc, {}, destination.line}, StopWhy::Step);
+            co_return Unit{};
+        }
+    }
+    const std::optional<Target> live = m_search.liveStopAt(rank, destination.file, destination.line);
+    if (live && !destination.ranges.empty()) {
+        const seek::ScanRange& widest = destination.ranges.back();
+        const std::uint64_t event = live->place.event.value();
+        if (widest.from.after <= event && (widest.to.before == 0 || event < widest.to.before)) {
+            target = *live;
+        }
+    }
+    co_return Unit{};
+}
+
 } // namespace stopline::replay

@@ -22,12 +22,15 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     [[nodiscard]] const PastValues& values() const override { return m_values; }
     [[nodiscard]] bool searching() const override { return m_searching || m_scan.active(); }
     [[nodiscard]] LastValueApi& lastValues() override { return m_lastValues; }
+    Status goToLines(const std::map<RankId, LineDestination>& destinations) override;
 
   private:
     Task<> collect(VisitQuery query);
     Task<Destinations> searchAll(VisitQuery query);
     [[nodiscard]] const RankVisits* causallyFirst() const;
     Task<Destinations> chooseVisit(RankId rank, std::size_t index);
+    Task<Destinations> findLines(std::map<RankId, LineDestination> destinations);
+    Task<> findLine(RankId rank, LineDestination destination, Target& target);
 
     SessionEvents& m_signals;
     const CurrentRecording& m_recording;

@@ -151,6 +151,16 @@ Task<Destinations> SearchOperation::lastLines(const QVector<RankId>& ranks) cons
     co_return found;
 }
 
+std::optional<Target> SearchOperation::liveStopAt(RankId rank, const QString& file, int line) const {
+    const RankProcess* live = m_ranks.live(rank);
+    if (live == nullptr || !live->stopped() || live->view().location.line != line ||
+        live->view().location.file != file) {
+        return std::nullopt;
+    }
+    const RankArrival* waiting = m_pasts.present(rank);
+    return waiting != nullptr ? waiting->target : m_planner.present().at(std::size_t(rank.value()));
+}
+
 Future<> SearchOperation::moveFirst(const Destinations& targets) {
     STOPLINE_ASSERT(m_stage == Stage::Searching, "only the task of an operation moves ranks");
     m_rewind.cancelSurvey();

@@ -160,7 +160,6 @@ class SourceWindowTest : public LaptopWindow {
         const auto* table = in<QTableView>(u"values"_s);
         QTest::mouseClick(table->viewport(), Qt::LeftButton, {},
                           table->visualRect(table->model()->index(1, 3)).center());
-        m_window->sourceView()->closePages();
         BECOMES(noteAt(9), u"3 | total: 8"_s);
         SOON(says(u"pastBanner"_s, u"time step 2 of 3"_s));
         named<QSlider>(u"timeStep"_s)->setValue(3);
@@ -197,7 +196,6 @@ class SourceWindowTest : public LaptopWindow {
         QCOMPARE(api().control().operation(), QString());
         start(u"values total at sums.c:15 rank 0"_s);
         BECOMES(column(3), u"10.5 20.5 30.5 40.5"_s);
-        m_window->sourceView()->closePages();
         BECOMES(remarks->text(), u"Only the latest values"_s);
         QVERIFY(remarks->toolTip().contains(u"takes more than"));
         start(u"goto-visit 2"_s);
@@ -210,7 +208,7 @@ class SourceWindowTest : public LaptopWindow {
         QCOMPARE(api().ranks().rank(RankId(0)).place.event.value(), 10U);
         BECOMES(noteAt(28), u"3 of 3 | step = 3"_s);
         QCOMPARE(noteAt(30), QString());
-        click(u"Over"_s);
+        click(u"Step over"_s);
         SOON(allStandAt(30));
         click(u"Undo"_s);
         SOON(allStandAt(29));
@@ -235,7 +233,7 @@ class SourceWindowTest : public LaptopWindow {
         shoot(u"badMinusGood"_s);
 
         named<QComboBox>(u"arrayCompared"_s)->setCurrentIndex(0);
-        click(u"Over"_s);
+        click(u"Step over"_s);
         SOON(allStandAt(65) && rangeOfPicture() == u"110 860" && arraySays(u"48 values"_s) &&
              !arraySays(u"their owners"_s));
     }

@@ -3,6 +3,7 @@
 #include "tests/e2e/daily/laptop_window.h"
 
 #include "app/source/run_overlay.h"
+#include "app/widgets/short_numbers.h"
 
 #include <QComboBox>
 
@@ -11,6 +12,28 @@ class DailyWindowTest : public LaptopWindow {
 
     QString firstDimmedOutput() {
         return in<QPlainTextEdit>(u"output"_s)->extraSelections().value(0).cursor.selectedText();
+    }
+
+    /// The operands at the current line equal the Variables panel, unless the line names another moment.
+    void expectOneMoment() {
+        const auto* dock = m_window->findChild<VariablesDock*>();
+        if (!idle() || dock->reading() || m_window->look()->frame() < 0) {
+            return;
+        }
+        const int line = m_window->look()->frames().at(m_window->look()->frame()).line;
+        const RunOverlay& overlay = RunOverlay::of(*editor());
+        const VariablesModel* rows = dock->model();
+        for (const RunOverlay::Piece& piece : overlay.piecesOf(line)) {
+            const QModelIndex row =
+                rows->match(rows->index(0, 0), Qt::DisplayRole, piece.value.name, 1, Qt::MatchExactly)
+                    .value(0);
+            const bool isOfStop =
+                piece.kind == RunOverlay::Piece::Kind::Operand ||
+                (piece.kind == RunOverlay::Piece::Kind::Value && currentLine().contains(u"for ("));
+            if (isOfStop && row.isValid() && overlay.momentOf(line).isEmpty()) {
+                QCOMPARE(row.siblingAtColumn(1).data().toString(), withShortNumbers(piece.value.text));
+            }
+        }
     }
 
   private slots:
@@ -42,7 +65,7 @@ class DailyWindowTest : public LaptopWindow {
         clickCall(5);
         clickCall(13);
         shoot(u"stopline"_s);
-        click(u"Go there"_s);
+        click(u"Go to stopline"_s);
         SOON(isAt(0, 13));
 
         click(u"Continue"_s);
@@ -147,6 +170,7 @@ class DailyWindowTest : public LaptopWindow {
             const QPoint point(random.bounded(100, 400), random.bounded(300));
             QHelpEvent hover(QEvent::ToolTip, point, editor()->mapToGlobal(point));
             QCoreApplication::sendEvent(editor()->viewport(), &hover);
+            expectOneMoment();
             const int loop = random.bounded(2) == 0 ? 24 : 28;
             for (const RunOverlay::Piece& piece : RunOverlay::of(*editor()).piecesOf(loop)) {
                 if (piece.kind == RunOverlay::Piece::Kind::Earlier) {
@@ -212,7 +236,7 @@ class DailyWindowTest : public LaptopWindow {
 
     void guessedStepsAreMarked() {
         run(u"rare_output.c"_s, u"mpicc -DSTEPS=10000"_s);
-        SOON(api().ranks().retired() && button(u"of 2,000?"_s) != nullptr);
+        SOON(api().ranks().retired() && button(u"of 2,000 (guess)"_s) != nullptr);
         named<QSlider>(u"timeStep"_s)->setValue(9);
         SOON(idle() && in<QLabel>(u"pastBanner"_s)->text().contains(u"time step 9 of 2000 (a guess)"));
         shoot(u"guessed"_s);

@@ -109,8 +109,11 @@ class AnalysisTest : public WindowFixture {
         openPingPong();
         const auto* matrix = dynamic_cast<MatrixView*>(panel(u"matrix"_s));
         const auto* sites = qobject_cast<QTreeView*>(panel(u"profile"_s));
-        const auto sent = [matrix] {
-            return matrix->textAt(matrix->cellRect(RankId{0}, RankId{1}).center());
+        const auto sent = [this, matrix] {
+            panel(u"matrix"_s);
+            QString text = matrix->textAt(matrix->cellRect(RankId{0}, RankId{1}).center());
+            panel(u"profile"_s);
+            return text;
         };
         diagram().selectRange(viewer::Axis::Time, 5000, 15'000);
         settle();

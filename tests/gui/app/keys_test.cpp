@@ -139,7 +139,7 @@ class KeysTest : public WindowFixture {
         scriptOf(*m_session).undo = entry;
         open();
         stop({118, 120});
-        QCOMPARE(actions().undo->text().remove(u'&'), QStringLiteral("Undo Roll back"));
+        QCOMPARE(actions().undo->text().remove(u'&'), QStringLiteral("Undo Message back"));
         KeysDialog dialog(&keys());
         auto* list = dialog.findChild<QTreeWidget*>(QStringLiteral("keyList"));
         const auto listed = [&](const QAction* action) {
@@ -147,7 +147,7 @@ class KeysTest : public WindowFixture {
             return list->currentItem()->text(0);
         };
         QCOMPARE(listed(actions().undo), QStringLiteral("Undo"));
-        QCOMPARE(listed(actions().rollback), QStringLiteral("Roll back one call"));
+        QCOMPARE(listed(actions().rollback), QStringLiteral("Message back"));
         QCOMPARE(listed(actions().stepOver), QStringLiteral("Step over"));
         QCOMPARE(listed(actions().pause), QStringLiteral("Pause"));
         QCOMPARE(listed(actions().runOrContinue), QStringLiteral("Run, Continue"));

@@ -6,6 +6,7 @@
 #include "app/source/source_view.h"
 #include "app/widgets/panel_group.h"
 #include "app/widgets/short_numbers.h"
+#include "app/window/command_palette.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/palette_entries.h"
 #include "app/window/window_script.h"
@@ -103,6 +104,9 @@ class LayoutTest : public WindowFixture {
         QVERIFY(variables->viewport()->height() >= 12 * variables->sizeHintForRow(0));
         m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
         for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
+            if (m_window->centralWidget()->isAncestorOf(panel)) {
+                continue; // it takes the place of the diagram
+            }
             m_window->inspection()->open(panel->objectName());
             settle();
             QVERIFY2(diagram()->size() == before, qPrintable(panel->objectName()));
@@ -139,20 +143,82 @@ class LayoutTest : public WindowFixture {
         }
         QCOMPARE(labels.size(), 20);
         QCOMPARE(labels.removeDuplicates(), 0);
-        QCOMPARE(std::ranges::count(m_window->findChildren<QDockWidget*>(), nullptr, &PanelGroup::of), 14);
+        QCOMPARE(std::ranges::count(m_window->findChildren<QDockWidget*>(), nullptr, &PanelGroup::of), 13);
         QCOMPARE(openPanels(), u"breakpoints call causes messages output ranks stack variables"_s);
     }
 
     void everyActionIsInThePalette() {
         open();
         Dispatcher dispatcher(m_window->session(), commandsWithWindow());
-        const QList<PaletteEntry> entries = paletteEntries({}, m_window->menuBar()->actions(), dispatcher);
+        const QList<PaletteEntry> entries =
+            paletteEntries({}, m_window->menuBar()->actions(), m_window->actions()->all(), dispatcher);
         for (const QAction* action : m_window->actions()->all()) {
             const auto entry = std::ranges::find_if(
                 entries, [action](const PaletteEntry& one) { return one.action == action; });
             QVERIFY2(entry != entries.end(), qPrintable(action->objectName()));
             QCOMPARE(entry->key, action->shortcut().toString(QKeySequence::NativeText));
         }
+    }
+
+    void theMenusAreShort() {
+        open();
+        qsizetype entries = 0;
+        for (const QAction* title : m_window->menuBar()->actions()) {
+            const QList<QAction*> items = title->menu()->actions();
+            entries += items.size() - std::ranges::count_if(items, &QAction::isSeparator);
+        }
+        QVERIFY2(entries <= 70, qPrintable(QString::number(entries)));
+    }
+
+    void buttonsHaveTheNamesOfTheirActions() {
+        stopEightRanks({1366, 768});
+        for (const auto* button : m_window->findChildren<QToolButton*>()) {
+            if (const QAction* action = button->defaultAction()) {
+                const QString name = action->text().remove(u'&');
+                QVERIFY2(name.startsWith(button->text().remove(u'&')),
+                         qPrintable(name + u" / "_s + button->text()));
+            }
+        }
+    }
+
+    void pagesLeaveTheSourceInSight() {
+        stopEightRanks({1366, 768});
+        const QRect before = m_window->sourceView()->geometry();
+        for (const QString& name : {u"array"_s, u"values"_s}) {
+            m_window->inspection()->open(name);
+            settle();
+            const SourceEditor* editor = m_window->sourceView()->currentEditor();
+            QVERIFY(dock(name)->isVisible() && editor != nullptr && editor->isVisible());
+            QVERIFY(editor->SendScintilla(QsciScintilla::SCI_LINESONSCREEN) >= 10);
+        }
+        emit m_session->timelineReplaced();
+        settle();
+        QVERIFY(diagram()->isVisible());
+        QCOMPARE(m_window->sourceView()->geometry(), before);
+    }
+
+    void theWindowNamesItsProgram() {
+        open();
+        const QTemporaryDir folder;
+        replay::LaunchSpec launch;
+        launch.workingDirectory = folder.path();
+        launch.program = u"./missing"_s;
+        m_window->setLaunch(launch);
+        QVERIFY(m_window->rankStrip()->content().notice.startsWith(u"./missing does not exist"));
+        QVERIFY(QFile(folder.filePath(u"model.py"_s)).open(QIODevice::WriteOnly));
+        launch.program = u"python3"_s;
+        launch.arguments = QStringList{u"model.py"_s};
+        m_window->setLaunch(launch);
+        QCOMPARE(m_window->windowTitle(), u"model.py — Stopline"_s);
+    }
+
+    void aButtonClosesThePalette() {
+        stopEightRanks({1366, 768});
+        m_window->actions()->palette->trigger();
+        const auto* palette = m_window->findChild<CommandPalette*>();
+        QVERIFY(palette->isVisible());
+        m_window->actions()->runOrContinue->trigger();
+        QVERIFY(!palette->isVisible());
     }
 
     void aNewRunBeginsWithSourceAndOutput() {

@@ -1,0 +1,346 @@
+// All parts of the window show one moment, or name theirs.
+#include "tests/e2e/daily/laptop_window.h"
+
+#include "app/source/print_line.h"
+#include "app/source/run_annotator.h"
+#include "app/window/automatic_view.h"
+#include "app/window/launch_dialog.h"
+#include "replay/session/api/past_values_api.h"
+
+#include <QDir>
+#include <QPushButton>
+#include <QScopeGuard>
+
+#include <algorithm>
+#include <set>
+
+/// A failure prints both values.
+#define BECOMES(actual, expected)                                                                            \
+    std::ignore = QTest::qWaitFor([&] { return (actual) == (expected); }, 30000);                            \
+    QCOMPARE(actual, expected)
+
+class MomentWindowTest : public LaptopWindow {
+    Q_OBJECT
+
+    using Kind = RunOverlay::Piece::Kind;
+
+    // Lines of time_loop.f90.
+    static constexpr int kTimeLoop = 13;
+    static constexpr int kSetsDt = 15;
+    static constexpr int kCallsKernel = 17;
+    static constexpr int kCellLoop = 30;
+    static constexpr int kSetsGain = 31;
+    static constexpr int kAfterCells = 33;
+
+    QVector<RunOverlay::Piece> piecesAt(int line) {
+        return editor() != nullptr ? RunOverlay::of(*editor()).piecesOf(line) : QVector<RunOverlay::Piece>();
+    }
+    QString noteAt(int line) {
+        QStringList texts;
+        for (const RunOverlay::Piece& piece : piecesAt(line)) {
+            if (piece.kind != Kind::Earlier && piece.kind != Kind::Later) {
+                texts << piece.text.trimmed();
+            }
+        }
+        return texts.join(u" | ");
+    }
+    QPoint pointOfPiece(int line, Kind kind) {
+        editor()->revealLine(line);
+        const QVector<RunOverlay::Piece> pieces = piecesAt(line);
+        const auto piece = std::ranges::find(pieces, kind, &RunOverlay::Piece::kind);
+        return piece != pieces.end() ? piece->area.center() : QPoint();
+    }
+    void clickPiece(int line, Kind kind) {
+        SOON(!m_window->findChild<RunAnnotator*>()->busy() && !pointOfPiece(line, kind).isNull());
+        QTest::mouseClick(editor()->viewport(), Qt::LeftButton, {}, pointOfPiece(line, kind));
+    }
+    void chooseInContextMenu(const QPoint& point, const QString& text) {
+        QTimer user;
+        user.callOnTimeout([&] {
+            if (auto* menu = qobject_cast<QMenu*>(QApplication::activePopupWidget())) {
+                user.stop();
+                const QList<QAction*> items = menu->actions();
+                const auto item = std::ranges::find(items, text, &QAction::text);
+                const auto closeMenu = qScopeGuard([menu] { menu->close(); });
+                QVERIFY(item != items.end());
+                QTest::mouseClick(menu, Qt::LeftButton, {}, menu->actionGeometry(*item).center());
+            }
+        });
+        user.start(20);
+        QContextMenuEvent click(QContextMenuEvent::Mouse, point, editor()->mapToGlobal(point));
+        QCoreApplication::sendEvent(editor()->viewport(), &click);
+        SOON(!user.isActive());
+    }
+    QString valueOf(const QString& name) {
+        const QAbstractItemModel* rows = in<QTreeView>(u"variables"_s)->model();
+        const QModelIndex row =
+            rows->match(rows->index(0, 0), Qt::DisplayRole, name, 1, Qt::MatchExactly).value(0);
+        return row.siblingAtColumn(1).data().toString();
+    }
+    QString column(const QString& panel, int number) {
+        const QAbstractItemModel* rows = in<QTableView>(panel)->model();
+        QStringList cells;
+        for (int row = 0; row < rows->rowCount(); ++row) {
+            cells << rows->index(row, number).data().toString();
+        }
+        return cells.join(u' ');
+    }
+    QString originValue() {
+        const QVector<OriginLink>& links = api().origin().chain().links;
+        return idle() && links.size() > 1 ? links.last().value.left(6) : QString();
+    }
+    bool allStandAt(int line) {
+        return idle() && api().ranks().allStopped() && api().ranks().rank(RankId(0)).location.line == line &&
+               api().ranks().rank(RankId(1)).location.line == line;
+    }
+    /// Rank 1 is shown, at the end of the kernel.
+    void runToFourthStep() {
+        prepare(u"time_loop.f90"_s, u"mpif90"_s);
+        start(u"break time_loop.f90:%1 if span > 0.35"_s.arg(kAfterCells));
+        click(u"Run"_s);
+        SOON(allStandAt(kAfterCells));
+        m_window->look()->showRank(RankId(1));
+        SOON(idle() && button(u"of 4"_s) != nullptr);
+    }
+    void runPython() {
+        prepare(u"objects.py"_s, {});
+        start(u"break objects.py:30 if step == 5"_s);
+        click(u"Run"_s);
+        SOON(allStandAt(30));
+        m_window->look()->showRank(RankId(0));
+    }
+
+  private slots:
+    void theDemoShowsItsBug() {
+        openWindow();
+        new AutomaticView(m_window.get());
+        LaunchSpec launch;
+        launch.program = QStringLiteral(DEMOS "/rows");
+        launch.workingDirectory = m_folder.emplace().path();
+        m_window->setLaunch(launch);
+        click(u"Run"_s);
+        BECOMES(valueOf(u"worker"_s), u"1"_s);
+        QVERIFY(api().ranks().allStopped() && says(u"deadlockBanner"_s, u"Deadlock"_s));
+
+        // Real time hides the sends unless the machine is so busy that they take equally long.
+        auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
+        SOON(!diagram->hidesCalls() && !diagram->busy());
+        shoot(u"firstScreen"_s);
+        const QRect plot = diagram->plotRect();
+        std::set<std::uint32_t> clicked;
+        for (int x = plot.left() + 1; x < plot.right(); x += 4) {
+            QTest::mouseClick(diagram, Qt::LeftButton, {}, QPoint(x, plot.top() + plot.height() / 8));
+            if (const auto call = diagram->selection(); call && call->rank == RankId(0)) {
+                clicked.insert(call->call.value());
+            }
+        }
+        QCOMPARE(std::distance(clicked.lower_bound(1), clicked.upper_bound(12)), 12);
+
+        clickCall(3);
+        shoot(u"stopline"_s);
+        click(u"Go to stopline"_s);
+        SOON(isAt(0, 3));
+        click(u"Continue"_s);
+        SOON(api().ranks().allStopped() && idle() && editor()->cursorLine() == 83);
+        click(u"Undo"_s);
+        SOON(isAt(0, 3));
+        click(u"Continue"_s);
+        SOON(api().ranks().allStopped() && idle() && editor()->cursorLine() == 83);
+
+        start(u"why rows.c:36 rank 0"_s);
+        SOON(!m_window->actions()->commands()->isAtWork(u"why"_s));
+        start(u"goto-visit 2 rank 0"_s);
+        BECOMES(noteAt(34), u"4 of 4 | i: 4 | middle: 4"_s);
+        BECOMES(valueOf(u"i"_s), u"4"_s);
+    }
+
+    void aStoplineComesIntoView() {
+        openWindow();
+        new AutomaticView(m_window.get());
+        m_window->actions()->axisTime->trigger();
+        LaunchSpec launch;
+        launch.program = QStringLiteral(DEMOS "/ring");
+        launch.workingDirectory = m_folder.emplace().path();
+        launch.arguments << u"40"_s;
+        m_window->setLaunch(launch);
+        start(u"catch MPI_Finalize"_s);
+        click(u"Run"_s);
+        SOON(api().ranks().allStopped() && idle() && api().ranks().rank(RankId(0)).place.event.value() > 160);
+        auto* diagram = m_window->findChild<viewer::DiagramWidget*>();
+        QCOMPARE(diagram->axis(), viewer::Axis::Time);
+        diagram->setAxis(viewer::Axis::Events);
+        settleWindow(m_window.get());
+        const auto firstEvent = [diagram] { return diagram->geometry().view.begin / viewer::kUnitsPerEvent; };
+        const std::int64_t outside = (firstEvent() - 10) | 1;
+        QVERIFY(outside > 2);
+        start(u"point 0 %1 before"_s.arg(outside));
+        start(u"stopline past"_s);
+        SOON(firstEvent() < outside);
+    }
+
+    void theLaunchDialogBuildsADemo() {
+        const QString before = QDir::currentPath();
+        const auto leave = qScopeGuard([&] { QDir::setCurrent(before); });
+        QDir::setCurrent(m_folder.emplace().path());
+        openWindow();
+        m_window->showLaunchDialog();
+        const auto* dialog = m_window->findChild<LaunchDialog*>();
+        QVERIFY(button(u"Open recording…"_s) != nullptr);
+        QCOMPARE(button(u"&Demo"_s)->window(), dialog);
+        qobject_cast<QPushButton*>(button(u"&Demo"_s))->menu()->actions().first()->trigger();
+        BECOMES(api().job().launch().workingDirectory, m_folder->filePath(u"stopline-rows"_s));
+        click(u"Run"_s);
+        SOON(says(u"deadlockBanner"_s, u"rows.c:83"_s));
+    }
+
+    void valuesLeadToTheirIteration() {
+        runToFourthStep();
+        clickPiece(kCellLoop, Kind::Earlier);
+        clickPiece(kCellLoop, Kind::Earlier);
+        BECOMES(noteAt(kSetsGain).left(13), u"gain = 2.0592"_s);
+        QVERIFY(named<QLabel>(u"runRemarks"_s)->text().contains(u"Variables show the stop"));
+        expectHover(pointOf(kSetsGain, u"span"_s), u"span = 0.4"_s);
+        QCOMPARE(in<QLabel>(u"valuePopup"_s)->text(), u"At the stop, not in iteration 3 of 5"_s);
+        expectHover(pointOf(kSetsGain, u"gain"_s), u"gain = 2.059"_s);
+        QCOMPARE(in<QLabel>(u"valuePopup"_s)->text(), u"From line 31, in iteration 3 of 5"_s);
+        shoot(u"hover"_s);
+        press(Qt::Key_Escape);
+
+        clickPiece(kSetsGain, Kind::Value);
+        BECOMES(valueOf(u"i"_s), u"3"_s);
+        QCOMPARE(api().ranks().rank(RankId(1)).location.line, kSetsGain);
+        clickPiece(kCellLoop, Kind::Earlier);
+        BECOMES(noteAt(kSetsGain).left(13), u"gain = 1.3728"_s);
+        chooseInContextMenu(pointOfPiece(kSetsGain, Kind::Value), u"Where did this value come from?"_s);
+        BECOMES(originValue(), u"1.3728"_s);
+        BECOMES(valueOf(u"i"_s), u"2"_s);
+    }
+
+    void theHoverFollowsAPythonIteration() {
+        runPython();
+        clickPiece(16, Kind::Earlier);
+        clickPiece(16, Kind::Earlier);
+        BECOMES(noteAt(26), u"local = 15.1748"_s);
+        expectHover(pointOf(27, u"local"_s), u"local = 15.174"_s);
+        for (auto* one : named(u"valuePopup"_s)->findChildren<QAbstractButton*>()) {
+            if (one->text() == u"Origin") {
+                QTest::mouseClick(one, Qt::LeftButton);
+            }
+        }
+        BECOMES(originValue(), u"15.174"_s);
+    }
+
+    void aMessageIsOneCallOfPython() {
+        runPython();
+        const std::uint64_t end = api().ranks().rank(RankId(0)).place.event.value();
+        click(u"Message back"_s);
+        SOON(isAt(0, end - 7)); // four MPI calls
+        QCOMPARE(api().ranks().rank(RankId(0)).location.line, 27);
+        m_window->actions()->forward->trigger();
+        SOON(isAt(0, end));
+        click(u"Message back"_s);
+        click(u"Message back"_s);
+        SOON(idle() && api().ranks().rank(RankId(0)).location.line == 17);
+    }
+
+    void theSliderKeepsTheLine() {
+        runToFourthStep();
+        emit m_window->look()->viewWanted(u"array"_s, u"field"_s);
+        BECOMES(column(u"array"_s, 0).section(u' ', -1), u"12.012"_s);
+        press(Qt::Key_PageUp, Qt::AltModifier);
+        BECOMES(column(u"array"_s, 0).section(u' ', -1), u"8.58"_s);
+        QVERIFY(allStandAt(kAfterCells) && editor()->isVisible() && editor()->cursorLine() == kAfterCells);
+        shoot(u"array"_s);
+        press(Qt::Key_PageDown, Qt::AltModifier);
+        BECOMES(column(u"array"_s, 0).section(u' ', -1), u"12.012"_s);
+        SOON(allStandAt(kAfterCells));
+
+        m_window->look()->selectFrame(1);
+        const auto moves = api().history().entries().size();
+        auto* slider = named<QSlider>(u"timeStep"_s);
+        SOON(slider->value() == 4 && !m_window->actions()->commands()->isAtWork(u"goto-time-step"_s));
+        QTest::mouseClick(slider, Qt::LeftButton, {}, QPoint(slider->width() / 3, slider->height() / 2));
+        BECOMES(valueOf(u"step"_s), u"2"_s);
+        SOON(allStandAt(kAfterCells) && !m_window->actions()->commands()->isAtWork(u"goto-time-step"_s));
+        QCOMPARE(api().history().entries().size(), moves + 1);
+        m_window->look()->showRank(RankId(0));
+        SOON(idle() && editor()->cursorLine() == kCallsKernel);
+    }
+
+    void printsFollowAnAssignment() {
+        const auto lineFor = [](const QString& text) { return lineForPrint(text.split(u'\n'), 1, u"x"_s); };
+        QCOMPARE(lineFor(u"  double x = f(1,\n      2);\n  // why\n\n  g();"_s), 5);
+        QCOMPARE(lineFor(u"  x += 1;\n  done = 1;"_s), 2);
+        for (const QString& text :
+             {u"  y = x;\n  g();"_s, u"  x == 1;\n  g();"_s, u"  x = 1;\n}"_s, u"  ax = 1;\n  g();"_s,
+              u"  x = 1\n  do i = 1, 3"_s, u"  if (a) x = 1;\n  g();"_s, u"x = 1"_s}) {
+            QCOMPARE(lineFor(text), 1);
+        }
+    }
+
+    void aPrintListsTheAssignedValues() {
+        runToFourthStep();
+        editor()->revealLine(kSetsDt);
+        chooseInContextMenu(pointOf(kSetsDt, u"dt"_s), u"Add a print for the past…"_s);
+        BECOMES(column(u"values"_s, 3), u"0.1 0.2 0.3 0.4 0.2 0.4 0.6 0.8"_s);
+        BECOMES(column(u"values"_s, 2), u"1 2 3 4 1 2 3 4"_s);
+        BECOMES(in<QTableView>(u"values"_s)->currentIndex().row(), 7);
+        QVERIFY(editor()->isVisible());
+        shoot(u"print"_s);
+    }
+
+    void anEndlessLoopHasNoFalseZero() {
+        runToFourthStep();
+        clickInMenu(named<QAction>(u"showCounts"_s));
+        BECOMES(noteAt(kCallsKernel), u"4"_s);
+        QCOMPARE(noteAt(kTimeLoop), QString());
+        QCOMPARE(noteAt(20), u"◆0"_s);
+    }
+
+    void aRecordingOffersItsSavedTime() {
+        const QString recording = m_folder.emplace().filePath(u"run.stopline"_s);
+        const QString report = m_folder->filePath(u"report.html"_s);
+        QProcess recorder;
+        recorder.setWorkingDirectory(m_folder->path());
+        recorder.start(QStringLiteral(STOPLINE),
+                       {u"record"_s, u"--last"_s, u"100ms"_s, u"--html"_s, report, u"-o"_s, recording,
+                        u"-n"_s, u"3"_s, QStringLiteral(DEMOS "/seasons")});
+        QVERIFY(recorder.waitForFinished(200'000));
+        QFile file(report);
+        QVERIFY(file.open(QIODevice::ReadOnly));
+        const QString page = QString::fromUtf8(file.readAll());
+        const auto section = [&page](const QString& title) {
+            return page.section(u"<h2>"_s + title, 1).section(u"</section>"_s, 0, 0);
+        };
+        QVERIFY2(section(u"Merged stacks"_s).contains(u"seasons.c:34"),
+                 qPrintable(section(u"Merged stacks"_s)));
+        QVERIFY2(section(u"Variables"_s).contains(u"year = -68"), qPrintable(section(u"Variables"_s)));
+        QVERIFY(
+            page.contains(QRegularExpression(uR"(started on 20\d\d-.* ran for \d.* in time step 819\.)"_s)));
+
+        openWindow();
+        api().job().openRecording(recording);
+        const auto* slider = named<QSlider>(u"timeStep"_s);
+        SOON(idle() && editor() != nullptr && slider->maximum() == 819);
+        const int first = slider->minimum();
+        QVERIFY(first > 1);
+        clickInMenu(named<QAction>(u"showCounts"_s));
+        BECOMES(named<QLabel>(u"runRemarks"_s)->text().section(u" · "_s, -1),
+                u"Counts of the saved time of rank 2"_s);
+        for (int line = 1; line <= editor()->lines(); ++line) {
+            QVERIFY(!noteAt(line).contains(u'◆'));
+        }
+        QVERIFY(!RunOverlay::of(*editor()).isDimmed(40));
+        shoot(u"recording"_s);
+        auto* number = slider->parentWidget()->findChild<QSpinBox*>();
+        number->setValue(first - 1);
+        SOON(
+            m_window->messageBar()->text().contains(u"only the time steps %1 to 819 of rank 2"_s.arg(first)));
+        number->setValue(first);
+        SOON(isInStep(first) && !m_window->messageBar()->text().contains(u"only the time steps"));
+    }
+};
+
+QTEST_MAIN(MomentWindowTest)
+#include "tests/e2e/daily/moc_laptop_window.cpp" // NOLINT(bugprone-suspicious-include): made by moc
+#include "window_test.moc"
