@@ -82,10 +82,16 @@ class Tests(Case):
         self.check("explain.md", demo("rows"))
 
     def test_guide_tutorial(self) -> None:
-        self.check("tutorial.md", f"{demo('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait", demo("rows"))
+        self.check("tutorial.md", demo("rows"),
+                   f"{demo('rows')}; $ stopline --cli -n 4 ./rows; > run; > findings wait; > pause")
+
+    def test_guide_value(self) -> None:
+        at_sum = (f"{demo('river')}; $ stopline --cli -n 4 ./river; {FINISHED}; > goto-output volume; "
+                  "> origin volume rank 0; > operand 4")
+        self.check("tutorial-value.md", demo("river"), at_sum, at_sum)
 
     def test_guide_hang(self) -> None:
-        self.check("tutorial-hang.md", demo("heat"), demo("rows"), demo("seasons"))
+        self.check("tutorial-hang.md", demo("rows"), demo("heat"), demo("seasons"))
 
     def test_guide_crash(self) -> None:
         self.check("tutorial-crash.md", demo("seasons"), demo("seasons"), demo("profile"))
@@ -95,7 +101,7 @@ class Tests(Case):
 
     def test_guide_number(self) -> None:
         river, old = demo("river"), demo("river_old")
-        self.check("tutorial-nan.md", river, f"{river}; {old}", old, river,
+        self.check("tutorial-nan.md", river, f"{river}; {old}", old,
                    f"{river}; $ stopline --cli -n 4 ./river; {FINISHED}")
 
     def test_input(self) -> None:
