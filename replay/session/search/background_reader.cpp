@@ -118,7 +118,7 @@ bool BackgroundReader::hasGoodRun() const {
     return QFileInfo(m_comparison.options().reference).isFile();
 }
 
-Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
+Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank, bool inBackground) {
     if (!hasGoodRun()) {
         co_return failure(QObject::tr("no recording of a good run has been chosen"));
     }
@@ -126,7 +126,9 @@ Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
     const std::tuple wanted(recording, QFileInfo(recording).lastModified(), rank);
     if (std::exchange(m_replayed, wanted) != wanted) {
         m_good.emplace(m_ranks, m_search, m_comparison, m_sessions);
-        m_good->paths().stayInBackground();
+        if (inBackground) {
+            m_good->paths().stayInBackground();
+        }
         m_good->chain().prepare(recording, rank);
     }
     co_await m_good->awaitReplay();
@@ -137,7 +139,7 @@ Task<seek::Spot> BackgroundReader::findGoodPlace(RankId rank) {
 
 Task<CallNotes> BackgroundReader::compareCall() {
     const RankId rank = m_question.rank;
-    const seek::Spot place = co_await findGoodPlace(rank);
+    const seek::Spot place = co_await findGoodPlace(rank, true);
     const auto endWorker = qScopeGuard([this] { m_good->paths().cancel(); });
     const QString recording = m_comparison.options().reference;
     seek::Mark moment = place.moment;
@@ -193,7 +195,7 @@ Task<CallNotes> BackgroundReader::compareCall() {
 }
 
 Task<std::shared_ptr<const Implementations>> BackgroundReader::visitGoodRun(RankId rank) {
-    const seek::Spot place = co_await findGoodPlace(rank);
+    const seek::Spot place = co_await findGoodPlace(rank, false); // the user has asked for it
     m_good->chain().goTo(place);
     co_await m_good->awaitReplay();
     co_return m_good->session();

@@ -24,7 +24,8 @@ class BackgroundReader final : public RunReader {
     /// The answer's error ends the task.
     Task<seek::Answer> ask(RankId rank, seek::Query query) const;
     Task<seek::Answer> countIn(RankId rank, seek::CountRequest request) const;
-    Task<seek::Spot> findGoodPlace(RankId rank);
+    /// A reader keeps the priority of its first use.
+    Task<seek::Spot> findGoodPlace(RankId rank, bool inBackground);
 
     const RankTable& m_ranks;
     SearchOperation& m_search;
