@@ -68,7 +68,7 @@ class RunReader {
     virtual Task<CallNotes> compareCall() = 0;
     /// Up to the present. The first rank must answer.
     virtual Task<FileVisits> countLines(QString file, QString source, QVector<RankId> ranks) = 0;
-    /// A session in which the rank of the good run stands at the corresponding place.
+    /// A session in which the rank of the good run stands at the corresponding place. It does not give way.
     virtual Task<std::shared_ptr<const Implementations>> visitGoodRun(RankId rank) = 0;
 };
 
