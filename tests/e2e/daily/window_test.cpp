@@ -303,6 +303,7 @@ class DailyWindowTest : public LaptopWindow {
         const WholeArray before = picture->scan()->array();
         const double highest = picture->scan()->range().high;
         QCOMPARE(before.extent[1], 16);
+        SOON(button(u"of 12"_s) != nullptr); // the breakpoint may have made rank 1 the shown one
         named<QSlider>(u"timeStep"_s)->setValue(9);
         SOON(isInStep(9) && picture->scan() != nullptr && picture->scan()->range().high > highest);
         QVERIFY(picture->scan()->array().extent == before.extent);
