@@ -222,17 +222,18 @@ Subcommand replayEntry() {
             .task = u"Record a job, and debug it later"_s,
             .operands = u"FILE"_s,
             .summary = u"extract a part of a history, run one rank alone, or add a data log"_s,
-            .paragraphs = {u"Replays a part of the history that `stopline record --history` has kept, and writes a "
-                           u"flight recording of some ranks."_s,
-                           u"Or runs one rank of a recording alone, from the data log that `stopline record "
-                           u"--data=all` has stored. Or replays the whole job to add such a log."_s},
-            .examples = {u"run.stopline --at 3h10m --last 60s --save 13 -o part.stopline"_s, u"run.stopline --rank 3"_s, u"run.stopline --rank 3 --under 'valgrind -q'"_s,
+            .paragraphs =
+                {u"Replays a part of the history that `stopline record --history` has kept, and writes a "
+                 u"flight recording of some ranks."_s,
+                 u"Or runs one rank of a recording alone, from the data log that `stopline record "
+                 u"--data=all` has stored. Or replays the whole job to add such a log."_s},
+            .examples = {u"run.stopline --at 3h10m --last 60s --save 13 -o part.stopline"_s,
+                         u"run.stopline --rank 3"_s, u"run.stopline --rank 3 --under 'valgrind -q'"_s,
                          u"run.stopline --data=all -o full.stopline"_s},
-            .groups = {
-                {u"Extracting a part of a history"_s, extractionOptions()},
-                {u"Replaying one rank"_s, aloneOptions() + OptionList{under}},
-                replayLauncherGroup({dataOption(), outputOption(u"The new recording."_s)}),
-                generalGroup({debugLogOption()})}};
+            .groups = {{u"Extracting a part of a history"_s, extractionOptions()},
+                       {u"Replaying one rank"_s, aloneOptions() + OptionList{under}},
+                       replayLauncherGroup({dataOption(), outputOption(u"The new recording."_s)}),
+                       generalGroup({debugLogOption()})}};
 }
 
 Subcommand verifyEntry() {

@@ -118,7 +118,8 @@ QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay
     replay::FlightOptions& flight = options.emplace();
     replay::RewindSettings budgets;
     for (const QString& wrong :
-         {parser.isSet(u"last"_s) ? readStretch(parser.value(u"last"_s), flight) : QString(), readSavedRanks(parser.value(u"save"_s), flight),
+         {parser.isSet(u"last"_s) ? readStretch(parser.value(u"last"_s), flight) : QString(),
+          readSavedRanks(parser.value(u"save"_s), flight),
           readSaveCauses(parser.values(u"save-on"_s), flight),
           parser.isSet(u"save-on-output"_s) ? readSavePattern(parser.value(u"save-on-output"_s), flight)
                                             : QString(),

@@ -21,7 +21,8 @@ std::optional<std::chrono::milliseconds> jobTimeOf(const QString& text) {
         return std::nullopt;
     }
     return std::chrono::hours(parts.captured(1).toInt()) + std::chrono::minutes(parts.captured(2).toInt()) +
-           std::chrono::milliseconds(qRound64(1000 * parts.captured(3).toDouble()) + parts.captured(4).toInt());
+           std::chrono::milliseconds(qRound64(1000 * parts.captured(3).toDouble()) +
+                                     parts.captured(4).toInt());
 }
 
 /// Leaves `time` alone if the option is not set.
@@ -32,7 +33,8 @@ QString readJobTime(const QCommandLineParser& parser, const QString& option, boo
     }
     const auto given = jobTimeOf(parser.value(option));
     if (!given || (given->count() == 0 && !allowsZero)) {
-        return u"--%1 needs a time such as 500ms, 90s or 3h10m, not `%2`."_s.arg(option, parser.value(option));
+        return u"--%1 needs a time such as 500ms, 90s or 3h10m, not `%2`."_s.arg(option,
+                                                                                 parser.value(option));
     }
     time = *given;
     return {};
@@ -41,24 +43,30 @@ QString readJobTime(const QCommandLineParser& parser, const QString& option, boo
 } // namespace
 
 QList<QCommandLineOption> historyOptions() {
-    return {{u"history"_s,
-             u"Keep the whole run within this space on the disk, such as 500G or 8T, in place of --last. `stopline replay` extracts any part of it."_s,
-             u"size"_s},
-            {u"checkpoint-interval"_s,
-             u"With --history, the time between two sets of images (default: so that the pauses take 3% of the run, and at least 1m)."_s,
-             u"time"_s},
-            {u"longest-pause"_s, u"With --history, give a set up if a rank has waited so long for its image (default 10m)."_s,
-             u"time"_s}};
+    return {
+        {u"history"_s,
+         u"Keep the whole run within this space on the disk, such as 500G or 8T, in place of --last. `stopline replay` extracts any part of it."_s,
+         u"size"_s},
+        {u"checkpoint-interval"_s,
+         u"With --history, the time between two sets of images (default: so that the pauses take 3% of the run, and at least 1m)."_s,
+         u"time"_s},
+        {u"longest-pause"_s,
+         u"With --history, give a set up if a rank has waited so long for its image (default 10m)."_s,
+         u"time"_s}};
 }
 
 QList<QCommandLineOption> extractionOptions() {
-    return {{u"at"_s, u"The end of the part, since the job's start, such as 3h10m (default: the job's end)."_s, u"time"_s},
-            {u"last"_s,
-             u"The length of the part (default 60s). With 0, the images of the set before --at are taken without a replay."_s,
-             u"time"_s},
-            {u"save"_s, u"The ranks to save: those of the failure (suspects, the default), all, or a list such as 0-3,7."_s,
-             u"ranks"_s, u"suspects"_s},
-            {u"log-directory"_s, u"Directory for the unpacked logs (default $TMPDIR or /var/tmp)."_s, u"directory"_s}};
+    return {
+        {u"at"_s, u"The end of the part, since the job's start, such as 3h10m (default: the job's end)."_s,
+         u"time"_s},
+        {u"last"_s,
+         u"The length of the part (default 60s). With 0, the images of the set before --at are taken without a replay."_s,
+         u"time"_s},
+        {u"save"_s,
+         u"The ranks to save: those of the failure (suspects, the default), all, or a list such as 0-3,7."_s,
+         u"ranks"_s, u"suspects"_s},
+        {u"log-directory"_s, u"Directory for the unpacked logs (default $TMPDIR or /var/tmp)."_s,
+         u"directory"_s}};
 }
 
 QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOptions& options) {
@@ -88,8 +96,9 @@ QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOpti
 QString readExtractionOptions(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
     std::chrono::milliseconds at{0};
     replay::FlightOptions ranks;
-    for (const QString& wrong : {readJobTime(parser, u"at"_s, true, at), readJobTime(parser, u"last"_s, true, options.last),
-                                 readSavedRanks(parser.value(u"save"_s), ranks)}) {
+    for (const QString& wrong :
+         {readJobTime(parser, u"at"_s, true, at), readJobTime(parser, u"last"_s, true, options.last),
+          readSavedRanks(parser.value(u"save"_s), ranks)}) {
         if (!wrong.isEmpty()) {
             return wrong;
         }

@@ -1,4 +1,5 @@
-// The options of a long history: those of `record --history`, and those of `replay` that extract a part of it.
+// The options of a long history: those of `record --history`, and those of `replay` that extract a part of
+// it.
 #pragma once
 
 #include "replay/job/history/history_options.h"
@@ -12,6 +13,7 @@ namespace stopline::app {
 
 // These return what is wrong, or nothing.
 [[nodiscard]] QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOptions& options);
-[[nodiscard]] QString readExtractionOptions(const QCommandLineParser& parser, replay::ExtractionOptions& options);
+[[nodiscard]] QString readExtractionOptions(const QCommandLineParser& parser,
+                                            replay::ExtractionOptions& options);
 
 } // namespace stopline::app

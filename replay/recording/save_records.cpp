@@ -7,7 +7,8 @@
 namespace stopline::replay {
 
 std::string encodeSaveRecord(const SaveRecord& save) {
-    FileFields fields{{"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}};
+    FileFields fields{
+        {"number", std::to_string(save.number)}, {"cause", save.cause}, {"nan", save.atNan ? "1" : "0"}};
     if (!save.remarks.empty()) {
         fields["remarks"] = save.remarks;
     }

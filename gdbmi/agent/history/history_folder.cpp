@@ -45,8 +45,8 @@ RecordSignature signRecord(const std::string& key, std::uint64_t place, const Re
                            std::string_view payload) {
     agent::Sha256 digest;
     digest.add(payload);
-    return signText(key, "record " + wire::encode(place) + wire::encode(header.kind) + wire::encode(header.rank) +
-                             digest.finish());
+    return signText(key, "record " + wire::encode(place) + wire::encode(header.kind) +
+                             wire::encode(header.rank) + digest.finish());
 }
 
 } // namespace
@@ -79,7 +79,9 @@ std::string HistoryFolder::frame(std::uint64_t place, RecordKind kind, std::int3
     RecordHeader header{.kind = kind, .rank = rank, .bytes = payload.size()};
     kRecordMagic.copy(header.magic, sizeof header.magic);
     header.signature = signRecord(key, place, header, payload);
-    return std::string(reinterpret_cast<const char*>(&header), sizeof header).append(payload).append(trailerOf(header));
+    return std::string(reinterpret_cast<const char*>(&header), sizeof header)
+        .append(payload)
+        .append(trailerOf(header));
 }
 
 std::uint64_t HistoryFolder::append(const SetFile& file, RecordKind kind, std::int32_t rank,
@@ -110,9 +112,8 @@ std::uint64_t HistoryFolder::scan(std::string_view bytes, std::uint64_t place, s
         const bool isWanted = rank == kAllRanks || header.rank == rank;
         if (isWhole && !isWanted) {
             at = next;
-        } else if (isWhole &&
-                   CRYPTO_memcmp(signRecord(key, place, header, payload).data(), header.signature.data(),
-                                 header.signature.size()) == 0) {
+        } else if (isWhole && CRYPTO_memcmp(signRecord(key, place, header, payload).data(),
+                                            header.signature.data(), header.signature.size()) == 0) {
             end = at = next;
             if (!visit(header.kind, header.rank, payload)) {
                 break;

@@ -41,9 +41,10 @@ struct HistoryFolder {
     /// Gets the kind, the rank and the payload. It returns false to end the reading.
     using Visitor = std::function<bool(RecordKind, std::int32_t, std::string_view)>;
     static constexpr std::int32_t kAllRanks = -1;
-    /// Visits the intact records of a rank from an offset on, and passes over damage. Returns the offset after
-    /// the last of them. A missing file has none.
-    std::uint64_t read(const SetFile& file, std::int32_t rank, const Visitor& visit, std::uint64_t from = 0) const;
+    /// Visits the intact records of a rank from an offset on, and passes over damage. Returns the offset
+    /// after the last of them. A missing file has none.
+    std::uint64_t read(const SetFile& file, std::int32_t rank, const Visitor& visit,
+                       std::uint64_t from = 0) const;
 
     /// A record with its signature. `place` ties it to its set.
     [[nodiscard]] std::string frame(std::uint64_t place, RecordKind kind, std::int32_t rank,

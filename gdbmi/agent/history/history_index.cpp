@@ -37,8 +37,8 @@ std::optional<IndexFile> readIndexFile(const std::string& folder) {
     const MappedFile contents(opened.get(), MappedFile::Access::Read, path);
     std::uint64_t version = 0;
     if (std::string_view start = contents.text(); wire::take(start, version) && version > kHistoryVersion) {
-        throw HistoryError(path + " has version " + std::to_string(version) + ", and this Stopline reads up to version " +
-                           std::to_string(kHistoryVersion));
+        throw HistoryError(path + " has version " + std::to_string(version) +
+                           ", and this Stopline reads up to version " + std::to_string(kHistoryVersion));
     }
     std::optional<IndexFile> file = wire::decode<IndexFile>(contents.text());
     if (!file) {
@@ -87,7 +87,9 @@ std::optional<Sacrifice> HistoryIndex::nextSacrifice() const {
     if (complete.size() == 2) {
         return Sacrifice{.set = complete[1].number - 1, .withLog = true};
     }
-    const auto gapWithout = [&complete](std::size_t i) { return complete[i + 1].timeNs - complete[i - 1].timeNs; };
+    const auto gapWithout = [&complete](std::size_t i) {
+        return complete[i + 1].timeNs - complete[i - 1].timeNs;
+    };
     std::size_t best = 1;
     for (std::size_t i = 2; i + 1 < complete.size(); ++i) {
         best = gapWithout(i) < gapWithout(best) ? i : best;

@@ -36,8 +36,8 @@ struct HistoryIndex {
     [[nodiscard]] std::vector<ImageSet> completeSets() const;
     /// The newest complete set that is not later than this time.
     [[nodiscard]] std::optional<ImageSet> setBefore(std::int64_t timeNs) const;
-    /// The images between the first and the newest set thin out evenly. Then the oldest interval goes. Nothing
-    /// if only one complete set is left.
+    /// The images between the first and the newest set thin out evenly. Then the oldest interval goes.
+    /// Nothing if only one complete set is left.
     [[nodiscard]] std::optional<Sacrifice> nextSacrifice() const;
 
     auto fields() { return std::tie(hosts, hostOfRank, sets, activeNs); }

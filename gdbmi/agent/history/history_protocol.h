@@ -24,7 +24,9 @@ struct RankSettings {
     std::uint64_t mostImageBytes = 0; ///< in set 1
     bool hashesAll = false;
 
-    auto fields() { return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll); }
+    auto fields() {
+        return std::tie(folder, rank, ranks, host, startedNs, longestPauseNs, mostImageBytes, hashesAll);
+    }
 };
 
 /// The field `request` of the command history, on Channel::Rewind.
@@ -51,18 +53,19 @@ struct RankReport {
     Cut cut = Cut::Awaited;
     std::uint64_t imageBytes = 0;
     std::int64_t pauseNs = 0;
-    std::uint64_t logSet = 0;   ///< whose file takes its log
-    std::uint64_t logBytes = 0; ///< in all sets so far
-    std::int64_t activeNs = 0;  ///< the time of its latest event
+    std::uint64_t logSet = 0;       ///< whose file takes its log
+    std::uint64_t logBytes = 0;     ///< in all sets so far
+    std::int64_t activeNs = 0;      ///< the time of its latest event
     std::uint64_t roomRequests = 0; ///< how often the program or a writer has found the disk full
     bool lacksAtomicOrder = false;
-    bool hasEnded = false;          ///< its log has
+    bool hasEnded = false; ///< its log has
     /// Of a failed cut or an ended log; follows "because". Empty if the rank's RewindState tells.
     std::string why = {};
 
     friend bool operator==(const RankReport&, const RankReport&) = default;
     auto fields() {
-        return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests, lacksAtomicOrder, hasEnded, why);
+        return std::tie(set, cut, imageBytes, pauseNs, logSet, logBytes, activeNs, roomRequests,
+                        lacksAtomicOrder, hasEnded, why);
     }
 };
 
@@ -77,9 +80,9 @@ struct ReplayPlan {
     std::vector<std::uint64_t> sets = {}; ///< the one to start from, and those whose logs follow
     std::int64_t fromNs = 0;
     std::int64_t toNs = 0;
-    bool isSnapshot = false; ///< the set's image is all that is wanted
-    std::string exchange = {};     ///< a path
-    std::string libraries = {};    ///< this and the next as in agent::ImagePlaces
+    bool isSnapshot = false;    ///< the set's image is all that is wanted
+    std::string exchange = {};  ///< a path
+    std::string libraries = {}; ///< this and the next as in agent::ImagePlaces
     std::string program = {};
     std::string logDirectory = {};
     std::string scratch = {}; ///< an empty directory
@@ -91,8 +94,8 @@ struct ReplayPlan {
     LogMark end = {}; ///< of the final state
 
     auto fields() {
-        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, isSnapshot, exchange, libraries, program,
-                        logDirectory, scratch, output, keys, hasFinalState, end);
+        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, isSnapshot, exchange, libraries,
+                        program, logDirectory, scratch, output, keys, hasFinalState, end);
     }
 };
 
@@ -106,16 +109,17 @@ struct Departure {
 };
 
 struct ReplayResult {
-    std::string error = {};  ///< why the rank cannot be replayed or saved; follows "because"
-    Departure failure = {};  ///< the replay has ended there
+    std::string error = {};   ///< why the rank cannot be replayed or saved; follows "because"
+    Departure failure = {};   ///< the replay has ended there
     Departure reduction = {}; ///< it has contributed other data to one
     Departure doubt = {};
     std::uint64_t comparedMessages = 0;
-    std::int64_t logEndNs = 0; ///< the time of the last mark that was unpacked
+    std::int64_t logEndNs = 0;  ///< the time of the last mark that was unpacked
     std::string logDamage = {}; ///< why the log ends there, if it should go on; follows "because"
 
     // Of a saved rank.
-    std::vector<std::string> images = {}; ///< descriptions, newest first. Their data follow each other in the output
+    std::vector<std::string> images =
+        {}; ///< descriptions, newest first. Their data follow each other in the output
     bool reachesFinalState = false;
 
     auto fields() {

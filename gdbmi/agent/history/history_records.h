@@ -66,7 +66,9 @@ struct LogBlock {
     std::string calls = {};
     std::string contents = {};
 
-    auto fields() { return std::tie(callsBegin, callBytes, contentsBegin, contentBytes, marks, calls, contents); }
+    auto fields() {
+        return std::tie(callsBegin, callBytes, contentsBegin, contentBytes, marks, calls, contents);
+    }
 };
 
 } // namespace stopline::history

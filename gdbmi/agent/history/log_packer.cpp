@@ -14,8 +14,8 @@ using trace::CallRecord;
 
 namespace {
 
-// A record begins with one of these numbers. A higher one is kFirstModel + 2 * the index of a model, plus 1 if the
-// record becomes a further model. Otherwise it replaces that one.
+// A record begins with one of these numbers. A higher one is kFirstModel + 2 * the index of a model, plus 1
+// if the record becomes a further model. Otherwise it replaces that one.
 constexpr std::uint64_t kLiteral = 0;
 constexpr std::uint64_t kLiteralModel = 1;
 constexpr std::uint64_t kFirstModel = 2;
@@ -174,7 +174,8 @@ class CallUnpacker {
 } // namespace
 
 LogPacker::LogPacker(const trace::LogPosition& begin)
-    : m_block{.callsBegin = begin.bytes[trace::kCallStream], .contentsBegin = begin.bytes[trace::kContentStream]} {}
+    : m_block{.callsBegin = begin.bytes[trace::kCallStream],
+              .contentsBegin = begin.bytes[trace::kContentStream]} {}
 
 void LogPacker::addLiteral(bool isRemembered) {
     trace::appendVarint(m_structure, isRemembered ? kLiteralModel : kLiteral);
@@ -215,7 +216,8 @@ void LogPacker::add(const CallRecord& record) {
         return addLiteral(false);
     }
 
-    const std::uint64_t ofSize = hashOfParts(record.function, record.bytes, input != nullptr ? record.arguments : 0U);
+    const std::uint64_t ofSize =
+        hashOfParts(record.function, record.bytes, input != nullptr ? record.arguments : 0U);
     const std::uint64_t ofCall = hashOfParts(ofSize, record.arguments, input != nullptr ? input->key : 0U);
     const auto modelIn = [this](const auto& table, std::uint64_t key) {
         const auto found = table.find(key);
@@ -242,7 +244,8 @@ void LogPacker::add(const CallRecord& record) {
 
 bool LogPacker::isFull() const {
     return m_block.callBytes >= kFullCallBytes ||
-           m_structure.size() + m_differences.size() + m_literals.size() + m_contents.size() >= kFullPackedBytes;
+           m_structure.size() + m_differences.size() + m_literals.size() + m_contents.size() >=
+               kFullPackedBytes;
 }
 
 LogBlock LogPacker::takeBlock() {
@@ -253,14 +256,16 @@ LogBlock LogPacker::takeBlock() {
                                                          .differences = std::move(m_differences),
                                                          .literals = std::move(m_literals)}));
     block.contents = compressBytes(m_contents);
-    *this = LogPacker({.bytes = {block.callsBegin + block.callBytes, block.contentsBegin + block.contentBytes}});
+    *this =
+        LogPacker({.bytes = {block.callsBegin + block.callBytes, block.contentsBegin + block.contentBytes}});
     return block;
 }
 
 std::string unpackCalls(const LogBlock& block) {
     constexpr std::uint64_t kMostGrowth = 3; // a changed word takes up to 10 bytes, and its place up to 5
     constexpr std::uint64_t kEmptyBytes = 24;
-    const auto packed = wire::decode<PackedCalls>(expandBytes(block.calls, kMostGrowth * block.callBytes + kEmptyBytes));
+    const auto packed =
+        wire::decode<PackedCalls>(expandBytes(block.calls, kMostGrowth * block.callBytes + kEmptyBytes));
     if (!packed || block.callBytes > kMostUnpackedBytes) {
         throw damagedBlock();
     }

@@ -1,6 +1,6 @@
-// Packs a rank's data log into blocks. A program makes the same calls again and again, so a record is stored as
-// its differences from an earlier one. Serial numbers and positions become differences too, checksums are left
-// out, and zstd then removes the repetitions.
+// Packs a rank's data log into blocks. A program makes the same calls again and again, so a record is stored
+// as its differences from an earlier one. Serial numbers and positions become differences too, checksums are
+// left out, and zstd then removes the repetitions.
 #pragma once
 
 #include "gdbmi/agent/history/history_records.h"
@@ -20,7 +20,9 @@ class LogPacker {
     /// All that it names must have been added.
     void addMark(const LogMark& mark) { m_marks.push_back(mark); }
 
-    [[nodiscard]] bool isEmpty() const { return m_block.callBytes == 0 && m_contents.empty() && m_marks.empty(); }
+    [[nodiscard]] bool isEmpty() const {
+        return m_block.callBytes == 0 && m_contents.empty() && m_marks.empty();
+    }
     [[nodiscard]] bool isFull() const;
     /// The next block begins where this one ends. Throws HistoryError.
     [[nodiscard]] LogBlock takeBlock();

@@ -90,7 +90,8 @@ void MessageLedger::settleAll() {
     while (!m_unsettled.empty()) {
         const MessageChannel channel = m_unsettled.front().channel;
         if (m_unsettled.front().request == 0) {
-            settle(0, std::ranges::any_of(wildcards, [&](const MessageChannel& one) { return one.accepts(channel); }));
+            settle(0, std::ranges::any_of(wildcards,
+                                          [&](const MessageChannel& one) { return one.accepts(channel); }));
             continue;
         }
         if (channel.isExact()) {

@@ -5,7 +5,8 @@
 
 namespace stopline::history {
 
-StoredState StoredState::read(const HistoryFolder& folder, std::uint64_t set, std::uint64_t host, std::int32_t rank) {
+StoredState StoredState::read(const HistoryFolder& folder, std::uint64_t set, std::uint64_t host,
+                              std::int32_t rank) {
     const SetFile file{.set = set, .host = host, .kind = FileKind::States};
     StoredState state;
     std::optional<ReceiveState> received;

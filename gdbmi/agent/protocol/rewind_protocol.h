@@ -14,7 +14,8 @@
 // Commands for saving a rank: keep, save and write (see flight_protocol.h), unstop (the stopped rank goes on,
 // unless it is at its end), resume (the save is over. last: 1 lets failing ranks go on; nan: 1 does so for
 // those that hold at a NaN), modules (send them on Channel::Modules), blocks (from: asks for Kind::Blocks).
-// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field and the command history.
+// The Config field nan 1 makes a rank hold at a NaN. history_protocol.h has the field and the command
+// history.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State

@@ -33,7 +33,8 @@ QString copyExtractedImage(const ExtractedFile::Image& image, const ExtractedFil
             left -= view.size();
         }
     }
-    return add(ChunkType::ImageEnd, image.rank, wire::encode(image.description), image.description.checkpoint.event);
+    return add(ChunkType::ImageEnd, image.rank, wire::encode(image.description),
+               image.description.checkpoint.event);
 }
 
 } // namespace
@@ -41,15 +42,17 @@ QString copyExtractedImage(const ExtractedFile::Image& image, const ExtractedFil
 Result<FileFields> ExtractedFile::write(const AddChunk& add) const {
     FileFields end{{"lost", "it is a part of an unfinished recording"}};
     QString why;
-    const std::string unread = forEachChunk(toNative(recording), [&](const ChunkHeader& header, std::string_view bytes) {
-        const auto type = ChunkType(header.type);
-        const bool isReplaced = type == ChunkType::ImageData || type == ChunkType::ImageEnd || type == ChunkType::Save;
-        if (type == ChunkType::End) {
-            end = decodeFileFields(bytes);
-        } else if (!isReplaced && why.isEmpty()) {
-            why = add(type, header.rank, bytes, header.position);
-        }
-    });
+    const std::string unread =
+        forEachChunk(toNative(recording), [&](const ChunkHeader& header, std::string_view bytes) {
+            const auto type = ChunkType(header.type);
+            const bool isReplaced =
+                type == ChunkType::ImageData || type == ChunkType::ImageEnd || type == ChunkType::Save;
+            if (type == ChunkType::End) {
+                end = decodeFileFields(bytes);
+            } else if (!isReplaced && why.isEmpty()) {
+                why = add(type, header.rank, bytes, header.position);
+            }
+        });
     if (why.isEmpty()) {
         why = unread.empty() ? add(ChunkType::Save, -1, encodeSaveRecord(save), 0) : fromNative(unread);
     }

@@ -18,7 +18,8 @@ struct ExtractedFile {
         std::vector<agent::ImageRange> pieces;
     };
     /// Returns why the chunk could not be written, or nothing.
-    using AddChunk = std::function<QString(ChunkType, std::int32_t rank, std::string_view, std::uint64_t position)>;
+    using AddChunk =
+        std::function<QString(ChunkType, std::int32_t rank, std::string_view, std::uint64_t position)>;
 
     QString recording;
     SaveRecord save;

@@ -25,13 +25,14 @@ std::int64_t nanosecondsOf(std::chrono::milliseconds time) {
 } // namespace
 
 Extraction::Extraction(QString recording, ExtractionOptions options, Installation installation)
-    : m_recording(std::move(recording)), m_options(std::move(options)), m_installation(std::move(installation)) {
+    : m_recording(std::move(recording)), m_options(std::move(options)),
+      m_installation(std::move(installation)) {
     m_progress.callOnTimeout(this, [this] { showProgress(); });
 }
 
 void Extraction::begin() {
-    for (const auto step :
-         {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::chooseTime, &Extraction::startReplays}) {
+    for (const auto step : {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::chooseTime,
+                            &Extraction::startReplays}) {
         if (const QString why = (this->*step)(); !why.isEmpty()) {
             m_run.reset();
             fail(why);
@@ -41,7 +42,8 @@ void Extraction::begin() {
 }
 
 QString Extraction::openRecording() {
-    if (const std::string why = readRecordingFile(toNative(m_recording), *m_file, BlocksIn::File); !why.empty()) {
+    if (const std::string why = readRecordingFile(toNative(m_recording), *m_file, BlocksIn::File);
+        !why.empty()) {
         return u"%1 cannot be opened: %2"_s.arg(m_recording, fromNative(why));
     }
     const Result<StoredHistory> stored = StoredHistory::open(m_recording, m_file->started);
@@ -82,7 +84,8 @@ QString Extraction::chooseRanks() {
             m_saved.push_back(rank);
         }
     }
-    return m_saved.empty() ? u"the job has not failed, so it has no suspects. Choose ranks with --save"_s : QString();
+    return m_saved.empty() ? u"the job has not failed, so it has no suspects. Choose ranks with --save"_s
+                           : QString();
 }
 
 QString Extraction::chooseTime() {
@@ -92,7 +95,8 @@ QString Extraction::chooseTime() {
     const std::int64_t lastNs = std::max(index.activeNs, index.completeSets().back().timeNs);
     const std::int64_t atNs = m_options.at ? nanosecondsOf(*m_options.at) : lastNs;
     if (atNs < first.timeNs || atNs > lastNs + kRoundingNs) {
-        return u"the history does not have the time %1. It reaches from %2"_s.arg(jobTimeText(atNs), m_history.rangeText());
+        return u"the history does not have the time %1. It reaches from %2"_s.arg(jobTimeText(atNs),
+                                                                                  m_history.rangeText());
     }
     m_fromNs = atNs - nanosecondsOf(m_options.last);
     m_toNs = atNs < lastNs ? atNs : INT64_MAX;
@@ -100,13 +104,14 @@ QString Extraction::chooseTime() {
     const QString ranks = savedRanksText();
     const QString noun = m_saved.size() == 1 ? u"rank"_s : u"ranks"_s;
     if (isSnapshot()) {
-        emit said(u"Taking the images of %1 %2 from set %3, at %4."_s.arg(noun, ranks, QString::number(m_set.number),
-                                                                          jobTimeText(m_set.timeNs)));
+        emit said(u"Taking the images of %1 %2 from set %3, at %4."_s.arg(
+            noun, ranks, QString::number(m_set.number), jobTimeText(m_set.timeNs)));
         return {};
     }
-    emit said(u"Replaying all ranks from set %1, to save %2 %3 from %4 to %5. The job took %6 for that."_s.arg(
-        QString::number(m_set.number), noun, ranks, jobTimeText(std::max(m_fromNs, m_set.timeNs)), jobTimeText(atNs),
-        jobTimeText(atNs - m_set.timeNs)));
+    emit said(
+        u"Replaying all ranks from set %1, to save %2 %3 from %4 to %5. The job took %6 for that."_s.arg(
+            QString::number(m_set.number), noun, ranks, jobTimeText(std::max(m_fromNs, m_set.timeNs)),
+            jobTimeText(atNs), jobTimeText(atNs - m_set.timeNs)));
     return {};
 }
 
@@ -160,7 +165,8 @@ QString Extraction::startReplays() {
     // A saved rank keeps a checkpoint beside its replay.
     const std::uint64_t needed = m_set.imageBytes / count * (m_saved.size() + (isSnapshot() ? 0 : count));
     if (const std::uint64_t free = agent::HostMemory::read().available; needed > free) {
-        return u"the replay needs at least %1 of memory, and this host has %2 free. Run it on a larger host, or take "
+        return u"the replay needs at least %1 of memory, and this host has %2 free. Run it on a larger host, "
+               u"or take "
                u"a snapshot with --last 0"_s.arg(bytesText(needed), bytesText(free));
     }
     m_images = std::make_shared<QTemporaryDir>(file() + u".images-XXXXXX"_s);
@@ -196,7 +202,8 @@ void Extraction::showProgress() {
     }
     QString text = u"Replaying: %1%"_s.arg(int(100 * *done));
     if (*done > 0.01 && *done < 1 && m_replayClock.hasExpired(1000)) {
-        text += u", about %1 left"_s.arg(jobTimeText(std::int64_t(double(m_replayClock.nsecsElapsed()) * (1 - *done) / *done)));
+        text += u", about %1 left"_s.arg(
+            jobTimeText(std::int64_t(double(m_replayClock.nsecsElapsed()) * (1 - *done) / *done)));
     }
     emit progressed(text);
 }
@@ -205,7 +212,8 @@ QString Extraction::whyIncomplete() const {
     const std::vector<history::ReplayResult>& results = m_run->results();
     for (std::size_t rank = 0; rank < results.size(); ++rank) {
         if (!results[rank].error.empty()) {
-            return u"rank %1 cannot be replayed, because %2"_s.arg(QString::number(rank), fromNative(results[rank].error));
+            return u"rank %1 cannot be replayed, because %2"_s.arg(QString::number(rank),
+                                                                   fromNative(results[rank].error));
         }
     }
     const auto lacksImages = [&](std::int32_t rank) { return results[std::size_t(rank)].images.empty(); };
@@ -215,23 +223,28 @@ QString Extraction::whyIncomplete() const {
         const bool isNeeded = isCutShort || std::ranges::count(m_saved, std::int32_t(rank)) != 0;
         if (isNeeded && !result.logDamage.empty() && result.logEndNs < m_toNs) {
             return u"the log of rank %1 ends at %2, because %3"_s.arg(
-                QString::number(rank), jobTimeText(std::max(result.logEndNs, m_set.timeNs)), fromNative(result.logDamage));
+                QString::number(rank), jobTimeText(std::max(result.logEndNs, m_set.timeNs)),
+                fromNative(result.logDamage));
         }
     }
     if (!isCutShort) {
         return {};
     }
     if (m_verdict && m_verdict->kind == ReplayVerdict::Kind::Diverged) {
-        return u"the replay cannot reach that time. Start from a later set with a shorter --last, or take a snapshot "
+        return u"the replay cannot reach that time. Start from a later set with a shorter --last, or take a "
+               u"snapshot "
                u"with --last 0"_s;
     }
     const auto shortest = std::ranges::min_element(results, {}, &history::ReplayResult::logEndNs);
-    const QString advice = u"The shortest log is that of rank %1, which ends at %2. Choose an earlier --at"_s.arg(
-        QString::number(shortest - results.begin()), jobTimeText(std::max(shortest->logEndNs, m_set.timeNs)));
+    const QString advice =
+        u"The shortest log is that of rank %1, which ends at %2. Choose an earlier --at"_s.arg(
+            QString::number(shortest - results.begin()),
+            jobTimeText(std::max(shortest->logEndNs, m_set.timeNs)));
     if (const auto& starved = m_run->starvation()) {
         const trace::MessageChannel& channel = starved->message.channel;
-        const QString what = channel.tag == trace::MessageChannel::kCollectiveTag ? u"the data of a collective"_s
-                                                                                  : u"a message with tag %1"_s.arg(channel.tag);
+        const QString what = channel.tag == trace::MessageChannel::kCollectiveTag
+                                 ? u"the data of a collective"_s
+                                 : u"a message with tag %1"_s.arg(channel.tag);
         return u"rank %1 waits for %2 from member %3 of its communicator, which no replay sends. %4"_s.arg(
             QString::number(starved->rank), what, QString::number(channel.source), advice);
     }
@@ -245,8 +258,10 @@ QStringList Extraction::remarks() const {
     }
     const std::int64_t firstNs = m_history.index.completeSets().front().timeNs;
     if (const std::int64_t fromNs = isSnapshot() ? m_set.timeNs : m_fromNs; fromNs > firstNs) {
-        lines << u"This is a part of a history that reaches back to %1. For the time before it, use `stopline replay` "
-                 u"on %2 with --at %3 --save %4."_s.arg(jobTimeText(firstNs), QFileInfo(m_recording).absoluteFilePath(),
+        lines << u"This is a part of a history that reaches back to %1. For the time before it, use "
+                 u"`stopline replay` "
+                 u"on %2 with --at %3 --save %4."_s.arg(jobTimeText(firstNs),
+                                                        QFileInfo(m_recording).absoluteFilePath(),
                                                         jobTimeText(fromNs), savedRanksText());
     }
     return lines;
@@ -275,7 +290,8 @@ void Extraction::onReplayed() {
     }
     const QString cause = isSnapshot() ? u"A snapshot from set %1 of the history"_s.arg(m_set.number)
                                        : u"A replay from set %1 of the history"_s.arg(m_set.number);
-    ExtractedFile extracted{.recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
+    ExtractedFile extracted{
+        .recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
     extracted.save.remarks = toNative(remarks().join(u'\n'));
     for (const std::int32_t rank : m_saved) {
         const history::ReplayResult& result = results[std::size_t(rank)];
@@ -291,19 +307,22 @@ void Extraction::onReplayed() {
             image->keyName = m_keyNames[rank].at(i);
             const agent::ImageRange piece{.begin = offset, .end = offset + image->dataBytes()};
             offset = piece.end;
-            extracted.images.push_back(
-                {.rank = rank, .description = *image, .source = m_images->filePath(QString::number(rank)), .pieces = {piece}});
+            extracted.images.push_back({.rank = rank,
+                                        .description = *image,
+                                        .source = m_images->filePath(QString::number(rank)),
+                                        .pieces = {piece}});
         }
         if (const SavedRank* recorded = finalStateOf(rank); recorded != nullptr && result.reachesFinalState) {
             ExtractedFile::Image end{.rank = rank,
                                      .description = recorded->images.front(),
                                      .source = m_recording,
                                      .pieces = recorded->stored.front().pieces};
-            end.description.checkpoint.position = end.description.logEnd = extracted.images[first].description.logEnd;
+            end.description.checkpoint.position = end.description.logEnd =
+                extracted.images[first].description.logEnd;
             extracted.images.insert(extracted.images.begin() + std::ptrdiff_t(first), end);
         } else if (recorded != nullptr) {
-            emit said(u"The log of rank %1 ends at %2, before its final state."_s.arg(QString::number(rank),
-                                                                                      jobTimeText(result.logEndNs)));
+            emit said(u"The log of rank %1 ends at %2, before its final state."_s.arg(
+                QString::number(rank), jobTimeText(result.logEndNs)));
         }
         for (ExtractedFile::Image& image : std::span(extracted.images).subspan(first)) {
             image.description.save = extracted.save.number;
@@ -311,9 +330,8 @@ void Extraction::onReplayed() {
         }
     }
     const auto write = [this, extracted, folder = m_images] {
-        return extracted.write([this](ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position) {
-            return add(type, rank, bytes, position);
-        });
+        return extracted.write([this](ChunkType type, std::int32_t rank, std::string_view bytes,
+                                      std::uint64_t position) { return add(type, rank, bytes, position); });
     };
     finishWith(write, isOwnRecording(m_recording, *m_file), {});
 }

@@ -36,7 +36,8 @@ QString HistoryKeeper::start(const QString& recording, std::int64_t started) {
         return tr("No history can be kept, because %1.").arg(why);
     }
     if (m_store.budget() < m_options.budgetBytes) {
-        emit said(tr("The history takes at most %1, which is half of the free space.").arg(bytesText(m_store.budget())));
+        emit said(tr("The history takes at most %1, which is half of the free space.")
+                      .arg(bytesText(m_store.budget())));
     }
     m_openSet = m_store.beginSet();
     m_store.save();
@@ -51,22 +52,26 @@ void HistoryKeeper::add(RankId rank, agent::AgentLink* link, agent::RankConfig& 
     }
     m_jobSize = std::size_t(std::max(hello.size, hello.rank + 1));
     m_ranks[rank].link = link;
-    config.data.history = wire::encode(history::RankSettings{
-        .folder = m_store.stored().folder,
-        .rank = rank.value(),
-        .ranks = std::int32_t(m_jobSize),
-        .host = m_store.addRank(rank.value(), hello.host),
-        .startedNs = m_started,
-        .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
-        .mostImageBytes = m_store.roomForImages() / m_jobSize,
-        .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL")});
-    connect(link, &agent::AgentLink::dataReceived, this, [this, rank](agent::DataHeader header, const QByteArray& bytes) {
-        if (header.kind == agent::DataHeader::Kind::RankSize) {
-            m_ranks[rank].memoryBytes = header.value;
-        } else if (header.kind == agent::DataHeader::Kind::History) {
-            onReport(rank, wire::decode<history::RankReport>(bytes.toStdString()).value_or(m_ranks[rank].report));
-        }
-    });
+    config.data.history = wire::encode(
+        history::RankSettings{.folder = m_store.stored().folder,
+                              .rank = rank.value(),
+                              .ranks = std::int32_t(m_jobSize),
+                              .host = m_store.addRank(rank.value(), hello.host),
+                              .startedNs = m_started,
+                              .longestPauseNs = std::chrono::nanoseconds(m_options.longestPause).count(),
+                              .mostImageBytes = m_store.roomForImages() / m_jobSize,
+                              .hashesAll = qEnvironmentVariableIsSet("STOPLINE_HISTORY_HASH_ALL")});
+    connect(
+        link, &agent::AgentLink::dataReceived, this,
+        [this, rank](agent::DataHeader header, const QByteArray& bytes) {
+            if (header.kind == agent::DataHeader::Kind::RankSize) {
+                m_ranks[rank].memoryBytes = header.value;
+            } else if (header.kind == agent::DataHeader::Kind::History) {
+                onReport(
+                    rank,
+                    wire::decode<history::RankReport>(bytes.toStdString()).value_or(m_ranks[rank].report));
+            }
+        });
 }
 
 bool HistoryKeeper::pausesJob() const {
@@ -87,7 +92,8 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
     }
     m_store.noteActivity(report.activeNs);
     if (report.lacksAtomicOrder) {
-        sayOnce(tr("A rank has an atomic operation that runs too often for its order to be logged. If its result depends "
+        sayOnce(tr("A rank has an atomic operation that runs too often for its order to be logged. If its "
+                   "result depends "
                    "on that order, a replay will differ from the job. The images stay true snapshots."));
     }
     if (report.hasEnded && report.why.empty()) {
@@ -98,7 +104,8 @@ void HistoryKeeper::onReport(RankId number, const history::RankReport& report) {
         });
     } else if (report.hasEnded) {
         end(tr("the log of rank %1 has ended: %2").arg(rankText(number), fromNative(report.why)));
-    } else if (report.set == m_openSet && !rank.isCounted && (report.set != before.set || report.cut != before.cut)) {
+    } else if (report.set == m_openSet && !rank.isCounted &&
+               (report.set != before.set || report.cut != before.cut)) {
         if (report.cut != Cut::Awaited && (report.set != before.set || before.cut == Cut::Awaited)) {
             m_lastCutNs = now();
         }
@@ -165,7 +172,8 @@ void HistoryKeeper::beginSet() {
         estimate += estimateOf(rank);
     }
     if (!m_store.makeRoom(estimate)) {
-        sayOnce(tr("No further set of images is written, because --history has no room for it beside the newest one. "
+        sayOnce(tr("No further set of images is written, because --history has no room for it beside the "
+                   "newest one. "
                    "Give it at least %1.")
                     .arg(bytesText(std::bit_ceil(3 * estimate))));
         m_nextSet.start(m_period);
@@ -175,7 +183,9 @@ void HistoryKeeper::beginSet() {
     m_openSet = m_store.beginSet();
     m_store.save();
     m_setDeadline.setRemainingTime(m_patience);
-    emit said(tr("Writing set %1 of images (about %2). The job pauses meanwhile.").arg(m_openSet).arg(bytesText(estimate)));
+    emit said(tr("Writing set %1 of images (about %2). The job pauses meanwhile.")
+                  .arg(m_openSet)
+                  .arg(bytesText(estimate)));
     for (const auto& [number, rank] : m_ranks) {
         order(rank, {.kind = Order::Kind::Cut, .set = m_openSet, .mostImageBytes = estimateOf(rank) + spare});
     }
@@ -194,7 +204,8 @@ void HistoryKeeper::completeSet() {
         sayOnce(tr("The history's index is not up to date, because %1.").arg(why));
     }
     if (m_options.period.count() == 0 && m_openSet > 1) { // the ranks were still empty for the first set
-        m_period = std::max(kShortestSetPeriod, std::chrono::ceil<std::chrono::milliseconds>(kRunTimePerPause * pause));
+        m_period = std::max(kShortestSetPeriod,
+                            std::chrono::ceil<std::chrono::milliseconds>(kRunTimePerPause * pause));
     }
     emit said(tr("Set %1 is complete, after a pause of %2. The history reaches from %3.")
                   .arg(QString::number(m_openSet), jobTimeText(pause.count()), m_store.stored().rangeText()));
@@ -245,7 +256,8 @@ void HistoryKeeper::giveRoom() {
     }
     m_store.halveBudget();
     if (!didNotSuffice && m_store.makeRoom(0)) {
-        emit said(tr("The disk is full, so the history is cut down to %1.").arg(m_store.stored().rangeText()));
+        emit said(
+            tr("The disk is full, so the history is cut down to %1.").arg(m_store.stored().rangeText()));
         return;
     }
     end({});
@@ -298,7 +310,9 @@ void HistoryKeeper::onRecordingFinished() {
     } else if (const QString why = m_store.save(); !why.isEmpty()) {
         emit said(tr("The history's index is not up to date, because %1.").arg(why));
     } else {
-        emit said(tr("The history reaches from %1. `stopline replay --at TIME -o FILE` extracts a part of it.").arg(range));
+        emit said(
+            tr("The history reaches from %1. `stopline replay --at TIME -o FILE` extracts a part of it.")
+                .arg(range));
     }
 }
 

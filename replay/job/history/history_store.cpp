@@ -22,7 +22,8 @@ constexpr std::size_t kMostCompleteSets = 200;
 
 /// As the store does it, without the files.
 void applySacrifice(history::HistoryIndex& index, const history::Sacrifice& victim) {
-    std::erase_if(index.sets, [&](const ImageSet& set) { return victim.withLog && set.number <= victim.set; });
+    std::erase_if(index.sets,
+                  [&](const ImageSet& set) { return victim.withLog && set.number <= victim.set; });
     for (ImageSet& set : index.sets) {
         if (set.number == victim.set) {
             set.isComplete = false;
@@ -35,7 +36,8 @@ void applySacrifice(history::HistoryIndex& index, const history::Sacrifice& vict
 
 QString HistoryStore::create(const QString& recording, std::int64_t started, std::uint64_t budgetBytes) {
     m_keyName = newImageKeyName();
-    m_stored.folder = {.path = history::historyPathOf(toNative(QFileInfo(recording).absoluteFilePath()), started),
+    m_stored.folder = {.path =
+                           history::historyPathOf(toNative(QFileInfo(recording).absoluteFilePath()), started),
                        .key = imageKeyOf(m_keyName)};
     if (m_stored.folder.key.empty()) {
         return u"the key that signs it cannot be created in your configuration directory"_s;
@@ -113,12 +115,14 @@ void HistoryStore::addLogBytes(std::uint64_t number, std::uint64_t bytes) {
 }
 
 void HistoryStore::measureLastLog() {
-    constexpr std::size_t kSetsInUse = 2; // the last one may have been given up before all ranks made their cuts
+    constexpr std::size_t kSetsInUse =
+        2; // the last one may have been given up before all ranks made their cuts
     std::vector<ImageSet>& sets = m_stored.index.sets;
     for (ImageSet& set : std::span(sets).last(std::min(sets.size(), kSetsInUse))) {
         set.logBytes = 0;
         for (std::uint64_t host = 0; host < m_stored.index.hosts; ++host) {
-            const std::string path = m_stored.folder.pathOf({.set = set.number, .host = host, .kind = history::FileKind::Log});
+            const std::string path =
+                m_stored.folder.pathOf({.set = set.number, .host = host, .kind = history::FileKind::Log});
             set.logBytes += std::uint64_t(QFileInfo(fromNative(path)).size());
         }
     }

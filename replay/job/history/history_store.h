@@ -28,8 +28,8 @@ class HistoryStore {
     void measureLastLog();
     void noteActivity(std::int64_t timeNs);
 
-    /// Deletes old files until the history and so many further bytes fit. It spares the newest complete set and
-    /// what follows, and deletes nothing if that would not suffice.
+    /// Deletes old files until the history and so many further bytes fit. It spares the newest complete set
+    /// and what follows, and deletes nothing if that would not suffice.
     [[nodiscard]] bool makeRoom(std::uint64_t bytes);
     /// The budget becomes what the history takes, with some room for the log.
     void freezeBudget();

@@ -15,7 +15,8 @@ namespace stopline::replay {
 using namespace Qt::StringLiterals;
 using trace::Mailbox;
 
-JointRun::JointRun(QString agent, std::int32_t ranks) : m_agent(std::move(agent)), m_results(std::size_t(ranks)) {
+JointRun::JointRun(QString agent, std::int32_t ranks)
+    : m_agent(std::move(agent)), m_results(std::size_t(ranks)) {
     m_look.callOnTimeout(this, &JointRun::look);
 }
 
@@ -64,7 +65,7 @@ QString JointRun::start(std::vector<history::ReplayPlan> plans) {
         }
         plan.exchange = agent::descriptorPath(m_file.get());
         QProcess& process = *(m_agents[rank] = std::make_unique<QProcess>());
-        process.setStandardErrorFile(QProcess::nullDevice()); // the program prints its output again
+        process.setStandardErrorFile(QProcess::nullDevice());     // the program prints its output again
         process.setChildProcessModifier([] { ::setpgid(0, 0); }); // Ctrl+C is for Stopline
         connect(&process, &QProcess::finished, this, [this, rank] { onAgentEnded(rank); });
         process.start(m_agent, {QString::fromLatin1(history::kReplayRankOption)});

@@ -20,10 +20,11 @@ QString departureText(const Departure& departure, std::size_t rank, const Record
     const auto site = module != nullptr ? file.sites.find(siteKey(*module, address)) : file.sites.end();
     QString place;
     if (site != file.sites.end() && site->second.line != 0) {
-        place = u"%1:%2, "_s.arg(QFileInfo(QString::fromStdString(site->second.file)).fileName()).arg(site->second.line);
+        place = u"%1:%2, "_s.arg(QFileInfo(QString::fromStdString(site->second.file)).fileName())
+                    .arg(site->second.line);
     }
     return u"rank %1 %2 (%3at event %4)"_s.arg(QString::number(rank), fromNative(departure.text), place,
-                                                QString::number(departure.event));
+                                               QString::number(departure.event));
 }
 
 /// Those of the ranks that have one, the earliest events first.
@@ -51,24 +52,27 @@ QStringList departureTexts(std::span<const ReplayResult> results, Departure Repl
 
 ReplayVerdict ReplayVerdict::of(std::span<const ReplayResult> results, const RecordingFile& file) {
     const QString doubts = departureTexts(results, &ReplayResult::doubt, file).join(u"; ");
-    const QStringList breaks =
-        departureTexts(results, &ReplayResult::failure, file) + departureTexts(results, &ReplayResult::reduction, file);
+    const QStringList breaks = departureTexts(results, &ReplayResult::failure, file) +
+                               departureTexts(results, &ReplayResult::reduction, file);
     if (!breaks.isEmpty()) {
         return {.kind = Kind::Diverged,
-                .text = u"The replay has diverged from the job: %1."_s.arg(breaks.first()) +
-                        (doubts.isEmpty() ? QString() : u" The first differences were these: %1."_s.arg(doubts))};
+                .text =
+                    u"The replay has diverged from the job: %1."_s.arg(breaks.first()) +
+                    (doubts.isEmpty() ? QString() : u" The first differences were these: %1."_s.arg(doubts))};
     }
     if (!doubts.isEmpty()) {
         return {.kind = Kind::MayDiffer,
-                .text = u"The replay may differ from the job: %1. The calls and the compared contributions to "
-                        u"reductions agree. Unset bytes such as padding are a harmless cause."_s.arg(doubts)};
+                .text =
+                    u"The replay may differ from the job: %1. The calls and the compared contributions to "
+                    u"reductions agree. Unset bytes such as padding are a harmless cause."_s.arg(doubts)};
     }
     std::uint64_t compared = 0;
     for (const ReplayResult& result : results) {
         compared += result.comparedMessages;
     }
     return {.kind = Kind::Exact,
-            .text = u"The replay is exact in all calls, and in the %1 messages that have hashes."_s.arg(compared)};
+            .text = u"The replay is exact in all calls, and in the %1 messages that have hashes."_s.arg(
+                compared)};
 }
 
 } // namespace stopline::replay

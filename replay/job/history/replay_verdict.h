@@ -18,7 +18,8 @@ struct ReplayVerdict {
     QString text; ///< one or more sentences
 
     /// `results` has one for each rank.
-    [[nodiscard]] static ReplayVerdict of(std::span<const history::ReplayResult> results, const RecordingFile& file);
+    [[nodiscard]] static ReplayVerdict of(std::span<const history::ReplayResult> results,
+                                          const RecordingFile& file);
 };
 
 } // namespace stopline::replay

@@ -36,7 +36,9 @@ Result<StoredHistory> StoredHistory::open(const QString& recording, std::int64_t
         }
         stored.folder.key = imageKeyOf(*keyName);
         if (stored.folder.key.empty()) {
-            return refused(u"%1 is not signed with your key. Only the user who has recorded it can replay it"_s.arg(path));
+            return refused(
+                u"%1 is not signed with your key. Only the user who has recorded it can replay it"_s.arg(
+                    path));
         }
         stored.index = history::readIndex(stored.folder);
     } catch (const history::HistoryError& error) {

@@ -238,7 +238,8 @@ void FlightRecorder::request(const Request& request) {
 }
 
 void FlightRecorder::start(const Request& request) {
-    emit said((m_history ? tr("%1. Saving the state of the ranks.") : tr("%1. Saving the recent past.")).arg(request.cause));
+    emit said((m_history ? tr("%1. Saving the state of the ranks.") : tr("%1. Saving the recent past."))
+                  .arg(request.cause));
     if (m_history && request.last) {
         m_history->stopCutting();
     }

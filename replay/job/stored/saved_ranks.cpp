@@ -164,7 +164,8 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         }
     }
     for (const std::string& save : file.saves) {
-        for (const QString& remark : fromNative(decodeSaveRecord(save).remarks).split(u'\n', Qt::SkipEmptyParts)) {
+        for (const QString& remark :
+             fromNative(decodeSaveRecord(save).remarks).split(u'\n', Qt::SkipEmptyParts)) {
             problems << printable(remark);
         }
     }

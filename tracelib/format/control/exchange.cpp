@@ -57,7 +57,8 @@ MessageBlock* Exchange::allocate(const MessageName& name, std::uint64_t bytes) c
         }
         block = blockAt(offset);
     }
-    *block = {.next = 0, .name = name, .bytes = bytes, .owner = m_rank, .sizeClass = sizeClass, .isRefusal = false};
+    *block = {
+        .next = 0, .name = name, .bytes = bytes, .owner = m_rank, .sizeClass = sizeClass, .isRefusal = false};
     return block;
 }
 

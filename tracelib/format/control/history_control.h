@@ -15,20 +15,20 @@ enum class CountingObstacle : std::uint32_t { None, FailedCall, CombinedRequest,
 struct HistoryControl {
     static constexpr std::uint64_t kOwedBits = 4096;
 
-    std::uint32_t isOn;                      // A
-    std::uint32_t hashesAll;                 // A: 1: every message has a hash, and not only a sample
-    std::int64_t longestPauseNs;             // A
-    std::atomic<std::uint32_t> second;       // A: counts the seconds from 1
-    std::atomic<std::uint32_t> wantedCut;    // A
-    std::atomic<std::uint32_t> takenCut;     // L: released after `cutPosition`
-    std::atomic<std::uint32_t> forkedCut;    // L: the rank has forked, or `wasRefused`
-    std::atomic<std::uint32_t> releasedCut;  // A: futex word. The rank need not wait any longer
-    std::atomic<std::uint32_t> resumedCut;   // L: released after `pauseNs`
-    std::atomic<std::uint32_t> settledCut;   // W: released after `owed`. Until then the rank keeps everything
-    std::atomic<CountingObstacle> obstacle;  // L
-    std::uint32_t wasRefused;                // L
-    std::int64_t pauseNs;                    // L
-    LogPosition cutPosition;                 // L
+    std::uint32_t isOn;                     // A
+    std::uint32_t hashesAll;                // A: 1: every message has a hash, and not only a sample
+    std::int64_t longestPauseNs;            // A
+    std::atomic<std::uint32_t> second;      // A: counts the seconds from 1
+    std::atomic<std::uint32_t> wantedCut;   // A
+    std::atomic<std::uint32_t> takenCut;    // L: released after `cutPosition`
+    std::atomic<std::uint32_t> forkedCut;   // L: the rank has forked, or `wasRefused`
+    std::atomic<std::uint32_t> releasedCut; // A: futex word. The rank need not wait any longer
+    std::atomic<std::uint32_t> resumedCut;  // L: released after `pauseNs`
+    std::atomic<std::uint32_t> settledCut;  // W: released after `owed`. Until then the rank keeps everything
+    std::atomic<CountingObstacle> obstacle; // L
+    std::uint32_t wasRefused;               // L
+    std::int64_t pauseNs;                   // L
+    LogPosition cutPosition;                // L
     std::atomic<std::uint32_t> lacksAtomicOrder; // L: 1: the order of a busy atomic operation is not logged
     /// W: a bit for each channel with messages that were sent before a cut, and have not arrived.
     std::atomic<std::uint64_t> owed[kOwedBits / 64];
@@ -50,7 +50,8 @@ struct JointControl {
     std::int32_t rank;
     std::uint64_t exchangeBytes;
     // Of a rank that is saved.
-    std::int32_t hashesDescriptor; ///< a file that gets a SentHash for each send from `firstEvent` on; 0: none
+    std::int32_t
+        hashesDescriptor; ///< a file that gets a SentHash for each send from `firstEvent` on; 0: none
     std::uint64_t firstEvent;
     /// At or soon after event i, the replay takes the checkpoint of DataControl::slots[1 + i]. 0: none.
     std::uint64_t checkpointEvents[2];

@@ -53,7 +53,8 @@ struct MessageLabel {
 
     MessageChannel channel = {};
     Kind kind = Kind::Sent;
-    /// For a replay. Kept: its sender regenerates it all the same. Absent: the ordinal is the lowest possible.
+    /// For a replay. Kept: its sender regenerates it all the same. Absent: the ordinal is the lowest
+    /// possible.
     std::uint8_t isFlagged = 0;
     std::uint16_t unused = 0;
     /// Sent: the receiver's rank in the job. Otherwise the number of a posted receive, or 0 without one.

@@ -16,7 +16,8 @@ struct ExtractedRank {
     bool followsFinalState = false; ///< that image comes first, and carries the libraries
 };
 
-/// Writes their data to the plan's output, and returns their descriptions. Throws ImageError and HistoryError.
+/// Writes their data to the plan's output, and returns their descriptions. Throws ImageError and
+/// HistoryError.
 [[nodiscard]] std::vector<std::string> writeExtractedImages(const ExtractedRank& rank);
 
 } // namespace stopline::agent

@@ -39,7 +39,8 @@ const char* obstacleText(trace::CountingObstacle obstacle) {
 } // namespace
 
 HistoryService::HistoryService(history::RankSettings settings, Connection& recorder, Mapping& mapping,
-                               trace::DataControl& control, DataLogFiles& files, const OwnLibraries& libraries)
+                               trace::DataControl& control, DataLogFiles& files,
+                               const OwnLibraries& libraries)
     : m_settings(std::move(settings)), m_recorder(recorder), m_mapping(mapping), m_control(control),
       m_files(files), m_libraries(libraries),
       m_holdsLog(files::DiskFlag::Meaning::HoldsLog, deviceOfHistory(m_settings.folder)),
@@ -195,7 +196,8 @@ void HistoryService::startImage() {
     const CheckpointSlot::State state = m_control.historySlot.state.load();
     if (m_control.forkHazard.load() != trace::ForkHazard::None) {
         failCut("it has registered memory that cannot be forked");
-    } else if (m_control.history.wasRefused != 0 && m_control.refusal.load() == trace::DataLimit::BusyThread) {
+    } else if (m_control.history.wasRefused != 0 &&
+               m_control.refusal.load() == trace::DataLimit::BusyThread) {
         failCut("it has a thread that cannot be interrupted");
     } else if (state == CheckpointSlot::State::Free || monotonicNs() > m_forkTime + kForkPatienceNs) {
         failCut("it could not fork (check ulimit -u and the free memory)");
@@ -245,7 +247,8 @@ void HistoryService::endLog(const std::string& why) {
     }
     m_report.why = why;
     failCut({});
-    if (trace::DataLimit none = trace::DataLimit::None; m_control.limit.compare_exchange_strong(none, trace::DataLimit::Disk)) {
+    if (trace::DataLimit none = trace::DataLimit::None;
+        m_control.limit.compare_exchange_strong(none, trace::DataLimit::Disk)) {
         m_control.diskError = EIO;
     }
 }

@@ -28,8 +28,8 @@ HistoryError unreadableLocalLog() {
 
 } // namespace
 
-LogWriter::LogWriter(history::RankSettings settings, LogWriterControl& control, trace::HistoryControl& library,
-                     const DataLogFiles& files)
+LogWriter::LogWriter(history::RankSettings settings, LogWriterControl& control,
+                     trace::HistoryControl& library, const DataLogFiles& files)
     : m_settings(std::move(settings)), m_control(control), m_library(library), m_files(files) {}
 
 void LogWriter::run() {
@@ -150,7 +150,8 @@ void LogWriter::take(const trace::CallRecord& record) {
 
 void LogWriter::mark() {
     const trace::LogPosition& last = m_marked.position;
-    if (m_packer && (m_read.position.calls != last.calls || m_read.position.totalBytes() != last.totalBytes())) {
+    if (m_packer &&
+        (m_read.position.calls != last.calls || m_read.position.totalBytes() != last.totalBytes())) {
         m_marked = m_read;
         m_marked.timeNs = history::timeOfDayNs() - m_settings.startedNs;
         m_packer->addMark(m_marked);
@@ -159,7 +160,8 @@ void LogWriter::mark() {
 
 void LogWriter::store(FileKind file, RecordKind kind, const std::string& payload) {
     const history::SetFile place{.set = m_cut, .host = m_settings.host, .kind = file};
-    m_control.storedBytes += m_settings.folder.append(place, kind, m_settings.rank, payload, file == FileKind::Counts);
+    m_control.storedBytes +=
+        m_settings.folder.append(place, kind, m_settings.rank, payload, file == FileKind::Counts);
 }
 
 void LogWriter::storeBlock() {
@@ -195,7 +197,8 @@ void LogWriter::readCounts() {
     const auto takeCounts = [this](RecordKind, std::int32_t rank, std::string_view payload) {
         for (const history::ChannelCount& sent :
              wire::decode<history::SentCounts>(payload).value_or(history::SentCounts())) {
-            if (std::int32_t(sent.receiver) == m_settings.rank && sent.count > m_ledger.receivedIn(sent.channel)) {
+            if (std::int32_t(sent.receiver) == m_settings.rank &&
+                sent.count > m_ledger.receivedIn(sent.channel)) {
                 m_owed[sent.channel] = sent.count;
             }
         }
@@ -204,9 +207,9 @@ void LogWriter::readCounts() {
     };
     for (std::size_t host = 0; host == 0 || m_countsOffsets[host - 1] != 0; ++host) {
         m_countsOffsets.resize(std::max(m_countsOffsets.size(), host + 1));
-        m_countsOffsets[host] = m_settings.folder.read({.set = m_cut, .host = host, .kind = FileKind::Counts},
-                                                       history::HistoryFolder::kAllRanks, takeCounts,
-                                                       m_countsOffsets[host]);
+        m_countsOffsets[host] =
+            m_settings.folder.read({.set = m_cut, .host = host, .kind = FileKind::Counts},
+                                   history::HistoryFolder::kAllRanks, takeCounts, m_countsOffsets[host]);
     }
     publishOwed();
     const bool isCounted = std::ssize(m_countedRanks) == m_settings.ranks;
@@ -222,7 +225,8 @@ void LogWriter::readCounts() {
 
 /// The bit of a channel that is still owed stays set throughout.
 void LogWriter::publishOwed() {
-    std::erase_if(m_owed, [this](const auto& owed) { return m_ledger.receivedIn(owed.first) >= owed.second; });
+    std::erase_if(m_owed,
+                  [this](const auto& owed) { return m_ledger.receivedIn(owed.first) >= owed.second; });
     std::uint64_t words[trace::HistoryControl::kOwedBits / 64] = {};
     for (const auto& [channel, count] : m_owed) {
         const std::uint64_t bit = trace::HistoryControl::owedBit(channel);

@@ -18,13 +18,14 @@ struct LogWriterControl {
     /// A: how far the rank's local files are written. `calls` is stored last.
     std::atomic<std::uint64_t> flushedBytes[trace::kDataStreams];
     std::atomic<std::uint64_t> flushedCalls;
-    std::atomic<std::uint32_t> storeRequests; // A: counts the times that the log is needed on the disk at once
-    std::atomic<std::uint32_t> abandonedCut;  // A
-    std::atomic<std::uint32_t> isLast;        // A: 1: the writer stores the rest, and exits
+    std::atomic<std::uint32_t>
+        storeRequests;                       // A: counts the times that the log is needed on the disk at once
+    std::atomic<std::uint32_t> abandonedCut; // A
+    std::atomic<std::uint32_t> isLast;       // A: 1: the writer stores the rest, and exits
 
     std::atomic<std::uint64_t> readBytes[trace::kDataStreams]; // W: the local files can go up to here
-    std::atomic<std::uint32_t> countedCut; // W: it has stored its own counts, and knows those of all ranks
-    std::atomic<std::uint32_t> logSet;     // W
+    std::atomic<std::uint32_t> countedCut;  // W: it has stored its own counts, and knows those of all ranks
+    std::atomic<std::uint32_t> logSet;      // W
     std::atomic<std::uint64_t> storedBytes; // W
     WriterFailure failure;
 };

@@ -35,7 +35,9 @@ class RankReplay {
   public:
     RankReplay(const history::ReplayPlan& plan, int exchangeFile, std::span<std::byte> exchange,
                history::ReplayResult& result)
-        : m_plan(plan), m_result(result), m_state(history::StoredState::read(plan.folder, plan.sets.front(), plan.host, plan.rank)), m_exchange(exchange.data(), plan.rank) {
+        : m_plan(plan), m_result(result),
+          m_state(history::StoredState::read(plan.folder, plan.sets.front(), plan.host, plan.rank)),
+          m_exchange(exchange.data(), plan.rank) {
         m_joint.exchangeDescriptor = exchangeFile;
         m_joint.rank = plan.rank;
         m_joint.exchangeBytes = exchange.size();
@@ -114,12 +116,14 @@ class RankReplay {
         }
         m_lastCheckpointEvent = m_goal.event - std::min(m_goal.event, kLastEvents);
         const LogMark& end = m_plan.end;
-        m_result.reachesFinalState = m_plan.hasFinalState && end.position.calls <= m_goal.position.calls &&
-                                     end.position.calls >= start.position.calls &&
-                                     end.position.bytes[trace::kCallStream] <= m_goal.position.bytes[trace::kCallStream];
+        m_result.reachesFinalState =
+            m_plan.hasFinalState && end.position.calls <= m_goal.position.calls &&
+            end.position.calls >= start.position.calls &&
+            end.position.bytes[trace::kCallStream] <= m_goal.position.bytes[trace::kCallStream];
         if (m_result.reachesFinalState) {
             m_goal = end;
-            m_lastCheckpointEvent = std::min(m_lastCheckpointEvent, end.event - std::min(end.event, kLastEvents + 1));
+            m_lastCheckpointEvent =
+                std::min(m_lastCheckpointEvent, end.event - std::min(end.event, kLastEvents + 1));
         }
         m_goal.event = std::max(m_goal.event, firstReachableEvent(start));
         m_window = {.firstEvent = std::min(log.markBefore(m_plan.fromNs).event, m_lastCheckpointEvent),
@@ -127,7 +131,8 @@ class RankReplay {
     }
 
     void restore() {
-        const history::SetFile file{.set = m_plan.sets.front(), .host = m_plan.host, .kind = history::FileKind::Images};
+        const history::SetFile file{
+            .set = m_plan.sets.front(), .host = m_plan.host, .kind = history::FileKind::Images};
         const RestorePlan plan{.recording = m_plan.folder.pathOf(file),
                                .images = {{.description = m_state.stored.description,
                                            .pieces = m_state.stored.pieces,
@@ -136,7 +141,8 @@ class RankReplay {
                                .program = m_plan.program};
         if (const std::optional<FaultText> fault =
                 restoreCheckpoint(plan, m_plan.libraries, *m_control, m_control.descriptor(), m_files)) {
-            throw HistoryError(fault->text + " (" + plan.recording + ")" + (fault->remedy.empty() ? "" : ". ") + fault->remedy);
+            throw HistoryError(fault->text + " (" + plan.recording + ")" +
+                               (fault->remedy.empty() ? "" : ". ") + fault->remedy);
         }
     }
 
@@ -214,7 +220,8 @@ class RankReplay {
 
     void noteDifferences(const ReplayProcess& process) {
         if (const auto difference = process.difference()) {
-            m_result.doubt = {.text = difference->cause, .event = difference->event, .site = process.trustControl().site};
+            m_result.doubt = {
+                .text = difference->cause, .event = difference->event, .site = process.trustControl().site};
         }
         const Mailbox& box = m_exchange.own();
         m_result.comparedMessages = box.comparedMessages;
@@ -230,10 +237,12 @@ class RankReplay {
         constexpr std::int64_t kForkPatienceNs = 30'000'000'000;
         const std::int64_t deadline = monotonicNs() + kForkPatienceNs;
         std::vector<CheckpointSlot*> usable;
-        for (CheckpointSlot& slot : std::span(m_control->slots).first(1 + std::size(m_joint.checkpointEvents))) {
+        for (CheckpointSlot& slot :
+             std::span(m_control->slots).first(1 + std::size(m_joint.checkpointEvents))) {
             const bool isInWindow = slot.info.position.calls <= m_goal.position.calls &&
                                     firstReachableEvent(slot.info) <= m_goal.event;
-            while (isInWindow && slot.state.load() == CheckpointSlot::State::Claimed && monotonicNs() < deadline) {
+            while (isInWindow && slot.state.load() == CheckpointSlot::State::Claimed &&
+                   monotonicNs() < deadline) {
                 ::usleep(1000);
             }
             if (isInWindow && slot.state.load() == CheckpointSlot::State::Ready) {
@@ -275,7 +284,8 @@ int replayRankOfHistory() {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
     ::signal(SIGXFSZ, SIG_IGN);
-    const auto plan = wire::decode<history::ReplayPlan>(std::string(std::istreambuf_iterator<char>(std::cin), {}));
+    const auto plan =
+        wire::decode<history::ReplayPlan>(std::string(std::istreambuf_iterator<char>(std::cin), {}));
     if (!plan || plan->sets.empty()) {
         return 2;
     }
@@ -285,7 +295,8 @@ int replayRankOfHistory() {
     history::ReplayResult result;
     try {
         const debuginfo::FileDescriptor file(::open(plan->exchange.c_str(), O_RDWR | O_CLOEXEC));
-        const history::MappedFile exchange(file.get(), history::MappedFile::Access::Write, "the memory for messages");
+        const history::MappedFile exchange(file.get(), history::MappedFile::Access::Write,
+                                           "the memory for messages");
         RankReplay(*plan, file.get(), exchange.bytes(), result).run();
     } catch (const std::exception& error) {
         result.error = error.what();

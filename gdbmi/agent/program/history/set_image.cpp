@@ -24,7 +24,8 @@ class PieceAppender {
         history::appendWhole(m_file.get(), bytes, m_path);
         const auto end = std::uint64_t(::lseek(m_file.get(), 0, SEEK_CUR));
         m_pieces.push_back({.begin = end - bytes.size(), .end = end});
-        ::sync_file_range(m_file.get(), off_t(m_pieces.back().begin), std::ssize(bytes), SYNC_FILE_RANGE_WRITE);
+        ::sync_file_range(m_file.get(), off_t(m_pieces.back().begin), std::ssize(bytes),
+                          SYNC_FILE_RANGE_WRITE);
         if (m_pieces.size() > m_evicted + kCachedPieces) {
             evictNext();
         }
@@ -44,7 +45,8 @@ class PieceAppender {
     void evictNext() {
         const ImageRange piece = m_pieces[m_evicted++];
         if (::sync_file_range(m_file.get(), off_t(piece.begin), off_t(piece.bytes()),
-                              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER) != 0 &&
+                              SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE |
+                                  SYNC_FILE_RANGE_WAIT_AFTER) != 0 &&
             (errno == EIO || errno == ENOSPC || errno == EDQUOT)) {
             throw history::HistoryError::ofSystem(m_path + " cannot be written");
         }
@@ -60,7 +62,8 @@ class PieceAppender {
 } // namespace
 
 SetImage::SetImage(const Source& source, const history::Order& order)
-    : m_order(order), m_process(source.header, source.checkpoint.info.position), m_progressTime(monotonicNs()) {
+    : m_order(order), m_process(source.header, source.checkpoint.info.position),
+      m_progressTime(monotonicNs()) {
     if (m_shared.valid() && m_process.valid()) {
         m_process.replay().image.wanted = 1;
         if (m_process.start(source.checkpoint) && m_process.pid() > 0) {
@@ -78,13 +81,14 @@ void SetImage::write(const Source& source) {
     image.save = m_order.set;
     image.logEnd = image.checkpoint.position;
     image.lastEvent = image.checkpoint.event;
-    ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank), m_process.pid(),
-                       source.libraries, source.log);
+    ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank),
+                       m_process.pid(), source.libraries, source.log);
     m_shared->imageBytes = writer.image().dataBytes();
     if (m_shared->imageBytes > m_order.mostImageBytes) {
         return;
     }
-    PieceAppender file(settings.folder, {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
+    PieceAppender file(settings.folder,
+                       {.set = m_order.set, .host = settings.host, .kind = history::FileKind::Images});
     writer.writeTo([&](std::string_view bytes, std::uint64_t position) {
         file.add(bytes);
         m_shared->writtenBytes = position + bytes.size();
@@ -117,7 +121,8 @@ history::RankReport::Cut SetImage::state() {
         }
         return bytes() > m_order.mostImageBytes ? Cut::TooLarge : Cut::Written;
     }
-    if (const std::uint64_t written = m_shared->writtenBytes; std::exchange(m_seenBytes, written) != written) {
+    if (const std::uint64_t written = m_shared->writtenBytes;
+        std::exchange(m_seenBytes, written) != written) {
         m_progressTime = monotonicNs();
     }
     if (monotonicNs() > m_progressTime + kStalledDiskNs) {

@@ -31,7 +31,8 @@ void forEachUnpackedRecord(std::span<std::byte> calls, Visit visit) {
     }
 }
 
-std::uint64_t hashOfContents(std::span<const std::byte> contents, std::uint64_t position, std::uint64_t bytes) {
+std::uint64_t hashOfContents(std::span<const std::byte> contents, std::uint64_t position,
+                             std::uint64_t bytes) {
     if (position > contents.size() || bytes > contents.size() - position) {
         throw HistoryError("its log lacks the contents of a message");
     }
@@ -64,7 +65,8 @@ struct CutCounts {
         }
         if (std::ssize(seen) != ranks) {
             file.host = 0;
-            throw HistoryError(plan.folder.pathOf(file) + (plan.hosts > 1 ? " or its like of another host" : "") +
+            throw HistoryError(plan.folder.pathOf(file) +
+                               (plan.hosts > 1 ? " or its like of another host" : "") +
                                " is missing or damaged");
         }
     }
@@ -79,7 +81,8 @@ struct CutCounts {
     }
 };
 
-void refuseMessage(const trace::Exchange& exchange, const trace::MessageChannel& channel, std::uint64_t ordinal) {
+void refuseMessage(const trace::Exchange& exchange, const trace::MessageChannel& channel,
+                   std::uint64_t ordinal) {
     if (!exchange.refuse({.channel = channel, .ordinal = ordinal})) {
         throw HistoryError("there is no memory for its messages");
     }
@@ -89,8 +92,9 @@ void refuseMessage(const trace::Exchange& exchange, const trace::MessageChannel&
 
 UnpackedLog::UnpackedLog(const history::ReplayPlan& plan, const trace::CheckpointInfo& start,
                          trace::DataControl& control, DataLogFiles& files)
-    : m_plan(plan), m_control(control), m_files(files),
-      m_marks{{.timeNs = INT64_MIN, .event = start.event, .position = start.position}}, m_written(start.position) {
+    : m_plan(plan), m_control(control),
+      m_files(files), m_marks{{.timeNs = INT64_MIN, .event = start.event, .position = start.position}},
+      m_written(start.position) {
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
         m_files.extend(stream, m_written.bytes[stream]);
     }
@@ -107,13 +111,15 @@ void UnpackedLog::unpack() {
         const history::SetFile file{.set = *set, .host = m_plan.host, .kind = history::FileKind::Log};
         const std::string path = m_plan.folder.pathOf(file);
         const std::uint64_t before = m_written.totalBytes();
-        m_plan.folder.read(file, m_plan.rank, [&](history::RecordKind, std::int32_t, std::string_view payload) {
-            const auto block = wire::decode<history::LogBlock>(payload).value_or(history::LogBlock());
-            const bool followsLostEnd = m_written.totalBytes() == before && !missing.empty();
-            wantsMore = take(block, followsLostEnd ? missing : path);
-            return wantsMore;
-        });
-        // A rank that has not made this cut has no log here. If the next block does not fit, this file had more.
+        m_plan.folder.read(
+            file, m_plan.rank, [&](history::RecordKind, std::int32_t, std::string_view payload) {
+                const auto block = wire::decode<history::LogBlock>(payload).value_or(history::LogBlock());
+                const bool followsLostEnd = m_written.totalBytes() == before && !missing.empty();
+                wantsMore = take(block, followsLostEnd ? missing : path);
+                return wantsMore;
+            });
+        // A rank that has not made this cut has no log here. If the next block does not fit, this file had
+        // more.
         if (m_written.totalBytes() != before || missing.empty() || ::access(path.c_str(), F_OK) != 0) {
             missing = path;
         }
@@ -124,7 +130,8 @@ void UnpackedLog::unpack() {
 bool UnpackedLog::take(const history::LogBlock& block, const std::string& path) {
     // The first block of a set can repeat the last inputs of the set before.
     if (block.callsBegin > m_written.bytes[kCallStream] ||
-        block.callsBegin < m_marks.front().position.bytes[kCallStream] || block.contentsBegin != m_written.bytes[kContentStream]) {
+        block.callsBegin < m_marks.front().position.bytes[kCallStream] ||
+        block.contentsBegin != m_written.bytes[kContentStream]) {
         m_damage = path + " is missing or damaged";
         return false;
     }
@@ -145,12 +152,14 @@ void UnpackedLog::write(std::size_t stream, std::string_view bytes) {
 }
 
 LogMark UnpackedLog::markBefore(std::int64_t timeNs) const {
-    const auto found = std::find_if(m_marks.rbegin(), m_marks.rend(), [&](const LogMark& mark) { return mark.timeNs <= timeNs; });
+    const auto found = std::find_if(m_marks.rbegin(), m_marks.rend(),
+                                    [&](const LogMark& mark) { return mark.timeNs <= timeNs; });
     return found != m_marks.rend() ? *found : m_marks.front();
 }
 
 LogMark UnpackedLog::markAfter(std::int64_t timeNs) const {
-    const auto found = std::ranges::find_if(m_marks, [&](const LogMark& mark) { return mark.timeNs >= timeNs; });
+    const auto found =
+        std::ranges::find_if(m_marks, [&](const LogMark& mark) { return mark.timeNs >= timeNs; });
     return found != m_marks.end() ? *found : end();
 }
 
@@ -162,7 +171,8 @@ void UnpackedLog::nameMessages(const history::ReceiveState& received, const Wind
                                const trace::Exchange& exchange) {
     m_window = window;
     const MappedFile calls(m_control.streams[kCallStream].descriptor, MappedFile::Access::Write, "its log");
-    const MappedFile contents(m_control.streams[kContentStream].descriptor, MappedFile::Access::Read, "its log");
+    const MappedFile contents(m_control.streams[kContentStream].descriptor, MappedFile::Access::Read,
+                              "its log");
     const auto placeOf = [&calls](const void* part) {
         return std::uint64_t(static_cast<const std::byte*>(part) - calls.bytes().data());
     };
@@ -188,38 +198,42 @@ void UnpackedLog::nameMessages(const history::ReceiveState& received, const Wind
         label.ordinal = std::max(message.ordinal, isKept ? 0 : counts.sentIn(message.channel));
         label.isFlagged = (isKept ? isRegenerated : message.isLowestPossible) ? 1 : 0;
     });
-    forEachUnpackedRecord(callsIn(calls.bytes(), end().position.bytes[kCallStream]), [&](trace::CallRecord& record) {
-        const trace::InputRecord* labels = trace::asLabels(record);
-        if (labels == nullptr) {
-            history::changePayloads(record, [&](const trace::Effect& effect, trace::Payload& payload) {
-                if (history::hasContents(effect.kind) && payload.hash == 0 && payload.position != trace::kAbsentContents) {
-                    payload.hash = hashOfContents(contents.bytes(), payload.position, effect.value);
-                }
-            });
-            record.checksum = trace::recordChecksum(record);
-            return;
-        }
-        const bool isInWindow = record.event >= window.firstEvent && placeOf(&record) < window.endPosition;
-        trace::forEachLabel(*labels, [&](const MessageLabel& found, const trace::Effect* sent) {
-            auto& label = const_cast<MessageLabel&>(found);
-            if (sent != nullptr) {
-                label.ordinal = ledger.countSend(label);
+    forEachUnpackedRecord(
+        callsIn(calls.bytes(), end().position.bytes[kCallStream]), [&](trace::CallRecord& record) {
+            const trace::InputRecord* labels = trace::asLabels(record);
+            if (labels == nullptr) {
+                history::changePayloads(record, [&](const trace::Effect& effect, trace::Payload& payload) {
+                    if (history::hasContents(effect.kind) && payload.hash == 0 &&
+                        payload.position != trace::kAbsentContents) {
+                        payload.hash = hashOfContents(contents.bytes(), payload.position, effect.value);
+                    }
+                });
+                record.checksum = trace::recordChecksum(record);
                 return;
             }
-            label.position = trace::kAbsentContents;
-            if (isInWindow && label.kind == MessageLabel::Kind::Absent) {
-                label.position = std::exchange(m_contentsEnd, m_contentsEnd + label.bytes);
-            }
-            ledger.noteReceive(label, placeOf(&label));
+            const bool isInWindow =
+                record.event >= window.firstEvent && placeOf(&record) < window.endPosition;
+            trace::forEachLabel(*labels, [&](const MessageLabel& found, const trace::Effect* sent) {
+                auto& label = const_cast<MessageLabel&>(found);
+                if (sent != nullptr) {
+                    label.ordinal = ledger.countSend(label);
+                    return;
+                }
+                label.position = trace::kAbsentContents;
+                if (isInWindow && label.kind == MessageLabel::Kind::Absent) {
+                    label.position = std::exchange(m_contentsEnd, m_contentsEnd + label.bytes);
+                }
+                ledger.noteReceive(label, placeOf(&label));
+            });
         });
-    });
     ledger.settleAll();
     m_files.extend(kContentStream, m_contentsEnd);
 }
 
 void UnpackedLog::completeWindow(std::span<const trace::SentHash> sent) {
     const MappedFile calls(m_control.streams[kCallStream].descriptor, MappedFile::Access::Write, "its log");
-    const MappedFile contents(m_control.streams[kContentStream].descriptor, MappedFile::Access::Read, "its log");
+    const MappedFile contents(m_control.streams[kContentStream].descriptor, MappedFile::Access::Read,
+                              "its log");
     for (const trace::SentHash& one : sent) {
         if (one.position + sizeof(trace::Effect) + sizeof(trace::Payload) <= m_window.endPosition) {
             std::memcpy(&calls.bytes()[one.position + sizeof(trace::Effect) + offsetof(trace::Payload, hash)],
@@ -236,7 +250,8 @@ void UnpackedLog::completeWindow(std::span<const trace::SentHash> sent) {
             });
         }
         history::changePayloads(record, [&](const trace::Effect& effect, trace::Payload& payload) {
-            if (!history::hasContents(effect.kind) || payload.position != trace::kAbsentContents || absent.empty()) {
+            if (!history::hasContents(effect.kind) || payload.position != trace::kAbsentContents ||
+                absent.empty()) {
                 return;
             }
             payload.position = absent.front().position;

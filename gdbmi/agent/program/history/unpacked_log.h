@@ -11,8 +11,8 @@ namespace stopline::agent {
 class UnpackedLog {
   public:
     /// Unpacks the log from the set's checkpoint to a little after the plan's end, or as far as it is intact.
-    UnpackedLog(const history::ReplayPlan& plan, const trace::CheckpointInfo& start, trace::DataControl& control,
-                DataLogFiles& files);
+    UnpackedLog(const history::ReplayPlan& plan, const trace::CheckpointInfo& start,
+                trace::DataControl& control, DataLogFiles& files);
 
     [[nodiscard]] const history::LogMark& end() const { return m_marks.back(); }
     /// Why the log ends before the wanted time although it went on; follows "because". Empty otherwise.
@@ -28,7 +28,8 @@ class UnpackedLog {
     };
     /// Gives each label its ordinal, and each message of the window a place in the content stream. It refuses
     /// the messages that are sent after their sender's cut, and were received before this rank's.
-    void nameMessages(const history::ReceiveState& received, const Window& window, const trace::Exchange& exchange);
+    void nameMessages(const history::ReceiveState& received, const Window& window,
+                      const trace::Exchange& exchange);
     /// Of the content stream, with those places.
     [[nodiscard]] std::uint64_t contentsEnd() const { return m_contentsEnd; }
     /// After the replay, it puts the positions and hashes of the window's messages into their records.

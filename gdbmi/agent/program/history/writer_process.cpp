@@ -22,8 +22,9 @@ void dropChannels() {
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
         const int descriptor = std::stoi(entry.path().filename());
-        if (struct stat status{}; ::fstat(descriptor, &status) == 0 &&
-                                  (S_ISSOCK(status.st_mode) || S_ISFIFO(status.st_mode) || ::isatty(descriptor) != 0)) {
+        if (struct stat status{};
+            ::fstat(descriptor, &status) == 0 &&
+            (S_ISSOCK(status.st_mode) || S_ISFIFO(status.st_mode) || ::isatty(descriptor) != 0)) {
             ::dup2(null, descriptor);
         }
     }

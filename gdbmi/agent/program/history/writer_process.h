@@ -19,7 +19,8 @@ struct WriterFailure {
 
 class WriterProcess {
   public:
-    /// Forks a child that runs `work`, stores what that throws in `failure`, and exits. It dies with the agent.
+    /// Forks a child that runs `work`, stores what that throws in `failure`, and exits. It dies with the
+    /// agent.
     WriterProcess(const char* name, WriterFailure& failure, const std::function<void()>& work);
     /// Kills it.
     ~WriterProcess();

@@ -7,7 +7,8 @@
 namespace stopline::agent {
 
 /// Waits until this fork of the checkpoint sleeps for its image. Throws ImageError.
-[[nodiscard]] CheckpointImage describeCheckpoint(const ReplayProcess& process, const trace::CheckpointInfo& checkpoint);
+[[nodiscard]] CheckpointImage describeCheckpoint(const ReplayProcess& process,
+                                                 const trace::CheckpointInfo& checkpoint);
 /// Adds what all images of a live rank have in common.
 void describeRank(const trace::MappingHeader& header, CheckpointImage& image);
 

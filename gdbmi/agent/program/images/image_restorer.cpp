@@ -492,7 +492,8 @@ RestoredRank restoreRank(const Fields& config, trace::DataControl& control, int 
 }
 
 std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan, const std::string& libraries,
-                                           trace::DataControl& control, int controlDescriptor, DataLogFiles& files) {
+                                           trace::DataControl& control, int controlDescriptor,
+                                           DataLogFiles& files) {
     std::string problem;
     const RestorePlan::Image& stored = plan.images.at(0);
     const std::optional<CheckpointImage> image = decodeImage(stored.description, problem);

@@ -20,7 +20,8 @@ struct RestoredRank {
 [[nodiscard]] RestoredRank restoreRank(const Fields& config, trace::DataControl& control,
                                        int controlDescriptor, DataLogFiles& files, Mapping& mapping);
 /// Makes the plan's one image the checkpoint of the first slot. The text of a fault follows "because".
-[[nodiscard]] std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan, const std::string& libraries,
+[[nodiscard]] std::optional<FaultText> restoreCheckpoint(const RestorePlan& plan,
+                                                         const std::string& libraries,
                                                          trace::DataControl& control, int controlDescriptor,
                                                          DataLogFiles& files);
 

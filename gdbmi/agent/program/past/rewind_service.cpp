@@ -117,7 +117,8 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     } else if (m_use == DataUse::Rewind) {
         m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints, 0);
     }
-    if (auto settings = wire::decode<history::RankSettings>(textField(config, "history")); settings && m_flight) {
+    if (auto settings = wire::decode<history::RankSettings>(textField(config, "history"));
+        settings && m_flight) {
         keepLongHistory(std::move(*settings));
         return;
     }
@@ -131,7 +132,8 @@ void RewindService::keepLongHistory(history::RankSettings settings) {
     m_guard.reset();
     m_keptLogBytes = m_files.fitInto(m_space.share());
     m_control.everyEvents = m_control.logStep = m_control.logCeiling = kNever;
-    m_longHistory.emplace(std::move(settings), m_window, m_mapping, m_control, m_files, m_flight->libraries());
+    m_longHistory.emplace(std::move(settings), m_window, m_mapping, m_control, m_files,
+                          m_flight->libraries());
 }
 
 RewindService::~RewindService() {
@@ -692,7 +694,8 @@ void RewindService::obey(const Fields& command, pid_t live) {
             sendData({DataHeader::Kind::RegenerationEnd, 0}, "has no memory for a replay");
         }
     } else if (what == "history" && m_longHistory) {
-        m_longHistory->obey(wire::decode<history::Order>(textField(command, "request")).value_or(history::Order()));
+        m_longHistory->obey(
+            wire::decode<history::Order>(textField(command, "request")).value_or(history::Order()));
     } else if (m_flight) {
         update(); // adopts the newest checkpoint
         if (what == "keep" && m_contributions) {

@@ -127,7 +127,7 @@ class RewindService {
     IdleShadow m_shadow{m_control, m_checkpoints};
     std::list<Regenerator> m_regenerators;
     ShadowFollower m_follower{m_control, m_files};
-    std::optional<FlightService> m_flight; ///< of DataUse::Recent and DataUse::Rewind
+    std::optional<FlightService> m_flight;       ///< of DataUse::Recent and DataUse::Rewind
     std::optional<HistoryService> m_longHistory; ///< of DataUse::Recent, in place of its checkpoints
 
     std::uint64_t m_localRanks;

@@ -44,7 +44,9 @@ std::string randomCallStream(std::mt19937_64& random, int count) {
             appendPart(bytes, effect);
             if (kind != 1) {
                 const std::uint64_t kept = std::exchange(position, position + effect.value);
-                appendPart(bytes, trace::Payload{.hash = 0, .position = kind == 2 ? kept : trace::kAbsentContents, .extent = 8});
+                appendPart(bytes, trace::Payload{.hash = 0,
+                                                 .position = kind == 2 ? kept : trace::kAbsentContents,
+                                                 .extent = 8});
             }
         }
         auto& record = *reinterpret_cast<trace::CallRecord*>(bytes.data());
@@ -56,7 +58,8 @@ std::string randomCallStream(std::mt19937_64& random, int count) {
 }
 
 LogBlock packStream(LogPacker& packer, const std::string& stream) {
-    for (auto rest = std::as_bytes(std::span(stream)); const trace::CallRecord* record = trace::validRecord(rest);) {
+    for (auto rest = std::as_bytes(std::span(stream));
+         const trace::CallRecord* record = trace::validRecord(rest);) {
         packer.add(*record);
         rest = rest.subspan(record->bytes);
     }
@@ -91,7 +94,8 @@ TEST(LogPacker, UnpacksMutationsToValidRecordsOrRefusesThem) {
         mutated[random() % (round % 2 == 0 ? mutated.size() : 200)] = char(random());
         LogBlock block = intact;
         block.calls.resize(ZSTD_compressBound(mutated.size()));
-        block.calls.resize(ZSTD_compress(block.calls.data(), block.calls.size(), mutated.data(), mutated.size(), 1));
+        block.calls.resize(
+            ZSTD_compress(block.calls.data(), block.calls.size(), mutated.data(), mutated.size(), 1));
         try {
             const std::string calls = unpackCalls(block);
             auto rest = std::as_bytes(std::span(calls));
@@ -106,7 +110,8 @@ TEST(LogPacker, UnpacksMutationsToValidRecordsOrRefusesThem) {
     EXPECT_GT(refused, 1000);
 }
 
-std::string payloadsIn(const HistoryFolder& folder, std::string_view bytes, std::uint64_t set, std::int32_t rank) {
+std::string payloadsIn(const HistoryFolder& folder, std::string_view bytes, std::uint64_t set,
+                       std::int32_t rank) {
     std::string all;
     folder.scan(bytes, set, rank, [&all](RecordKind, std::int32_t, std::string_view payload) {
         all += payload;
@@ -122,7 +127,8 @@ TEST(HistoryFolder, PassesOverTornAndForeignRecords) {
     };
     const std::string torn = record(1, std::string(100, 'x'));
     for (std::size_t length = 0; length < torn.size(); ++length) {
-        const std::string bytes = record(0, "a") + torn.substr(0, length) + record(0, "b") + record(1, "c") + record(0, "d");
+        const std::string bytes =
+            record(0, "a") + torn.substr(0, length) + record(0, "b") + record(1, "c") + record(0, "d");
         EXPECT_EQ(payloadsIn(folder, bytes, 3, 0), "abd") << length;
         EXPECT_EQ(payloadsIn(folder, bytes, 3, HistoryFolder::kAllRanks), "abcd") << length;
     }

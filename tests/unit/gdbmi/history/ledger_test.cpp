@@ -24,8 +24,9 @@ std::vector<ModelReceive> randomReceives(std::mt19937& random, std::size_t count
     std::vector<ModelReceive> receives(count);
     std::map<MessageChannel, std::uint64_t> sent;
     for (ModelReceive& receive : receives) {
-        receive.pattern = receive.matched = {
-            .communicator = random() % 2, .source = std::int32_t(random() % 3), .tag = std::int32_t(random() % 2)};
+        receive.pattern = receive.matched = {.communicator = random() % 2,
+                                             .source = std::int32_t(random() % 3),
+                                             .tag = std::int32_t(random() % 2)};
         receive.pattern.source = random() % 3 == 0 ? MessageChannel::kAny : receive.pattern.source;
         receive.pattern.tag = random() % 3 == 0 ? MessageChannel::kAny : receive.pattern.tag;
         receive.isEmpty = random() % 8 == 0;
@@ -69,11 +70,14 @@ TEST(MessageLedger, NumbersReceivesInPostingOrderAcrossACut) {
             if (!receive.isEmpty && random() % 4 == 0) {
                 ledger.noteReceive(completionOf(receive, 0), posted);
             } else {
-                ledger.noteReceive({.channel = receive.pattern, .kind = MessageLabel::Kind::Posted, .partner = posted}, posted);
+                ledger.noteReceive(
+                    {.channel = receive.pattern, .kind = MessageLabel::Kind::Posted, .partner = posted},
+                    posted);
                 open.push_back(posted);
             }
         }
-        EXPECT_EQ(std::ptrdiff_t(numbered), std::ranges::count(receives, false, &ModelReceive::isEmpty)) << seed;
+        EXPECT_EQ(std::ptrdiff_t(numbered), std::ranges::count(receives, false, &ModelReceive::isEmpty))
+            << seed;
     }
 }
 

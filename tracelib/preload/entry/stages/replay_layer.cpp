@@ -327,7 +327,8 @@ bool ReplayLayer::beginCall() {
         cutHistory(CheckpointKind::BeforeCall);
     }
     if (jointReplay.isOn() && threadCall.call.events != Events::None) [[unlikely]] {
-        if (trace::CheckpointSlot* slot = jointReplay.dueCheckpoint(); slot != nullptr && !runtimeRegions.spoilCheckpoint()) {
+        if (trace::CheckpointSlot* slot = jointReplay.dueCheckpoint();
+            slot != nullptr && !runtimeRegions.spoilCheckpoint()) {
             checkpoint(CheckpointKind::BeforeCall, slot);
         }
     }

@@ -35,7 +35,8 @@ void HistoryPause::awaitImage() {
         const std::uint64_t runs = rank.handlers.runs();
         const bool wasSignalled = runs != handled && !isRoutineSignal(rank.handlers.lastSignal());
         handled = runs;
-        if (released >= m_cut || left <= 0 || wasSignalled || m_control.limit.load() != trace::DataLimit::None) {
+        if (released >= m_cut || left <= 0 || wasSignalled ||
+            m_control.limit.load() != trace::DataLimit::None) {
             break;
         }
         futexWait(history.releasedCut, released, std::min(left, kLookNs));

@@ -9,13 +9,14 @@ namespace stopline::preload {
 class HistoryPause {
   public:
     [[nodiscard]] static bool isWanted(const trace::HistoryControl& history) {
-        return history.wantedCut.load(std::memory_order_relaxed) > history.takenCut.load(std::memory_order_relaxed);
+        return history.wantedCut.load(std::memory_order_relaxed) >
+               history.takenCut.load(std::memory_order_relaxed);
     }
 
     /// From here on, the rank keeps the messages that may cross the cut.
     HistoryPause(trace::DataControl& control, const trace::LogPosition& position);
-    /// After the fork. The pages stay shared while the rank waits, so the image needs no memory. A deadline or
-    /// a signal ends the wait, and the agent then gives the image up.
+    /// After the fork. The pages stay shared while the rank waits, so the image needs no memory. A deadline
+    /// or a signal ends the wait, and the agent then gives the image up.
     void awaitImage();
 
   private:

@@ -393,7 +393,8 @@ bool CallLogger::interruptFor(std::uint32_t number) {
 /// MPI does not define the state of buffers after an error, and an error handler is program code.
 void CallLogger::logError(const LoggedCall& call) {
     const Action action = call.spec->action;
-    if (messageLabeller.isOn() && (exchangesData(action) || action == Action::Start || action == Action::Complete)) {
+    if (messageLabeller.isOn() &&
+        (exchangesData(action) || action == Action::Start || action == Action::Complete)) {
         messageLabeller.giveUp(trace::CountingObstacle::FailedCall);
     }
     // Programs often try to open or delete a file that does not exist.

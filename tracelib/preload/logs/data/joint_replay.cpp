@@ -42,7 +42,8 @@ void JointReplay::start(trace::DataControl& data, const trace::JointControl& con
     if (memory == nullptr) {
         dataLog.replayer.end(PastEnd::Failed, "cannot map the memory for messages (check ulimit -v)");
     }
-    kernel(SYS_madvise, memory, control.exchangeBytes, MADV_DONTFORK); // the images must not reserve its addresses
+    kernel(SYS_madvise, memory, control.exchangeBytes,
+           MADV_DONTFORK); // the images must not reserve its addresses
     m_exchange = trace::Exchange(memory, control.rank);
     m_data = &data;
     m_control = control;
@@ -108,7 +109,8 @@ void JointReplay::send(const LoggedCall& call, const MessageLabel& label, const 
         return;
     }
     letOthersCatchUp();
-    trace::MessageBlock* block = m_exchange.allocate({.channel = label.channel, .ordinal = label.ordinal}, effect.value);
+    trace::MessageBlock* block =
+        m_exchange.allocate({.channel = label.channel, .ordinal = label.ordinal}, effect.value);
     if (block == nullptr) {
         failForMessageMemory();
     }
@@ -154,7 +156,8 @@ trace::MessageBlock& JointReplay::await(const LoggedCall& call, const MessageLab
     }
     if (block->bytes != label.bytes) {
         dataLog.replayer.end(PastEnd::Failed,
-                             "diverged at event %" PRIu64 ": %s gets %" PRIu64 " bytes, and the log has %" PRIu64,
+                             "diverged at event %" PRIu64 ": %s gets %" PRIu64
+                             " bytes, and the log has %" PRIu64,
                              dataLog.state.event, call.spec->name, block->bytes, label.bytes);
     }
     if (label.isFlagged != 0) {
@@ -216,9 +219,9 @@ void JointReplay::checkSent(const LoggedCall& call, const Effect& effect) {
     if (hasHash) {
         return compare(call, effect, hash);
     }
-    const trace::SentHash sent{
-        .position = std::uint64_t(reinterpret_cast<const std::byte*>(&effect) - dataLog.replayer.callStream().data()),
-        .hash = hash};
+    const trace::SentHash sent{.position = std::uint64_t(reinterpret_cast<const std::byte*>(&effect) -
+                                                         dataLog.replayer.callStream().data()),
+                               .hash = hash};
     writeToAgent(m_control.hashesDescriptor, std::as_bytes(std::span(&sent, 1)),
                  m_exchange.own().sentHashes++ * sizeof sent);
 }
@@ -246,7 +249,8 @@ void JointReplay::writeToAgent(std::int32_t descriptor, std::span<const std::byt
     const int error = writeFully(file, bytes.data(), bytes.size(), position);
     kernel(SYS_close, file);
     if (error != 0) {
-        dataLog.replayer.end(PastEnd::Failed, "has no room for its messages (choose another --log-directory)");
+        dataLog.replayer.end(PastEnd::Failed,
+                             "has no room for its messages (choose another --log-directory)");
     }
 }
 

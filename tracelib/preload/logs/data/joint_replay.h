@@ -13,7 +13,8 @@ class JointReplay {
     void start(trace::DataControl& data, const trace::JointControl& control);
     [[nodiscard]] bool isOn() const { return m_exchange.exists(); }
 
-    /// The slot of a checkpoint that is due and has not been taken, or null. Its threads may be busy for a while.
+    /// The slot of a checkpoint that is due and has not been taken, or null. Its threads may be busy for a
+    /// while.
     [[nodiscard]] trace::CheckpointSlot* dueCheckpoint() const;
 
     /// Sends the messages of the call that comes next in the log, and looks up those that it receives.
@@ -29,7 +30,8 @@ class JointReplay {
     const trace::MessageLabel& nextAbsent();
     trace::MessageBlock& await(const LoggedCall& call, const trace::MessageLabel& label);
     void compare(const LoggedCall& call, const Effect& effect, std::uint64_t hash);
-    void writeToAgent(std::int32_t descriptor, std::span<const std::byte> bytes, std::uint64_t position) const;
+    void writeToAgent(std::int32_t descriptor, std::span<const std::byte> bytes,
+                      std::uint64_t position) const;
 
     trace::Exchange m_exchange;
     trace::DataControl* m_data = nullptr;

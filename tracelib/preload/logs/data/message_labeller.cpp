@@ -36,7 +36,8 @@ bool isLabelledMessage(const LoggedCall& call) {
 }
 
 bool sendsMessage(const LoggedCall& call) {
-    return isLabelledMessage(call) && call.has(Role::SendBuffer) && call.get<int>(Role::Dest) != MPI_PROC_NULL;
+    return isLabelledMessage(call) && call.has(Role::SendBuffer) &&
+           call.get<int>(Role::Dest) != MPI_PROC_NULL;
 }
 
 bool receivesMessage(const LoggedCall& call) {
@@ -116,7 +117,8 @@ MessageLabeller::Block MessageLabeller::blockOf(const LoggedCall& call, const Bu
     const bool mayAsk = isChecked || (isPredefinedType(toWord(type)) && type != mpi.predefined.datatypeNull);
     block.layout = mayAsk ? dataLog.layouts.of(type) : dataLog.layouts.known(type);
     if (block.layout != nullptr) {
-        const std::int64_t first = call.has(roles.offsets) ? call.element(roles.offsets, peer) : block.count * peer;
+        const std::int64_t first =
+            call.has(roles.offsets) ? call.element(roles.offsets, peer) : block.count * peer;
         block.offset = first * (call.has(roles.types) ? 1 : block.layout->extent);
     }
     return block;
@@ -154,7 +156,8 @@ bool MessageLabeller::labelCollectiveSends(const LoggedCall& call, const Communi
             continue;
         }
         const int ownIndex = inPlace ? comm.rank : 0;
-        const Block block = blockOf(call, inPlace ? kRecvRoles : kSendRoles, isPerPeer ? peer : ownIndex, isChecked);
+        const Block block =
+            blockOf(call, inPlace ? kRecvRoles : kSendRoles, isPerPeer ? peer : ownIndex, isChecked);
         if (block.layout == nullptr) {
             return false;
         }
@@ -179,8 +182,9 @@ bool MessageLabeller::labelSends(const LoggedCall& call, bool isChecked) {
         return labelCollectiveSends(call, *comm, isChecked);
     }
     const Block block = blockOf(call, kSendRoles, 0, isChecked);
-    return block.layout != nullptr && (block.layout->size == 0 ||
-                                       addSend(*comm, call.get<int>(Role::Dest), call.get<int>(Role::SendTag), block));
+    return block.layout != nullptr &&
+           (block.layout->size == 0 ||
+            addSend(*comm, call.get<int>(Role::Dest), call.get<int>(Role::SendTag), block));
 }
 
 void MessageLabeller::announce(const LoggedCall& call) {
@@ -257,9 +261,10 @@ void MessageLabeller::noteRequest(const LoggedCall& call, std::uint32_t number) 
         return giveUp(CountingObstacle::ForeignPeer);
     }
     if (receiver) {
-        request = {.kind = Request::Kind::Send,
-                   .receiver = *receiver,
-                   .channel = {.communicator = comm->id, .source = comm->rank, .tag = call.get<int>(Role::SendTag)}};
+        request = {
+            .kind = Request::Kind::Send,
+            .receiver = *receiver,
+            .channel = {.communicator = comm->id, .source = comm->rank, .tag = call.get<int>(Role::SendTag)}};
         return;
     }
     const int source = call.get<int>(Role::Source);
@@ -337,7 +342,8 @@ bool MessageLabeller::samples(const LoggedCall& call) {
     if (m_control->hashesAll != 0 || call.events == Events::None || m_sampledCall == serial) {
         return true;
     }
-    std::uint32_t& sampled = m_sampledSeconds[(mixKey(call.spec->id, call.site) >> 40) % std::size(m_sampledSeconds)];
+    std::uint32_t& sampled =
+        m_sampledSeconds[(mixKey(call.spec->id, call.site) >> 40) % std::size(m_sampledSeconds)];
     const std::uint32_t second = m_control->second.load(std::memory_order_relaxed);
     if (std::exchange(sampled, second) == second) {
         return false;

@@ -64,7 +64,8 @@ class MessageLabeller {
         const TypeLayout* layout = nullptr; ///< null if it is not known
     };
 
-    /// With `isChecked`, MPI has accepted the arguments. Otherwise these fail where they would have to ask it.
+    /// With `isChecked`, MPI has accepted the arguments. Otherwise these fail where they would have to ask
+    /// it.
     static std::optional<Communicator> communicatorOf(const LoggedCall& call, bool isChecked);
     static Block blockOf(const LoggedCall& call, const BufferRoles& roles, int peer, bool isChecked);
     bool labelSends(const LoggedCall& call, bool isChecked);
