@@ -237,7 +237,7 @@ Task<> RunAnnotator::readCall(bool onlyRecent) {
                                                              Qt::ElideRight, m_view->width() / 2);
     }
     if (notes.isBlurred) {
-        remark.details << tr("the code is optimised, so iterations and values in registers are missing; a "
+        remark.details << tr("the code is optimised, so iterations and some values are missing; a "
                              "debug build gives them all");
     }
     co_return Unit{};
