@@ -9,12 +9,14 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-HEADERS = ("block_watch", "checkpoint_control", "descriptor_service", "library_notices", "memory_control",
-           "python_control", "used_locks")
+HEADERS = ("block_watch", "checkpoint_control", "descriptor_service", "exchange", "library_notices",
+           "memory_control", "python_control", "used_locks")
 # These may grow at their end. So may the header of the mapping, which has a page to itself.
 OUTERMOST = ("BlockWatch", "DataControl", "DescriptorRequest", "FinalStateRequest", "HeapHeader", "LibraryNotices",
              "MappingHeader", "MemoryArea", "MemoryControl", "MemoryThread", "PastControl", "PythonControl",
              "RestoredThread", "SentMessage", "SignalFrame", "UsedLocks")
+# These lie in arrays, and cannot grow.
+ELEMENTS = ("ExchangeHeader", "Mailbox", "MessageBlock", "MessageLabel", "SentHash")
 ENUMS = ("FinalStateResult", "Gate", "RankState", "Shadow", "StopReason")
 CONSTANTS = ("kCheckpointSignal", "kDataDescriptorOffset", "kHeaderBytes", "kPythonControlAddress", "kUnsetByte",
              "BlockWatch::kSlots", "CheckpointSlot::kAsLive", "CheckpointSlot::kFromSeeker",
@@ -43,12 +45,12 @@ def describe(type):
 
 with tempfile.TemporaryDirectory() as folder:
     source = [f'#include "tracelib/format/control/{header}.h"' for header in HEADERS]
-    source += ["using namespace stopline::trace;", *(f"{name}* use{name};" for name in OUTERMOST + ENUMS)]
+    source += ["using namespace stopline::trace;", *(f"{name}* use{name};" for name in OUTERMOST + ELEMENTS + ENUMS)]
     source += [f"unsigned long constant{number} = {name};" for number, name in enumerate(CONSTANTS)]
     subprocess.run([sys.argv[1], "-std=c++20", "-g", "-fno-eliminate-unused-debug-types", f"-I{HERE.parents[1]}",
                     "-shared", "-fPIC", "-xc++", "-", "-o", f"{folder}/layout"], input="\n".join(source), text=True,
                    check=True, timeout=100)
-    verbs = [f"describe(gdb.parse_and_eval('use{name}').type.target())" for name in OUTERMOST + ENUMS]
+    verbs = [f"describe(gdb.parse_and_eval('use{name}').type.target())" for name in OUTERMOST + ELEMENTS + ENUMS]
     verbs += [f"print('{name} =', gdb.parse_and_eval('constant{number}'))" for number, name in enumerate(CONSTANTS)]
     Path(folder, "describe.py").write_text("\n".join([DESCRIBE, *verbs]))
     present = subprocess.check_output(["gdb", "-nx", "-batch", "-x", f"{folder}/describe.py", f"{folder}/layout"],

@@ -358,7 +358,7 @@ class Tests(Case):
     def test_tutorial(self) -> None:
         """Each block of the transcript has verbs after "> ", and lines that they print."""
         tutorial = (SOURCES.parents[3] / "resources/docs/tutorial-batch.md").read_text()
-        commands = re.findall(r"^stopline (record .*) mpirun -n 3 ./seasons(.*)", tutorial, re.M)
+        commands = re.findall(r"^stopline (record --last .*) mpirun -n 3 ./seasons(.*)", tutorial, re.M)
         transcripts = re.findall(r"```\n(> .*?)\n```", tutorial, re.S)
         self.assertEqual((len(commands), len(transcripts)), (2, 2))
         for (options, argument), transcript in zip(commands, transcripts):

@@ -6,7 +6,7 @@ import time
 import unittest
 from pathlib import Path
 
-from cluster_case import ROOT, STOPLINE, UNTIL_TOLD, ClusterCase, become_front, wait_until
+from cluster_case import BUILD, ROOT, STOPLINE, UNTIL_TOLD, ClusterCase, become_front, wait_until
 
 SCRIPT = re.findall(r"(?s)```sh\n(#!/bin/sh.*?)```", (ROOT / "resources/docs/tutorial-batch.md").read_text())[0]
 
@@ -78,6 +78,23 @@ class Tests(ClusterCase):
         self.finish("COMPLETED")
         self.assertRegex(self.log(), r"(?s)Rank 2 has passed a NaN.*Saved rank")
         self.assertIn("done\n", self.log())
+
+    def test_history(self):
+        """The ranks write their history on several hosts, and are replayed on one."""
+        os.environ.update(self.cluster.start_slurm(), STOPLINE_HISTORY_HASH_ALL="1")
+        traffic = BUILD / "tests/e2e/history/openmpi/traffic"
+        with open("log", "w") as log:
+            def stopline(*arguments):
+                subprocess.run([STOPLINE, *arguments], stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=True,
+                               timeout=300)
+
+            stopline("record", "--history", "1G", "--checkpoint-interval", "300ms", "srun", "--mpi=pmix",
+                     "--overcommit", "-N", "2", "-n", "4", traffic, "7", "300")
+            self.assertEqual(len(list(Path().glob("run.stopline.history/*/set2-host*.images"))), 2)
+            third = re.findall(r"Set 3 at (\S+),", self.info())[0]
+            stopline("replay", "run.stopline", "--at", third, "--last", "200ms", "--save", "all", "-o", "part.stopline")
+        self.assertRegex(self.log(), r"(?s)from set 2,.*The replay is exact")
+        self.expect_no_process()
 
     def test_outage(self):
         self.submit()

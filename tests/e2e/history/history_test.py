@@ -180,6 +180,12 @@ class Tests(Case):
         self.assertIn("Taking the images of ranks 0,2 from set 2", output)
         self.expect_trails([0, 2])
 
+    def test_memory_that_is_excluded_from_forks(self):
+        self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
+        with self.recording(*OFTEN, *job(STEPS, "gate=1", "dontfork=1")):
+            self.await_text("Set 3 is complete")
+        self.assertRegex(self.extract("--at", self.sets()[3], "--last", "100ms", "--save", "0"), r"(?s)set 2,.*" + EXACT)
+
     def test_log_lacks_the_messages(self):
         """300 steps receive 9 MiB on each rank, and make 600,000 polls with a clock reading each."""
         self.record(*job(STEPS, "steps=300"))
@@ -354,6 +360,13 @@ class Tests(Case):
             self.assertIn("The replay is cancelled.", replay.communicate(timeout=60)[1])
         self.assertEqual(replay.returncode, 128 + signal.SIGINT)
         self.assertEqual(sorted(self.folder.iterdir()), before)
+
+    def test_tutorial(self):
+        guide = (SOURCES.parents[3] / "resources/docs/tutorial-batch.md").read_text()
+        record, replay, _ = re.findall(r"```sh\n(stopline record --history.*?)\n```", guide, re.S)[0].splitlines()
+        self.stopline(*record.split()[1:-4], *job(BUILD / "demo/seasons", ranks=3), code=None)
+        self.assertRegex(self.stopline(*replay.split()[1:]), EXACT)
+        self.assertIn("[0] seasons.c:17  -2145263296", self.script("origin rank 2; operand auto", *OPEN))
 
     def test_options(self):
         for arguments, message in [

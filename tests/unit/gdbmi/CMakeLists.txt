@@ -35,6 +35,7 @@ target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
 stopline_unit_tests(history_tests FOLDERS history LIBRARIES stopline_history_files PkgConfig::ZSTD)
+target_compile_definitions(history_tests PRIVATE SAMPLES="${PROJECT_SOURCE_DIR}/tests/recordings")
 
 stopline_unit_tests(debuginfo_tests FOLDERS diagnostics debuginfo source LIBRARIES stopline_expression)
 target_compile_definitions(debuginfo_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"

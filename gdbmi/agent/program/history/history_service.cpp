@@ -194,7 +194,7 @@ void HistoryService::startImage() {
     m_report.cut = Cut::Writing;
     m_forkTime = m_forkTime != 0 ? m_forkTime : monotonicNs();
     const CheckpointSlot::State state = m_control.historySlot.state.load();
-    if (m_control.forkHazard.load() != trace::ForkHazard::None) {
+    if (m_control.history.wasRefused != 0 && m_control.forkHazard.load() != trace::ForkHazard::None) {
         failCut("it has registered memory that cannot be forked");
     } else if (m_control.history.wasRefused != 0 &&
                m_control.refusal.load() == trace::DataLimit::BusyThread) {

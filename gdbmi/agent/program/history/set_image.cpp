@@ -82,7 +82,7 @@ void SetImage::write(const Source& source) {
     image.logEnd = image.checkpoint.position;
     image.lastEvent = image.checkpoint.event;
     ImageWriter writer(std::move(image), settings.folder.imageKey(m_order.set, settings.rank),
-                       m_process.pid(), source.libraries, source.log);
+                       m_process.pid(), source.libraries, source.log, source.header.pid);
     m_shared->imageBytes = writer.image().dataBytes();
     if (m_shared->imageBytes > m_order.mostImageBytes) {
         return;

@@ -40,8 +40,8 @@ void sendImagePiece(Connection& recorder, std::string_view bytes, std::uint64_t 
 } // namespace
 
 ImageWriter::ImageWriter(CheckpointImage image, std::string key, pid_t process, const OwnLibraries& libraries,
-                         const DataLogFiles& log)
-    : m_image(std::move(image)), m_key(std::move(key)), m_memory(process), m_libraries(libraries),
+                         const DataLogFiles& log, pid_t parent)
+    : m_image(std::move(image)), m_key(std::move(key)), m_memory(process, parent), m_libraries(libraries),
       m_log(log) {
     if (m_image.age == 0) {
         m_image.carried = m_libraries.save(process, [](std::string_view) {});

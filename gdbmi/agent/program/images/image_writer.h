@@ -14,9 +14,9 @@ namespace stopline::agent {
 class ImageWriter {
   public:
     /// Completes the description from the process, which must not run until the writer is over. Throws
-    /// ImageError.
+    /// ImageError. ProcessMemory explains `parent`.
     ImageWriter(CheckpointImage image, std::string key, pid_t process, const OwnLibraries& libraries,
-                const DataLogFiles& log);
+                const DataLogFiles& log, pid_t parent = 0);
     ~ImageWriter();
     ImageWriter(const ImageWriter&) = delete;
     ImageWriter& operator=(const ImageWriter&) = delete;

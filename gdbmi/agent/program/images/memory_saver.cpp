@@ -138,6 +138,29 @@ class MemorySurvey {
         return vdso;
     }
 
+    /// For the parent of the process that the image describes. Returns the mappings that it has added.
+    std::vector<ImageRange> addExcluded() {
+        const std::vector<ImageRegion> ofChild = m_image.regions;
+        const auto beginOf = [](const ImageRegion& region) { return region.range.begin; };
+        std::vector<ImageRange> added;
+        for (const SavedMapping& mapping : readDetailedMaps(m_folder + "/smaps")) {
+            // The child can have used the addresses for mappings of its own.
+            const auto after = std::ranges::lower_bound(ofChild, mapping.end, {}, beginOf);
+            const bool isFree = after == ofChild.begin() || std::prev(after)->range.end <= mapping.begin;
+            if (mapping.flags.find(" dc ") == std::string::npos || mapping.shared) {
+                continue;
+            }
+            if (!isFree) {
+                throw ImageError("its fork has reused the addresses of memory that is excluded from forks");
+            }
+            addMapping(mapping);
+            added.push_back({mapping.begin, mapping.end});
+        }
+        std::ranges::sort(m_image.regions, {}, beginOf);
+        std::ranges::sort(m_image.runs, {}, &ImageRange::begin);
+        return added;
+    }
+
   private:
     enum class Contents : std::uint8_t {
         None,     ///< only the addresses stay reserved
@@ -313,9 +336,10 @@ class MemorySurvey {
 
 } // namespace
 
-ProcessMemory::ProcessMemory(pid_t process)
+ProcessMemory::ProcessMemory(pid_t process, pid_t parent)
     : m_process(process),
-      m_file(::open(("/proc/" + std::to_string(process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)) {
+      m_file(::open(("/proc/" + std::to_string(process) + "/mem").c_str(), O_RDONLY | O_CLOEXEC)),
+      m_parent(parent != 0 ? std::make_unique<ProcessMemory>(parent) : nullptr) {
     if (!m_file.valid()) {
         throw ImageError::ofSystem("its memory cannot be opened");
     }
@@ -328,6 +352,9 @@ void ProcessMemory::describe(const OwnLibraries& own, CheckpointImage& image) {
         copy(vdso.begin, bytes);
         m_portableVdso = portableVdso(std::move(bytes));
         m_vdso = vdso;
+    }
+    if (m_parent) {
+        m_excluded = MemorySurvey(*m_parent, own, image).addExcluded();
     }
 }
 
@@ -342,8 +369,11 @@ std::size_t ProcessMemory::read(std::uint64_t address, std::span<char> bytes) co
 }
 
 void ProcessMemory::copy(std::uint64_t address, std::span<char> bytes) const {
+    const auto excluded = std::ranges::upper_bound(m_excluded, address, {}, &ImageRange::end);
     if (m_vdso.begin <= address && address < m_vdso.end) {
         m_portableVdso.copy(bytes.data(), bytes.size(), address - m_vdso.begin);
+    } else if (excluded != m_excluded.end() && excluded->begin <= address) {
+        m_parent->copy(address, bytes);
     } else if (read(address, bytes) != bytes.size()) {
         throw ImageError("its process has ended while it was read");
     }

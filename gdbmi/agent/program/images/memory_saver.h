@@ -4,6 +4,7 @@
 #include "gdbmi/agent/program/images/own_libraries.h"
 #include "gdbmi/agent/protocol/checkpoint_image.h"
 
+#include <memory>
 #include <span>
 
 namespace stopline::agent {
@@ -11,7 +12,9 @@ namespace stopline::agent {
 /// All members throw ImageError.
 class ProcessMemory {
   public:
-    explicit ProcessMemory(pid_t process);
+    /// `parent` is 0, or the process from which this one was forked, and which has not run since. The
+    /// mappings that it has excluded from forks then count too.
+    explicit ProcessMemory(pid_t process, pid_t parent = 0);
 
     /// Fills in the image's files, regions and runs, and what a final state lacks. Its entry must be set.
     void describe(const OwnLibraries& own, CheckpointImage& image);
@@ -27,6 +30,8 @@ class ProcessMemory {
     debuginfo::FileDescriptor m_file;
     ImageRange m_vdso;
     std::string m_portableVdso; ///< takes its place
+    std::unique_ptr<ProcessMemory> m_parent;
+    std::vector<ImageRange> m_excluded; ///< ascending
 };
 
 } // namespace stopline::agent

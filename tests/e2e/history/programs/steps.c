@@ -7,13 +7,14 @@
      fill    at the end, rank 0 writes so many MiB to `result`
      noise   1: the halo has bytes that differ in a replay; 2: so has the reduction
      polls   failed polls per step, each with a clock reading
-     handles 1: it has a handler for SIGUSR1
+     handles 1: it has a handler for SIGUSR1   dontfork 1: a part of the field is excluded from forks
      error   step in which a send fails        atomics  1: three threads add to the halo */
 #include <mpi.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -63,6 +64,9 @@ int main(int argc, char** argv) {
     MPI_Comm_set_errhandler(MPI_COMM_WORLD, MPI_ERRORS_RETURN);
     const long steps = option("steps", 1000000), noise = option("noise", 0);
     const long cause = option("cause", -1), crash = option("crash", -1), polls = option("polls", 0);
+    if (option("dontfork", 0)) {
+        madvise((void*)(((size_t)field + 4095) / 4096 * 4096), sizeof out.cells, MADV_DONTFORK);
+    }
     if (option("handles", 0)) {
         signal(SIGUSR1, ignore);
     }

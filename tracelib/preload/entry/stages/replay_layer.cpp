@@ -655,7 +655,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
             m_assignments.checkpointTaken();
         }
     }
-    if (!rank.replays() && rank.forkSafety.hazard() != trace::ForkHazard::None) {
+    if (!rank.replays() && rank.forkSafety.hazard() != trace::ForkHazard::None &&
+        !(end == &m_control->historySlot && HistoryPause::canForkDespite(rank.forkSafety.hazard()))) {
         if (m_control->forkHazard.load() == trace::ForkHazard::None) {
             m_control->logCeiling =
                 dataLog.state.position.totalBytes() + m_control->logStep; // until the shadow runs

@@ -16,6 +16,11 @@ bool isRoutineSignal(int number) {
 
 } // namespace
 
+/// Excluded pages suggest that others are registered too.
+bool HistoryPause::canForkDespite(trace::ForkHazard hazard) {
+    return hazard == trace::ForkHazard::ExcludedMemory && kernelCopiesPinnedPages();
+}
+
 HistoryPause::HistoryPause(trace::DataControl& control, const trace::LogPosition& position)
     : m_control(control), m_cut(control.history.wantedCut.load()), m_begin(kernelTime()) {
     control.history.cutPosition = position;

@@ -13,6 +13,9 @@ class HistoryPause {
                history.takenCut.load(std::memory_order_relaxed);
     }
 
+    /// The agent reads pages that are excluded from forks from the waiting rank.
+    [[nodiscard]] static bool canForkDespite(trace::ForkHazard hazard);
+
     /// From here on, the rank keeps the messages that may cross the cut.
     HistoryPause(trace::DataControl& control, const trace::LogPosition& position);
     /// After the fork. The pages stay shared while the rank waits, so the image needs no memory. A deadline

@@ -30,12 +30,6 @@ bool hasVerbsDeviceOpen() {
     return false;
 }
 
-bool kernelCopiesPinnedPages() {
-    utsname system{};
-    kernel(SYS_uname, &system);
-    return strverscmp(system.release, "5.13") >= 0;
-}
-
 bool hasPinnedPages() {
     char status[4096];
     readText("/proc/self/status", status, sizeof status);
@@ -44,6 +38,12 @@ bool hasPinnedPages() {
 }
 
 } // namespace
+
+bool kernelCopiesPinnedPages() {
+    utsname system{};
+    kernel(SYS_uname, &system);
+    return strverscmp(system.release, "5.13") >= 0;
+}
 
 void ForkSafety::afterMpiInit() {
     if (trace::shadowCheckpointsRequested()) {

@@ -9,6 +9,8 @@
 
 namespace stopline::preload {
 
+[[nodiscard]] bool kernelCopiesPinnedPages();
+
 class ForkSafety {
   public:
     /// Not in a signal handler.
