@@ -56,8 +56,9 @@ QString Extraction::openRecording() {
     }
     QStringList notes;
     m_recorded = savedRanksOf(*m_file, notes);
-    // The images name the builds of all files, so a copy from a file without a signature is checked too.
-    m_kept = KeptProgram::unpack(m_recording, *m_file, notes);
+    if (isOwnRecording(m_recording, *m_file)) { // its copies of programs will run
+        m_kept = KeptProgram::unpack(m_recording, *m_file, notes);
+    }
     for (const QString& note : notes) {
         emit said(note);
     }

@@ -127,6 +127,15 @@ class Tests(Case):
         self.assertEqual(sorted(path.name for path in self.folder.iterdir() if path.name.startswith("part")),
                          ["part.stopline"])
 
+    def test_message_from_a_call_that_never_returns(self):
+        self.record("--hang", "3", *job(STEPS, "hang=30", ranks=3), code=None)
+        self.assertRegex(self.extract("--last", "200ms", "--save", "2"), EXACT)
+        output = self.script(f"focus 2; expect where 2 {line('REDUCE')}; expect print step = 30; print in.cells[7]; "
+                             "rollback; rollback; rollback; expect print step = 29; undo; undo; print in.cells[7]",
+                             *OPEN)
+        self.assertNotIn("shows a replay", output)
+        self.assertEqual(len(set(re.findall(r"in.cells\[7\] = (.*)", output))), 1, output)
+
     def expect_seeded_traffic(self, seed: int, ranks: int, threads: int = 1, replays: int = 3) -> None:
         """Every message has a hash, at its sender and at its receiver."""
         self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
@@ -184,7 +193,8 @@ class Tests(Case):
         self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
         with self.recording(*OFTEN, *job(STEPS, "gate=1", "dontfork=1")):
             self.await_text("Set 3 is complete")
-        self.assertRegex(self.extract("--at", self.sets()[3], "--last", "100ms", "--save", "0"), r"(?s)set 2,.*" + EXACT)
+        output = self.extract("--at", self.sets()[3], "--last", "100ms", "--save", "0")
+        self.assertRegex(output, r"(?s)from set 2,.*" + EXACT)
 
     def test_log_lacks_the_messages(self):
         """300 steps receive 9 MiB on each rank, and make 600,000 polls with a clock reading each."""
@@ -241,7 +251,7 @@ class Tests(Case):
         self.assertLessEqual(len(sets), 6)
         self.assertEqual(len(self.files("*.images")), len(sets))
         self.assertEqual(len(self.files("*.notes")), 1)
-        self.assertEqual({path.stat().st_mode & 0o777 for path in self.files("*.images") + self.files("*.log")}, {0o600})
+        self.assertEqual({path.stat().st_mode & 0o777 for path in self.files("set*.[il]*")}, {0o600})
         self.assertRegex(self.extract("--last", "1h", "--save", "0"), EXACT)
 
     def test_oldest_interval_goes(self):

@@ -45,7 +45,9 @@ void logFrame(const char* direction, Channel channel, std::string_view body) {
     if (diagnostics::logIsOn && name != nullptr) {
         std::string text;
         for (const auto& [field, value] : decodeFields(body)) {
-            text += diagnostics::joinText(" ", field, "=", value);
+            if (field != "history") { // it has a secret key
+                text += diagnostics::joinText(" ", field, "=", value);
+            }
         }
         STOPLINE_LOG(direction, " ", name, text);
     }

@@ -3,6 +3,7 @@
      steps   their number                 mb      size of the field, which each step rewrites
      cause   step in which rank 0 spoils the index that it sends to rank 1
      crash   step in which rank 1 uses that index
+     hang    step in which rank 1 sends its halo, but waits for one with a wrong tag
      gate    1: it runs until the file `gate` exists, and writes its pid to `running` first
      fill    at the end, rank 0 writes so many MiB to `result`
      noise   1: the halo has bytes that differ in a replay; 2: so has the reduction
@@ -70,6 +71,7 @@ int main(int argc, char** argv) {
     if (option("handles", 0)) {
         signal(SIGUSR1, ignore);
     }
+    const long hang = option("hang", -1);
     for (long i = 0; i < cells; i++) {
         field[i] = rank + 1.0 / (double)(i + 3);
     }
@@ -94,7 +96,7 @@ int main(int argc, char** argv) {
             }
         }
         MPI_Sendrecv(&out, sizeof out, MPI_BYTE, (rank + 1) % size, 0, &in, sizeof in, MPI_BYTE, /* HALO */
-                     (rank + size - 1) % size, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+                     (rank + size - 1) % size, rank == 1 && step == hang, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
         if (in.index != 0) {
             slot = in.index; /* TAKE */
         }
