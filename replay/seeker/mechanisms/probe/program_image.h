@@ -67,6 +67,8 @@ class ProgramImage {
     [[nodiscard]] std::vector<Dwfl_Module*> ownModules();
     [[nodiscard]] const Function* functionAt(Address address) const;
     [[nodiscard]] bool hasLines() const;
+    /// False until a question has needed them, and for an interpreter.
+    [[nodiscard]] bool hasReadLines() const { return !m_read.empty(); }
     /// The statements of all functions, ascending. This reads all units, and calls the latest `tick`
     /// meanwhile.
     [[nodiscard]] const std::vector<Address>& statements() const;

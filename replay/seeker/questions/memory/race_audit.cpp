@@ -48,12 +48,16 @@ seek::Answer RaceAudit::audited(const std::function<seek::Answer()>& answerQuery
         return answer;
     }
     try {
+        m_search.replays().refresh();
+        if (m_search.replays().roots().empty()) {
+            return answer;
+        }
         if (const std::string why = whyNoDetector(); !why.empty()) {
             if (std::ranges::count(answer.doubts, seek::kSeveralThreads) != 0) {
                 m_inquiry.trust.markUnsearched("has threads, and was not searched for data races, because " +
                                                why);
             }
-        } else if (const std::optional<trust::Doubt> race = findRace()) {
+        } else if (const auto race = m_search.image().hasLines() ? findRace() : std::nullopt) {
             m_inquiry.trust.raise(*race);
             if (report.source == trust::Report::Source::Verifier) {
                 amendVerdict(answer, *race);
@@ -69,7 +73,7 @@ std::string RaceAudit::whyNoDetector() const {
     if (seek::runsPython(seek::ProcessMemory(m_search.replays().roots().back().slot->pid.load()))) {
         return "it runs Python";
     }
-    if (!m_search.image().hasLines()) {
+    if (m_search.image().hasReadLines() && !m_search.image().hasLines()) {
         return "it has no source lines";
     }
     return translation::missingFeature().empty() ? ""
@@ -89,7 +93,6 @@ void RaceAudit::amendVerdict(seek::Answer& answer, const trust::Doubt& race) {
 
 std::optional<trust::Doubt> RaceAudit::findRace() {
     const trust::Report& report = m_inquiry.trust;
-    m_search.replays().refresh();
     const std::vector<seek::Root> roots = m_search.replays().roots();
     // The verifier also forks the checkpoint at the end of its interval.
     const std::uint64_t lastSegment =

@@ -108,7 +108,8 @@ TEST(ManPage, MissesNoOption) {
 TEST(UsageErrors, NameTheRightPlaceOfAnOption) {
     EXPECT_EQ(
         usageError(u"--last 60s -n 2 ./app"_s),
-        "Unknown option 'last'. It is an option of `stopline record`. `stopline --help` lists the options.");
+        "Unknown option 'last'. It is an option of `stopline record`, `stopline replay`. `stopline --help` "
+        "lists the options.");
     EXPECT_EQ(usageError(u"check --timout 5 ./app"_s),
               "Unknown option 'timout'. Did you mean --timeout? `stopline check --help` lists the options.");
     EXPECT_EQ(usageError(u"open a.stopline --zzz"_s),

@@ -85,7 +85,7 @@ class MessageLabeller {
     std::size_t m_expectedCount = 0;
     std::size_t m_nextExpected = 0;
     Pool<Request, 32> m_requests;
-    KnownPeer m_peers[4096] = {};
+    KnownPeer m_peers[1024] = {};
     std::uint32_t m_sampledSeconds[1024] = {};
     std::uint64_t m_sampledCall = 0;
 };
