@@ -188,7 +188,10 @@ class LayoutTest : public WindowFixture {
             m_window->inspection()->open(name);
             settle();
             const SourceEditor* editor = m_window->sourceView()->currentEditor();
-            QVERIFY(dock(name)->isVisible() && editor != nullptr && editor->isVisible());
+            if (editor == nullptr) {
+                QFAIL("the source view has no editor");
+            }
+            QVERIFY(dock(name)->isVisible() && editor->isVisible());
             QVERIFY(editor->SendScintilla(QsciScintilla::SCI_LINESONSCREEN) >= 10);
         }
         emit m_session->timelineReplaced();

@@ -196,7 +196,8 @@ void UnpackedLog::nameMessages(const history::ReceiveState& received, const Wind
             throw HistoryError("its log lacks a message that was sent before the set");
         }
         label.ordinal = std::max(message.ordinal, isKept ? 0 : counts.sentIn(message.channel));
-        label.isFlagged = (isKept ? isRegenerated : message.isLowestPossible) ? 1 : 0;
+        const bool isFlagged = isKept ? isRegenerated : message.isLowestPossible;
+        label.isFlagged = isFlagged ? 1 : 0;
     });
     forEachUnpackedRecord(
         callsIn(calls.bytes(), end().position.bytes[kCallStream]), [&](trace::CallRecord& record) {

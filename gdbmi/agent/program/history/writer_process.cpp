@@ -19,6 +19,9 @@ namespace {
 /// The launcher and the recorder wait until the agent's pipes and sockets are closed.
 void dropChannels() {
     const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
+    if (null < 0) {
+        throw history::HistoryError::ofSystem("/dev/null cannot be opened");
+    }
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
         const int descriptor = std::stoi(entry.path().filename());

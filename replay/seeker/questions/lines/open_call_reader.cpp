@@ -144,6 +144,7 @@ void OpenCallReader::endBefore(Address code, const expression::ThreadView& threa
     };
     const auto valuesAt = [&bitsOf](const Point& point) {
         std::vector<NamedValue> values;
+        values.reserve(point.values.size());
         for (const SourceValue& one : point.values) {
             values.push_back({one.name, one.shown(bitsOf(one.term))});
         }
