@@ -4,6 +4,7 @@
 #include "app/cli/launch_options.h"
 
 #include <QFileInfo>
+#include <QProcess>
 #include <QRegularExpression>
 
 namespace stopline::app {
@@ -40,6 +41,20 @@ QString readJobTime(const QCommandLineParser& parser, const QString& option, boo
     return {};
 }
 
+QString readEndOfPart(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
+    static const QRegularExpression kStep(uR"(\Astep:([1-9][0-9]{0,8})\z)"_s);
+    if (!parser.isSet(u"at"_s)) {
+        return {};
+    }
+    const QString text = parser.value(u"at"_s);
+    options.step = kStep.match(text).captured(1).toUInt();
+    options.at = jobTimeOf(text);
+    return options.at || options.step != 0
+               ? QString()
+               : u"--at needs a time such as 90s or 3h10m, or a time step such as step:1200, not `%1`."_s.arg(
+                     text);
+}
+
 } // namespace
 
 QList<QCommandLineOption> historyOptions() {
@@ -57,7 +72,8 @@ QList<QCommandLineOption> historyOptions() {
 
 QList<QCommandLineOption> extractionOptions() {
     return {
-        {u"at"_s, u"The end of the part, since the job's start, such as 3h10m (default: the job's end)."_s,
+        {u"at"_s,
+         u"The end of the part, since the job's start, such as 3h10m, or a time step such as step:1200 (default: the job's end)."_s,
          u"time"_s},
         {u"last"_s,
          u"The length of the part (default 60s). With 0, the images of the set before --at are taken without a replay."_s,
@@ -94,17 +110,19 @@ QString readHistoryOptions(const QCommandLineParser& parser, replay::HistoryOpti
 }
 
 QString readExtractionOptions(const QCommandLineParser& parser, replay::ExtractionOptions& options) {
-    std::chrono::milliseconds at{0};
     replay::FlightOptions ranks;
     for (const QString& wrong :
-         {readJobTime(parser, u"at"_s, true, at), readJobTime(parser, u"last"_s, true, options.last),
+         {readEndOfPart(parser, options), readJobTime(parser, u"last"_s, true, options.last),
           readSavedRanks(parser.value(u"save"_s), ranks)}) {
         if (!wrong.isEmpty()) {
             return wrong;
         }
     }
-    if (parser.isSet(u"at"_s)) {
-        options.at = at;
+    if (const LaunchOptions launch; parser.isSet(launch.launcher)) {
+        options.launcher << parser.value(launch.launcher)
+                         << QProcess::splitCommand(parser.value(launch.launcherArgs));
+    } else if (parser.isSet(launch.launcherArgs)) {
+        return u"For a part of a history, --launcher-args needs --launcher."_s;
     }
     options.savesAll = ranks.ranks == replay::FlightOptions::Ranks::All;
     options.ranks = ranks.listed;

@@ -12,6 +12,13 @@ std::string encodeSaveRecord(const SaveRecord& save) {
     if (!save.remarks.empty()) {
         fields["remarks"] = save.remarks;
     }
+    if (!save.part.recording.empty()) {
+        fields["history"] = save.part.recording;
+        fields["from"] = std::to_string(save.part.fromNs);
+        if (save.part.toNs != HistoryPart::kEnd) {
+            fields["to"] = std::to_string(save.part.toNs);
+        }
+    }
     return encodeFileFields(fields);
 }
 
@@ -20,7 +27,10 @@ SaveRecord decodeSaveRecord(std::string_view text) {
     return {.number = std::uint64_t(std::max<std::int64_t>(fileNumber(fields, "number", 0), 0)),
             .cause = fileField(fields, "cause"),
             .atNan = fileNumber(fields, "nan", 0) != 0,
-            .remarks = fileField(fields, "remarks")};
+            .remarks = fileField(fields, "remarks"),
+            .part = {.recording = fileField(fields, "history"),
+                     .fromNs = fileNumber(fields, "from", HistoryPart::kEnd),
+                     .toNs = fileNumber(fields, "to", HistoryPart::kEnd)}};
 }
 
 } // namespace stopline::replay

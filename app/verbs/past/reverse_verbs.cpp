@@ -1,6 +1,7 @@
 // Searches of the past: reverse execution, the origin of values, message data and output.
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/past/history_pieces.h"
 #include "app/verbs/past/origin_report.h"
 #include "app/verbs/past/saved_time.h"
 #include "app/verbs/state/rank_report.h"
@@ -40,10 +41,12 @@ Task<> originVerb(Context& c) {
     if (const QString suffix = takeRankSuffix(expression); !suffix.isEmpty()) {
         rank = co_await readRank(c.session, suffix);
     }
+    co_await requireReplayOf(c, rank);
     co_await awaitSearch(c, origin.start(rank, expression));
     printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
-    co_return co_await printSavedTimeOfChain(c, expression);
+    co_await printSavedTimeOfChain(c, expression);
+    co_return co_await offerPieceForChain(c);
 }
 
 Task<> operandVerb(Context& c) {
@@ -77,7 +80,8 @@ Task<> operandVerb(Context& c) {
         });
         co_await awaitSearch(c, origin.follow(choice, repeats));
     }
-    co_return co_await printSavedTimeOfChain(c, QString());
+    co_await printSavedTimeOfChain(c, QString());
+    co_return co_await offerPieceForChain(c);
 }
 
 Task<> termVerb(Context& c) {
@@ -116,6 +120,15 @@ Task<> firstNanVerb(Context& c) {
     } else if (word == u"all") {
         request = NanList::Request::All;
     }
+    QStringList notes;
+    if (number == 0) {
+        notes = co_await offerPieceForNan(c);
+    }
+    const auto printNotes = qScopeGuard([&c, notes] { // also if the search finds nothing
+        for (const QString& note : notes) {
+            c.print(u"note: "_s + note);
+        }
+    });
     const Status begun = number > 0 ? origin.visitNan(number - 1) : origin.findNan(request);
     co_await awaitSearch(c, begun);
     printNans(c);
@@ -212,6 +225,7 @@ Task<> gotoOutputVerb(Context& c) {
 } // namespace
 
 void addReverseVerbs(Registry& registry) {
+    addExtractVerb(registry);
     registry.add({.usage = u"reverse-step",
                   .help = u"move the focus back one source line, into called functions; waits",
                   .example = u"reverse-step",

@@ -1,5 +1,6 @@
 #include "app/dispatch/rank_lists.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/past/history_pieces.h"
 #include "app/verbs/questions/question.h"
 #include "app/verbs/verbs.h"
 #include "replay/session/steps/time_steps.h"
@@ -45,7 +46,11 @@ class WritesReport {
         const RankId shown = m_context.session.ranks().shownRank();
         const QString own = rankText(shown);
         const RankRanges ranges = co_await rangesOf(m_context, m_line, own);
+        if (ranges.size() == 1) {
+            co_await requireReplayOf(m_context, ranges.begin()->first);
+        }
         co_await listFor(ranges);
+        const std::optional<CutList> cut = m_cut;
         if (!m_hasWrites && m_line.ranks.isEmpty()) {
             constexpr std::size_t kMostOthers = 3;
             const QString all = u"all"_s;
@@ -57,10 +62,19 @@ class WritesReport {
             co_await listNeighbours(ranges);
         }
         m_question.finish();
+        if (cut) {
+            co_await offerPieceForWrites(m_context, cut->rank, cut->unwritten);
+        }
         co_return Unit{};
     }
 
   private:
+    /// A list that begins with the saved time.
+    struct CutList {
+        RankId rank;
+        std::optional<seek::Cell> unwritten;
+    };
+
     Task<Result<OriginChoice>> locate(RankId rank) {
         ScanApi& scans = m_context.session.pastValues().scans();
         auto locating = awaitScanTask(m_context, scans.locate(rank, m_line.subject));
@@ -150,6 +164,9 @@ class WritesReport {
         const std::size_t count = list.writes.size();
         const Beginning beginning = beginningOf(list);
         m_hasWrites = m_hasWrites || count != 0;
+        if (!m_cut && list.begin == seek::WriteList::Begin::Lost) {
+            m_cut = {rank, count == 0 ? std::optional(m_scalars.at(rank).cell) : std::nullopt};
+        }
         const QString written = count == 0 ? u"not written"_s : u"written %1"_s.arg(timesText(count));
         m_context.print(rank, u"%1 was %2 %3"_s.arg(m_line.subject, written, beginning.text));
         QJsonArray rows;
@@ -191,6 +208,7 @@ class WritesReport {
     QuestionLine m_line;
     Question m_question;
     std::map<RankId, Scalar> m_scalars;
+    std::optional<CutList> m_cut; ///< the first one
     bool m_hasWrites = false;
     std::size_t m_rowsAtEachEnd = 15;
 };

@@ -9,7 +9,9 @@
 #include "tracelib/files/store_lease.h"
 #include "gdbmi/agent/host/agent_process.h"
 #include "gdbmi/agent/program/agent_session.h"
+#include "gdbmi/agent/history/joint_protocol.h"
 #include "gdbmi/agent/program/history/rank_replay.h"
+#include "gdbmi/agent/program/history/replay_group.h"
 
 #include <cerrno>
 #include <csignal>
@@ -192,6 +194,9 @@ int main(int argc, char** argv) {
     }
     if (argc == 2 && std::strcmp(argv[1], stopline::history::kReplayRankOption) == 0) {
         return replayRankOfHistory();
+    }
+    if (argc == 3 && std::strcmp(argv[1], stopline::history::kReplayGroupOption) == 0) {
+        return replayGroupOfHistory(argv[2]);
     }
     const pid_t launcher = ::getppid();
     sigset_t before;

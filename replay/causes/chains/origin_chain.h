@@ -120,6 +120,8 @@ struct OriginChain {
     std::optional<FaultVerdict> verdict;
     seek::Answer answer; ///< that has given the last links
     QString kind;        ///< of their value, as in Scalar
+    /// The search for the last link, if its rank has given no answer.
+    std::optional<OriginChoice> unanswered;
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.

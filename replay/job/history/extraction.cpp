@@ -2,10 +2,11 @@
 
 #include "gdbmi/agent/history/history_error.h"
 #include "gdbmi/agent/history/stored_state.h"
-#include "gdbmi/agent/host/host_limits.h"
+#include "gdbmi/agent/host/agent_mpi.h"
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/history/extracted_file.h"
+#include "replay/job/history/step_time.h"
 #include "replay/job/recorder/recording_seal.h"
 
 #include <QDir>
@@ -31,8 +32,8 @@ Extraction::Extraction(QString recording, ExtractionOptions options, Installatio
 }
 
 void Extraction::begin() {
-    for (const auto step : {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::chooseTime,
-                            &Extraction::startReplays}) {
+    for (const auto step : {&Extraction::openRecording, &Extraction::chooseRanks, &Extraction::findStep,
+                            &Extraction::chooseTime, &Extraction::startReplays}) {
         if (const QString why = (this->*step)(); !why.isEmpty()) {
             m_run.reset();
             fail(why);
@@ -54,10 +55,15 @@ QString Extraction::openRecording() {
     if (m_history.index.completeSets().empty() || m_history.index.hostOfRank.size() > m_file->ranks.size()) {
         return u"the history of %1 has no complete set of images"_s.arg(m_recording);
     }
+    m_images = std::make_shared<QTemporaryDir>(QFileInfo(file()).absoluteFilePath() + u".images-XXXXXX"_s);
+    if (!m_images->isValid()) {
+        return u"a temporary folder cannot be created (%1)"_s.arg(m_images->errorString());
+    }
     QStringList notes;
     m_recorded = savedRanksOf(*m_file, notes);
     if (isOwnRecording(m_recording, *m_file)) { // its copies of programs will run
-        m_kept = KeptProgram::unpack(m_recording, *m_file, notes);
+        m_kept = KeptProgram::unpack(m_recording, *m_file, notes, nullptr,
+                                     m_options.launcher.isEmpty() ? QDir::tempPath() : m_images->path());
     }
     for (const QString& note : notes) {
         emit said(note);
@@ -89,11 +95,25 @@ QString Extraction::chooseRanks() {
                            : QString();
 }
 
+QString Extraction::findStep() {
+    if (m_options.step == 0) {
+        return {};
+    }
+    const Result<StepTime> step = timeOfStep(m_recording, m_history, m_saved.front(), m_options.step);
+    if (!step) {
+        return step.error().text;
+    }
+    emit said(step.value().text);
+    m_options.at = step.value().end;
+    return {};
+}
+
 QString Extraction::chooseTime() {
+    constexpr std::int64_t kNearSetNs = 100'000'000;    // such a part begins with the set itself
     constexpr std::int64_t kRoundingNs = 1'000'000'000; // of the times that are printed
     const history::HistoryIndex& index = m_history.index;
     const history::ImageSet first = index.completeSets().front();
-    const std::int64_t lastNs = std::max(index.activeNs, index.completeSets().back().timeNs);
+    const std::int64_t lastNs = m_history.endNs();
     const std::int64_t atNs = m_options.at ? nanosecondsOf(*m_options.at) : lastNs;
     if (atNs < first.timeNs || atNs > lastNs + kRoundingNs) {
         return u"the history does not have the time %1. It reaches from %2"_s.arg(jobTimeText(atNs),
@@ -102,6 +122,9 @@ QString Extraction::chooseTime() {
     m_fromNs = atNs - nanosecondsOf(m_options.last);
     m_toNs = atNs < lastNs ? atNs : INT64_MAX;
     m_set = index.setBefore(m_fromNs).value_or(first);
+    if (m_fromNs < m_set.timeNs + kNearSetNs) {
+        m_fromNs = INT64_MIN;
+    }
     const QString ranks = savedRanksText();
     const QString noun = m_saved.size() == 1 ? u"rank"_s : u"ranks"_s;
     if (isSnapshot()) {
@@ -123,35 +146,8 @@ const SavedRank* Extraction::finalStateOf(std::int32_t rank) const {
     return found != m_recorded.end() && m_toNs == INT64_MAX && !isSnapshot() ? &*found : nullptr;
 }
 
-history::ReplayPlan Extraction::planFor(std::int32_t rank) {
-    const history::HistoryIndex& index = m_history.index;
-    const QString scratch = m_scratch.filePath(QString::number(rank));
-    QDir().mkdir(scratch);
-    const QString usualLogs = qEnvironmentVariable("TMPDIR", u"/var/tmp"_s); // /tmp is often in memory
-    history::ReplayPlan plan{
-        .folder = m_history.folder,
-        .rank = rank,
-        .host = index.hostOfRank[std::size_t(rank)],
-        .hosts = index.hosts,
-        .fromNs = m_fromNs,
-        .toNs = m_toNs,
-        .isSnapshot = isSnapshot(),
-        .libraries = toNative(m_installation.libraryDirectory),
-        .logDirectory = toNative(m_options.logDirectory.isEmpty() ? usualLogs : m_options.logDirectory),
-        .scratch = toNative(scratch)};
-    if (m_kept) {
-        const auto state = history::StoredState::read(plan.folder, m_set.number, plan.host, rank);
-        plan.program = m_kept->placeOf(state.image.process.program);
-    }
-    for (const history::ImageSet& set : index.sets) {
-        if (set.number >= m_set.number) {
-            plan.sets.push_back(set.number);
-        }
-    }
-    if (std::ranges::count(m_saved, rank) == 0) {
-        return plan;
-    }
-    plan.output = toNative(m_images->filePath(QString::number(rank)));
+history::SavedRankPlan Extraction::planFor(std::int32_t rank) {
+    history::SavedRankPlan plan{.rank = rank};
     m_keyNames[rank] = {newImageKeyName(), newImageKeyName()};
     std::ranges::transform(m_keyNames[rank], std::back_inserter(plan.keys), imageKeyOf);
     if (const SavedRank* recorded = finalStateOf(rank)) {
@@ -161,35 +157,78 @@ history::ReplayPlan Extraction::planFor(std::int32_t rank) {
     return plan;
 }
 
+agent::CheckpointImage Extraction::imageOf(std::int32_t rank) const {
+    const std::uint64_t host = m_history.index.hostOfRank[std::size_t(rank)];
+    return history::StoredState::read(m_history.folder, m_set.number, host, rank).image;
+}
+
+/// It reads one image for each program of the job.
+std::vector<std::string> Extraction::keptPrograms() const {
+    std::vector<std::string> programs;
+    std::map<std::string, std::string> places;
+    for (std::size_t rank = 0; rank < m_history.index.hostOfRank.size(); ++rank) {
+        const std::vector<CodeModule>& modules = m_file->ranks[rank].modules;
+        const auto [place, isNew] =
+            places.try_emplace(modules.empty() ? std::to_string(rank) : modules[0].path);
+        if (isNew) {
+            place->second = m_kept->placeOf(imageOf(std::int32_t(rank)).process.program);
+        }
+        programs.push_back(place->second);
+    }
+    return programs;
+}
+
+/// The path comes from a signed image, because the relays will load it.
+std::string Extraction::mpiLibrary() const {
+    for (const agent::ImageFile& file : imageOf(m_saved.front()).files) {
+        if (agent::mpiOfLibrary(file.path)) {
+            return file.path;
+        }
+    }
+    throw history::HistoryError(
+        "--launcher needs the job's MPI as a shared library, and this host does not have it");
+}
+
+history::JointPlan Extraction::jointPlan() {
+    const history::HistoryIndex& index = m_history.index;
+    history::JointPlan plan{.common = {.folder = m_history.folder,
+                                       .hosts = index.hosts,
+                                       .fromNs = m_fromNs,
+                                       .toNs = m_toNs,
+                                       .isSnapshot = isSnapshot(),
+                                       .libraries = toNative(m_installation.libraryDirectory),
+                                       .logDirectory = toNative(m_options.logDirectory)},
+                            .hostOfRank = index.hostOfRank,
+                            .imageBytes = m_set.imageBytes / index.hostOfRank.size(),
+                            .agent = toNative(m_installation.agent)};
+    for (const history::ImageSet& set : index.sets) {
+        if (set.number >= m_set.number) {
+            plan.common.sets.push_back(set.number);
+        }
+    }
+    for (const std::int32_t rank : m_saved) {
+        plan.saved.push_back(planFor(rank));
+    }
+    if (m_kept) {
+        plan.programs = keptPrograms();
+    }
+    if (!m_options.launcher.isEmpty()) {
+        plan.mpiLibrary = mpiLibrary();
+    }
+    return plan;
+}
+
 QString Extraction::startReplays() {
-    const std::size_t count = m_history.index.hostOfRank.size();
-    // A saved rank keeps a checkpoint beside its replay.
-    const std::uint64_t needed = m_set.imageBytes / count * (m_saved.size() + (isSnapshot() ? 0 : count));
-    if (const std::uint64_t free = agent::HostMemory::read().available; needed > free) {
-        return u"the replay needs at least %1 of memory, and this host has %2 free. Run it on a larger host, "
-               u"or take "
-               u"a snapshot with --last 0"_s.arg(bytesText(needed), bytesText(free));
-    }
-    m_images = std::make_shared<QTemporaryDir>(file() + u".images-XXXXXX"_s);
-    for (const QTemporaryDir* folder : {m_images.get(), &m_scratch}) {
-        if (!folder->isValid()) {
-            return u"a temporary folder cannot be created (%1)"_s.arg(folder->errorString());
-        }
-    }
-    std::vector<history::ReplayPlan> plans;
+    history::JointPlan plan;
     try {
-        for (std::int32_t rank = 0; rank < std::int32_t(count); ++rank) {
-            if (!isSnapshot() || std::ranges::count(m_saved, rank) != 0) {
-                plans.push_back(planFor(rank));
-            }
-        }
+        plan = jointPlan();
     } catch (const history::HistoryError& error) {
         return fromNative(error.what());
     }
-    m_run = std::make_unique<JointRun>(m_installation.agent, std::int32_t(count));
+    m_run = std::make_unique<JointRun>(m_images->path(), m_options.launcher);
     connect(m_run.get(), &JointRun::finished, this, [this] { onReplayed(); });
     m_progress.start(std::chrono::seconds(1));
-    return m_run->start(std::move(plans));
+    return m_run->start(plan);
 }
 
 void Extraction::showProgress() {
@@ -242,7 +281,7 @@ QString Extraction::whyIncomplete() const {
             QString::number(shortest - results.begin()),
             jobTimeText(std::max(shortest->logEndNs, m_set.timeNs)));
     if (const auto& starved = m_run->starvation()) {
-        const trace::MessageChannel& channel = starved->message.channel;
+        const trace::MessageChannel& channel = starved->channel;
         const QString what = channel.tag == trace::MessageChannel::kCollectiveTag
                                  ? u"the data of a collective"_s
                                  : u"a message with tag %1"_s.arg(channel.tag);
@@ -257,15 +296,16 @@ QStringList Extraction::remarks() const {
     if (m_verdict && m_verdict->kind != ReplayVerdict::Kind::Exact) {
         lines << m_verdict->text;
     }
-    const std::int64_t firstNs = m_history.index.completeSets().front().timeNs;
-    if (const std::int64_t fromNs = isSnapshot() ? m_set.timeNs : m_fromNs; fromNs > firstNs) {
-        lines << u"This is a part of a history that reaches back to %1. For the time before it, use "
-                 u"`stopline replay` "
-                 u"on %2 with --at %3 --save %4."_s.arg(jobTimeText(firstNs),
-                                                        QFileInfo(m_recording).absoluteFilePath(),
-                                                        jobTimeText(fromNs), savedRanksText());
-    }
+    lines << u"This is a part of the history of %1, which reaches from %2 to %3."_s.arg(
+        QFileInfo(m_recording).absoluteFilePath(), jobTimeText(m_history.index.completeSets().front().timeNs),
+        jobTimeText(m_history.endNs()));
     return lines;
+}
+
+HistoryPart Extraction::part() const {
+    return {.recording = toNative(QFileInfo(m_recording).absoluteFilePath()),
+            .fromNs = isSnapshot() ? m_set.timeNs : std::max(m_fromNs, m_set.timeNs),
+            .toNs = isSnapshot() ? m_set.timeNs : m_toNs};
 }
 
 QString Extraction::savedRanksText() const {
@@ -276,6 +316,10 @@ QString Extraction::savedRanksText() const {
 
 void Extraction::onReplayed() {
     m_progress.stop();
+    if (!m_run->failure().isEmpty()) {
+        fail(m_run->failure());
+        return;
+    }
     const std::vector<history::ReplayResult>& results = m_run->results();
     const bool hasRun = std::ranges::all_of(results, &std::string::empty, &history::ReplayResult::error);
     if (!isSnapshot() && hasRun) {
@@ -294,6 +338,7 @@ void Extraction::onReplayed() {
     ExtractedFile extracted{
         .recording = m_recording, .save = {.number = 1, .cause = toNative(cause)}, .images = {}};
     extracted.save.remarks = toNative(remarks().join(u'\n'));
+    extracted.save.part = part();
     for (const std::int32_t rank : m_saved) {
         const history::ReplayResult& result = results[std::size_t(rank)];
         const std::size_t first = extracted.images.size();

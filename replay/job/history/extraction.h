@@ -11,6 +11,7 @@
 #include "replay/job/stored/saved_ranks.h"
 
 #include <QElapsedTimer>
+#include <QTimer>
 
 namespace stopline::replay {
 
@@ -26,17 +27,24 @@ class Extraction final : public SessionSave {
     // These return why the extraction cannot go on, or nothing.
     [[nodiscard]] QString openRecording();
     [[nodiscard]] QString chooseRanks();
+    [[nodiscard]] QString findStep();
     [[nodiscard]] QString chooseTime();
     [[nodiscard]] QString startReplays();
     [[nodiscard]] QString whyIncomplete() const;
 
     [[nodiscard]] bool isSnapshot() const { return m_options.last.count() == 0; }
-    /// Throws HistoryError.
-    [[nodiscard]] history::ReplayPlan planFor(std::int32_t rank);
+    // These throw HistoryError.
+    [[nodiscard]] history::JointPlan jointPlan();
+    [[nodiscard]] agent::CheckpointImage imageOf(std::int32_t rank) const;
+    [[nodiscard]] std::vector<std::string> keptPrograms() const;
+    [[nodiscard]] std::string mpiLibrary() const;
+
+    [[nodiscard]] history::SavedRankPlan planFor(std::int32_t rank);
     [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;
     [[nodiscard]] QString savedRanksText() const;
     /// For SaveRecord::remarks.
     [[nodiscard]] QStringList remarks() const;
+    [[nodiscard]] HistoryPart part() const;
     void showProgress();
     void onReplayed();
 
@@ -45,6 +53,7 @@ class Extraction final : public SessionSave {
     Installation m_installation;
     std::shared_ptr<RecordingFile> m_file = std::make_shared<RecordingFile>();
     StoredHistory m_history;
+    std::shared_ptr<QTemporaryDir> m_images; ///< beside the new file, where all hosts see it
     std::shared_ptr<const KeptProgram> m_kept;
     std::vector<SavedRank> m_recorded; ///< by the flight recorder
     std::vector<std::int32_t> m_saved; ///< the most important first
@@ -52,8 +61,6 @@ class Extraction final : public SessionSave {
     history::ImageSet m_set;
     std::int64_t m_fromNs = 0;
     std::int64_t m_toNs = 0;
-    std::shared_ptr<QTemporaryDir> m_images; ///< beside the new file
-    QTemporaryDir m_scratch;
     std::unique_ptr<JointRun> m_run; ///< after the folders, so that it ends before they go
     QTimer m_progress;
     QElapsedTimer m_replayClock;

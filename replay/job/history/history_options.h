@@ -1,6 +1,6 @@
 #pragma once
 
-#include <QString>
+#include <QStringList>
 
 #include <chrono>
 #include <optional>
@@ -18,10 +18,12 @@ struct HistoryOptions {
 /// The part of a history that `stopline replay` makes a flight recording of.
 struct ExtractionOptions {
     std::optional<std::chrono::milliseconds> at; ///< its end, since the job's start; nothing: that of the job
+    std::uint32_t step = 0;                      ///< not 0: it ends with this time step, and has no `at`
     std::chrono::milliseconds last = std::chrono::seconds(60); ///< 0: the images of the set before `at`
     bool savesAll = false;
     std::vector<int> ranks; ///< empty: those that the recording has saved
     QString logDirectory;
+    QStringList launcher; ///< with its arguments; empty: all ranks run on this host
 };
 
 } // namespace stopline::replay

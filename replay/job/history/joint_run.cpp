@@ -1,126 +1,100 @@
 #include "replay/job/history/joint_run.h"
 
-#include "gdbmi/agent/history/history_error.h"
-#include "gdbmi/agent/host/agent_process.h"
-#include "gdbmi/agent/host/host_limits.h"
 #include "gdbmi/agent/protocol/wire.h"
 #include "gdbmi/base/native/native_text.h"
 
-#include <sys/mman.h>
-#include <sys/resource.h>
+#include <QDir>
+#include <QFile>
+
+#include <csignal>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using trace::Mailbox;
 
-JointRun::JointRun(QString agent, std::int32_t ranks)
-    : m_agent(std::move(agent)), m_results(std::size_t(ranks)) {
-    m_look.callOnTimeout(this, &JointRun::look);
+JointRun::JointRun(QString folder, QStringList launcher)
+    : m_folder(std::move(folder)), m_launcher(std::move(launcher)) {
+    m_process.setProcessChannelMode(QProcess::MergedChannels);
+    m_process.setStandardInputFile(QProcess::nullDevice());
+    m_process.setChildProcessModifier([] {
+        ::setpgid(0, 0); // Ctrl+C is for Stopline
+        ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+    });
+    connect(&m_process, &QProcess::readyRead, this, &JointRun::readOutput);
+    connect(&m_process, &QProcess::finished, this, [this] {
+        m_failure = readResults();
+        emit finished();
+    });
 }
 
 JointRun::~JointRun() {
-    for (const auto& [rank, process] : m_agents) {
-        process->disconnect(this);
-        process->kill();
-    }
-    for (const auto& [rank, process] : m_agents) {
-        process->waitForFinished();
+    constexpr int kLauncherPatienceMs = 40'000;
+    m_process.disconnect(this);
+    m_process.terminate();
+    if (m_process.state() != QProcess::NotRunning && !m_process.waitForFinished(kLauncherPatienceMs)) {
+        m_process.kill();
+        m_process.waitForFinished();
     }
 }
 
-/// Only the pages that are used take memory. Blocks are up to twice as large as their messages.
-QString JointRun::createExchange() {
-    const auto ranks = std::int32_t(m_results.size());
-    std::uint64_t bytes = 2 * agent::HostMemory::read().total;
-    for (const auto resource : {RLIMIT_AS, RLIMIT_FSIZE}) {
-        if (rlimit limit{}; ::getrlimit(resource, &limit) == 0) {
-            bytes = std::min<std::uint64_t>(bytes, limit.rlim_cur / 4);
+QString JointRun::start(const history::JointPlan& plan) {
+    m_ranks = plan.hostOfRank.size();
+    const std::string bytes = wire::encode(plan);
+    QFile file(QDir(m_folder).filePath(QString::fromLatin1(history::kJointPlanFile)));
+    if (!file.open(QIODevice::WriteOnly, QFile::ReadOwner | QFile::WriteOwner) ||
+        file.write(bytes.data(), std::ssize(bytes)) != std::ssize(bytes) || !file.flush()) {
+        return u"%1 cannot be written (%2)"_s.arg(file.fileName(), file.errorString());
+    }
+    file.close();
+    QStringList command = m_launcher;
+    command << fromNative(plan.agent) << QString::fromLatin1(history::kReplayGroupOption) << m_folder;
+    m_process.start(command.first(), command.mid(1));
+    return m_process.waitForStarted()
+               ? QString()
+               : u"%1 cannot be started (%2)"_s.arg(command.first(), m_process.errorString());
+}
+
+void JointRun::readOutput() {
+    constexpr qsizetype kMostLines = 20;
+    while (m_process.canReadLine()) {
+        const QString line = QString::fromLocal8Bit(m_process.readLine()).trimmed();
+        // A launcher can put a label before each line.
+        if (const QString word = QString::fromLatin1(history::kProgressWord); line.contains(word)) {
+            m_progress = line.section(word, -1).toInt() / 1000.0;
+        } else if (!line.isEmpty() && !m_lastLines.contains(line)) {
+            m_lastLines << line;
+            m_lastLines.remove(0, std::max<qsizetype>(m_lastLines.size() - kMostLines, 0));
         }
     }
-    bytes += trace::Exchange::fixedBytes(ranks);
-    m_file = debuginfo::FileDescriptor(::memfd_create("stopline-exchange", MFD_CLOEXEC));
-    if (::ftruncate(m_file.get(), off_t(bytes)) != 0) {
-        return u"there is no memory for its messages (%1)"_s.arg(qt_error_string(errno));
+}
+
+QString JointRun::readResults() {
+    readOutput();
+    for (int group = 0; m_results.size() < m_ranks; ++group) {
+        QFile file(
+            QDir(m_folder).filePath(QString::fromLatin1(history::kGroupResultFile) + QString::number(group)));
+        const auto result = wire::decode<history::GroupResult>(
+            file.open(QIODevice::ReadOnly) ? file.readAll().toStdString() : std::string());
+        if (!result || std::size_t(result->firstRank) != m_results.size()) {
+            const QString name = m_launcher.value(0, u"its agent"_s);
+            const QString end = m_process.exitStatus() == QProcess::CrashExit
+                                    ? u"%1 was killed"_s.arg(name)
+                                    : u"%1 has exited with code %2"_s.arg(name).arg(m_process.exitCode());
+            return m_lastLines.isEmpty()
+                       ? u"the replay has no result, because "_s + end
+                       : u"the replay has no result:\n  %1\n%2"_s.arg(m_lastLines.join(u"\n  "), end);
+        }
+        if (!result->error.empty()) {
+            return fromNative(result->error);
+        }
+        m_results.insert(m_results.end(), result->ranks.begin(), result->ranks.end());
+        if (result->starvedRank >= 0 && !m_starvation) {
+            m_starvation = {.rank = result->starvedRank, .channel = result->awaited};
+        }
     }
-    try {
-        m_memory.emplace(m_file.get(), history::MappedFile::Access::Write, "the memory for messages");
-    } catch (const history::HistoryError& error) {
-        return fromNative(error.what());
-    }
-    m_exchange = trace::Exchange(m_memory->bytes().data(), 0);
-    m_exchange.initialise(bytes, ranks);
     return {};
-}
-
-QString JointRun::start(std::vector<history::ReplayPlan> plans) {
-    if (const QString why = createExchange(); !why.isEmpty()) {
-        return why;
-    }
-    for (history::ReplayPlan& plan : plans) {
-        const std::int32_t rank = plan.rank;
-        if (!plan.output.empty()) {
-            m_saved.push_back(rank);
-        }
-        plan.exchange = agent::descriptorPath(m_file.get());
-        QProcess& process = *(m_agents[rank] = std::make_unique<QProcess>());
-        process.setStandardErrorFile(QProcess::nullDevice());     // the program prints its output again
-        process.setChildProcessModifier([] { ::setpgid(0, 0); }); // Ctrl+C is for Stopline
-        connect(&process, &QProcess::finished, this, [this, rank] { onAgentEnded(rank); });
-        process.start(m_agent, {QString::fromLatin1(history::kReplayRankOption)});
-        if (!process.waitForStarted()) {
-            return u"%1 cannot be started (%2)"_s.arg(m_agent, process.errorString());
-        }
-        ++m_running;
-        process.write(QByteArray::fromStdString(wire::encode(std::move(plan))));
-        process.closeWriteChannel();
-    }
-    m_look.start(std::chrono::milliseconds(20));
-    return {};
-}
-
-std::optional<double> JointRun::progress() const {
-    double slowest = 1;
-    for (const std::int32_t rank : m_saved) {
-        const Mailbox& box = m_exchange.mailbox(rank);
-        if (box.activity.load() == Mailbox::Activity::Preparing) {
-            return std::nullopt;
-        }
-        slowest = std::min(slowest, double(box.doneCalls + 1) / double(box.wantedCalls + 1));
-    }
-    return slowest;
-}
-
-void JointRun::look() {
-    constexpr int kIdleLooksOfStall = 50; // a rank changes its activity a moment after its message has come
-    const auto isOpen = [this](std::int32_t rank) { return m_exchange.mailbox(rank).hasFinished == 0; };
-    const auto hasFailed = [&](std::int32_t rank) {
-        return m_exchange.mailbox(rank).activity.load() == Mailbox::Activity::Closed && isOpen(rank);
-    };
-    m_idleLooks = m_exchange.anyAdvances() ? 0 : m_idleLooks + 1;
-    const auto waiting = std::ranges::find_if(m_saved, isOpen);
-    if (m_idleLooks >= kIdleLooksOfStall && waiting != m_saved.end()) {
-        m_starvation = {.rank = *waiting, .message = m_exchange.mailbox(*waiting).awaited};
-    }
-    if (waiting == m_saved.end() || m_starvation || std::ranges::any_of(m_saved, hasFailed)) {
-        m_exchange.header().isOver = 1;
-        m_look.stop();
-    }
-}
-
-void JointRun::onAgentEnded(std::int32_t rank) {
-    QProcess& process = *m_agents[rank];
-    const auto result = wire::decode<history::ReplayResult>(process.readAllStandardOutput().toStdString());
-    m_results[std::size_t(rank)] = result.value_or(history::ReplayResult{.error = "its agent was killed"});
-    if (!m_results[std::size_t(rank)].error.empty()) {
-        m_exchange.header().isOver = 1;
-        m_look.stop();
-    }
-    if (--m_running == 0) {
-        m_look.stop();
-        emit finished();
-    }
 }
 
 } // namespace stopline::replay

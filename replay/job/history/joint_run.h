@@ -1,14 +1,9 @@
-// Runs the replays of all ranks on this host, each under an agent. Their messages do not pass through here.
+// Starts the groups of a joint replay, and collects their results. No message passes through here.
 #pragma once
 
-#include "gdbmi/agent/history/history_protocol.h"
-#include "gdbmi/agent/history/mapped_file.h"
-#include "tracelib/format/control/exchange.h"
+#include "gdbmi/agent/history/joint_protocol.h"
 
 #include <QProcess>
-#include <QTimer>
-
-#include <map>
 
 namespace stopline::replay {
 
@@ -16,22 +11,27 @@ namespace stopline::replay {
 class JointRun : public QObject {
     Q_OBJECT
   public:
-    JointRun(QString agent, std::int32_t ranks);
+    /// All hosts must see `folder`. Without a `launcher` command, one group runs on this host.
+    JointRun(QString folder, QStringList launcher);
     ~JointRun() override;
     JointRun(const JointRun&) = delete;
     JointRun& operator=(const JointRun&) = delete;
 
-    /// Returns why it cannot start, or nothing. It fills in the plans' exchange.
-    [[nodiscard]] QString start(std::vector<history::ReplayPlan> plans);
+    /// Returns why it cannot start, or nothing.
+    [[nodiscard]] QString start(const history::JointPlan& plan);
 
     /// Of the calls of the saved ranks, from 0 to 1. Nothing while they are being restored.
-    [[nodiscard]] std::optional<double> progress() const;
-    /// By rank, after finished().
+    [[nodiscard]] std::optional<double> progress() const { return m_progress; }
+
+    // These hold after finished().
+    /// Why there are no results, or nothing.
+    [[nodiscard]] const QString& failure() const { return m_failure; }
+    /// By rank.
     [[nodiscard]] const std::vector<history::ReplayResult>& results() const { return m_results; }
-    /// A saved rank that has waited for a message when no rank could go on, and that message.
+    /// A saved rank that has waited for a message when no rank could go on.
     struct Starvation {
         std::int32_t rank = 0;
-        trace::MessageName message;
+        trace::MessageChannel channel;
     };
     [[nodiscard]] const std::optional<Starvation>& starvation() const { return m_starvation; }
 
@@ -39,21 +39,18 @@ class JointRun : public QObject {
     void finished();
 
   private:
-    [[nodiscard]] QString createExchange();
-    void look();
-    void onAgentEnded(std::int32_t rank);
+    void readOutput();
+    [[nodiscard]] QString readResults();
 
-    QString m_agent;
-    debuginfo::FileDescriptor m_file;
-    std::optional<history::MappedFile> m_memory;
-    trace::Exchange m_exchange;
-    std::vector<std::int32_t> m_saved;
-    std::map<std::int32_t, std::unique_ptr<QProcess>> m_agents;
-    std::size_t m_running = 0;
+    QString m_folder;
+    QStringList m_launcher;
+    QProcess m_process;
+    QStringList m_lastLines;
+    std::size_t m_ranks = 0;
+    std::optional<double> m_progress;
+    QString m_failure;
     std::vector<history::ReplayResult> m_results;
     std::optional<Starvation> m_starvation;
-    QTimer m_look;
-    int m_idleLooks = 0;
 };
 
 } // namespace stopline::replay

@@ -4,6 +4,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "replay/history/describe/words.h"
 #include "replay/job/recorder/recording_seal.h"
+#include "replay/job/stored/saved_ranks.h"
 
 #include <QFileInfo>
 
@@ -47,14 +48,40 @@ Result<StoredHistory> StoredHistory::open(const QString& recording, std::int64_t
     return stored;
 }
 
+std::int64_t StoredHistory::endNs() const {
+    return std::max(index.activeNs, index.completeSets().back().timeNs);
+}
+
 QString StoredHistory::rangeText() const {
     const std::vector<history::ImageSet> sets = index.completeSets();
     if (sets.empty()) {
         return {};
     }
     return u"%1 to %2, from %3 of images (%4)"_s.arg(
-        jobTimeText(sets.front().timeNs), jobTimeText(std::max(index.activeNs, sets.back().timeNs)),
+        jobTimeText(sets.front().timeNs), jobTimeText(endNs()),
         sets.size() == 1 ? u"1 set"_s : u"%1 sets"_s.arg(sets.size()), bytesText(index.bytes()));
+}
+
+std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
+                                             const std::vector<SavedRank>& saved) {
+    const HistoryPart part = file.saves.empty() ? HistoryPart() : decodeSaveRecord(file.saves.back()).part;
+    HistorySource source{.recording = QFileInfo(path).absoluteFilePath(),
+                         .started = file.started,
+                         .isPart = !part.recording.empty(),
+                         .fromNs = part.fromNs,
+                         .toNs = part.toNs};
+    if (source.isPart) {
+        const QString original = fromNative(part.recording);
+        const QString moved = QFileInfo(path).absolutePath() + u'/' + QFileInfo(original).fileName();
+        source.recording = StoredHistory::exists(moved, file.started) ? moved : original;
+    } else if (!StoredHistory::exists(path, file.started)) {
+        return std::nullopt;
+    }
+    for (const SavedRank& one : saved) {
+        source.ranks.push_back(
+            {.rank = one.events.rank.value(), .lastCall = one.images.front().logEnd.calls});
+    }
+    return source;
 }
 
 QStringList historyLines(const QString& recording, std::int64_t started) {

@@ -3,10 +3,14 @@
 
 #include "gdbmi/agent/history/history_index.h"
 #include "gdbmi/mi/result.h"
+#include "replay/job/history/history_source.h"
 
 #include <QStringList>
 
 namespace stopline::replay {
+
+struct RecordingFile;
+struct SavedRank;
 
 struct StoredHistory {
     history::HistoryFolder folder;
@@ -17,9 +21,15 @@ struct StoredHistory {
     /// Whether there is one, even if it cannot be opened.
     [[nodiscard]] static bool exists(const QString& recording, std::int64_t started);
 
+    /// The last time that it has. It must have a complete set.
+    [[nodiscard]] std::int64_t endNs() const;
     /// "0s to 3h10m, from 5 sets of images (2.1 GiB)". Empty without a complete set.
     [[nodiscard]] QString rangeText() const;
 };
+
+/// Nothing if the recording at `path` has no history, and is no part of one.
+[[nodiscard]] std::optional<HistorySource> historySourceOf(const QString& path, const RecordingFile& file,
+                                                           const std::vector<SavedRank>& saved);
 
 /// For `stopline info`. Empty if the recording has no history.
 [[nodiscard]] QStringList historyLines(const QString& recording, std::int64_t started);

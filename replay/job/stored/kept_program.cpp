@@ -46,12 +46,12 @@ QString firstNames(const QStringList& paths) {
 } // namespace
 
 std::shared_ptr<const KeptProgram> KeptProgram::unpack(const QString& path, const RecordingFile& file,
-                                                       QStringList& notes,
-                                                       const std::atomic<bool>* cancelled) {
+                                                       QStringList& notes, const std::atomic<bool>* cancelled,
+                                                       const QString& parent) {
     if (file.code.empty() && file.sources.empty()) {
         return nullptr;
     }
-    const auto kept = std::make_shared<KeptProgram>();
+    const auto kept = std::make_shared<KeptProgram>(parent);
     QStringList used;
     // Sources come first: one that is newer than its program counts as edited.
     for (const auto& [source, text] : file.sources) {

@@ -3,6 +3,7 @@
 
 #include "replay/recording/recording_reader.h"
 
+#include <QDir>
 #include <QStringList>
 #include <QTemporaryDir>
 
@@ -16,8 +17,9 @@ class KeptProgram {
     /// Null if nothing has changed. It can take seconds. `notes` gets sentences for the user.
     [[nodiscard]] static std::shared_ptr<const KeptProgram>
     unpack(const QString& path, const RecordingFile& file, QStringList& notes,
-           const std::atomic<bool>* cancelled = nullptr);
-    KeptProgram() = default;
+           const std::atomic<bool>* cancelled = nullptr, const QString& parent = QDir::tempPath());
+    /// Its folder is made in `parent`.
+    explicit KeptProgram(const QString& parent) : m_folder(parent + QStringLiteral("/stopline-XXXXXX")) {}
     ~KeptProgram();
     KeptProgram(const KeptProgram&) = delete;
     KeptProgram& operator=(const KeptProgram&) = delete;

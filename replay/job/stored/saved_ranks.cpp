@@ -7,6 +7,7 @@
 #include "gdbmi/base/native/native_text.h"
 #include "gdbmi/source/kept_sources.h"
 #include "replay/history/describe/words.h"
+#include "replay/job/history/stored_history.h"
 #include "replay/job/launch/replay_launch.h"
 #include "replay/job/rank_view.h"
 #include "replay/job/recorder/recording_seal.h"
@@ -134,6 +135,7 @@ std::shared_ptr<const RestoredRanks> RestoredRanks::choose(const QString& path, 
         return nullptr;
     }
     restored->m_kept = std::move(kept);
+    restored->m_history = historySourceOf(path, file, saved);
     std::map<QString, QVector<int>> refused;
     std::map<QString, QVector<int>> unmovable;
     QVector<int> shortened;

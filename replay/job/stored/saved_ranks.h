@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/checkpoint_image.h"
+#include "replay/job/history/history_source.h"
 #include "replay/job/stored/guarded_ranks.h"
 #include "replay/job/stored/restore_budget.h"
 #include "replay/job/stored/save_list.h"
@@ -54,6 +55,7 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
     [[nodiscard]] const RestoreBudget& budget() const { return m_budget; }
     /// Empty if the recording has only one save.
     [[nodiscard]] const SaveList& saves() const { return m_saves; }
+    [[nodiscard]] const std::optional<HistorySource>& history() const { return m_history; }
 
     [[nodiscard]] std::vector<LoneRank> members() const override { return m_members; }
     [[nodiscard]] QString launchLine() const override;
@@ -78,6 +80,7 @@ class RestoredRanks final : public GuardedRanks, public std::enable_shared_from_
     int m_jobSize = 0;
     RestoreBudget m_budget;
     SaveList m_saves;
+    std::optional<HistorySource> m_history;
     std::vector<LoneRank> m_members;
     std::map<RankId, Start> m_starts;
 };

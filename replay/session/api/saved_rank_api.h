@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/job/history/history_source.h"
 #include "replay/job/stored/lone_ranks.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/api/session_types.h"
@@ -25,6 +26,8 @@ class SavedRankApi : public QObject {
 
     /// Nothing unless the rank is restored, or can be.
     [[nodiscard]] virtual std::optional<LoneRank> savedEvents(RankId rank) const = 0;
+    /// Nothing unless the job was recorded with --history.
+    [[nodiscard]] virtual std::optional<HistorySource> history() const = 0;
     /// The rank is saved and not restored.
     [[nodiscard]] virtual bool canRestore(RankId rank) const = 0;
     /// Begins an operation that brings the rank to the end of its saved time. Other ranks may give way.

@@ -36,6 +36,10 @@ std::optional<LoneRank> SavedRankCommands::savedEvents(RankId rank) const {
     return saved() != nullptr && !m_unusable.contains(rank) ? saved()->eventsOf(rank) : std::nullopt;
 }
 
+std::optional<HistorySource> SavedRankCommands::history() const {
+    return saved() != nullptr ? saved()->history() : std::nullopt;
+}
+
 bool SavedRankCommands::canRestore(RankId rank) const {
     return savedEvents(rank) && !m_core.ranks.isLone(rank);
 }

@@ -25,6 +25,7 @@ class SavedRankCommands final : public SavedRankApi {
                       const VerbRules& rules, RewindOperation& operation);
 
     [[nodiscard]] std::optional<LoneRank> savedEvents(RankId rank) const override;
+    [[nodiscard]] std::optional<HistorySource> history() const override;
     [[nodiscard]] bool canRestore(RankId rank) const override;
     Status restore(RankId rank) override;
     Status restoreFor(Verb verb, const QVector<RankId>& ranks,

@@ -158,7 +158,9 @@ void ChainSearch::addLinks(Draft& draft, const seek::Answer& answer) const {
     if (links.empty() && draft.chain.compares && answer.dropped == seek::Answer::Dropped::NoProcess) {
         draft.chain.choices = {draft.last->choice};
     }
+    draft.chain.unanswered.reset();
     if (links.empty()) {
+        draft.chain.unanswered = draft.last->choice;
         links.push_back({LinkKind::Unknown, {}, draft.scalar.cell.bytes, answer.error});
     }
     const auto isSame = [&, last = links.back()](const OriginLink& one) {

@@ -179,6 +179,19 @@ Task<Destinations> OriginCommands::followAfresh(OriginChoice choice) {
     co_return co_await search;
 }
 
+Status OriginCommands::resume(const QVector<OriginLink>& links, const OriginChoice& choice,
+                              const QStringList& notes) {
+    OriginChain chain;
+    chain.links = links;
+    chain.newest = links.size();
+    chain.notes = notes;
+    for (OriginLink& link : chain.links) {
+        link.target.reset();
+    }
+    m_forks.clear();
+    return m_search.begin(Verb::Origin, extend(chain, choice));
+}
+
 Status OriginCommands::startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs,
                                             const GoodRun& good) {
     return m_search.begin(Verb::Origin, followBoth(choice, theirs, good));

@@ -32,6 +32,8 @@ class OriginCommands final : public QObject, public OriginApi {
                        const GoodRun& good) override;
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
+    Status resume(const QVector<OriginLink>& links, const OriginChoice& choice,
+                  const QStringList& notes) override;
     /// As startAtSent(), for a value that a comparison has found.
     Status startAtDifference(const compare::Difference& difference, const Scalar& scalar,
                              const GoodRun& good);

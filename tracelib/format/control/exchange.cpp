@@ -14,12 +14,6 @@ std::uint64_t weightOf(const MessageBlock& block) {
     return std::max(block.bytes, kLeastWeight);
 }
 
-bool mailboxAdvances(const Mailbox& box) {
-    const Mailbox::Activity activity = box.activity.load();
-    return activity <= Mailbox::Activity::Running ||
-           (activity == Mailbox::Activity::Receiving && box.arrivals.load() != 0);
-}
-
 } // namespace
 
 void Exchange::initialise(std::uint64_t bytes, std::int32_t ranks) const {
@@ -147,18 +141,16 @@ void Exchange::dropAll() const {
     }
 }
 
-bool Exchange::othersAdvance() const {
-    for (std::int32_t rank = 0; rank < header().ranks; ++rank) {
-        if (rank != m_rank && mailboxAdvances(mailbox(rank))) {
-            return true;
-        }
-    }
-    return false;
+bool Exchange::advances(std::int32_t rank) const {
+    const Mailbox& box = mailbox(rank);
+    const Mailbox::Activity activity = box.activity.load();
+    return activity <= Mailbox::Activity::Running ||
+           (activity == Mailbox::Activity::Receiving && box.arrivals.load() != 0);
 }
 
-bool Exchange::anyAdvances() const {
+bool Exchange::othersAdvance() const {
     for (std::int32_t rank = 0; rank < header().ranks; ++rank) {
-        if (mailboxAdvances(mailbox(rank)) || mailbox(rank).activity.load() == Mailbox::Activity::Throttled) {
+        if (rank != m_rank && advances(rank)) {
             return true;
         }
     }

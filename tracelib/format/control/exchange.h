@@ -1,4 +1,4 @@
-// The shared memory through which the replays of a host pass messages. See
+// The shared memory through which the replays of a group pass messages. See
 // resources/docs/internals/history.md.
 //
 // A sender takes a block, fills it and pushes it on the receiver's stack of arrivals. The receiver files its
@@ -40,7 +40,7 @@ struct alignas(64) Mailbox {
     std::atomic<Activity> activity;
     std::atomic<std::uint32_t> bell; ///< futex word; it grows with each arrival
 
-    // The rank's agent tells the debugger.
+    // The rank's agent tells its group.
     alignas(64) std::atomic<std::uint64_t> doneCalls;
     std::atomic<std::uint64_t> wantedCalls;
     std::atomic<std::uint32_t> hasFinished; ///< 1: a saved rank has reached the end of the wanted time
@@ -97,13 +97,21 @@ class Exchange {
     void release(MessageBlock& block) const;
     /// Drops a message, now or when it arrives. False if the memory is used up.
     [[nodiscard]] bool refuse(const MessageName& name) const;
+    /// For a relay, which stands in for a rank of another group. Pass each block to release().
+    template <typename Visit>
+    void takeArrivals(Visit visit) const {
+        for (MessageBlock* block = blockAt(own().arrivals.exchange(0)); block != nullptr;) {
+            MessageBlock& taken = *block;
+            block = blockAt(taken.next);
+            visit(taken);
+        }
+    }
     /// For a closed mailbox. Repeat it, because a sender may not have seen that yet.
     void dropAll() const;
 
-    /// False if every other rank waits for a message that has not been sent, or sends no more.
+    /// False if the rank is throttled, waits for a message that has not been sent, or sends no more.
+    [[nodiscard]] bool advances(std::int32_t rank) const;
     [[nodiscard]] bool othersAdvance() const;
-    /// The same for all ranks, also those that are throttled.
-    [[nodiscard]] bool anyAdvances() const;
 
   private:
     [[nodiscard]] MessageBlock* blockAt(std::uint64_t offset) const {

@@ -4,9 +4,13 @@
 #include "gdbmi/agent/host/agent_hold.h"
 #include "gdbmi/agent/program/images/checkpoint_description.h"
 #include "gdbmi/agent/program/images/image_writer.h"
+#include "gdbmi/agent/program/live/traced_thread.h"
 #include "gdbmi/agent/protocol/wire.h"
+#include "gdbmi/base/processor/float_flags.h"
 
 #include <fcntl.h>
+#include <sys/ptrace.h>
+#include <sys/wait.h>
 
 namespace stopline::agent {
 
@@ -59,6 +63,18 @@ class PieceAppender {
     std::size_t m_evicted = 0;
 };
 
+/// Of the sleeping copy whose memory is the image, so the rank itself is not touched. Nothing without ptrace.
+std::optional<bool> floatFlagsOf(pid_t copy) {
+    const TracedThread thread(copy);
+    if (!thread.request(PTRACE_SEIZE) || !thread.request(PTRACE_INTERRUPT) ||
+        ::waitpid(copy, nullptr, __WALL) != copy) {
+        return std::nullopt;
+    }
+    const bool hasRaised = processor::hasRaisedFloatException(copy);
+    thread.request(PTRACE_DETACH);
+    return hasRaised;
+}
+
 } // namespace
 
 SetImage::SetImage(const Source& source, const history::Order& order)
@@ -95,8 +111,14 @@ void SetImage::write(const Source& source) {
     });
     history::StoredSetImage stored{.description = wire::encode(writer.image())};
     stored.pieces = file.finish();
-    settings.folder.append({.set = m_order.set, .host = settings.host, .kind = history::FileKind::States},
-                           history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)), false);
+    const history::SetFile states{
+        .set = m_order.set, .host = settings.host, .kind = history::FileKind::States};
+    settings.folder.append(states, history::RecordKind::Image, settings.rank, wire::encode(std::move(stored)),
+                           false);
+    if (const std::optional<bool> hasRaised = floatFlagsOf(m_process.pid())) {
+        settings.folder.append(states, history::RecordKind::FloatFlags, settings.rank,
+                               wire::encode(*hasRaised), false);
+    }
 }
 
 void SetImage::reaped(pid_t pid, int status) {

@@ -294,6 +294,7 @@ std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocati
         }
     }
     if (m_search.replays().roots().front().firstSegment != 0) {
+        m_answer.nextSegment = m_search.replays().roots().front().firstSegment;
         throw m_search.nothingFound("write to it");
     }
     const auto first = m_search.replays().reach({0});

@@ -76,12 +76,12 @@ TEST_F(ExchangeTest, KnowsWhenNoRankCanGoOn) {
     of(1).own().activity = Mailbox::Activity::Receiving;
     of(2).own().activity = Mailbox::Activity::Closed;
     EXPECT_FALSE(of(0).othersAdvance());
-    EXPECT_TRUE(of(0).anyAdvances());
+    EXPECT_TRUE(of(1).advances(0));
     send(0, 1, 0);
     EXPECT_TRUE(of(0).othersAdvance());
     of(1).collect();
     of(0).own().activity = Mailbox::Activity::Receiving;
-    EXPECT_FALSE(of(0).anyAdvances());
+    EXPECT_FALSE(of(0).advances(0) || of(0).othersAdvance());
 }
 
 } // namespace

@@ -1,0 +1,305 @@
+#include "app/verbs/past/history_pieces.h"
+
+#include "app/dispatch/invocation.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/past/origin_report.h"
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/launcher/launcher.h"
+#include "gdbmi/base/native/native_text.h"
+#include "replay/history/describe/words.h"
+#include "replay/job/history/piece_finder.h"
+#include "replay/session/api/saved_rank_api.h"
+#include "replay/session/steps/time_steps.h"
+
+#include <QCoreApplication>
+#include <QFileInfo>
+#include <QJsonArray>
+#include <QProcess>
+#include <QScopeGuard>
+#include <QThreadPool>
+
+#include <future>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// What `extract` does once the part is open.
+struct PieceSequel {
+    std::optional<ScriptLine> line = {};
+    std::optional<OriginChoice> choice = {}; ///< it extends `links`
+    QVector<OriginLink> links = {};
+};
+
+struct PieceOffer {
+    explicit PieceOffer(Dispatcher& dispatcher) {
+        QObject::connect(dispatcher.session().events(), &SessionEvents::timelineReplaced, &listener,
+                         [this] { piece.reset(); });
+    }
+    std::optional<HistoryPiece> piece;
+    PieceSequel sequel;
+    QObject listener;
+};
+
+using PieceSearch = std::function<std::optional<HistoryPiece>(const PieceFinder&)>;
+
+std::optional<HistorySource> historyBehind(const Context& c) {
+    const SavedRankApi* saved = SavedRankApi::of(*c.session.events());
+    return saved != nullptr ? saved->history() : std::nullopt;
+}
+
+/// Makes the piece that of `extract`, and returns the notes for the user.
+Task<QStringList> findPiece(Context& c, HistorySource source, PieceSearch search, PieceSequel sequel) {
+    const auto task = std::make_shared<std::packaged_task<std::optional<HistoryPiece>()>>(
+        [source, search] { return search(PieceFinder(source)); });
+    std::future<std::optional<HistoryPiece>> found = task->get_future();
+    QThreadPool::globalInstance()->start([task] { (*task)(); });
+    c.progress(u"Reading the older images"_s);
+    co_await c.until([&] { return found.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
+    c.progress({});
+    auto& offer = c.dispatcher.state<PieceOffer>();
+    offer.piece.reset();
+    offer.sequel = std::move(sequel);
+    QStringList notes;
+    try {
+        offer.piece = found.get();
+    } catch (const history::HistoryError& error) {
+        notes << u"the history cannot be read, because "_s + fromNative(error.what());
+    }
+    if (!offer.piece) {
+        co_return notes;
+    }
+    const QStringList command = QStringList(u"stopline"_s) + offer.piece->arguments();
+    if (!offer.piece->finding.isEmpty()) {
+        notes << offer.piece->finding;
+    }
+    notes << (offer.piece->fitsHost
+                  ? u"to go on in the history, use `extract`, which runs: %1"_s
+                  : u"to go on in the history, run this with --launcher, or on a host with more memory: %1"_s)
+                 .arg(agent::joinWords(command));
+    c.reply.set(u"nextPart", QJsonObject{{u"command"_s, QJsonArray::fromStringList(command)},
+                                         {u"hint"_s, offer.piece->finding},
+                                         {u"fitsHost"_s, offer.piece->fitsHost}});
+    if (c.options().window != nullptr) {
+        emit c.session.events()->message(Severity::Info,
+                                         u"The search can go on in another part of the history."_s,
+                                         u"In Commands: "_s + notes.join(u"; "));
+    }
+    co_return notes;
+}
+
+Task<> offerPiece(Context& c, HistorySource source, PieceSearch search, PieceSequel sequel) {
+    Task<QStringList> finding = findPiece(c, std::move(source), std::move(search), std::move(sequel));
+    const QStringList notes = co_await finding;
+    for (const QString& note : notes) {
+        c.print(u"note: "_s + note);
+    }
+    co_return Unit{};
+}
+
+Task<> chooseStep(Context& c, std::uint32_t number) {
+    const std::optional<HistorySource> source = historyBehind(c);
+    if (!source) {
+        co_return failure(u"no recording with a history is open; record the job with --history"_s);
+    }
+    const RankId rank = c.session.ranks().shownRank();
+    TimeSteps& steps = TimeSteps::of(c.session);
+    steps.update(rank);
+    c.waiter.wakeOn(&steps, &TimeSteps::changed);
+    co_await c.until([&] { return !steps.busy(rank); });
+    const StepLoop* loop = steps.chosen(rank);
+    const std::uint32_t count = loop != nullptr ? loop->steps->count() : 0;
+    if (number == 0 || number > count) {
+        co_return failure(u"rank %1 has %2 time steps"_s.arg(rankText(rank)).arg(count));
+    }
+    const std::uint64_t end = loop->steps->bounds(number).second.value();
+    const PieceSearch search = [rank, end](const PieceFinder& finder) {
+        return finder.upToEvent(rank.value(), end);
+    };
+    PieceSequel sequel;
+    sequel.line = c.dispatcher.line(u"goto-time-step"_s, QString::number(number));
+    Task<QStringList> finding = findPiece(c, *source, search, sequel);
+    const QStringList notes = co_await finding;
+    if (!c.dispatcher.state<PieceOffer>().piece) {
+        co_return failure(notes.value(0, u"the history begins after that time step"_s));
+    }
+    co_return Unit{};
+}
+
+/// Another Stopline does it, so the window stays responsive.
+Task<> extractPiece(Context& c, HistoryPiece piece) {
+    constexpr int kCancelPatienceMs = 10'000;
+    if (QFileInfo::exists(piece.output)) {
+        co_return failure(u"%1 exists already; open it, or repeat the search"_s.arg(piece.output));
+    }
+    QProcess replay;
+    replay.setProcessChannelMode(QProcess::MergedChannels);
+    replay.setStandardInputFile(QProcess::nullDevice());
+    const auto ending = qScopeGuard([&replay] {
+        if (replay.state() != QProcess::NotRunning) {
+            replay.terminate();
+            replay.waitForFinished(kCancelPatienceMs);
+        }
+    });
+    replay.start(QCoreApplication::applicationFilePath(), piece.arguments());
+    co_await c.until([&] {
+        while (replay.canReadLine()) {
+            const QString line = QString::fromLocal8Bit(replay.readLine()).trimmed();
+            c.print(line);
+            c.progress(line);
+        }
+        c.publish();
+        return replay.state() == QProcess::NotRunning;
+    });
+    c.progress({});
+    if (!QFileInfo::exists(piece.output)) {
+        co_return failure(u"the part was not extracted"_s);
+    }
+    co_return Unit{};
+}
+
+Task<> performInPiece(Context& c, ScriptLine line) {
+    const Reply reply = co_await performNested(c, line);
+    c.reply.text << reply.text;
+    c.publish();
+    if (reply.error) {
+        co_return *reply.error;
+    }
+    co_return Unit{};
+}
+
+Task<> resumeChain(Context& c, QVector<OriginLink> links, OriginChoice choice) {
+    const std::optional<HistorySource> source = historyBehind(c);
+    const HistorySource::Rank* saved = source ? source->find(choice.rank.value()) : nullptr;
+    if (saved == nullptr) {
+        co_return failure(u"rank %1 is not restored"_s.arg(rankText(choice.rank)));
+    }
+    QStringList notes;
+    if (choice.query.kind == seek::OriginRequest::Kind::Operand &&
+        choice.query.mark.calls > saved->lastCall) {
+        choice.query.mark.calls = saved->lastCall;
+        notes << u"the time between links %1 and %2 was not searched; a later write of the same value would "
+                 u"be missed"_s.arg(links.size())
+                     .arg(links.size() + 1);
+    }
+    OriginApi& origin = c.session.origin();
+    const Status begun = origin.resume(links, choice, notes);
+    co_await awaitSearch(c, begun);
+    printOriginChain(c, origin.chain().newest);
+    c.showPanel(u"origin"_s);
+    co_return co_await offerPieceForChain(c);
+}
+
+Task<> extractVerb(Context& c) {
+    if (!c.line.words.isEmpty()) {
+        co_await chooseStep(c, c.line.words.value(1).toUInt());
+    }
+    const auto& offer = c.dispatcher.state<PieceOffer>();
+    if (!offer.piece) {
+        co_return failure(
+            u"no search has asked for another part of a history; `extract step N` takes a time step"_s);
+    }
+    const HistoryPiece piece = *offer.piece;
+    const PieceSequel sequel = offer.sequel;
+    co_await extractPiece(c, piece);
+    c.reply.set(u"file", piece.output);
+    const ScriptLine opening = c.dispatcher.line(u"open"_s, piece.output);
+    co_await performInPiece(c, opening);
+    if (sequel.line) {
+        co_await performInPiece(c, *sequel.line);
+    } else if (sequel.choice) {
+        co_await resumeChain(c, sequel.links, *sequel.choice);
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
+Task<> requireReplayOf(Context& c, RankId rank) {
+    const std::optional<HistorySource> source = historyBehind(c);
+    const bool isSaved = source && source->find(rank.value()) != nullptr;
+    if (!source || (isSaved && source->fromNs < source->toNs)) {
+        co_return Unit{};
+    }
+    const PieceSearch search = [rank](const PieceFinder& finder) { return finder.withRank(rank.value()); };
+    PieceSequel sequel;
+    sequel.line = c.line;
+    co_await offerPiece(c, *source, search, sequel);
+    co_return failure((isSaved ? u"this recording has only one moment of rank %1"_s
+                               : u"rank %1 is not saved in this recording"_s)
+                          .arg(rankText(rank)));
+}
+
+Task<> offerPieceForChain(Context& c) {
+    using Kind = seek::OriginRequest::Kind;
+    const std::optional<HistorySource> source = historyBehind(c);
+    const OriginChain& chain = c.session.origin().chain();
+    if (!source || chain.links.isEmpty() || chain.links.last().kind != seek::Link::Kind::Unknown) {
+        co_return Unit{};
+    }
+    const int rank = chain.links.last().rank.value();
+    PieceSequel sequel;
+    sequel.links = chain.links.first(chain.links.size() - 1);
+    PieceSearch search;
+    if (chain.answer.nextSegment != 0) {
+        const seek::Cell cell = chain.links.last().cell;
+        OriginChoice& choice = sequel.choice.emplace(OriginChoice{RankId(rank), {}, {}});
+        choice.scalar.kind = chain.kind;
+        choice.scalar.cell = choice.query.cell = cell;
+        choice.query.kind = Kind::Operand;
+        choice.query.mark.calls = chain.answer.nextSegment;
+        search = [rank, cell](const PieceFinder& finder) { return finder.withChangeOf(rank, cell); };
+    } else if (chain.unanswered && chain.unanswered->query.kind == Kind::SentOrigin) {
+        const std::uint64_t send = chain.unanswered->query.sent.event;
+        const std::optional<LoneRank> saved =
+            SavedRankApi::of(*c.session.events())->savedEvents(RankId(rank));
+        if (saved && saved->first.value() < send && send < saved->last.value()) {
+            co_return Unit{};
+        }
+        sequel.choice = chain.unanswered;
+        search = [rank, send](const PieceFinder& finder) { return finder.upToEvent(rank, send); };
+    } else {
+        co_return Unit{};
+    }
+    co_return co_await offerPiece(c, *source, search, sequel);
+}
+
+Task<> offerPieceForWrites(Context& c, RankId rank, std::optional<seek::Cell> unwritten) {
+    const std::optional<HistorySource> source = historyBehind(c);
+    if (!source) {
+        co_return Unit{};
+    }
+    const PieceSearch search = [rank, unwritten](const PieceFinder& finder) {
+        return unwritten ? finder.withChangeOf(rank.value(), *unwritten) : finder.before(rank.value());
+    };
+    PieceSequel sequel;
+    sequel.line = c.line;
+    co_return co_await offerPiece(c, *source, search, sequel);
+}
+
+Task<QStringList> offerPieceForNan(Context& c) {
+    const std::optional<HistorySource> source = historyBehind(c);
+    if (!source) {
+        co_return QStringList();
+    }
+    PieceSequel sequel;
+    sequel.line = c.line;
+    const PieceSearch search = &PieceFinder::withFirstException;
+    co_return co_await findPiece(c, *source, search, sequel);
+}
+
+void addExtractVerb(Registry& registry) {
+    registry.add({.usage = u"extract [step N]",
+                  .help =
+                      u"replay the part of a long history that the last search needs, or a time step; open "
+                      u"it and go on; waits",
+                  .example = u"extract step 1200",
+                  .arguments = {arg::clause(u"step", arg::Integer)},
+                  .waits = true,
+                  .handler = extractVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,116 @@
+#include "gdbmi/agent/history/history_lookup.h"
+
+#include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/history/log_packer.h"
+#include "gdbmi/agent/history/stored_state.h"
+#include "gdbmi/agent/protocol/wire.h"
+
+#include <algorithm>
+#include <fstream>
+#include <ranges>
+
+namespace stopline::history {
+
+namespace {
+
+/// Where the image's data has the byte at this address.
+std::optional<std::uint64_t> dataOffsetOf(const agent::CheckpointImage& image, std::uint64_t address) {
+    std::uint64_t offset = image.dataBytes();
+    for (const agent::ImageRange& run : image.runs | std::views::reverse) {
+        offset -= run.bytes();
+        if (run.begin <= address && address < run.end) {
+            return offset + (address - run.begin);
+        }
+    }
+    return std::nullopt;
+}
+
+bool isUntouchedMemory(const agent::CheckpointImage& image, std::uint64_t address) {
+    return std::ranges::any_of(image.regions, [address](const agent::ImageRegion& region) {
+        return region.range.begin <= address && address < region.range.end &&
+               region.file == agent::ImageRegion::kNoFile;
+    });
+}
+
+std::optional<char> dataByteAt(std::ifstream& file, const StoredSetImage& stored, std::uint64_t offset) {
+    for (const agent::ImageRange& piece : stored.pieces) {
+        if (offset < piece.bytes()) {
+            char byte = 0;
+            return file.seekg(std::streamoff(piece.begin + offset)).get(byte) ? std::optional(byte)
+                                                                              : std::nullopt;
+        }
+        offset -= piece.bytes();
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+std::optional<std::string> memoryInSet(const HistoryFolder& folder, const HistoryIndex& index,
+                                       std::uint64_t set, std::int32_t rank, std::uint64_t address,
+                                       std::size_t bytes) {
+    const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
+    const StoredState state = StoredState::read(folder, set, host, rank);
+    const std::string path = folder.pathOf({.set = set, .host = host, .kind = FileKind::Images});
+    std::ifstream file(path, std::ios::binary);
+    std::string memory;
+    for (std::uint64_t at = address; at < address + bytes; ++at) {
+        if (const std::optional<std::uint64_t> offset = dataOffsetOf(state.image, at)) {
+            const std::optional<char> byte = dataByteAt(file, state.stored, *offset);
+            if (!byte) {
+                throw HistoryError(path + " is missing or damaged");
+            }
+            memory += *byte;
+        } else if (isUntouchedMemory(state.image, at)) {
+            memory += '\0';
+        } else {
+            return std::nullopt;
+        }
+    }
+    return memory;
+}
+
+std::map<std::int32_t, bool> floatFlagsInSet(const HistoryFolder& folder, const HistoryIndex& index,
+                                             std::uint64_t set) {
+    std::map<std::int32_t, bool> raised;
+    const auto take = [&raised](RecordKind kind, std::int32_t rank, std::string_view payload) {
+        if (kind == RecordKind::FloatFlags) {
+            raised[rank] = wire::decode<bool>(payload).value_or(false);
+        }
+        return true;
+    };
+    for (std::uint64_t host = 0; host < index.hosts; ++host) {
+        folder.read({.set = set, .host = host, .kind = FileKind::States}, HistoryFolder::kAllRanks, take);
+    }
+    return raised;
+}
+
+std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const HistoryIndex& index,
+                                        std::int32_t rank, std::uint64_t event) {
+    const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
+    const std::vector<ImageSet> complete = index.completeSets();
+    const auto later = std::ranges::partition_point(complete, [&](const ImageSet& set) {
+        return StoredState::read(folder, set.number, host, rank).image.checkpoint.event < event;
+    });
+    if (later == complete.begin()) {
+        return std::nullopt;
+    }
+    const ImageSet& start = *std::prev(later);
+    std::optional<std::int64_t> timeNs;
+    const auto take = [&](RecordKind, std::int32_t, std::string_view payload) {
+        const std::vector<LogMark> marks = unpackMarks(wire::decode<LogBlock>(payload).value_or(LogBlock()));
+        if (const auto mark = std::ranges::lower_bound(marks, event, {}, &LogMark::event);
+            mark != marks.end()) {
+            timeNs = std::max(mark->timeNs, start.timeNs);
+        }
+        return !timeNs;
+    };
+    for (const ImageSet& set : index.sets) {
+        if (set.number >= start.number && !timeNs) {
+            folder.read({.set = set.number, .host = host, .kind = FileKind::Log}, rank, take);
+        }
+    }
+    return timeNs;
+}
+
+} // namespace stopline::history

@@ -1,0 +1,25 @@
+// Reads single facts from a history, without a replay. All functions throw HistoryError.
+#pragma once
+
+#include "gdbmi/agent/history/history_index.h"
+
+#include <map>
+
+namespace stopline::history {
+
+/// Some bytes of a rank's memory in a set. Nothing if the image lacks them, as it does the unwritten pages of
+/// a file. The signature covers only the whole image, so it is not checked.
+[[nodiscard]] std::optional<std::string> memoryInSet(const HistoryFolder& folder, const HistoryIndex& index,
+                                                     std::uint64_t set, std::int32_t rank,
+                                                     std::uint64_t address, std::size_t bytes);
+
+/// By rank, whether the thread of its cut had raised an invalid operation, a division by zero or an overflow.
+/// It lacks the ranks of which that is not known.
+[[nodiscard]] std::map<std::int32_t, bool> floatFlagsInSet(const HistoryFolder& folder,
+                                                           const HistoryIndex& index, std::uint64_t set);
+
+/// The first time at which the rank's log has the event. Nothing if the history lacks it.
+[[nodiscard]] std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const HistoryIndex& index,
+                                                      std::int32_t rank, std::uint64_t event);
+
+} // namespace stopline::history
