@@ -134,7 +134,10 @@ void StepBar::refresh() {
                     .arg(first)
                     .arg(last)
                     .arg(rankText(m_look->rank())),
-                tr("Record with a larger --last to keep more."));
+                SavedRankApi::of(*m_session.events())->history()
+                    ? tr("The history has the others. In Commands, `extract step %1` replays that one.")
+                          .arg(number)
+                    : tr("Record with a larger --last to keep more."));
             present();
         } else if (loop != nullptr &&
                    std::cmp_greater(number, loop->steps->count())) { // it has made no call yet

@@ -17,20 +17,17 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using history::ImageSet;
-using std::chrono::milliseconds;
-using std::chrono::nanoseconds;
 
 namespace {
 
 constexpr qsizetype kMostPieceRanks = 4;
 
 std::int64_t usualPieceNs() {
-    return nanoseconds(ExtractionOptions().last).count();
+    return std::chrono::nanoseconds(ExtractionOptions().last).count();
 }
 
 /// "3h10m5.25s"
-QString exactTimeText(milliseconds time) {
+QString exactTimeText(std::chrono::milliseconds time) {
     const std::chrono::hh_mm_ss parts(time);
     const auto part = [](double count, QChar unit) {
         return count > 0 ? QString::number(count) + unit : QString();
@@ -88,23 +85,25 @@ HistoryPiece PieceFinder::piece(std::int64_t fromNs, std::int64_t toNs, QVector<
     piece.recording = m_source.recording;
     piece.ranks = ranks.mid(0, kMostPieceRanks);
     piece.output = unusedPartName(m_source.recording);
-    nanoseconds end(m_history.endNs());
-    if (nanoseconds(toNs) < end) {
-        piece.at = std::chrono::ceil<milliseconds>(nanoseconds(toNs));
+    std::chrono::nanoseconds end(m_history.endNs());
+    if (std::chrono::nanoseconds(toNs) < end) {
+        piece.at = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(toNs));
         end = *piece.at;
     }
     // A start before the set would make the replay begin with the set before that.
-    piece.last = std::max(std::chrono::floor<milliseconds>(end - nanoseconds(fromNs)), milliseconds(1));
-    const ImageSet start = index.setBefore(fromNs).value_or(index.completeSets().front());
+    piece.last =
+        std::max(std::chrono::floor<std::chrono::milliseconds>(end - std::chrono::nanoseconds(fromNs)),
+                 std::chrono::milliseconds(1));
+    const history::ImageSet start = index.setBefore(fromNs).value_or(index.completeSets().front());
     const std::size_t count = index.hostOfRank.size();
     piece.fitsHost = history::replayBytes(start.imageBytes / count, count, std::size_t(piece.ranks.size())) <=
                      agent::HostMemory::read().available;
     return piece;
 }
 
-std::vector<ImageSet> PieceFinder::olderSets() const {
-    std::vector<ImageSet> sets = m_history.index.completeSets();
-    std::erase_if(sets, [this](const ImageSet& set) { return set.timeNs >= m_source.fromNs; });
+std::vector<history::ImageSet> PieceFinder::olderSets() const {
+    std::vector<history::ImageSet> sets = m_history.index.completeSets();
+    std::erase_if(sets, [this](const history::ImageSet& set) { return set.timeNs >= m_source.fromNs; });
     std::ranges::reverse(sets);
     return sets;
 }
@@ -119,7 +118,7 @@ std::optional<HistoryPiece> PieceFinder::upToEvent(int rank, std::uint64_t event
     constexpr std::uint64_t kLaterEvents = 4; // the call must have ended
     const history::HistoryIndex& index = m_history.index;
     const auto timeNs = history::timeOfEvent(m_history.folder, index, rank, event + kLaterEvents);
-    const ImageSet first = index.completeSets().front();
+    const history::ImageSet first = index.completeSets().front();
     const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
     if (event <=
         history::StoredState::read(m_history.folder, first.number, host, rank).image.checkpoint.event) {
@@ -130,13 +129,13 @@ std::optional<HistoryPiece> PieceFinder::upToEvent(int rank, std::uint64_t event
 }
 
 std::optional<HistoryPiece> PieceFinder::before(int rank) const {
-    const std::vector<ImageSet> older = olderSets();
+    const std::vector<history::ImageSet> older = olderSets();
     return older.empty() ? std::nullopt : std::optional(piece(older.front().timeNs, m_source.fromNs, {rank}));
 }
 
 std::optional<HistoryPiece> PieceFinder::withChangeOf(int rank, const seek::Cell& cell) const {
-    const std::vector<ImageSet> older = olderSets();
-    const auto differing = std::ranges::find_if(older, [&](const ImageSet& set) {
+    const std::vector<history::ImageSet> older = olderSets();
+    const auto differing = std::ranges::find_if(older, [&](const history::ImageSet& set) {
         return history::memoryInSet(m_history.folder, m_history.index, set.number, rank, cell.address,
                                     cell.bytes.size()) != cell.bytes;
     });
@@ -156,7 +155,7 @@ std::optional<HistoryPiece> PieceFinder::withChangeOf(int rank, const seek::Cell
             QString::number(rank), jobTimeText(differing->timeNs));
         return next;
     }
-    const ImageSet& oldestEqual = *std::prev(differing);
+    const history::ImageSet& oldestEqual = *std::prev(differing);
     HistoryPiece next = piece(differing->timeNs, oldestEqual.timeNs, {rank});
     next.finding =
         u"the images of rank %1 have this value at that address since %2, but not at %3; that is a "
@@ -166,7 +165,7 @@ std::optional<HistoryPiece> PieceFinder::withChangeOf(int rank, const seek::Cell
 }
 
 std::optional<HistoryPiece> PieceFinder::withFirstException() const {
-    const std::vector<ImageSet> sets = m_history.index.completeSets();
+    const std::vector<history::ImageSet> sets = m_history.index.completeSets();
     QVector<int> raised;
     auto set = sets.begin();
     for (; set != sets.end(); ++set) {

@@ -107,6 +107,15 @@ class Tests(Case):
         self.assertLess(int(re.findall(r"kept (\d+) of 120 messages", output)[0]), 40)
         self.assertRegex(output, r"rank 2 events \d+-\d+")
 
+    def test_domino_with_padding(self) -> None:
+        total = sum(step + 3 for step in range(98))
+        visit = f"point 1 395 before; go alone; expect print step rank 1 = 98; expect print total rank 1 = {total}"
+        output = self.script(f"break {line('LATE', 'padded.c')}; run; wait; domino; {visit}; present; {visit}",
+                             *NO_RERUN, "--checkpoint-interval", "100events", "--data=domino",
+                             *job(RING.with_name("padded")))
+        self.assertLess(int(re.findall(r"kept (\d+) of 150 messages", output)[0]), 20)
+        self.assertIn("receives other data in MPI_Recv than it did live", output)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -89,8 +89,9 @@ class Cluster:
         """The job's processes and shared-memory files."""
         return self.on(name, "ps -e -o stat=,comm= | grep -E '^[^Z].* (stopline|gdb|rows)'; ls /dev/shm").strip()
 
-    def start_slurm(self, *settings):
+    def start_slurm(self, *settings, front_computes=False):
         """Returns the environment for Slurm's commands."""
+        nodes = [*NODES, "front"] if front_computes else list(NODES)
         assert shutil.which("slurmd"), "install slurmctld, slurmd and munge (tests/run --long does)"
         configuration = SHARED / "slurm.conf"
         configuration.write_text("\n".join([
@@ -98,7 +99,7 @@ class Cluster:
             "StateSaveLocation=/run/slurm", "SlurmdSpoolDir=/tmp/slurmd", "SlurmdPidFile=/tmp/slurmd.pid",
             "SlurmctldLogFile=/run/slurmctld.log", "SlurmdLogFile=/run/%n.log", "ProctrackType=proctrack/linuxproc",
             "TaskPlugin=task/none", "MpiDefault=pmix", "SlurmdParameters=config_overrides", "MailProg=/bin/true",
-            "SchedulerParameters=batch_sched_delay=0", "NodeName=node[1-2] CPUs=2 RealMemory=4000",
+            "SchedulerParameters=batch_sched_delay=0", f"NodeName={','.join(nodes)} CPUs=2 RealMemory=4000",
             "PartitionName=all Nodes=ALL Default=YES", *settings, ""]))
         (SHARED / "cgroup.conf").write_text("CgroupPlugin=cgroup/v1\n")
         shell(f"""mkdir /run/munge /run/slurm; cd /run/munge; mungekey --create --keyfile=$PWD/key
@@ -107,7 +108,9 @@ class Cluster:
                   slurmctld -f {configuration}""")
         for name in NODES:
             self.on(name, f"mkdir /tmp/slurmd; slurmd -f {configuration}")
+        if front_computes:
+            shell(f"mkdir /tmp/slurmd; slurmd -f {configuration}")
         environment = {"SLURM_CONF": str(configuration)}
         wait_until(lambda: subprocess.run(["sinfo", "-h", "-o", "%t %D"], env=environment, capture_output=True,
-                                          text=True, timeout=60).stdout == "idle 2\n", "both nodes are idle")
+                                          text=True, timeout=60).stdout == f"idle {len(nodes)}\n", "all are idle")
         return environment

@@ -80,8 +80,8 @@ class Tests(ClusterCase):
         self.assertIn("done\n", self.log())
 
     def test_history(self):
-        """The ranks write their history on several hosts, and are replayed on one."""
-        os.environ.update(self.cluster.start_slurm(), STOPLINE_HISTORY_HASH_ALL="1")
+        """The ranks write their history on three hosts, and are replayed on one and on three."""
+        os.environ.update(self.cluster.start_slurm(front_computes=True), STOPLINE_HISTORY_HASH_ALL="1")
         traffic = BUILD / "tests/e2e/history/openmpi/traffic"
         with open("log", "w") as log:
             def stopline(*arguments):
@@ -89,11 +89,13 @@ class Tests(ClusterCase):
                                timeout=300)
 
             stopline("record", "--history", "1G", "--checkpoint-interval", "300ms", "srun", "--mpi=pmix",
-                     "--overcommit", "-N", "2", "-n", "4", traffic, "7", "300")
-            self.assertEqual(len(list(Path().glob("run.stopline.history/*/set2-host*.images"))), 2)
+                     "--overcommit", "-N", "3", "-n", "5", traffic, "7", "300")
+            self.assertEqual(len(list(Path().glob("run.stopline.history/*/set2-host*.images"))), 3)
             third = re.findall(r"Set 3 at (\S+),", self.info())[0]
-            stopline("replay", "run.stopline", "--at", third, "--last", "200ms", "--save", "all", "-o", "part.stopline")
-        self.assertRegex(self.log(), r"(?s)from set 2,.*The replay is exact")
+            replay = ("replay", "run.stopline", "--at", third, "--last", "200ms", "--save", "all", "-o", "part")
+            stopline(*replay)
+            stopline(*replay, "--launcher", "srun", "--launcher-args", "--mpi=pmix -N 3 -n 3")
+        self.assertEqual(len(re.findall(r"(?s)from set 2,.*?The replay is exact", self.log())), 2, self.log())
         self.expect_no_process()
 
     def test_outage(self):

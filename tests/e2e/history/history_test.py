@@ -1,103 +1,21 @@
 """`stopline record --history`, and the flight recordings that `stopline replay` extracts from it."""
 import contextlib
 import os
-import random
 import re
 import shutil
 import signal
 import subprocess
 import sys
 import unittest
-from collections.abc import Iterator
 from pathlib import Path
 
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("checkpoints", "flight")]
-from checkpoint_case import BUILD, MPI, STOPLINE, Case, job  # noqa: E402
+from checkpoint_case import BUILD, STOPLINE, job  # noqa: E402
+from history_case import EXACT, OFTEN, OPEN, SOURCES, STEPS, TRAFFIC, HistoryCase, line, value  # noqa: E402
 from memory_cgroup import memory_cgroup  # noqa: E402
 
-SOURCES = Path(__file__).resolve().parent / "programs"
-STEPS = BUILD / "tests/e2e/history" / MPI / "steps"
-TRAFFIC = BUILD / "tests/e2e/history" / MPI / "traffic"
-OFTEN = ("--checkpoint-interval", "300ms")
-EXACT = r"The replay is exact in all calls, and in the (\d+) messages that have hashes\."
-OPEN = ("open", "part.stopline")
 
-
-def line(marker: str, source: str = "steps.c") -> str:
-    lines = (SOURCES / source).read_text().splitlines()
-    return f"{source}:{next(i for i, text in enumerate(lines, 1) if f'/* {marker} */' in text)}"
-
-
-def value(output: str, rank: int, expression: str) -> str:
-    return re.findall(rf"^\[{rank}\] {re.escape(expression)} = (.*)", output, re.M)[-1]
-
-
-class Tests(Case):
-    def record(self, *arguments: object, budget: str = "2G", code: int | None = 0) -> str:
-        output = self.stopline("record", "--history", budget, *arguments, code=code)
-        self.wait_until(lambda: not self.processes())
-        return output
-
-    @contextlib.contextmanager
-    def recording(self, *arguments: object, budget: str = "2G",
-                  prefix: tuple[object, ...] = ()) -> Iterator[subprocess.Popen[bytes]]:
-        """The job must have gate=1. It ends with the block, and must end well. Its output is in printed()."""
-        command = [*prefix, STOPLINE, "record", "--history", budget, *arguments]
-        with open(self.gates / "printed", "w") as printed, subprocess.Popen(
-                list(map(str, command)), cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
-                stdout=printed, stderr=printed, start_new_session=True) as process:
-            try:
-                self.wait_until((self.folder / "running").exists)
-                yield process
-                (self.folder / "gate").touch()
-                self.assertEqual(process.wait(120), 0, self.printed())
-                self.assertIn("done after", self.printed())
-            finally:
-                process.kill()
-
-    def printed(self) -> str:
-        return (self.gates / "printed").read_text()
-
-    def await_text(self, pattern: str, count: int = 1) -> None:
-        self.wait_until(lambda: len(re.findall(pattern, self.printed())) >= count)
-
-    def await_process(self, name: str) -> int:
-        """Stops the first one with this name. Some live only for a moment."""
-        found: list[int] = []
-
-        def stop() -> bool:
-            for pid in (pid for pid, own in self.processes().items() if own == name):
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(pid, signal.SIGSTOP)
-                    found.append(pid)
-                    return True
-            return False
-
-        self.wait_until(stop)
-        return found[0]
-
-    def sets(self, recording: str = "run.stopline") -> dict[int, str]:
-        """The time of each complete set."""
-        found = re.findall(r"^  Set (\d+) at (\S+),", self.stopline("info", recording), re.M)
-        return {int(number): time for number, time in found}
-
-    def files(self, pattern: str = "*") -> list[Path]:
-        return sorted(self.folder.glob(f"run.stopline.history/*/{pattern}"))
-
-    def extract(self, *arguments: object, code: int = 0) -> str:
-        return self.stopline("replay", "run.stopline", *arguments, "-o", "part.stopline", code=code)
-
-    def expect_trails(self, ranks: list[int], least_steps: int = 1) -> None:
-        """The extracted ranks have had the states that the live ones wrote."""
-        output = self.script("; ".join(f"print step rank {rank}" for rank in ranks), *OPEN)
-        checks = []
-        for rank in ranks:
-            done = int(value(output, rank, "step"))
-            self.assertGreaterEqual(done, least_steps)
-            live = (self.folder / f"trail.{rank}").read_text().split()
-            checks.append(f"expect print trail[{done - 1}] rank {rank} = {live[done - 1]}")
-        self.script("; ".join(checks), *OPEN)
-
+class Tests(HistoryCase):
     def test_cause_on_another_rank(self):
         """The program is rebuilt and the recording is moved before the replays."""
         shutil.copy(STEPS, self.folder / "app")
@@ -116,7 +34,7 @@ class Tests(Case):
         output = self.script(f"expect where 1 {line('CRASH')}; expect print slot rank 1 = {spoilt}; focus 1; "
                              "rollback; expect print step = 120; origin slot", *OPEN)
         self.assertNotIn("shows a replay", output)
-        self.assertRegex(output, r"For the time before it, use `stopline replay` on \S+ with --at \S+ --save 0-2\.")
+        self.assertIn(f"use `extract`, which runs: stopline replay {moved}/run.stopline --at ", output)
         self.assertNotIn(line("TAKE") + " ", output.split("note:")[0])
 
         output = self.stopline("replay", moved / "run.stopline", "--last", "1h", "--save", "1,0", "-o", "part.stopline")
@@ -135,22 +53,6 @@ class Tests(Case):
                              *OPEN)
         self.assertNotIn("shows a replay", output)
         self.assertEqual(len(set(re.findall(r"in.cells\[7\] = (.*)", output))), 1, output)
-
-    def expect_seeded_traffic(self, seed: int, ranks: int, threads: int = 1, replays: int = 3) -> None:
-        """Every message has a hash, at its sender and at its receiver."""
-        self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
-        self.record("--checkpoint-interval", "150ms", *job(TRAFFIC, seed, 250, threads, ranks=ranks))
-        sets = list(self.sets().items())
-        self.assertGreaterEqual(len(sets), 3)
-        chance = random.Random(seed)
-        for first in chance.sample(range(len(sets) - 1), min(replays, len(sets) - 1)):
-            last = chance.randrange(first + 1, min(first + 3, len(sets)))
-            length = float(sets[last][1][:-1]) - float(sets[first][1][:-1])
-            output = self.extract("--at", sets[last][1], "--last", f"{length:.1f}s", "--save", "all")
-            self.assertIn(f"from set {sets[first][0]},", output)
-            self.assertRegex(output, EXACT)
-            self.assertGreater(int(re.findall(EXACT, output)[0]), 2 * ranks)
-        self.expect_trails(chance.sample(range(ranks), 2))
 
     def test_seeded_traffic_1(self):
         self.expect_seeded_traffic(1, ranks=3, replays=2)
@@ -386,6 +288,8 @@ class Tests(Case):
                 (["record", "--longest-pause", "1m", "./app"], "--longest-pause needs --history."),
                 (["record", "--history", "1G", "--checkpoint-interval", "9", "./app"], "needs a time such as"),
                 (["replay", "run.stopline", "--at", "soon", "-o", "x"], "--at needs a time such as"),
+                (["replay", "run.stopline", "--at", "step:0", "-o", "x"], "or a time step such as step:1200"),
+                (["replay", "run.stopline", "--launcher-args", "-n 2", "-o", "x"], "needs --launcher"),
                 (["replay", "run.stopline", "--at", "3h10m"], "give -o FILE"),
                 (["replay", "run.stopline", "--at", "1s", "--rank", "0"], "give -o FILE")]:
             self.assertIn(message, self.stopline(*arguments, code=2))

@@ -4,6 +4,7 @@
 #include "gdbmi/agent/program/live/gdb_watch.h"
 #include "gdbmi/agent/program/live/rank_rescue.h"
 #include "gdbmi/agent/protocol/wire.h"
+#include "tracelib/format/control/other_contents.h"
 
 #include <utility>
 
@@ -150,7 +151,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
                                       {"gdbloss", m_gdbLoss},
                                       {"report", m_report},
                                       {"way", std::to_string(static_cast<int>(m_way))},
-                                      {"missing", text(replay.awaited)},
+                                      {"missing", std::to_string(replay.awaited & ~trace::kIsRegenerated)},
                                       {"origin", text(replay.verify.origin)},
                                       {"untouched", isUntouched ? "1" : "0"},
                                       {"ended", std::to_string(static_cast<int>(ended))},

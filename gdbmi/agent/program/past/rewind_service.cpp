@@ -605,6 +605,7 @@ void RewindService::update() {
         updateDebugBuild();
     }
     advanceShadow();
+    releaseRegenerated();
     m_regenerators.remove_if([this](Regenerator& one) { return !one.forward(m_window); });
     report();
     for (const std::string& answer : answers) {
@@ -851,12 +852,21 @@ void RewindService::handleData(std::string_view body, pid_t live) {
         return;
     }
     if (header.kind == DataHeader::Kind::Contents) {
-        m_files.write(trace::kContentStream, header.value, body);
-        storeAndWake(m_control.restored, m_control.restored.load() + 1);
+        m_regenerated.add(header.value, body);
+        releaseRegenerated();
     } else if (header.kind == DataHeader::Kind::Drop) {
         for (const ContentRange& range : decodeEntries<ContentRange>(body)) {
-            m_files.discard(trace::kContentStream, range);
+            m_regenerated.drop(range);
         }
+    }
+}
+
+void RewindService::releaseRegenerated() {
+    if (m_past) {
+        m_regenerated.releaseIfAwaited(m_past->process().replay());
+    }
+    for (const Regenerator& one : m_regenerators) {
+        m_regenerated.releaseIfAwaited(one.process().replay());
     }
 }
 

@@ -7,6 +7,7 @@
 #include "gdbmi/agent/program/logs/data_log_files.h"
 #include "gdbmi/agent/program/logs/log_space.h"
 #include "gdbmi/agent/program/logs/recent_contributions.h"
+#include "gdbmi/agent/program/logs/regenerated_contents.h"
 #include "gdbmi/agent/program/logs/regenerator.h"
 #include "gdbmi/agent/program/past/debug_build.h"
 #include "gdbmi/agent/program/past/history_watch.h"
@@ -102,6 +103,7 @@ class RewindService {
     [[nodiscard]] std::uint64_t freeCopies() const;
     void advanceShadow();
     void listMessages();
+    void releaseRegenerated();
     void sendLog();
     void sendData(DataHeader header, std::string_view bytes) {
         m_window.send(Channel::Data, encodeData(header, bytes));
@@ -126,6 +128,7 @@ class RewindService {
     std::unique_ptr<PastSession> m_past;
     IdleShadow m_shadow{m_control, m_checkpoints};
     std::list<Regenerator> m_regenerators;
+    RegeneratedContents m_regenerated{m_control, m_files};
     ShadowFollower m_follower{m_control, m_files};
     std::optional<FlightService> m_flight;       ///< of DataUse::Recent and DataUse::Rewind
     std::optional<HistoryService> m_longHistory; ///< of DataUse::Recent, in place of its checkpoints

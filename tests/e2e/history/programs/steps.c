@@ -9,7 +9,8 @@
      noise   1: the halo has bytes that differ in a replay; 2: so has the reduction
      polls   failed polls per step, each with a clock reading
      handles 1: it has a handler for SIGUSR1   dontfork 1: a part of the field is excluded from forks
-     error   step in which a send fails        atomics  1: three threads add to the halo */
+     error   step in which a send fails        atomics  1: three threads add to the halo
+     nan     step in which rank 2 makes a NaN  flood    at the end, rank 0 sends so many large messages to a slow rank 1 */
 #include <mpi.h>
 #include <signal.h>
 #include <stdio.h>
@@ -27,7 +28,7 @@ struct halo {
 };
 static char** words;
 long step, slot;
-double *field, total;
+double *field, total, ratio;
 static struct halo out, in;
 
 static long option(const char* name, long otherwise) {
@@ -51,6 +52,22 @@ static void writeResult(long mebibytes) {
         done++;
     }
     printf("wrote %ld MiB, and fclose returned %d\n", done, fclose(file));
+}
+
+static void flood(int rank, long messages) {
+    enum { CELLS = 3 << 17 };
+    static double cells[CELLS];
+    for (long i = 0; i < messages && rank < 2; i++) {
+        if (rank == 0) {
+            cells[i * 700] = (double)i;
+            MPI_Send(cells, CELLS, MPI_DOUBLE, 1, 2, MPI_COMM_WORLD);
+        } else {
+            MPI_Recv(cells, CELLS, MPI_DOUBLE, 0, 2, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+            for (long j = 0; j < 10 * CELLS; j++) {
+                total += cells[j % CELLS];
+            }
+        }
+    }
 }
 
 int main(int argc, char** argv) {
@@ -109,6 +126,9 @@ int main(int argc, char** argv) {
         if (rank == 1 && step == crash) {
             field[slot] = 1; /* CRASH */
         }
+        if (rank == 2 && step == option("nan", -1)) {
+            ratio = ratio / ratio; /* NAN */
+        }
         if (rank == 1 && step == option("error", -1)) {
             MPI_Send(&out, 1, MPI_BYTE, size, 0, MPI_COMM_WORLD);
         }
@@ -119,6 +139,7 @@ int main(int argc, char** argv) {
         open = sums[1];
         usleep(10000);
     }
+    flood(rank, option("flood", 0));
     if (rank == 0 && option("fill", 0)) {
         writeResult(option("fill", 0));
     }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/call_replayer.h"
 
+#include "tracelib/format/control/other_contents.h"
 #include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/library_heap.h"
@@ -683,10 +684,9 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     if (sendJudge.isSecondReplay()) {
         return sendJudge.report(send);
     }
-    if (send.hash != hash) {
-        // Other ranks need the exact bytes of a regenerated message.
-        const bool mustMatch = m_control->sendsDescriptor != 0 ||
-                               (!m_data->descendsFromLive() && m_control->probe.enabled == 0 && !verifies());
+    const bool regenerates = m_control->sendsDescriptor != 0; // the receiver then notes other bytes
+    if (send.hash != hash && !regenerates) {
+        const bool mustMatch = !m_data->descendsFromLive() && m_control->probe.enabled == 0 && !verifies();
         if (!mustMatch) {
             const std::span message(bytes, bytes != nullptr ? effect.value : 0);
             const std::span live = stackResidue.liveMessage(hash);
@@ -720,7 +720,7 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
         end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run%s",
             m_state->event + 1, call.spec->name, advice);
     }
-    if (m_control->sendsDescriptor != 0) {
+    if (regenerates) {
         const trace::SentMessage message{hash, effect.value};
         const long file = reopenDescriptor(m_data->agent, m_control->sendsDescriptor, O_WRONLY | O_CLOEXEC);
         if (writeFully(file, &message, sizeof message, m_sendsLength) != 0 ||
@@ -872,7 +872,15 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     const std::byte* bytes = contents.data() + payload.position;
     while (true) {
         const std::uint32_t restored = m_data->restored.load(std::memory_order_acquire);
+        const bool isRegenerated = (m_control->awaited.load() & trace::kIsRegenerated) != 0;
         if (trace::contentHash(bytes, effect.value) == payload.hash) {
+            break;
+        }
+        if (isRegenerated) {
+            noteDoubt(
+                trace::kDifferent, call.site,
+                "receives other data in %s than it did live, because a replay of its sender has other bytes",
+                call.spec->name);
             break;
         }
         // The data may have arrived before this replay's checkpoint, where the log is gone.
@@ -887,7 +895,7 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
         if (m_control->awaitsContents == 0 || effect.kind != EffectKind::Received) {
             damaged();
         }
-        if (m_control->awaited.exchange(payload.position + 1) == 0) {
+        if (std::uint64_t none = 0; m_control->awaited.compare_exchange_strong(none, payload.position + 1)) {
             kernel(SYS_kill, m_data->agent, SIGCHLD);
         }
         futexWait(m_data->restored, restored, 100'000'000);

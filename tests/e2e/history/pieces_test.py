@@ -1,0 +1,92 @@
+"""Searches that reach the edge of a part of a history, and go on in the next one."""
+import re
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import job  # noqa: E402
+from history_case import EXACT, OFTEN, OPEN, STEPS, HistoryCase, line, value  # noqa: E402
+
+SPOILT = 20 << 40
+OFFER = "note: to go on in the history, use `extract`, which runs: stopline "
+
+
+class Tests(HistoryCase):
+    def record_late_crash(self) -> None:
+        """The job stands still for each set, so even a slow one has several between the cause and the crash."""
+        self.record("--checkpoint-interval", "200ms", *job(STEPS, "cause=20", "crash=150", ranks=3), code=None)
+
+    def parts(self) -> list[str]:
+        return sorted(path.name for path in self.folder.glob("run-part*"))
+
+    def test_chain_goes_on(self):
+        self.record_late_crash()
+        self.extract("--last", "100ms", "--save", "1")
+        output = self.script("origin slot rank 1; extract; operand auto; extract; chain", *OPEN)
+        self.assertRegex(output, r"note: the images of rank 1 have this value at that address since \S+, but not at ")
+        chain = output.split("> chain")[1]
+        self.assertRegex(chain, rf"1\. \[1\] {line('CRASH')}  {SPOILT}  value of slot\n"
+                                rf"2\. \[1\] {line('TAKE')}  {SPOILT}  assigned to slot.*\n"
+                                rf"3\. \[1\] .*received by MPI_Sendrecv\n4\. \[0\] .*sent by MPI_Sendrecv\n"
+                                rf"5\. \[0\] {line('SPOIL')}  {SPOILT}  assigned to out.index")
+        self.assertIn("note: the time between links 1 and 2 was not searched", output)
+        self.assertEqual(self.parts(), ["run-part1.stopline", "run-part2.stopline"])
+
+    def test_printed_command_and_writes(self):
+        """No question extracts anything by itself."""
+        self.record_late_crash()
+        self.extract("--last", "100ms", "--save", "1")
+        output = self.script("writes slot rank 1", *OPEN)
+        self.assertIn("slot was not written since", output)
+        self.assertEqual(self.parts(), [])
+        self.assertRegex(self.stopline(*re.findall(OFFER + "(.*)", output)[0].split()), EXACT)
+        output = self.script("writes slot rank 1", "open", "run-part1.stopline")
+        self.assertIn(f"{SPOILT} at {line('TAKE')}", output)
+
+    def test_from_the_final_states(self):
+        self.record("--checkpoint-interval", "1h", *job(STEPS, "cause=20", "crash=30", ranks=3), code=None)
+        output = self.script("-origin slot rank 1; extract; expect print step = 20", "open", "run.stopline")
+        self.assertIn("this recording has only one moment of rank 1", output)
+        self.assertIn(f"[1] {line('TAKE')}  {SPOILT}  assigned to slot", output)
+        self.assertEqual(output.count(OFFER), 1)
+
+    def test_value_from_before_the_history(self):
+        self.record_late_crash()
+        self.extract("--last", "100ms", "--save", "2")
+        output = self.script("origin slot rank 2", *OPEN)
+        self.assertIn("note: all older images of rank 2, back to ", output)
+        self.extract("--last", "1h", "--save", "2")
+        self.assertIn("no search has asked for another part", self.script("origin slot rank 2; extract", *OPEN, code=1))
+
+    def test_first_nan(self):
+        self.record("--checkpoint-interval", "200ms", *job(STEPS, "nan=40", "steps=150", ranks=3))
+        self.extract("--last", "100ms", "--save", "0")
+        output = self.script("-first-nan; extract; expect print step = 40", *OPEN)
+        self.assertRegex(output, r"note: no image up to \S+ has the flag of a floating-point exception, and at \S+ "
+                                 r"those of rank 2 have one")
+        self.assertRegex(output, rf"\[2\] {line('NAN')}  -?nan")
+        self.assertEqual(output.count(OFFER), 1)
+
+    def test_time_steps(self):
+        self.record(*OFTEN, *job(STEPS, "steps=200"))
+        output = self.extract("--at", "step:60", "--last", "500ms", "--save", "0")
+        self.assertIn("Time step 60 of 200 ends at ", output)
+        self.script("goto-time-step 60; expect print step = 59", *OPEN)
+        self.assertLess(int(value(self.script("print step", *OPEN), 0, "step")), 100)
+        self.script("extract step 150; expect print step = 149", *OPEN)
+        self.assertIn("show 200 time steps", self.extract("--at", "step:201", "--save", "0", code=1))
+
+    def test_history_is_gone(self):
+        self.record_late_crash()
+        self.extract("--last", "100ms", "--save", "1")
+        self.files("set2-host0.images")[0].write_bytes(b"")
+        self.files(f"set{max(self.sets()) - 2}-host0.images")[0].write_bytes(b"")
+        self.assertRegex(self.script("origin slot rank 1", *OPEN),
+                         r"note: the history cannot be read, because \S+-host0.images is missing or damaged")
+        self.files("index")[0].unlink()
+        self.assertRegex(self.script("origin slot rank 1", *OPEN), r"because \S+/index does not exist")
+
+
+if __name__ == "__main__":
+    unittest.main()
