@@ -172,21 +172,8 @@ Task<> performInPiece(Context& c, ScriptLine line) {
 }
 
 Task<> resumeChain(Context& c, QVector<OriginLink> links, OriginChoice choice) {
-    const std::optional<HistorySource> source = historyBehind(c);
-    const HistorySource::Rank* saved = source ? source->find(choice.rank.value()) : nullptr;
-    if (saved == nullptr) {
-        co_return failure(u"rank %1 is not restored"_s.arg(rankText(choice.rank)));
-    }
-    QStringList notes;
-    if (choice.query.kind == seek::OriginRequest::Kind::Operand &&
-        choice.query.mark.calls > saved->lastCall) {
-        choice.query.mark.calls = saved->lastCall;
-        notes << u"the time between links %1 and %2 was not searched; a later write of the same value would "
-                 u"be missed"_s.arg(links.size())
-                     .arg(links.size() + 1);
-    }
     OriginApi& origin = c.session.origin();
-    const Status begun = origin.resume(links, choice, notes);
+    const Status begun = origin.resume(links, choice);
     co_await awaitSearch(c, begun);
     printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
@@ -198,7 +185,7 @@ Task<> extractVerb(Context& c) {
         co_await chooseStep(c, c.line.words.value(1).toUInt());
     }
     const auto& offer = c.dispatcher.state<PieceOffer>();
-    if (!offer.piece) {
+    if (!offer.piece || !historyBehind(c)) {
         co_return failure(
             u"no search has asked for another part of a history; `extract step N` takes a time step"_s);
     }
@@ -206,6 +193,10 @@ Task<> extractVerb(Context& c) {
     const PieceSequel sequel = offer.sequel;
     co_await extractPiece(c, piece);
     c.reply.set(u"file", piece.output);
+    if (c.session.ranks().anyoneLives()) { // only restored ranks have a history behind them
+        const ScriptLine ending = c.dispatcher.line(u"kill"_s);
+        co_await performInPiece(c, ending);
+    }
     const ScriptLine opening = c.dispatcher.line(u"open"_s, piece.output);
     co_await performInPiece(c, opening);
     if (sequel.line) {
@@ -220,8 +211,8 @@ Task<> extractVerb(Context& c) {
 
 Task<> requireReplayOf(Context& c, RankId rank) {
     const std::optional<HistorySource> source = historyBehind(c);
-    const bool isSaved = source && source->find(rank.value()) != nullptr;
-    if (!source || (isSaved && source->fromNs < source->toNs)) {
+    const bool isSaved = source && source->ranks.contains(rank.value());
+    if (!source || (isSaved && source->hasTime())) {
         co_return Unit{};
     }
     const PieceSearch search = [rank](const PieceFinder& finder) { return finder.withRank(rank.value()); };

@@ -164,7 +164,7 @@ class WritesReport {
         const std::size_t count = list.writes.size();
         const Beginning beginning = beginningOf(list);
         m_hasWrites = m_hasWrites || count != 0;
-        if (!m_cut && list.begin == seek::WriteList::Begin::Lost) {
+        if (!m_cut && list.begin == seek::WriteList::Begin::Range && !m_line.hasSteps) {
             m_cut = {rank, count == 0 ? std::optional(m_scalars.at(rank).cell) : std::nullopt};
         }
         const QString written = count == 0 ? u"not written"_s : u"written %1"_s.arg(timesText(count));

@@ -44,6 +44,22 @@ std::optional<char> dataByteAt(std::ifstream& file, const StoredSetImage& stored
     return std::nullopt;
 }
 
+/// Visits the marks of each block of a rank's log from a set on, until `visit` returns false.
+void readMarks(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank,
+               std::uint64_t firstSet, const std::function<bool(const std::vector<LogMark>&)>& visit) {
+    const std::uint64_t host = index.hostOfRank.at(std::size_t(rank));
+    bool wantsMore = true;
+    const auto take = [&](RecordKind, std::int32_t, std::string_view payload) {
+        wantsMore = visit(unpackMarks(wire::decode<LogBlock>(payload).value_or(LogBlock())));
+        return wantsMore;
+    };
+    for (const ImageSet& set : index.sets) {
+        if (set.number >= firstSet && wantsMore) {
+            folder.read({.set = set.number, .host = host, .kind = FileKind::Log}, rank, take);
+        }
+    }
+}
+
 } // namespace
 
 std::optional<std::string> memoryInSet(const HistoryFolder& folder, const HistoryIndex& index,
@@ -97,20 +113,37 @@ std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const Histo
     }
     const ImageSet& start = *std::prev(later);
     std::optional<std::int64_t> timeNs;
-    const auto take = [&](RecordKind, std::int32_t, std::string_view payload) {
-        const std::vector<LogMark> marks = unpackMarks(wire::decode<LogBlock>(payload).value_or(LogBlock()));
+    readMarks(folder, index, rank, start.number, [&](const std::vector<LogMark>& marks) {
         if (const auto mark = std::ranges::lower_bound(marks, event, {}, &LogMark::event);
             mark != marks.end()) {
             timeNs = std::max(mark->timeNs, start.timeNs);
         }
         return !timeNs;
-    };
-    for (const ImageSet& set : index.sets) {
-        if (set.number >= start.number && !timeNs) {
-            folder.read({.set = set.number, .host = host, .kind = FileKind::Log}, rank, take);
-        }
-    }
+    });
     return timeNs;
+}
+
+const LogMark* endOfPart(std::span<const LogMark> marks, std::int64_t timeNs) {
+    constexpr std::uint64_t kFurtherCalls = 2;
+    const auto reaching =
+        std::ranges::find_if(marks, [&](const LogMark& mark) { return mark.timeNs >= timeNs; });
+    const auto end = std::find_if(reaching, marks.end(), [&](const LogMark& mark) {
+        return mark.position.calls >= reaching->position.calls + kFurtherCalls;
+    });
+    return end != marks.end() ? &*end : nullptr;
+}
+
+std::optional<std::int64_t> endTimeOfPart(const HistoryFolder& folder, const HistoryIndex& index,
+                                          std::int32_t rank, std::int64_t timeNs) {
+    const std::uint64_t start = index.setBefore(timeNs).value_or(index.sets.front()).number;
+    std::vector<LogMark> later;
+    readMarks(folder, index, rank, start, [&](const std::vector<LogMark>& marks) {
+        std::ranges::copy_if(marks, std::back_inserter(later),
+                             [&](const LogMark& mark) { return mark.timeNs >= timeNs; });
+        return endOfPart(later, timeNs) == nullptr;
+    });
+    const LogMark* end = endOfPart(later, timeNs);
+    return end != nullptr ? std::optional(end->timeNs) : std::nullopt;
 }
 
 } // namespace stopline::history

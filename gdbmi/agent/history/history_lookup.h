@@ -2,8 +2,10 @@
 #pragma once
 
 #include "gdbmi/agent/history/history_index.h"
+#include "gdbmi/agent/history/history_records.h"
 
 #include <map>
+#include <span>
 
 namespace stopline::history {
 
@@ -21,5 +23,12 @@ namespace stopline::history {
 /// The first time at which the rank's log has the event. Nothing if the history lacks it.
 [[nodiscard]] std::optional<std::int64_t> timeOfEvent(const HistoryFolder& folder, const HistoryIndex& index,
                                                       std::int32_t rank, std::uint64_t event);
+
+/// Where a part ends that is to have this time. A search sees only complete calls, so that is a little later.
+/// Null if the marks end before.
+[[nodiscard]] const LogMark* endOfPart(std::span<const LogMark> marks, std::int64_t timeNs);
+/// The time of that mark in a rank's log. Nothing if the log ends before.
+[[nodiscard]] std::optional<std::int64_t>
+endTimeOfPart(const HistoryFolder& folder, const HistoryIndex& index, std::int32_t rank, std::int64_t timeNs);
 
 } // namespace stopline::history

@@ -80,6 +80,7 @@ struct ReplayPlan {
     std::vector<std::uint64_t> sets = {}; ///< the one to start from, and those whose logs follow
     std::int64_t fromNs = 0;
     std::int64_t toNs = 0;
+    std::int64_t unpackNs = 0;  ///< the saved ranks end before it, so they need no later message
     bool isSnapshot = false;    ///< the set's image is all that is wanted
     std::string exchange = {};  ///< a path
     std::string libraries = {}; ///< this and the next as in agent::ImagePlaces
@@ -94,8 +95,8 @@ struct ReplayPlan {
     LogMark end = {}; ///< of the final state
 
     auto fields() {
-        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, isSnapshot, exchange, libraries,
-                        program, logDirectory, scratch, output, keys, hasFinalState, end);
+        return std::tie(folder, rank, host, hosts, sets, fromNs, toNs, unpackNs, isSnapshot, exchange,
+                        libraries, program, logDirectory, scratch, output, keys, hasFinalState, end);
     }
 };
 

@@ -1,6 +1,7 @@
 #include "replay/job/history/extraction.h"
 
 #include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/history/history_lookup.h"
 #include "gdbmi/agent/history/stored_state.h"
 #include "gdbmi/agent/host/agent_mpi.h"
 #include "gdbmi/base/native/native_text.h"
@@ -180,13 +181,23 @@ std::vector<std::string> Extraction::keptPrograms() const {
 
 /// The path comes from a signed image, because the relays will load it.
 std::string Extraction::mpiLibrary() const {
-    for (const agent::ImageFile& file : imageOf(m_saved.front()).files) {
-        if (agent::mpiOfLibrary(file.path)) {
+    const agent::CheckpointImage image = imageOf(m_saved.front());
+    for (const agent::ImageFile& file : image.files) {
+        const bool isOurs = std::ranges::count(image.carried, file.path, &agent::CarriedFile::path) != 0;
+        if (!isOurs && agent::mpiOfLibrary(file.path)) {
             return file.path;
         }
     }
     throw history::HistoryError(
         "--launcher needs the job's MPI as a shared library, and this host does not have it");
+}
+
+/// A time step can take minutes, and a rank's log has no mark while it computes or waits.
+std::int64_t Extraction::endTimeOf(std::int32_t rank) const {
+    if (isSnapshot() || m_toNs == INT64_MAX) {
+        return m_toNs;
+    }
+    return history::endTimeOfPart(m_history.folder, m_history.index, rank, m_toNs).value_or(INT64_MAX);
 }
 
 history::JointPlan Extraction::jointPlan() {
@@ -208,6 +219,7 @@ history::JointPlan Extraction::jointPlan() {
     }
     for (const std::int32_t rank : m_saved) {
         plan.saved.push_back(planFor(rank));
+        plan.common.unpackNs = std::max(plan.common.unpackNs, endTimeOf(rank));
     }
     if (m_kept) {
         plan.programs = keptPrograms();

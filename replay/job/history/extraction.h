@@ -38,6 +38,7 @@ class Extraction final : public SessionSave {
     [[nodiscard]] agent::CheckpointImage imageOf(std::int32_t rank) const;
     [[nodiscard]] std::vector<std::string> keptPrograms() const;
     [[nodiscard]] std::string mpiLibrary() const;
+    [[nodiscard]] std::int64_t endTimeOf(std::int32_t rank) const;
 
     [[nodiscard]] history::SavedRankPlan planFor(std::int32_t rank);
     [[nodiscard]] const SavedRank* finalStateOf(std::int32_t rank) const;

@@ -76,9 +76,9 @@ PieceFinder::PieceFinder(HistorySource source) : m_source(std::move(source)) {
 
 HistoryPiece PieceFinder::piece(std::int64_t fromNs, std::int64_t toNs, QVector<int> ranks) const {
     const history::HistoryIndex& index = m_history.index;
-    for (const HistorySource::Rank& open : m_source.ranks) {
-        if (!ranks.contains(open.rank)) {
-            ranks << open.rank;
+    for (const int open : m_source.ranks) {
+        if (!ranks.contains(open)) {
+            ranks << open;
         }
     }
     HistoryPiece piece;
@@ -109,9 +109,8 @@ std::vector<history::ImageSet> PieceFinder::olderSets() const {
 }
 
 HistoryPiece PieceFinder::withRank(int rank) const {
-    const bool hasLength = m_source.isPart && m_source.fromNs < m_source.toNs;
     const std::int64_t toNs = std::min(m_source.toNs, m_history.endNs());
-    return piece(hasLength ? m_source.fromNs : toNs - usualPieceNs(), toNs, {rank});
+    return piece(m_source.hasTime() ? m_source.fromNs : toNs - usualPieceNs(), toNs, {rank});
 }
 
 std::optional<HistoryPiece> PieceFinder::upToEvent(int rank, std::uint64_t event) const {
@@ -177,7 +176,7 @@ std::optional<HistoryPiece> PieceFinder::withFirstException() const {
             }
         }
         if (flags.size() < m_history.index.hostOfRank.size() || (set == sets.begin() && !raised.isEmpty())) {
-            return before(m_source.ranks.front().rank); // the images do not tell
+            return before(m_source.ranks.front()); // the images do not tell
         }
         if (!raised.isEmpty()) {
             break;
@@ -186,7 +185,7 @@ std::optional<HistoryPiece> PieceFinder::withFirstException() const {
     const std::int64_t fromNs = std::prev(set)->timeNs;
     const std::int64_t toNs = set != sets.end() ? set->timeNs : INT64_MAX;
     const bool hasRanks = std::ranges::all_of(raised.mid(0, kMostPieceRanks),
-                                              [this](int rank) { return m_source.find(rank) != nullptr; });
+                                              [this](int rank) { return m_source.ranks.contains(rank); });
     if (m_source.fromNs <= fromNs && m_source.toNs >= toNs && hasRanks) {
         return std::nullopt;
     }

@@ -67,10 +67,9 @@ std::optional<HistorySource> historySourceOf(const QString& path, const Recordin
     const HistoryPart part = file.saves.empty() ? HistoryPart() : decodeSaveRecord(file.saves.back()).part;
     HistorySource source{.recording = QFileInfo(path).absoluteFilePath(),
                          .started = file.started,
-                         .isPart = !part.recording.empty(),
                          .fromNs = part.fromNs,
                          .toNs = part.toNs};
-    if (source.isPart) {
+    if (!part.recording.empty()) {
         const QString original = fromNative(part.recording);
         const QString moved = QFileInfo(path).absolutePath() + u'/' + QFileInfo(original).fileName();
         source.recording = StoredHistory::exists(moved, file.started) ? moved : original;
@@ -78,8 +77,7 @@ std::optional<HistorySource> historySourceOf(const QString& path, const Recordin
         return std::nullopt;
     }
     for (const SavedRank& one : saved) {
-        source.ranks.push_back(
-            {.rank = one.events.rank.value(), .lastCall = one.images.front().logEnd.calls});
+        source.ranks << one.events.rank.value();
     }
     return source;
 }

@@ -24,8 +24,7 @@ class OriginApi : public Interface {
     /// Starts a chain with any query.
     virtual Status startWith(const OriginChoice& choice) = 0;
     /// Goes on with the chain of another part of the same long history. Its links cannot be visited.
-    virtual Status resume(const QVector<OriginLink>& links, const OriginChoice& choice,
-                          const QStringList& notes) = 0;
+    virtual Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) = 0;
     /// Starts a chain at an operation that has made a NaN or an infinity.
     virtual Status findNan(NanList::Request request) = 0;
     /// The same for an entry of nans().

@@ -32,8 +32,7 @@ class OriginCommands final : public QObject, public OriginApi {
                        const GoodRun& good) override;
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
-    Status resume(const QVector<OriginLink>& links, const OriginChoice& choice,
-                  const QStringList& notes) override;
+    Status resume(const QVector<OriginLink>& links, const OriginChoice& choice) override;
     /// As startAtSent(), for a value that a comparison has found.
     Status startAtDifference(const compare::Difference& difference, const Scalar& scalar,
                              const GoodRun& good);
@@ -75,6 +74,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Task<Destinations> followSent(std::vector<Sender> senders, Scalar scalar, GoodRun good,
                                   std::optional<compare::Difference> difference);
     Task<Destinations> followAfresh(OriginChoice choice);
+    Task<Destinations> followInPart(QVector<OriginLink> links, OriginChoice choice);
     Task<Destinations> followBoth(OriginChoice choice, OriginChoice theirs, GoodRun good);
     Task<Destinations> followStop(RankId rank, EventIndex call, EventIndex goodCall, GoodRun good);
     Task<Destinations> followNextNan(NanList::Request request);

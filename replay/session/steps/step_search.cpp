@@ -95,7 +95,7 @@ RunRange::Calls StepSearch::replayedCalls() const {
     return {first <= 1 ? 0 : first, std::min(endOfCalls(), callsBefore(timeline(), m_rank, saved->last))};
 }
 
-void StepSearch::addUnsavedSteps(NestedLoop& loop) const {
+bool StepSearch::addUnsavedSteps(NestedLoop& loop) const {
     const auto sourceOf = [this](std::uint32_t call) {
         return m_session.recording().sourceOf({m_rank, CallIndex{call}});
     };
@@ -111,12 +111,15 @@ void StepSearch::addUnsavedSteps(NestedLoop& loop) const {
     const bool isOpen = loop.end == m_read;
     if (auto starts = startsOfAllSteps(timeline(), m_rank, loop.starts, isInLoop); !starts.empty()) {
         loop.starts = std::move(starts);
+    } else if (usesEarlierSite(timeline(), m_rank, loop.starts.front(), loop.end, replayedCalls().first)) {
+        return false;
     }
     if (loop.starts.back() >= loop.end) {
         loop.end = std::min(endOfCalls(), loop.starts.back() + length);
     } else if (isOpen && loop.end + 1 == endOfCalls() && isInLoop(loop.end)) {
         ++loop.end; // the call in which the rank has failed
     }
+    return true;
 }
 
 bool StepSearch::canReadStacks() const {
@@ -258,8 +261,9 @@ std::vector<StepLoop> StepSearch::loopsOfSource() const {
     CallReader reader(timeline(), m_rank);
     const RunRange::Calls replayed = replayedCalls();
     for (NestedLoop& loop : m_nest.loops(isOver())) {
-        if (replayed.first > 0 || replayed.end < endOfCalls()) {
-            addUnsavedSteps(loop);
+        const bool isPartial = replayed.first > 0 || replayed.end < endOfCalls();
+        if (isPartial && !addUnsavedSteps(loop)) {
+            continue;
         }
         std::uint32_t end = loop.end;
         while (end < m_read && !reader.details(end).requests.empty()) { // waits are listed without a stack

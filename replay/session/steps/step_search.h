@@ -61,8 +61,8 @@ class StepSearch {
     [[nodiscard]] bool isOver() const { return endOfCalls() < timeline().callCount(m_rank); }
     /// Those of them that replays can reach. A flight recording has only some.
     [[nodiscard]] RunRange::Calls replayedCalls() const;
-    /// Adds the iterations before and after those calls.
-    void addUnsavedSteps(NestedLoop& loop) const;
+    /// Adds the iterations before and after those calls. False if it cannot count the earlier ones.
+    [[nodiscard]] bool addUnsavedSteps(NestedLoop& loop) const;
     template <typename Data>
     Task<Data> ask(seek::PathRequest::Kind kind, EventIndex event);
     Task<> readStacks();

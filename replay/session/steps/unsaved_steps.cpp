@@ -95,4 +95,16 @@ std::vector<std::uint32_t> startsOfAllSteps(const Timeline& timeline, RankId ran
     return starts;
 }
 
+bool usesEarlierSite(const Timeline& timeline, RankId rank, std::uint32_t first, std::uint32_t end,
+                     std::uint32_t earlierEnd) {
+    CallReader reader(timeline, rank);
+    const CountingSites sites = sitesBetween(reader, first, end);
+    for (std::uint32_t call = 0; call < earlierEnd; ++call) {
+        if (sites.contains(siteKey(reader.details(call)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 } // namespace stopline::replay

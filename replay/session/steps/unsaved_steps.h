@@ -17,4 +17,8 @@ namespace stopline::replay {
 startsOfAllSteps(const Timeline& timeline, RankId rank, std::span<const std::uint32_t> known,
                  const std::function<bool(std::uint32_t call)>& isInLoop);
 
+/// Whether a call from `first` up to `end` has the site of one before `earlierEnd`.
+[[nodiscard]] bool usesEarlierSite(const Timeline& timeline, RankId rank, std::uint32_t first,
+                                   std::uint32_t end, std::uint32_t earlierEnd);
+
 } // namespace stopline::replay

@@ -38,7 +38,7 @@ class Tests(HistoryCase):
         self.record_late_crash()
         self.extract("--last", "100ms", "--save", "1")
         output = self.script("writes slot rank 1", *OPEN)
-        self.assertIn("slot was not written since", output)
+        self.assertIn("slot was not written in that part", output)
         self.assertEqual(self.parts(), [])
         self.assertRegex(self.stopline(*re.findall(OFFER + "(.*)", output)[0].split()), EXACT)
         output = self.script("writes slot rank 1", "open", "run-part1.stopline")
@@ -46,7 +46,7 @@ class Tests(HistoryCase):
 
     def test_from_the_final_states(self):
         self.record("--checkpoint-interval", "1h", *job(STEPS, "cause=20", "crash=30", ranks=3), code=None)
-        output = self.script("-origin slot rank 1; extract; expect print step = 20", "open", "run.stopline")
+        output = self.script("-origin slot rank 1; extract; expect print step rank 1 = 20", "open", "run.stopline")
         self.assertIn("this recording has only one moment of rank 1", output)
         self.assertIn(f"[1] {line('TAKE')}  {SPOILT}  assigned to slot", output)
         self.assertEqual(output.count(OFFER), 1)
@@ -62,7 +62,7 @@ class Tests(HistoryCase):
     def test_first_nan(self):
         self.record("--checkpoint-interval", "200ms", *job(STEPS, "nan=40", "steps=150", ranks=3))
         self.extract("--last", "100ms", "--save", "0")
-        output = self.script("-first-nan; extract; expect print step = 40", *OPEN)
+        output = self.script("-first-nan; extract; expect print step rank 2 = 40", *OPEN)
         self.assertRegex(output, r"note: no image up to \S+ has the flag of a floating-point exception, and at \S+ "
                                  r"those of rank 2 have one")
         self.assertRegex(output, rf"\[2\] {line('NAN')}  -?nan")
@@ -72,10 +72,21 @@ class Tests(HistoryCase):
         self.record(*OFTEN, *job(STEPS, "steps=200"))
         output = self.extract("--at", "step:60", "--last", "500ms", "--save", "0")
         self.assertIn("Time step 60 of 200 ends at ", output)
-        self.script("goto-time-step 60; expect print step = 59", *OPEN)
-        self.assertLess(int(value(self.script("print step", *OPEN), 0, "step")), 100)
-        self.script("extract step 150; expect print step = 149", *OPEN)
+        self.script("goto-time-step 60; expect print step rank 0 = 59", *OPEN)
+        self.assertLess(int(value(self.script("print step rank 0", *OPEN), 0, "step")), 100)
+        self.script("extract step 150; expect print step rank 0 = 149", *OPEN)
         self.assertIn("show 200 time steps", self.extract("--at", "step:201", "--save", "0", code=1))
+
+    def test_steps_of_a_short_part(self):
+        """The part has no complete time step, so its stacks cannot number them."""
+        self.record("--checkpoint-interval", "1h", *job(STEPS, "cause=2", "crash=9", "ms=300", ranks=3), code=None)
+        self.extract("--last", "1ms", "--save", "1")
+        self.assertRegex(self.script("focus 1; time-steps", *OPEN), r"in time step 10 of 10(?s:.*)are a guess")
+
+    def test_slow_sender(self):
+        """Rank 1 waits 12 s for a message, while its sender logs other calls."""
+        self.record("--checkpoint-interval", "1h", *job(STEPS, "steps=1", "late=12"))
+        self.assertRegex(self.extract("--at", "3s", "--save", "1"), EXACT)
 
     def test_history_is_gone(self):
         self.record_late_crash()

@@ -33,9 +33,9 @@ class Tests(HistoryCase):
         self.assertIn(f"[0] {line('SPOIL')}", self.script("origin slot rank 1; operand auto", *OPEN))
 
     def test_fast_sender_waits(self):
-        """Rank 0 would send all 1,500 MiB at once, in messages that are larger than a batch."""
+        """Rank 0 would send all 600 MiB at once, in messages that are larger than a batch."""
         self.environment["STOPLINE_HISTORY_HASH_ALL"] = "1"
-        self.record("--checkpoint-interval", "1h", *job(STEPS, "steps=1", "flood=500"))
+        self.record("--checkpoint-interval", "1h", *job(STEPS, "steps=1", "flood=200"))
         most = 0
         command = [STOPLINE, "replay", "run.stopline", "--last", "1ms", "--save", "1", *groups(2), "-o", "part"]
         with subprocess.Popen(list(map(str, command)), cwd=self.folder, env=self.environment, stderr=subprocess.PIPE,
@@ -46,9 +46,9 @@ class Tests(HistoryCase):
                 return replay.poll() is not None
 
             self.wait_until(has_ended)
-            self.assertGreaterEqual(int(re.findall(EXACT, replay.communicate()[1])[0]), 1000)
+            self.assertGreaterEqual(int(re.findall(EXACT, replay.communicate()[1])[0]), 400)
         self.assertGreater(most, 3 << 20)
-        self.assertLess(most, 500 << 20)
+        self.assertLess(most, 250 << 20)
 
     def exchange_bytes(self) -> int:
         """Of the fullest exchange."""

@@ -109,7 +109,7 @@ class RankReplay {
         // The last call that a replay certainly begins has these events, and those of a poll before it.
         constexpr std::uint64_t kLastEvents = trace::kMostEventsOfCall + 1;
         const trace::CheckpointInfo& start = m_state.image.checkpoint;
-        m_goal = log.markAfter(m_plan.toNs);
+        m_goal = log.endOfPart();
         m_exchange.own().wantedCalls = m_goal.position.calls - start.position.calls;
         if (!isSaved()) {
             return;

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/program/history/unpacked_log.h"
 
 #include "gdbmi/agent/history/history_error.h"
+#include "gdbmi/agent/history/history_lookup.h"
 #include "gdbmi/agent/history/log_packer.h"
 #include "gdbmi/agent/history/mapped_file.h"
 #include "gdbmi/agent/history/message_ledger.h"
@@ -139,7 +140,7 @@ bool UnpackedLog::take(const history::LogBlock& block, const std::string& path) 
     write(kCallStream, history::unpackCalls(block));
     write(kContentStream, history::unpackContents(block));
     std::ranges::copy(history::unpackMarks(block), std::back_inserter(m_marks));
-    return end().timeNs == INT64_MIN || end().timeNs - kUnpackMarginNs < m_plan.toNs;
+    return end().timeNs == INT64_MIN || end().timeNs - kUnpackMarginNs < m_plan.unpackNs;
 }
 
 void UnpackedLog::write(std::size_t stream, std::string_view bytes) {
@@ -157,10 +158,9 @@ LogMark UnpackedLog::markBefore(std::int64_t timeNs) const {
     return found != m_marks.rend() ? *found : m_marks.front();
 }
 
-LogMark UnpackedLog::markAfter(std::int64_t timeNs) const {
-    const auto found =
-        std::ranges::find_if(m_marks, [&](const LogMark& mark) { return mark.timeNs >= timeNs; });
-    return found != m_marks.end() ? *found : end();
+LogMark UnpackedLog::endOfPart() const {
+    const LogMark* found = history::endOfPart(m_marks, m_plan.toNs);
+    return found != nullptr ? *found : end();
 }
 
 std::span<std::byte> UnpackedLog::callsIn(std::span<std::byte> file, std::uint64_t end) const {

@@ -19,7 +19,7 @@ class UnpackedLog {
     [[nodiscard]] const std::string& damage() const { return m_damage; }
     /// These fall back on the first and the last mark.
     [[nodiscard]] history::LogMark markBefore(std::int64_t timeNs) const;
-    [[nodiscard]] history::LogMark markAfter(std::int64_t timeNs) const;
+    [[nodiscard]] history::LogMark endOfPart() const;
 
     /// The part of the log that is to stand by itself afterwards.
     struct Window {
