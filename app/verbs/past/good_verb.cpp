@@ -18,7 +18,7 @@ namespace {
 
 constexpr QStringView kGoodVerbsAtPlace =
     u"print locals array stack frame up down origin writes walk reverse-step reverse-next reverse-finish";
-constexpr QStringView kGoodVerbsThatMove = u"when goto-visit goto-output operand term visit";
+constexpr QStringView kGoodVerbsThatMove = u"when goto-visit goto-output operand term visit chain";
 constexpr QStringView kGoodVerbsOfRun = u"values counts why";
 
 /// The front end of the good run's session.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "gdbmi/agent/protocol/read_number.h"
 
 namespace stopline::inputs {
 
@@ -40,7 +41,8 @@ struct Source {
     std::uint64_t position = 0; ///< the number of a line or an argument, or the offset of an element
     std::string text = {};
     bool isScaled = false; ///< the value is proportional to the input's number, or shifted against it
-    auto fields() { return std::tie(kind, file, position, text, isScaled); }
+    ReadNumber number = {};
+    auto fields() { return std::tie(kind, file, position, text, isScaled, number); }
 };
 
 /// A file that a rank was opening or reading shortly before its failure.

@@ -199,7 +199,9 @@ class HigherQuestions {
         } else if (const auto trial = query.as<experiment::Request>()) {
             experiment::answerQuery(inquiry, search, *trial, answer);
         } else if (const auto line = query.as<experiment::WrittenLine>()) {
-            experiment::findWrittenLine({inquiry, search, {}}, *line, answer);
+            experiment::findWrittenLine({inquiry, search, {}}, *line, {}, answer);
+        } else if (const auto read = query.as<inputs::ReadNumber>()) {
+            experiment::findWriterOfNumber({inquiry, search, {}}, *read, answer);
         } else if (const auto input = query.as<inputs::Request>()) {
             answer.data = inputs::answerRequest({inquiry, search, {}}, *input);
         } else if (const auto graph = query.as<dependences::Request>()) {

@@ -9,8 +9,12 @@ GoodChain::GoodChain(SessionFactory factory) : m_factory(std::move(factory)) {
 }
 
 void GoodChain::start(const QString& recording, OriginChoice choice) {
-    stop();
     choice.query.compares = true;
+    startAlone(recording, choice);
+}
+
+void GoodChain::startAlone(const QString& recording, OriginChoice choice) {
+    stop();
     choice.good.reset();
     choice.goodSender.reset();
     m_request = [this, choice] { return m_session->origin.startWith(choice); };

@@ -17,6 +17,8 @@ class GoodChain : public QObject {
 
     /// Starts a chain with a choice whose query holds in the good run.
     void start(const QString& recording, OriginChoice choice);
+    /// The same for a chain that is compared with no other.
+    void startAlone(const QString& recording, OriginChoice choice);
     /// Replays a rank for queries, without a chain.
     void prepare(const QString& recording, RankId rank);
     /// Takes the replay of another chain for the next start(), if that has one. They must not search at once.

@@ -411,7 +411,10 @@ Task<Destinations> OriginCommands::extend(OriginChain chain, OriginChoice choice
     } else {
         m_goodChain.stop();
     }
-    co_return co_await adopt(m_extension.extend(chain, choice));
+    Task<ChainSearch::Outcome> search = m_extension.extend(chain, choice);
+    // A chain without links repeats one that `explain` or a comparison has found.
+    Task<Destinations> adopting = adopt(chain.links.isEmpty() ? std::move(search) : m_files.extend(std::move(search)));
+    co_return co_await adopting;
 }
 
 Task<Destinations> OriginCommands::adopt(Task<ChainSearch::Outcome> search) {

@@ -6,6 +6,7 @@
 #include "replay/session/search/call_evaluator.h"
 #include "replay/session/search/chain_comparison.h"
 #include "replay/session/search/chain_search.h"
+#include "replay/session/search/file_passage.h"
 #include "replay/session/search/nan_scan.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/value_locator.h"
@@ -54,6 +55,7 @@ class OriginCommands final : public QObject, public OriginApi {
     /// Only while the chain is compared with one.
     [[nodiscard]] const OriginChain& goodChain() const { return m_goodChain.chain(); }
     void shareGoodReplay(const GoodChain& other) { m_goodChain.shareReplayOf(other); }
+    [[nodiscard]] FilePassage& files() { return m_files; }
     [[nodiscard]] const VerdictTest& verdictTest() const { return m_test; }
     [[nodiscard]] const ChainSearch& extension() const { return m_extension; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
@@ -109,6 +111,7 @@ class OriginCommands final : public QObject, public OriginApi {
     VariableInspector& m_inspector;
     SearchOperation& m_search;
     ChainSearch m_extension;
+    FilePassage m_files{m_ranks, m_search, m_extension};
     CallEvaluator m_calls;
     ValueLocator m_locator;
     NanScan m_nans;

@@ -36,6 +36,7 @@ ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, Searc
     : m_signals(core.events), m_ranks(core.ranks), m_focus(core.focus), m_record(record), m_search(search),
       m_origin(origin), m_goodPlaces(core.ranks, search, *this, sessions),
       m_sections(core, record, search, origin, m_options, std::move(sessions)) {
+    origin.files().useGoodRun(*this, m_goodPlaces.chain());
     connect(&core.events, &SessionEvents::timelineReplaced, this,
             [this] { finish({}, m_percent ? tr("the run has been replaced") : QString()); });
     connect(&search, &SearchOperation::finished, this, [this](bool ok) {

@@ -6,11 +6,11 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "questions"))
-from question_case import EXITED, NO_RERUN, QuestionCase, counts, job, rows  # noqa: E402
+from question_case import BUILD, EXITED, NO_RERUN, QuestionCase, counts, job, rows  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 COMPILERS = {".c": ["mpicc"], ".cpp": ["mpicxx", "-DOMPI_SKIP_MPICXX"], ".f90": ["mpifort"], ".F90": ["mpifort"]}
-ASKING = "values", "counts", "why", "writes", "walk", "origin", "operand", "chain", "list"
+ASKING = "values", "counts", "why", "writes", "walk", "origin", "operand", "chain", "list", "good"
 
 
 def branches(reply):
@@ -46,8 +46,8 @@ class Tests(QuestionCase):
     def at(self, marker):
         return f"{Path(self.source).name}:{self.line(marker)}"
 
-    def replies(self, verbs, *command, ranks=1):
-        output = self.script(verbs, "--json", *NO_RERUN, *job(*(command or ["./app"]), ranks=ranks))
+    def replies(self, verbs, *command, ranks=1, options=()):
+        output = self.script(verbs, "--json", *options, *NO_RERUN, *job(*(command or ["./app"]), ranks=ranks))
         return [one for one in map(json.loads, re.findall("^{.*", output, re.M)) if one["verb"] in ASKING]
 
     def test_optimised_template(self):
@@ -187,6 +187,39 @@ class Tests(QuestionCase):
         chain, = self.replies(f"break {self.at('LAST')}; run; wait; origin data[15000] rank 0", self.python(),
                               SOURCES / self.source, ranks=2)
         self.assertEqual(links(chain)[-1], (1, self.line("FAULT"), "-7"))
+
+    def test_read_of_a_written_file(self):
+        self.compile("restart.c", "-O2", "-w")
+        large, small, text = self.replies(
+            f"break {self.at('LAST')}; run; wait; origin loaded[2000] rank 0; present; origin few[2] rank 0; present; "
+            "origin parsed rank 0", ranks=2)
+        for chain, value, reading, writing in ((large, "501", "READ", ["WRITE", "STATE"]),
+                                               (small, "102.5", "FEW", ["FLUSH", "BUFFER", "SMALL"])):
+            self.assertEqual(links(chain)[1:], [(0, self.line(reading), value),
+                                                *((1, self.line(one), value) for one in writing)], chain["text"])
+        self.assertEqual([one["what"] for one in large["data"]["links"][1:3]],
+                         ["read from byte 16000 of state.bin", "written to state.bin"])
+        self.assertEqual(links(text)[1:3], [(0, self.line("SCAN"), "3.8"), (1, self.line("PRINT"), "3.75")], text["text"])
+        self.assertIn("3.75", [one["value"] for one in text["data"]["operands"]])
+
+    def test_read_of_a_file_that_is_written_again(self):
+        self.compile("restart.f90")
+        chain, = self.replies(f"break {self.at('LAST')}; run; wait; origin loaded(7)")
+        self.assertEqual(links(chain)[-1], (0, self.line("STATE"), "7.25"), chain["text"])
+        self.assertIn(("step", "2"), [(one["expression"], one["value"]) for one in chain["data"]["operands"]])
+
+    def test_read_of_a_file_of_the_good_run(self):
+        self.compile("restart.c", "-w")
+        self.tool(BUILD / "bin/stopline", "record", "--data=all", "-o", "good.stopline", *job("./app"))
+        verbs = f"break {self.at('LAST')}; run; wait; origin loaded[2000] rank 0"
+        alone, = self.replies(verbs, "./app", "restart", ranks=2)
+        self.assertEqual((links(alone)[-1], alone["data"]["summary"]),
+                         ((0, self.line("READ"), "501"), "read from byte 16000 of state.bin"))
+        chain, good = self.replies(f"{verbs}; good chain rank 1", "./app", "restart", ranks=2,
+                                   options=["--reference", "good.stopline"])
+        self.assertEqual(links(chain)[2:], [(1, self.line(one), "501") for one in ("WRITE", "STATE")], chain["text"])
+        self.assertEqual(chain["data"]["links"][2]["what"], "in the good run, written to state.bin")
+        self.assertIn("2000", [one["value"] for one in good["data"]["reply"]["operands"]])
 
     def test_python_package(self):
         self.source = "stock.py"

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/agent/protocol/experiment_protocol.h"
+#include "gdbmi/agent/protocol/read_number.h"
 #include "gdbmi/agent/protocol/written_line.h"
 #include "replay/seeker/mechanisms/search/history_search.h"
 
@@ -23,7 +24,9 @@ struct Setup {
 [[nodiscard]] seek::Link findFirstBadStore(const Setup& setup);
 [[nodiscard]] Loop examineLoop(const Setup& setup);
 [[nodiscard]] seek::Operand findPrintedValue(const Setup& setup);
-void findWrittenLine(const Setup& setup, const WrittenLine& line, seek::Answer& answer);
+/// A default `until` means the end of the history.
+void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until, seek::Answer& answer);
+void findWriterOfNumber(const Setup& setup, const inputs::ReadNumber& read, seek::Answer& answer);
 void findWrittenElement(const Setup& setup, seek::Answer& answer);
 void findFormattedNumber(const Setup& setup, seek::Answer& answer);
 

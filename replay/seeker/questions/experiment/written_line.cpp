@@ -1,7 +1,7 @@
 // Finds a line in the data that a rank gives to the kernel, and then the statement that has put it into that
 // buffer.
 #include "gdbmi/agent/protocol/written_line.h"
-#include "replay/seeker/questions/experiment/queries.h"
+#include "replay/seeker/questions/experiment/kernel_writes.h"
 #include "replay/seeker/questions/origins/origin_search.h"
 
 #include <algorithm>
@@ -11,32 +11,10 @@ namespace stopline::experiment {
 
 namespace {
 
-/// By their entries: whether they take a list of buffers.
-std::map<seek::Address, bool> kernelWriters(seek::ProgramImage& image) {
-    std::map<seek::Address, bool> entries;
-    for (const std::string& file : image.files().files()) {
-        const auto is = [&file](const char* library) { return file.find(library) != std::string::npos; };
-        if (!is("/libc.so") && !is("/libc-") && !is("/libpthread")) {
-            continue;
-        }
-        for (const debuginfo::FunctionSymbol& one : image.files().functionsOf(file)) {
-            std::string_view name = one.name;
-            for (const std::string_view prefix : {"__", "GI_", "__", "libc_"}) {
-                name.remove_prefix(name.starts_with(prefix) ? prefix.size() : 0);
-            }
-            if (name == "write" || name == "pwrite" || name == "pwrite64" || name == "writev") {
-                entries[one.begin] = name == "writev";
-            }
-        }
-    }
-    return entries;
-}
-
 class LineScan {
   public:
     explicit LineScan(WrittenLine wanted) : m_wanted(std::move(wanted)) {}
 
-    /// `moment` is the call that writes this memory.
     void add(std::uint64_t descriptor, const seek::Mark& moment, const seek::Cell& buffer) {
         std::string& stream = m_streams[descriptor];
         const std::size_t old = stream.size();
@@ -76,23 +54,6 @@ class LineScan {
     seek::Mark m_moment;
     seek::Cell m_byte;
 };
-
-void scanWrite(LineScan& scan, const seek::Mark& moment, const seek::Probe& probe, bool isList) {
-    constexpr std::uint64_t kPieceBytes = 16 << 20;
-    const seek::Registers& call = probe.registers();
-    const auto descriptor = std::uint32_t(call.argument(0));
-    const std::uint32_t parts = isList ? std::uint32_t(call.argument(2)) : 1;
-    for (std::uint64_t part = 0; descriptor > 2 && part < parts; ++part) {
-        const seek::Address entry = call.argument(1) + part * 2 * sizeof(seek::Address);
-        const seek::Address data = isList ? probe.memory().word(entry) : call.argument(1);
-        const std::uint64_t size =
-            isList ? probe.memory().word(entry + sizeof(seek::Address)) : call.argument(2);
-        for (std::uint64_t at = 0; at < size; at += kPieceBytes) {
-            scan.add(descriptor, moment,
-                     {data + at, probe.memory().read(data + at, std::min(size - at, kPieceBytes))});
-        }
-    }
-}
 
 /// Nothing if the byte is a constant.
 std::optional<seek::Found> lastStoreOfByte(const seek::HistorySearch& search, const seek::Mark& moment,
@@ -145,25 +106,12 @@ seek::Spot statementOfLine(const Setup& setup, const LineScan& scan) {
 
 } // namespace
 
-void findWrittenLine(const Setup& setup, const WrittenLine& line, seek::Answer& answer) {
-    const seek::HistorySearch& search = setup.search;
+void findWrittenLine(const Setup& setup, const WrittenLine& line, const seek::Mark& until, seek::Answer& answer) {
     if (line.line.empty()) {
         throw seek::SearchError("got a request that it cannot read");
     }
-    const auto writers = kernelWriters(search.image());
-    seek::Wanted wanted;
-    std::ranges::transform(writers, std::back_inserter(wanted.observed.code),
-                           [](const auto& one) { return one.first; });
     LineScan scan(line);
-    std::vector<seek::Window> windows =
-        search.windowsBefore(seek::Mark::endOf(setup.inquiry.context.end.calls));
-    std::ranges::reverse(windows);
-    for (const seek::Window& window : windows) {
-        search.forEach(window, wanted, [&](const seek::Hit& hit, seek::Probe& probe) {
-            scanWrite(scan, hit.position.at, probe, writers.at(hit.trigger.address));
-            return true;
-        });
-    }
+    forEachKernelWrite(setup, until, std::bind_front(&LineScan::add, &scan));
     answer.data = wire::encode(scan.writes());
     if (scan.writes().count != 0) {
         answer.spot = statementOfLine(setup, scan);

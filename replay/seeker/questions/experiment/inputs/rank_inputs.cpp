@@ -252,6 +252,21 @@ Source RankInputs::sourceOf(const Passage& passage, std::size_t offset) const {
     return found;
 }
 
+ReadNumber RankInputs::numberAt(const Passage& passage, std::size_t offset, std::size_t size) const {
+    const std::string& name = passage.source.file;
+    if (passage.source.kind != Source::Kind::Element || name.empty() || name == kStandardInput) {
+        return {};
+    }
+    const bool isText = passage.isText();
+    const std::size_t line = isText && offset != 0 ? passage.bytes.rfind('\n', offset - 1) + 1 : offset;
+    const std::size_t begin = line - std::min(line, ReadNumber::kContextBytes);
+    return {.before = passage.bytes.substr(begin, offset - begin),
+            .bytes = passage.bytes.substr(offset, size),
+            .after = passage.bytes.substr(offset + size, ReadNumber::kContextBytes),
+            .isText = isText,
+            .isMadeByJob = isMadeByJob(name)};
+}
+
 Source RankInputs::locate(const std::string& line) const {
     const std::vector<std::string> wanted = source::inputWords(line);
     std::set<std::string> seen;

@@ -43,6 +43,8 @@ class RankInputs {
     [[nodiscard]] const LastRead& failedOpen() const { return m_failedOpen; }
 
     [[nodiscard]] Source sourceOf(const Passage& passage, std::size_t offset) const;
+    /// Empty unless the passage is from a named file.
+    [[nodiscard]] ReadNumber numberAt(const Passage& passage, std::size_t offset, std::size_t size) const;
     /// The only line of the user's files that has these words.
     [[nodiscard]] Source locate(const std::string& line) const;
     /// From the file's start up to the first byte that was not read.

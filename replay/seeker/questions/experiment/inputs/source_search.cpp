@@ -59,6 +59,9 @@ class SourceSearch {
         const Nudge* found = exact != nullptr ? exact : bisect(m_others);
         Source source = found != nullptr ? m_inputs.sourceOf(*found->passage, found->offset) : Source();
         source.isScaled = exact == nullptr;
+        if (exact != nullptr) {
+            source.number = m_inputs.numberAt(*exact->passage, exact->offset, exact->bytes.size());
+        }
         return source;
     }
 
