@@ -47,15 +47,19 @@ class Examination:
         return subprocess.run(command, cwd=self.folder, check=True, timeout=PATIENCE, text=True,
                               stdout=subprocess.PIPE).stdout
 
+    def command(self, prefix=""):
+        return [f"./{prefix}app"] if self.program.compiler else [self.options.python, prefix + self.program.main]
+
     def observe(self):
         program = self.program
         (self.folder / f"witness_{program.main}").write_text("\n".join(program.witness) + "\n")
-        self.run_tool(program.plain_compiler, *program.options, f"witness_{program.main}", "-o", "witness")
         for name, lines in program.files.items():
             (self.folder / name).write_text("\n".join(lines) + "\n")
-        self.run_tool(program.compiler, "-g", f"-O{self.options.level}", *program.options,
-                      *["-fopenmp"] * program.openmp, program.main, "-o", "app")
-        return [scores.Truth(program.statements, self.run_tool("./witness", str(rank)))
+        if program.compiler:
+            self.run_tool(program.plain_compiler, *program.options, f"witness_{program.main}", "-o", "witness_app")
+            self.run_tool(program.compiler, "-g", f"-O{self.options.level}", *program.options,
+                          *["-fopenmp"] * program.openmp, program.main, "-o", "app")
+        return [scores.Truth(program.statements, self.run_tool(*self.command("witness_"), str(rank)))
                 for rank in range(self.options.ranks)]
 
     def suits(self, verb, statement, has_run):
@@ -103,8 +107,8 @@ class Examination:
         (self.folder / "script").write_text("".join(f"-{one}\n" for one in script))
         output = subprocess.run(
             [self.options.stopline, "--json", "--wait", "120", "--rewind", "checkpoint", "--batch", "script", "mpirun",
-             "-n", str(self.options.ranks), "./app"], cwd=self.folder, stdout=subprocess.PIPE, text=True, check=False,
-            stderr=subprocess.DEVNULL, stdin=subprocess.DEVNULL, timeout=PATIENCE + 10 * len(script),
+             "-n", str(self.options.ranks), *self.command()], cwd=self.folder, stdout=subprocess.PIPE, text=True,
+            check=False, stderr=subprocess.DEVNULL, stdin=subprocess.DEVNULL, timeout=PATIENCE + 10 * len(script),
             env={**os.environ, "OMP_NUM_THREADS": "3" if self.program.openmp else "1", "OMP_WAIT_POLICY": "passive"})
         replies = [json.loads(line) for line in output.stdout.splitlines() if line.startswith("{")]
         if len(replies) != len(script):
@@ -134,6 +138,7 @@ def parse_options(arguments=None):
     parser.add_argument("--verb", action="append", choices=VERBS, help="ask only these (default: all in turn)")
     parser.add_argument("--verbose", action="store_true", help="print every answer that is not right")
     parser.add_argument("--stopline", default="stopline")
+    parser.add_argument("--python", default="/usr/bin/python3", help="an interpreter with mpi4py")
     parser.add_argument("--keep", type=Path, help="a folder for the sources and the script")
     parser.add_argument("--ranks", type=int, default=2)
     parser.add_argument("--places", type=int, default=28)

@@ -1,4 +1,4 @@
-"""Generates MPI programs from the ordinary constructs of C, C++ and Fortran.
+"""Generates MPI programs from the ordinary constructs of C, C++, Fortran and Python.
 
 Each program has a witness: the same statements without MPI and threads, with calls that log every visit, branch and
 assigned value. The witness knows the lines from the generator, so its log is independent of any line table.
@@ -303,4 +303,69 @@ class Fortran(Program):
         self.emit("end program")
 
 
-LANGUAGES = {"c": C, "cxx": Cxx, "fortran": Fortran}
+class Python(C):
+    """A comment closes each block, and the lines are indented at the end."""
+    main, compiler = "app.py", None
+    ELSE, END_IF, END_SWITCH, END_LOOP, BREAK = "else:", "# end", "# end", "# end", "# end"
+    SWITCH, DEFAULT, LOOP = "match {}:", "case _:", "for i in range(n):"
+
+    def __post_init__(self):
+        self.openmp = False
+        super().__post_init__()
+        self.files[self.main] = self.indented(self.files[self.main])
+        self.witness = self.indented("\n".join(self.witness).split("\n"))
+
+    def indented(self, lines):
+        depth, result = 0, []
+        for line in lines:
+            depth -= line in (self.END_IF, self.ELSE)
+            result.append("    " * depth + line)
+            depth += line.endswith(":")
+        return result
+
+    def ended(self, text):
+        return text.replace(") ", "): ", 1) if text.startswith("if (") else text
+
+    def opening(self, condition):
+        return f"if {condition}:"
+
+    def flag(self, condition):
+        return f"int({condition})"
+
+    def log(self, number, kind, value):
+        return f"print({number}, {kind}, i, {value}); "
+
+    def included(self, guard):
+        self.assignment(guard)
+
+    def call(self, operand):
+        return f"blend({operand})" if self.random.random() < 0.2 else operand
+
+    def write_head(self):
+        self.emit("from mpi4py import MPI", "import sys")
+
+    def write_kernel(self, number):
+        self.emit(f"def {self.kernel}(n, a, b, step, gain):")
+        self.emit("def blend(x):")
+        returning = self.declare("return", operand="x")
+        self.emit("return 0.75 * x + 0.125 * gain", f"{self.log(returning, LOG_VISIT, 'x')}return 0.75 * x + 0.125 * gain")
+        self.emit(self.END_IF)
+        self.emit("s = t = u = gain")
+        self.loop()
+        self.emit("return s + u")
+        self.emit(self.END_IF)
+
+    def write_main(self):
+        self.emit("rank = MPI.COMM_WORLD.rank", "rank = int(sys.argv[1])")
+        self.emit(f"n, total, a, b = {SIZE}, 0, [None] * {SIZE}, [None] * {SIZE}")
+        self.fill_arrays()
+        self.emit(f"for step in range(1, {STEPS + 1}):")
+        self.emit("MPI.COMM_WORLD.Barrier()", self.log(0, LOG_STEP, "step"))
+        for number in range(KERNELS):
+            self.emit(f"total += kernel{number}(n, a, b, step, 0.5 * step + rank)")
+        self.emit(self.END_LOOP)
+        self.emit("MPI.Finalize()", "")
+        self.last_line = len(self.files[self.main])
+
+
+LANGUAGES = {"c": C, "cxx": Cxx, "fortran": Fortran, "python": Python}

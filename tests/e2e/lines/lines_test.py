@@ -154,9 +154,13 @@ class Tests(QuestionCase):
 
     def test_lost_argument(self):
         self.compile("tally.c", "-O2")
-        refused, = self.replies(EXITED + f"-values twice at {self.at('LATE')} if limit < 0")
-        self.assertIn("`limit` is optimised out at this line; ask at the first line of tally",
-                      refused["error"]["message"])
+        late = self.at("LATE")
+        matches, early, refused, named = self.replies(
+            EXITED + f"values twice at {late} if limit == 70000; values limit at {late} if twice < 6; "
+            f"-values twice at {late} if spent > 0; values spent at {late} if twice < 2")
+        self.assertEqual([list(rows(one).values()) for one in (matches, early)], [["140000"], ["0", "1", "2"]])
+        self.assertIn("`spent` is optimised out at this line", refused["error"]["message"])
+        self.assertIn("has no location for `spent`", str(named["data"]["notes"]))
 
     def test_running_maximum_and_new_chain(self):
         for level in "-O2", "-O0":

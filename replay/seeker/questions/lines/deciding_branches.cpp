@@ -64,6 +64,16 @@ Spot DecidingBranches::statementOf(Address jump) {
     }
     if (const int selection = m_misplaced.selectionAt(*function, jump); selection != 0) {
         place.line = selection;
+    } else if (!instruction->fallsThrough && !hasCondition(place)) {
+        // In optimised Fortran, the jump through a table has the line of some case.
+        for (const expression::Construct& head : m_statements.constructsAround(place)) {
+            Spot start = place;
+            start.line = head.firstLine;
+            const auto statement = m_statements.statementOf(start);
+            if (statement && expression::namesIn(*statement).contains("select")) {
+                return start;
+            }
+        }
     } else if (isParallelRegion(*function)) {
         // The tests of a parallel loop have the line of other code. Nothing else may leave that loop.
         const expression::FlowGraph::Loop* loop = edgesOf(*function).graph().loopAround(jump);
@@ -83,6 +93,18 @@ Spot DecidingBranches::statementOf(Address jump) {
         }
     }
     return m_statements.startOf(place);
+}
+
+bool DecidingBranches::hasCondition(const Spot& place) {
+    static const std::set<std::string> kWords{"if", "else", "elseif", "for", "while", "do", "switch", "select", "case",
+                                              "where", "forall", "?", "&&", "||"};
+    const auto statement = m_statements.statementOf(place);
+    for (std::size_t at = 0; statement && at < statement->tokens.size(); ++at) {
+        if (kWords.contains(expression::wordAt(*statement, at)) || kWords.contains(statement->tokens[at].text)) {
+            return true;
+        }
+    }
+    return !statement; // without the source, nothing speaks against it
 }
 
 bool DecidingBranches::inOneStatement(Address jump, Address other) {

@@ -48,6 +48,9 @@ class DecidingBranches {
     /// The start of the statement to which a jump belongs. The line table can give it another one.
     [[nodiscard]] Spot statementOf(Address jump);
 
+    /// False if the source has a statement without a branch there.
+    [[nodiscard]] bool hasCondition(const Spot& place);
+
   private:
     [[nodiscard]] const FunctionEdges& edgesOf(const Function& part);
     [[nodiscard]] bool inOneStatement(Address jump, Address other);

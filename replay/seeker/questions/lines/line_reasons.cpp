@@ -197,6 +197,12 @@ LineReasons findReasons(const LineInquiry& asked, const WhyRequest& request) {
         doubtCodeOfOperator(asked.inquiry, asked.search.image(), function->begin);
     }
     std::vector<OutcomeWays> outcomes = outcomesOf(branches, counts.code);
+    for (const OutcomeWays& one : outcomes) {
+        if (code.optimised && !one.ways.empty() && !branches.hasCondition(one.outcome.spot)) {
+            asked.inquiry.doubts.insert("has no condition in line " + std::to_string(one.outcome.spot.line) +
+                                        ", so that branch may be at another line, or inside an inlined call");
+        }
+    }
     findLastExecutions(asked, counts, statements, outcomes);
     std::ranges::transform(outcomes, std::back_inserter(reasons.outcomes), &OutcomeWays::outcome);
     const bool hasNoReason = outcomes.empty() && reasons.uncalled.empty() && !branches.hasHandler();

@@ -86,13 +86,14 @@ void VisitReplay::countStop(Probe& probe, bool inWorker) {
     }
 }
 
-void VisitReplay::evaluate(const Hit& hit, Probe& probe, ThreadVisit& found) const {
+void VisitReplay::evaluate(const Hit& hit, Probe& probe, ThreadVisit& found) {
     found.visit.further.resize(m_request.expressions.size() - 1);
     if (hit.skimmed) {
         found.column(filterColumn().value()) = {VisitValue::Kind::Signed, 0};
         return;
     }
-    const expression::ThreadView thread = viewOfHit(hit, probe);
+    expression::ThreadView thread = viewOfHit(hit, probe);
+    thread.entry = m_entries.of(thread);
     if (m_section != nullptr) {
         found.visit.value = m_section->valueAt(found.visit.pc, thread, m_inquiry.tick);
         return;
@@ -118,8 +119,11 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
     Observed observed{addresses};
     observed.othersCode = allThreads ? addresses.front() : 0;
     observed.onlyPatches = !allThreads && m_line.columns.front().besideLoop;
+    std::ranges::copy_if(m_line.entries, std::back_inserter(observed.code),
+                         [&addresses](Address entry) { return std::ranges::count(addresses, entry) == 0; });
+    std::ranges::sort(observed.code);
     for (const Address address : addresses) {
-        if (const auto column = filterColumn()) {
+        if (const auto column = filterColumn(); column && m_line.entries.empty()) {
             observed.filters[address] = m_line.columns[*column].evaluators.at(address);
         }
     }
@@ -130,6 +134,12 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
         }
         if (std::exchange(segment, hit->position.at.calls) != hit->position.at.calls) {
             counts.clear();
+        }
+        if (const Address code = hit->trigger.address; m_line.entries.contains(code)) {
+            m_entries.enter(viewOfHit(*hit, *probe));
+            if (std::ranges::count(addresses, code) == 0) {
+                continue;
+            }
         }
         const bool other = hit->threadPc != 0;
         const Address pointer = other ? hit->thread : probe->registers().threadPointer();
@@ -227,30 +237,44 @@ void VisitReplay::evaluateInGdb(const Window& window, std::size_t column, std::v
     }
 }
 
-bool VisitReplay::giveUpLostArgument(const Window& window, std::size_t column,
-                                     std::vector<ThreadVisit>& visits) {
+bool VisitReplay::lacksArgument(const Window& window, std::size_t column, const std::vector<ThreadVisit>& visits) {
     constexpr std::ptrdiff_t kTrials = 16;
-    const std::string name = m_line.lostArgument(column);
-    if (name.empty() || std::ssize(visits) <= kTrials) {
+    if (m_line.lostArgument(column).empty()) {
         return false;
     }
-    std::vector<ThreadVisit> trials(visits.begin(), visits.begin() + kTrials);
+    std::vector<ThreadVisit> trials(visits.begin(), visits.begin() + std::min(kTrials, std::ssize(visits)));
     evaluateInGdb(window, column, trials);
-    const auto isMissing = [column](ThreadVisit& one) {
-        return one.column(column).kind == VisitValue::Kind::Missing;
-    };
-    if (!std::ranges::all_of(trials, isMissing)) {
+    return std::ranges::all_of(
+        trials, [column](ThreadVisit& one) { return one.column(column).kind == VisitValue::Kind::Missing; });
+}
+
+bool VisitReplay::recoverArguments(const Window& window, const Visitor& visitor) {
+    if (m_recovering == nullptr) {
         return false;
     }
+    bool hasVisits = false;
+    const Visitor noting = [&](ThreadVisit found) {
+        hasVisits = true;
+        return visitor(std::move(found));
+    };
+    VisitReplay replay(m_inquiry, m_replays, *m_recovering, m_request, nullptr, nullptr);
+    const bool isComplete = replay.observe(window, m_line.addresses(), false, noting);
+    if (!isComplete && hasVisits) {
+        throw SearchError("cannot recover an argument that is optimised out, because it starts threads; ask at "
+                          "the first line of " + m_line.columns.front().function);
+    }
+    return isComplete;
+}
+
+void VisitReplay::giveUpArgument(std::size_t column, std::vector<ThreadVisit>& visits) const {
     if (m_request.untilTrue || column == m_request.expressions.size()) {
-        throw SearchError("cannot test the condition, because `" + name +
+        throw SearchError("cannot test the condition, because `" + m_line.lostArgument(column) +
                           "` is optimised out at this line; ask at the first line of " +
                           m_line.columns[column].function);
     }
     for (ThreadVisit& one : visits) {
         one.column(column) = {VisitValue::Kind::Missing, 0, "optimised out"};
     }
-    return true;
 }
 
 void VisitReplay::deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const {
@@ -281,8 +305,15 @@ bool VisitReplay::run(const Window& window, const Visitor& visitor, std::functio
         return visits.size() <= m_mostHeld;
     });
     for (std::size_t column = 0; column < m_line.columns.size() && !visits.empty(); ++column) {
-        if (!m_line.columns[column].whyGdb.empty() && !giveUpLostArgument(window, column, visits)) {
+        if (m_line.columns[column].whyGdb.empty()) {
+            continue;
+        }
+        if (!lacksArgument(window, column, visits)) {
             evaluateInGdb(window, column, visits);
+        } else if (recoverArguments(window, visitor)) {
+            return true;
+        } else {
+            giveUpArgument(column, visits);
         }
     }
     deliver(std::move(visits), visitor);

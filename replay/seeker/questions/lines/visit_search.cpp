@@ -90,6 +90,9 @@ class VisitSearch {
                      code.whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code.whyGdb);
         if (request.section.form != SectionRequest::Form::None) {
             m_section.emplace(code, request);
+        } else {
+            nameLostVariables();
+            m_recovering = m_line.needsGdb() ? m_line.withEntries(search.image()) : std::nullopt;
         }
         // A stub filters the visits of `when` at native speed.
         m_mayTranslate = !m_section && !request.untilTrue && m_line.fitsTaps();
@@ -120,6 +123,22 @@ class VisitSearch {
     }
 
   private:
+    void nameLostVariables() {
+        for (std::size_t i = 0; i < m_line.columns.size(); ++i) {
+            const std::string name = m_line.lostVariable(i);
+            const auto alwaysFails = [](const auto& one) { return one.second.alwaysFails(); };
+            const bool isCondition = m_request.untilTrue || i == m_request.expressions.size();
+            if (name.empty()) {
+                continue;
+            }
+            if (isCondition && std::ranges::all_of(m_line.columns[i].evaluators, alwaysFails)) {
+                throw SearchError("cannot test the condition, because `" + name +
+                                  "` is optimised out at this line; choose another line, or use a debug build");
+            }
+            m_inquiry.doubts.insert("has no location for `" + name + "` at this line; a debug build has one");
+        }
+    }
+
     void repeat(const std::vector<Window>& intervals, Inquiry& again, std::uint64_t mostVisits) {
         VisitRequest shorter = m_request;
         shorter.mostVisits = std::min(m_request.mostVisits, mostVisits);
@@ -181,7 +200,8 @@ class VisitSearch {
         if (m_python) {
             return m_python->run(replays, whole, visitor);
         }
-        VisitReplay stops(inquiry, replays, m_line, m_request, m_section ? &*m_section : nullptr);
+        VisitReplay stops(inquiry, replays, m_line, m_request, m_section ? &*m_section : nullptr,
+                          m_recovering ? &*m_recovering : nullptr);
         if (stops.run(whole, visitor, [&] { return m_mayTranslate && canTranslate(inquiry, replays); })) {
             return;
         }
@@ -236,6 +256,7 @@ class VisitSearch {
     const HistorySearch& m_search;
     const VisitRequest& m_request;
     VisitedLine m_line;
+    std::optional<VisitedLine> m_recovering;
     PythonSearch m_pythonSearch;
     std::optional<PythonVisits> m_python;
     std::optional<SectionVisits> m_section;

@@ -8,6 +8,35 @@
 
 namespace stopline::seek {
 
+namespace {
+
+using LocalLocations = std::map<std::string, std::optional<expression::LocationRange>>;
+
+/// For the local variables in an expression, at the address of the scope.
+LocalLocations locationsOfLocals(const std::string& text, const expression::Scope& scope) try {
+    const std::vector<source::Token> tokens =
+        scope.fortran ? source::scanFortran(text, source::Form::FreeFortran) : source::scanC(text);
+    const expression::LocationRange::Point here(scope.point.address, scope.point.view);
+    LocalLocations locations;
+    for (const std::string& name : expression::namesIn({tokens, scope.fortran})) {
+        const names::Meaning meaning = names::resolve(scope, name);
+        if (meaning.kind != names::Meaning::Kind::Local || meaning.address != 0) {
+            continue;
+        }
+        std::optional<expression::LocationRange>& location = locations[name];
+        for (const expression::LocationRange& range : expression::rangesOf(meaning.entry, scope.point.bias)) {
+            if (range.begin <= here && here < range.end) {
+                location = range;
+            }
+        }
+    }
+    return locations;
+} catch (const expression::Unsupported&) {
+    return {};
+}
+
+} // namespace
+
 VisitedLine::VisitedLine(const HistorySearch& search, const VisitRequest& request)
     : texts(request.expressions) {
     if (!request.condition.empty()) {
@@ -45,26 +74,44 @@ bool VisitedLine::needsGdb() const {
     return std::ranges::any_of(columns, [](const expression::LineCode& one) { return !one.whyGdb.empty(); });
 }
 
-std::string VisitedLine::lostArgument(std::size_t column) const try {
+std::string VisitedLine::lostArgument(std::size_t column) const {
     for (const auto& [address, scope] : columns.at(column).scopes) {
-        const std::vector<source::Token> tokens =
-            scope.fortran ? source::scanFortran(texts[column], source::Form::FreeFortran)
-                          : source::scanC(texts[column]);
-        const expression::LocationRange::Point here(address, scope.point.view);
-        const auto isLost = [&here](const expression::LocationRange& range) {
-            return range.needsEntry && range.begin <= here && here < range.end;
-        };
-        for (const std::string& name : expression::namesIn({tokens, scope.fortran})) {
-            if (const names::Meaning meaning = names::resolve(scope, name);
-                meaning.kind == names::Meaning::Kind::Local &&
-                std::ranges::any_of(expression::rangesOf(meaning.entry, scope.point.bias), isLost)) {
+        for (const auto& [name, range] : locationsOfLocals(texts[column], scope)) {
+            if (range && range->needsEntry) {
                 return name;
             }
         }
     }
     return {};
-} catch (const expression::Unsupported&) {
+}
+
+std::string VisitedLine::lostVariable(std::size_t column) const {
+    const expression::LineCode& code = columns.at(column);
+    std::map<std::string, std::size_t> losses;
+    for (const auto& [address, scope] : code.scopes) {
+        for (const auto& [name, range] : locationsOfLocals(texts[column], scope)) {
+            if (!range && scope.optimised && ++losses[name] == code.scopes.size()) {
+                return name;
+            }
+        }
+    }
     return {};
+}
+
+std::optional<VisitedLine> VisitedLine::withEntries(const ProgramImage& image) const try {
+    VisitedLine line = *this;
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+        line.columns[i].whyGdb.clear();
+        for (auto& [address, scope] : line.columns[i].scopes) {
+            const Function& function = *image.functionAt(address);
+            line.entries.insert(function.hotPart != 0 ? function.hotPart : function.begin);
+            scope.point.knowsEntry = true;
+            line.columns[i].evaluators[address] = expression::compile(texts[i], scope);
+        }
+    }
+    return line;
+} catch (const expression::Unsupported&) {
+    return std::nullopt;
 }
 
 bool VisitedLine::fitsTaps() const {

@@ -55,6 +55,13 @@ expression::Term addressOfTarget(const std::string& text, const expression::Scop
     return expression::Term::optimisedOut();
 }
 
+bool isScalarVariable(const expression::AssignedName& target, const expression::Scope& scope) {
+    const names::Meaning meaning = names::resolve(scope, target.variable);
+    const bool isVariable = meaning.kind == names::Meaning::Kind::Local || meaning.kind == names::Meaning::Kind::Global;
+    const auto type = isVariable && target.text == target.variable ? debuginfo::plainTypeOf(meaning.entry) : std::nullopt;
+    return type && debuginfo::tagOf(*type) == DW_TAG_base_type;
+}
+
 std::optional<Address> valueOfAddress(const expression::Term& address,
                                       const expression::ThreadView& thread) try {
     return address(thread).bits();
@@ -143,12 +150,15 @@ SharedStore::SharedStore(ProgramImage& image, const ProcessMemory& memory, CodeM
     if (m_bytes <= cellBytes) {
         return;
     }
+    m_withoutStore = dataAssignmentsNear(statements, line->line, names::lineOf(scope->blocks.back()));
+    std::erase_if(m_withoutStore, [&storing](int other) { return storing.contains(other); });
     for (const source::Statement& one : assignmentsAround(statements, line->line)) {
         const expression::AssignedName target = expression::assignedBy(one).front();
         const auto stored = storing.lower_bound(one.firstLine());
         m_targets.push_back({.line = one.firstLine(),
                              .isOwn = one.firstLine() <= line->line && line->line <= one.lastLine(),
                              .hasStore = stored != storing.end() && *stored <= one.lastLine(),
+                             .isScalar = isScalarVariable(target, *scope),
                              .variable = target.text != target.variable ? target.variable : std::string(),
                              .address = addressOfTarget(target.text, *scope)});
     }
@@ -160,11 +170,25 @@ std::vector<int> SharedStore::linesFor(Address cell, const expression::ThreadVie
         return {};
     }
     std::vector<int> lines;
-    if (const auto ownAddress = valueOfAddress(own->address, thread)) {
-        // A target that lies far from the store has a stale subscript, as in a vector loop.
-        const bool isNear = std::max(*ownAddress, cell) - std::min(*ownAddress, cell) < m_bytes;
+    const auto ownAddress = valueOfAddress(own->address, thread);
+    const bool isBesideOwn = ownAddress && std::max(*ownAddress, cell) - std::min(*ownAddress, cell) < m_bytes;
+    if (own->isScalar && !isBesideOwn && !m_withoutStore.empty()) { // one number needs no wide store
+        lines = m_withoutStore;
         for (const Target& one : m_targets) {
-            if (isNear && valueOfAddress(one.address, thread) == cell) {
+            if (const auto line = std::ranges::find(lines, one.line);
+                line != lines.end() && valueOfAddress(one.address, thread) == cell) {
+                std::iter_swap(lines.begin(), line);
+            }
+        }
+        if (lines.size() == 1) { // one candidate is no proof
+            lines.push_back(own->line);
+        }
+        return lines;
+    }
+    if (ownAddress) {
+        // A target that lies far from the store has a stale subscript, as in a vector loop.
+        for (const Target& one : m_targets) {
+            if (isBesideOwn && valueOfAddress(one.address, thread) == cell) {
                 if (one.isOwn) {
                     return {};
                 }

@@ -20,7 +20,7 @@ class SharedStore {
     /// there are none.
     [[nodiscard]] const std::vector<int>& branches() const { return m_branches; }
     /// For a wide store, just after which the thread stands. Empty if nothing speaks against the store's own
-    /// line. Several lines are candidates, and the first is the store's.
+    /// line. Several lines are candidates, and the likeliest comes first.
     [[nodiscard]] std::vector<int> linesFor(Address cell, const expression::ThreadView& thread) const;
 
   private:
@@ -28,12 +28,14 @@ class SharedStore {
         int line = 0;
         bool isOwn = false;
         bool hasStore = false; ///< its statement has one of its own
+        bool isScalar = false; ///< a whole variable that is one number
         std::string variable = {};
         expression::Term address = expression::Term::optimisedOut();
     };
 
     bool m_isMisplaced = false;
     std::vector<int> m_branches;
+    std::vector<int> m_withoutStore; ///< the nearby assignments to elements and members that have none
     std::vector<Target> m_targets; ///< in the order of the source
     std::uint64_t m_bytes = 0;     ///< of the store
 };

@@ -4,7 +4,8 @@ volatile double sink;
 __attribute__((noipa)) double half(double a) { return a / 2; }
 
 __attribute__((noipa)) void tally(double limit) {
-  double twice = half(limit) * 4;
+  double spent = half(limit);
+  double twice = half(spent) * 8;
   sink = twice;
   sink = twice + sink; /* LATE */
 }

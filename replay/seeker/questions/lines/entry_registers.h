@@ -1,0 +1,22 @@
+#pragma once
+
+#include "replay/seeker/mechanisms/expression/thread_view.h"
+
+namespace stopline::seek {
+
+/// The registers with which the open calls of one thread began. They hold the arguments that an optimised
+/// function has dropped since.
+class EntryRegisters {
+  public:
+    /// The thread stands at the first instruction of a function.
+    void enter(const expression::ThreadView& thread);
+    /// Those of the thread's innermost call, until the next enter(). Null if that began before the replay.
+    [[nodiscard]] const expression::ThreadView* of(const expression::ThreadView& thread);
+
+  private:
+    void dropCallsBelow(std::uint64_t stackPointer);
+
+    std::vector<expression::ThreadView> m_calls;
+};
+
+} // namespace stopline::seek

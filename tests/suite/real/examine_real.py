@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""Asks one question at each of many places of a real program, and scores the answers against plain runs.
+
+The counts come from a coverage build, and the values and writes from an unoptimised build in plain gdb. For Python, a
+trace function gives all of them. The job must compute the same numbers each time. The exit code is 1 if an answer is
+wrong without a mark.
+"""
+import argparse
+import json
+import os
+import pickle
+import subprocess
+import sys
+import tempfile
+from collections import Counter
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1]))
+import real_scores as scores  # noqa: E402
+from answer_scores import OPTIMISED_OUT, REFUSED, RIGHT, SCORES, WRONG  # noqa: E402
+from examine_generated import VERBS  # noqa: E402
+from places import Draw  # noqa: E402
+from witnesses import PATIENCE, CompiledWitness, PythonWitness  # noqa: E402
+
+
+class Refusal(Exception):
+    def __init__(self, reply):
+        self.error = reply["error"]
+
+
+class Session:
+    """A served run at the end of the job, or a served recording."""
+
+    def __init__(self, options, folder):
+        self.options, self.log = options, []
+        self.environment = {**os.environ, "STOPLINE_RUNS": str(folder / "runs")}
+
+    def stopline(self, *arguments):
+        return subprocess.run([self.options.stopline, *arguments], env=self.environment, stdin=subprocess.DEVNULL,
+                              capture_output=True, text=True, timeout=PATIENCE, check=False)
+
+    def __enter__(self):
+        options = self.options
+        job = ["--rewind", "checkpoint", "mpirun", "-n", str(options.ranks), *options.job]
+        started = self.stopline("serve", *([options.recording] if options.recording else job))
+        if started.returncode != 0:
+            sys.exit(started.stdout + started.stderr)
+        return self
+
+    def __exit__(self, *_):
+        self.stopline("do", "quit")
+
+    def start(self):
+        if self.options.recording:
+            self.ask("wait")
+        else:
+            for command in *(["catch MPI_Finalize"] if self.options.unoptimised else []), "run":
+                self.ask(command)
+            self.ask("wait" if self.options.unoptimised else "wait exited")
+
+    def ask(self, command):
+        output = self.stopline("do", "--json", "--wait", "0", f"{command} within 120")
+        reply = json.loads(output.stdout.splitlines()[-1])
+        self.log.append(reply)
+        if not reply["ok"]:
+            raise Refusal(reply)
+        return reply["data"]
+
+
+class Examiner:
+    """Each verb's method asks at a place, and returns the data of the answer with the function that scores it."""
+
+    def __init__(self, session, place):
+        self.ask, self.place, self.task = session.ask, place, place.task
+        self.at, self.rank = f"{place.task['file']}:{place.task['line']}", f"rank {place.rank}"
+
+    def counts(self):
+        return self.ask(f"counts {self.task['file']} all {self.rank}"), scores.score_counts
+
+    def why(self):
+        return self.ask(f"why {self.at} {self.rank}"), scores.score_why
+
+    def values(self):
+        return self.ask(f"values {self.place.operand} at {self.at} {self.rank}"), scores.score_values
+
+    def at_visit(self, command, score):
+        """The visit is a known moment only if the visits are those of the source."""
+        visits, score_visits = self.values()
+        own = scores.shown_by_thread(visits)[0]
+        if not scores.has_true_visits(visits, self.place) or len(own) < self.task["visit"]:
+            return visits, score_visits
+        self.ask(f"goto-visit {own[self.task['visit'] - 1]['visit']} {self.rank}")
+        return self.ask(command), score
+
+    def print(self):
+        return self.at_visit(f"print {self.place.operand} {self.rank}", scores.score_print)
+
+    def writes(self):
+        return self.at_visit(f"writes {self.place.operand} all {self.rank}", scores.score_writes)
+
+    def origin(self):
+        return self.at_visit(f"origin {self.place.operand} {self.rank}", scores.score_origin)
+
+    def walk(self):
+        """A function that is inlined or parallel has no numbered calls, so it is walked up to a visit."""
+        facts, visits = self.place.facts, self.task["visits"]["0"]
+        try:
+            data = self.ask(f"walk {facts.function} {visits[0]['call']} all {self.rank}")
+            if data["calls"][0]["total"] == facts.calls:
+                return data, scores.score_walk
+        except Refusal:
+            pass
+        listed = self.ask(f"values 0 at {self.at} {self.rank}")
+        own = scores.shown_by_thread(listed)[0][:self.task["visit"]]
+        if not own or listed["visits"][0]["location"]["line"] != self.task["line"]:
+            return listed, lambda data, _: OPTIMISED_OUT if scores.has_note(data, "optimised code") else WRONG
+        for command in f"focus {self.place.rank}", f"goto-visit {own[-1]['visit']} {self.rank}", "next", "wait":
+            self.ask(command)
+        ends = len(own), len(own) - 1
+        return self.ask(f"walk all {self.rank}"), lambda data, place: scores.score_walk(data, place, ends)
+
+
+def examine(session, place):
+    """The score, with the data and the scoring function of an answer that was given."""
+    session.log.clear()
+    try:
+        data, score = getattr(Examiner(session, place), place.verb)()
+        return score(data, place), data, score
+    except Refusal as refusal:
+        if refusal.error["code"] == "timeout":
+            return WRONG, None, None
+        return OPTIMISED_OUT if "optimised out" in refusal.error["message"] else REFUSED, None, None
+    finally:
+        session.stopline("do", "present")
+
+
+def draw_places(options, folder):
+    if options.keep and options.keep.exists():
+        return pickle.loads(options.keep.read_bytes())
+    draw = Draw(options, (CompiledWitness if options.unoptimised else PythonWitness)(options, folder))
+    places = draw.places(options.verb or VERBS)
+    print("drawn again, for lack of a true answer:", dict(draw.dropped), flush=True)
+    if options.keep:
+        options.keep.write_bytes(pickle.dumps(places))
+    return places
+
+
+def parse_options(arguments=None):
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--unoptimised", help="the program built with -g -O0; omit it for Python")
+    parser.add_argument("--coverage", help="the program built with -O0 --coverage")
+    parser.add_argument("--recording", help="ask this flight recording, which must cover the job up to MPI_Finalize")
+    parser.add_argument("--sources", default=".", type=os.path.abspath, help="the folder of the program's sources")
+    parser.add_argument("--files", default="", help="a pattern for the files to draw from")
+    parser.add_argument("--verb", action="append", choices=VERBS, help="ask only these (default: all in turn)")
+    parser.add_argument("--keep", type=Path, help="a file of your own for the places, which a later run reuses")
+    parser.add_argument("--log", default=os.devnull, help="a file for the replies and the truth of answers that are not right")
+    parser.add_argument("--stopline", default="stopline")
+    parser.add_argument("--ranks", type=int, default=2)
+    parser.add_argument("--threads", type=int, default=1)
+    parser.add_argument("--places", type=int, default=28)
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("job", nargs=argparse.REMAINDER)
+    options = parser.parse_args(arguments)
+    if bool(options.unoptimised) != bool(options.coverage):
+        parser.error("a compiled program needs both --unoptimised and --coverage")
+    options.is_optimised = bool(options.unoptimised) and options.unoptimised != options.job[0]
+    return options
+
+
+def main():
+    options, table = parse_options(), Counter()
+    os.environ.update(OMP_NUM_THREADS=str(options.threads), OMP_WAIT_POLICY="passive")
+    with tempfile.TemporaryDirectory() as folder, open(options.log, "w") as log:
+        places = draw_places(options, Path(folder))
+        with Session(options, Path(folder)) as session:
+            session.start()
+            for place in places:
+                score = examine(session, place)[0]
+                table.update([(place.verb, score), ("all", score)])
+                if score != RIGHT:
+                    print(f"{score}: {place.verb} at {Path(place.task['file']).name}:{place.task['line']}", flush=True)
+                    print(json.dumps({"score": score, "verb": place.verb, "task": place.task, "facts": place.facts,
+                                      "replies": session.log}), file=log, flush=True)
+    for verb in dict.fromkeys([*(options.verb or VERBS), "all"]):
+        print(f"{verb}:", ", ".join(f"{table[verb, score]} {score}" for score in SCORES))
+    return int(not places or table["all", WRONG] > 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,110 @@
+"""Draws the places of a real program, with one question and its true answer for each."""
+import itertools
+import math
+import random
+import re
+from collections import Counter
+
+from real_scores import LISTED_VISITS, Place
+from statements import statement_at
+
+WALKED_VISITS = 400
+ROUNDS = 5
+STORED = re.compile(r"[\[(.%]|->")
+
+
+def _agree(one, other):
+    if isinstance(one, dict) and isinstance(other, dict):
+        return one.keys() == other.keys() and all(_agree(one[key], other[key]) for key in one)
+    if isinstance(one, list) and isinstance(other, list):
+        return len(one) == len(other) and all(map(_agree, one, other))
+    return one == other or (isinstance(one, float) and isinstance(other, float) and math.isclose(one, other))
+
+
+class Draw:
+    """A line is drawn again if the witness has no number for it, or if two of its runs disagree."""
+
+    def __init__(self, options, witness):
+        self.options, self.witness = options, witness
+        self.random = random.Random(options.seed)
+        self.lines = witness.lines()
+        self.is_python = options.unoptimised is None
+        self.used, self.dropped = set(), Counter()
+
+    def operands(self, verb, statement):
+        """In compiled code, only elements and members are sure to be in memory."""
+        if verb in ("writes", "origin"):
+            return [one for one in statement.operands if bool(STORED.search(one)) != self.is_python]
+        return statement.operands if verb in ("values", "print") else []
+
+    def suits(self, verb, file, line):
+        statement = statement_at(file, line)
+        if not statement.acts or not re.search(self.options.files, file):
+            return False
+        if verb == "walk":
+            return bool(statement.target)
+        return verb in ("counts", "why") or bool(self.operands(verb, statement))
+
+    def candidate(self, verb, is_weighted):
+        free = [(rank, *place) for rank, lines in enumerate(self.lines) for place, facts in sorted(lines.items())
+                if facts.count and (verb, rank, *place) not in self.used and self.suits(verb, *place)]
+        if not free:
+            return None
+        (rank, file, line), = self.random.choices(
+            free, [self.lines[rank][file, line].count if is_weighted else 1 for rank, file, line in free])
+        self.used.add((verb, rank, file, line))
+        statement, count = statement_at(file, line), self.lines[rank][file, line].count
+        operands = self.operands(verb, statement)
+        task = {"file": file, "line": line, "first": statement.lines[0], "last": statement.lines[-1],
+                "operands": self.random.sample(operands, len(operands)), "is_weighted": is_weighted,
+                "target": statement.target * (verb == "walk"), "most": WALKED_VISITS if verb == "walk" else LISTED_VISITS,
+                "visit": self.random.randint(1, max(1, min(count, LISTED_VISITS) // self.options.threads))}
+        return Place(verb, rank, task, self.lines[rank], self.options.is_optimised)
+
+    def by_rank(self, places, observe):
+        results = [iter(one) for one in observe(
+            [[one.task for one in places if one.rank == rank] for rank in range(self.options.ranks)])]
+        return [next(results[one.rank]) for one in places]
+
+    def with_numbers(self, place, task, again):
+        """The place with its first usable operand, or None."""
+        visits = task["visits"].get("0", [])
+        is_whole = len(visits) == task["most"] or sum(map(len, task["visits"].values())) in place.counts
+        if not is_whole or len(visits) < task["visit"] or len(visits) != len(again["visits"].get("0", [])):
+            return None
+        pairs = list(zip(visits, again["visits"]["0"]))
+        if place.verb == "walk":
+            is_known = all(one.get("assigned") is not None and _agree(one, other) for one, other in pairs)
+            return place._replace(task=task) if is_known else None
+        for text in task["operands"]:
+            has_cell = place.verb in ("values", "print") or text in task.get("cells", {})
+            if has_cell and all(one["numbers"][text] is not None and _agree(one["numbers"][text], other["numbers"][text])
+                                for one, other in pairs):
+                return place._replace(task={**task, "operands": [text]})
+        return None
+
+    def observed(self, places):
+        ready = [one for one in places if one.verb in ("counts", "why")]
+        places = [one for one in places if one.verb not in ("counts", "why")]
+        runs = [self.by_rank(places, self.witness.exchange) for _ in range(2)] if places else []
+        numbered = [one for one in map(self.with_numbers, places, *runs) if one] if places else []
+        watched = [one for one in numbered if one.verb in ("writes", "origin")]
+        for place, writes in zip(watched, self.by_rank(watched, self.witness.writes)):
+            # Python passes objects on, so the origin is known only for a statement that computes.
+            if writes and (place.verb == "writes" or writes[-1].get("computes", True)):
+                ready.append(place._replace(task={**place.task, "writes": writes}))
+        return ready + [one for one in numbered if one.verb not in ("writes", "origin")]
+
+    def places(self, verbs):
+        kinds = itertools.cycle([(verb, is_weighted) for is_weighted in (True, False) for verb in verbs])
+        lacking, places = Counter(itertools.islice(kinds, self.options.places)), []
+        for spare in range(ROUNDS):
+            wanted = [kind for kind in lacking.elements() for _ in range(1 + spare)]
+            candidates = [one for one in itertools.starmap(self.candidate, wanted) if one]
+            usable = self.observed(candidates)
+            self.dropped.update(Counter(one.verb for one in candidates) - Counter(one.verb for one in usable))
+            for place in usable:
+                if lacking[place.verb, place.task["is_weighted"]] > 0:
+                    lacking[place.verb, place.task["is_weighted"]] -= 1
+                    places.append(place)
+        return places
